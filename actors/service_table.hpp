@@ -25,8 +25,10 @@
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/pending_entries.hpp"
+#include "actors/ipfs/auto_retrieve.hpp"
 #include "actors/ipfs/pins/pin_queue.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
+#include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/routing/announcer.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
 #include "actors/ipfs/swarm/swarm_service.hpp"
@@ -80,20 +82,24 @@ WEIR_SERVICE(encryption, true, make_encryption_service(actors.piece_builder))
 // IPFS
 WEIR_SERVICE(swarm,          parts.swarm,
              ipfs::make_swarm_service(parts.swarm))
+WEIR_SERVICE(public_indexer, parts.ipfs_network,
+             make_public_indexer(parts.blocks, parts.ipfs_network))
 WEIR_SERVICE(pins,           true,
              std::make_shared<ipfs::pin_service>(
                  ipfs::pin_service_parts{{parts.records, ledger, parts.ipfs_network}, actors.keeper,
-                                         actors.public_indexer, parts.swarm, collections::add_pending_entry}))
+                                         parts.swarm, collections::add_pending_entry}))
 WEIR_SERVICE(pin_queue,      options.api && parts.ipfs_network,
-             ipfs::make_pin_queue({{parts.records, ledger, parts.ipfs_network}, actors.keeper, actors.public_indexer,
+             ipfs::make_pin_queue({{parts.records, ledger, parts.ipfs_network}, actors.keeper,
                                    cluster::with_user_blocks, cluster::replicate_content,
                                    cluster::await_acknowledgement}))
 WEIR_SERVICE(names,          parts.routing.sign,
              routing::make_name_service(parts.routing))
 WEIR_SERVICE(root_announcer, parts.routing.announces_roots,
-             routing::make_root_announcer(parts.routing.router))
+             routing::make_root_announcer(parts.routing, parts.blocks))
 WEIR_SERVICE(name_announcer, parts.routing.announces_names,
              routing::make_name_announcer(parts.routing.router))
+WEIR_SERVICE(auto_retrieve,  options.api && parts.retrievals,
+             ipfs::make_auto_retrieve_service(parts.retrievals, actors.retriever))
 
 // The cluster
 WEIR_SERVICE(members,          true,        cluster::make_member_service())

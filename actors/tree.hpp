@@ -22,6 +22,7 @@
 #include "actors/tree_table.hpp"
 #include "messages/actors/buckets.hpp"
 #include "messages/actors/content.hpp"
+#include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/fetch.hpp"
 #include "messages/actors/ffs.hpp"
@@ -41,8 +42,9 @@ namespace weir {
 class block_store;
 struct dataset_backends;
 namespace ipfs {
+class peer_retrievals;
 class swarm_host;
-}
+} // namespace ipfs
 
 /// What the operator sets; the defaults are those of a real network.
 struct tree_options {
@@ -88,6 +90,7 @@ struct tree_parts {
   routing::routing_parts routing;
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
+  std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null: peers get only local blocks
 };
 
 struct started_actor {

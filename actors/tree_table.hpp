@@ -42,7 +42,6 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
-#include "actors/ipfs/public_indexer.hpp"
 #include "actors/maintenance/keeper.hpp"
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
@@ -129,10 +128,6 @@ WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
            spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
            spawn_object_store(system, env(), ledger, multiparts))
-
-// IPFS
-WEIR_ACTOR(public_indexer,   public_indexer_actor,   every_node,  parts.ipfs_network,
-           spawn_public_indexer(system, env(), parts.blocks, parts.ipfs_network))
 
 // Data sets
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,

@@ -5,10 +5,10 @@
 add_subdirectory(rpc)
 
 # weir_net holds what the node's adapters share with the libp2p library.
-set(_net_sources loop/uv_loop.cpp loop/stall_watchdog.cpp http/public_address.cpp)
-if(WEIR_UV_FOUND AND PROTOZERO_INCLUDE_DIR)
+set(_net_sources loop/uv_loop.cpp loop/stall_watchdog.cpp http/public_address.cpp http/ws_frames.cpp)
+if(WEIR_UV_FOUND AND WEIR_QUIC_FOUND AND PROTOZERO_INCLUDE_DIR)
   add_library(weir_net STATIC ${_net_sources})
-  target_link_libraries(weir_net PUBLIC weir_types PkgConfig::WEIR_UV Threads::Threads)
+  target_link_libraries(weir_net PUBLIC weir_types PkgConfig::WEIR_UV Threads::Threads PRIVATE OpenSSL::Crypto)
   add_subdirectory(libp2p)
 endif()
 if(NOT WEIR_BUILD_NODE)
@@ -31,4 +31,7 @@ weir_batch(_adapter_sources weir_adapters 10 ${_adapter_sources})
 add_library(weir_adapters STATIC ${_adapter_sources})
 target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage weir_ipfs weir_net CAF::core PkgConfig::UV PkgConfig::RAFT CURL::libcurl weir_llhttp
   nlohmann_json::nlohmann_json spdlog::spdlog)
+find_library(MINIUPNPC_LIBRARY miniupnpc REQUIRED)
+find_library(NATPMP_LIBRARY natpmp REQUIRED)
+target_link_libraries(weir_adapters PRIVATE "${MINIUPNPC_LIBRARY}" "${NATPMP_LIBRARY}")
 weir_precompile(weir_adapters REUSE_FROM weir_messages)

@@ -6,6 +6,7 @@
 #include "actors/support/self.hpp"
 #include "actors/support/work_queue.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -138,7 +139,7 @@ struct processor_state {
           if (const auto b = d.look()->get<bucket>(id); b && b->value.state != bucket_state::complete)
             return complete(id, built);
           crash_point("piece.after_record");
-          waits.erase(id);
+          failures.erase(id);
           finish(id);
         },
         options);
@@ -186,10 +187,8 @@ struct processor_state {
     spdlog::error("bucket {} cannot be packed, will retry: {}", id.value, to_string(e));
     if (e.code != errc::shutting_down) // the builder died, and is being started anew
       show_problem(id, e);
-    auto& wait = waits[id];
-    wait.first = std::chrono::seconds{5};
-    wait.most = std::chrono::minutes{10};
-    run_after(self, d.commits.timer, wait.next(), [this, id] {
+    constexpr retry_policy retries{std::chrono::seconds{5}, std::chrono::minutes{10}};
+    run_after(self, d.commits.timer, retries.delay_after(++failures[id]), [this, id] {
       ready.mark(id);
       work();
     });
@@ -226,7 +225,7 @@ struct processor_state {
   miner_selector_actor selector;  ///< null: do not wait for asks
   bool in_work = false;           ///< what is done at once comes back here: no recursion
   work_queue<bucket_id> ready{2}; ///< one is packed while the next is read
-  std::map<bucket_id, backoff> waits;
+  std::map<bucket_id, unsigned> failures;
 };
 
 processor_impl::behavior_type bucket_processor(self_of<processor_impl, processor_state> self, domain d,

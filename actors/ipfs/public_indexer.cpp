@@ -3,35 +3,24 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"
-#include "messages/support/log.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
-#include <deque>
 #include <map>
-
-#include <caf/typed_response_promise.hpp>
+#include <set>
 
 namespace weir {
 
 namespace public_indexing {
 
-using indexer_impl = public_indexer_actor::extend<follows_log, caf::reacts_to<atom::wake>>;
-using answer = caf::typed_response_promise<nothing>;
-
 constexpr std::size_t slice_blocks = 2048, slice_bytes = 32 << 20;
-/// Roots that take turns. Each has a walk in memory; the others wait.
-constexpr std::ptrdiff_t max_interleaved = 8;
-
-std::vector<event_kind> followed() {
-  using enum event_kind;
-  return {public_added, public_removed, content_removed, content_restored, content_stored, fetch_done, replica_stored};
-}
+/// Roots of several slices that take turns. Each has a walk in memory; the others wait.
+constexpr std::size_t max_walks = 8;
+/// Every other key is a root's CID of version 1.
+constexpr std::string_view content_prefix = "content/", offer_key = "offer";
 
 result<public_root> record_for(const records::reader& state, const records::record_store& local,
                                const publish_root& request, unix_ms now, transaction_builder& t) {
@@ -53,181 +42,161 @@ result<public_root> record_for(const records::reader& state, const records::reco
   return public_root{found->value.cid, request.owner, request.content, true, now};
 }
 
-struct indexer_state {
-  explicit indexer_state(indexer_impl::pointer self) : self{self} {}
+result<bool> is_wanted(const records::reader& state, const cid& root) {
+  WEIR_TRY(const auto declared, find_public_roots(state, root));
+  return std::ranges::any_of(declared, [](const auto& record) { return record.value.recursive; });
+}
 
-  struct job {
-    std::optional<dag_walk> walk;
-    bool has_gaps = false; ///< a node could not be read, so the root is indexed again later
-    std::string removal_cursor;
-    std::vector<answer> waiting;
-  };
-
-  status start() {
-    const auto state = d.look();
-    follow_log(self, d, state->at(), followed());
-    const public_index index{d.records()};
-    WEIR_CHECK(state->each<public_root>([&](const stored<public_root>& record) {
-      if (!is_in_force(*state, record.value).value_or(true))
-        update_content(record.value.content);
-      else if (record.value.recursive && !index.is_finished(as_version_1(record.value.cid)).value_or(false))
-        enqueue(record.value.cid);
-    }));
-    WEIR_TRY(const auto indexed, index.roots());
-    for (const auto& root : indexed)
-      if (!is_wanted(root).value_or(true))
-        enqueue(root);
-    return {};
-  }
-
-  answer publish(const publish_root& request) {
-    auto done = self->make_response_promise<nothing>();
-    auto root = std::make_shared<cid>();
-    auto build = [this, request, root](const records::reader& newest) -> result<transaction_builder> {
-      transaction_builder t;
-      WEIR_TRY(const auto record, record_for(newest, d.records(), request, d.world.wall(), t));
-      *root = record.cid;
-      WEIR_CHECK(add_public_root(newest, record, t));
-      return t;
-    };
-    auto committed = [this, root, done](const status& s) mutable {
-      if (s)
-        enqueue(*root, true).waiting.push_back(done);
-      else
-        done.deliver(to_caf(s.error()));
-    };
-    d.commits.commit(self, build, committed, {.patient = false});
-    return done;
-  }
-
-  void on_event(const event& e) {
-    if (const auto root = cid_of(fact_of(e, "cid"));
-        e.kind == event_kind::replica_stored && is_wanted(root).value_or(false))
-      enqueue(root); // its blocks may have arrived after it became public
-    if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
-      enqueue(cid_of(e.subject));
-    else if (e.kind == event_kind::content_removed || e.kind == event_kind::content_restored)
-      update_content(content_id{e.subject});
-    else if (network) // for the peers that get private blocks
-      network->offer_new_blocks();
-  }
-
-  /// Deletes the public root of a removed content, and completes the index of any other.
-  void update_content(const content_id& id) {
-    auto build = [this, id](const records::reader& newest) -> result<transaction_builder> {
-      transaction_builder t;
-      WEIR_TRY(const auto kept, newest.get<content>(id));
-      WEIR_TRY(const auto root, newest.find<public_root>({kept.value.cid, kept.value.owner, id}));
-      if (root && kept.value.state == content_state::removed)
-        remove_public_root(*root, t);
-      else if (root)
-        enqueue(kept.value.cid);
-      return t;
-    };
-    d.commits.commit(self, build, [id](const status& s) {
-      if (!s && s.error().code != errc::not_found)
-        spdlog::warn("content {}: cannot update its public root: {}", id.value, to_string(s.error()));
-    });
-  }
-
-  job& enqueue(const cid& name, bool first = false) {
-    const auto [entry, added] = jobs.try_emplace(as_version_1(name));
-    if (added && order.empty())
-      self->send(indexer_impl{self}, atom::wake_v);
-    if (added)
-      order.insert(first ? order.begin() : order.end(), entry->first);
-    return entry->second;
-  }
-
-  void work() {
-    const auto root = order.front();
-    order.pop_front();
-    auto& current = jobs.at(root);
-    const auto done = step(root, current);
-    if (done && !*done) {
-      order.insert(order.begin() + std::min(std::ssize(order), max_interleaved), root);
-    } else {
-      if (!done)
-        spdlog::error("public root {}: cannot update its index: {}", root.text(), to_string(done.error()));
-      for (auto& waiting : current.waiting)
-        done ? waiting.deliver(nothing{}) : waiting.deliver(to_caf(done.error()));
-      jobs.erase(root);
-      if (network)
-        network->offer_new_blocks();
-    }
-    if (!order.empty())
-      self->send(indexer_impl{self}, atom::wake_v);
-  }
-
-  result<bool> is_wanted(const cid& root) const {
-    WEIR_TRY(const auto declared, find_public_roots(*d.look(), root));
-    return std::ranges::any_of(declared, [](const auto& record) { return record.value.recursive; });
-  }
-
+struct root_walk {
   /// Does one slice of work. Returns true when the root's index agrees with the records.
-  result<bool> step(const cid& root, job& current) const {
-    public_index index{d.records()};
-    WEIR_TRY(const bool wanted, is_wanted(root));
+  result<bool> step(records::record_store& store, block_store& blocks) {
+    public_index index{store};
+    WEIR_TRY(const bool wanted, is_wanted(*store.snapshot(), root));
     if (!wanted) {
-      current.walk.reset();
-      return index.remove(root, slice_blocks, current.removal_cursor);
+      walk.reset();
+      return index.remove(root, slice_blocks, removal_cursor);
     }
-    current.removal_cursor.clear();
+    removal_cursor.clear();
     WEIR_TRY(const bool finished, index.is_finished(root));
     if (finished)
       return true;
-    auto& walk = current.walk ? *current.walk : current.walk.emplace(root);
+    if (!walk)
+      walk.emplace(root);
     std::vector<cid> found;
     bytes block;
-    for (std::size_t read = 0; walk.next() != nullptr && found.size() < slice_blocks && read < slice_bytes;) {
-      const auto& id = found.emplace_back(*walk.next());
+    for (std::size_t read = 0; walk->next() != nullptr && found.size() < slice_blocks && read < slice_bytes;) {
+      const auto& id = found.emplace_back(*walk->next());
       std::vector<cid> links;
       if (id.codec() != codec::raw) {
-        const bool opened = blocks->get(id, block) && links_of(id, block, links);
-        current.has_gaps = current.has_gaps || !opened;
+        has_gaps = !(blocks.get(id, block) && links_of(id, block, links)) || has_gaps;
         read += block.size();
       }
-      WEIR_CHECK(walk.opened(std::move(links)));
+      WEIR_CHECK(walk->opened(std::move(links)));
     }
     WEIR_CHECK(index.add(root, found));
-    const bool done = walk.next() == nullptr;
-    if (done && !current.has_gaps)
+    const bool done = walk->next() == nullptr;
+    if (done && !has_gaps)
       WEIR_CHECK(index.finish(root));
     return done;
   }
 
-  static constexpr const char* name = "public_indexer";
-  indexer_impl::pointer self;
-  domain d;
-  std::shared_ptr<block_store> blocks;
-  std::shared_ptr<dag_fetcher> network;
-  std::map<cid, job> jobs;
-  std::deque<cid> order; ///< the keys of `jobs`. One wake message is under way while it is not empty.
+  cid root;
+  std::optional<dag_walk> walk{};
+  bool has_gaps = false; ///< a node could not be read, so the root is indexed again later
+  std::string removal_cursor{};
 };
 
-indexer_impl::behavior_type indexer(self_of<indexer_impl, indexer_state> self, domain d,
-                                    std::shared_ptr<block_store> blocks, std::shared_ptr<dag_fetcher> network) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = std::move(d);
-  state.blocks = std::move(blocks);
-  state.network = std::move(network);
-  if (const auto started = state.start(); !started)
-    spdlog::error("cannot check the index of public blocks: {}", to_string(started.error()));
-  return {
-      [self](const publish_root& request) { return self->state.publish(request); },
-      log_handler(self, state.d, followed(), [self](const event& e) { self->state.on_event(e); }),
-      [self](atom::wake) { self->state.work(); },
-  };
-}
+class public_indexer : public service {
+public:
+  public_indexer(std::shared_ptr<block_store> blocks, std::shared_ptr<dag_fetcher> network)
+      : service{{.events = {event_kind::public_added, event_kind::public_removed, event_kind::content_removed,
+                            event_kind::content_restored, event_kind::content_stored, event_kind::fetch_done,
+                            event_kind::replica_stored},
+                 .parallel = 4}},
+        blocks_{std::move(blocks)}, network_{std::move(network)} {
+    serve(&public_indexer::publish);
+  }
+
+private:
+  static std::string key_of(const cid& root) { return as_version_1(root).text(); }
+
+  status start(const records::reader& state) override {
+    const public_index index{env().records()};
+    WEIR_CHECK(state.each<public_root>([&](const stored<public_root>& record) {
+      if (!is_in_force(state, record.value).value_or(true))
+        mark(std::string{content_prefix} + record.value.content.value);
+      else if (record.value.recursive && !index.is_finished(as_version_1(record.value.cid)).value_or(false))
+        mark(key_of(record.value.cid));
+    }));
+    WEIR_TRY(const auto indexed, index.roots());
+    for (const auto& root : indexed)
+      if (!is_wanted(state, root).value_or(true))
+        mark(key_of(root));
+    return {};
+  }
+
+  void on_event(const event& e) override {
+    if (const auto root = cid_of(fact_of(e, "cid"));
+        e.kind == event_kind::replica_stored && is_wanted(*newest(), root).value_or(false))
+      mark(key_of(root)); // its blocks may have arrived after it became public
+    if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
+      mark(key_of(cid_of(e.subject)));
+    else if (e.kind == event_kind::content_removed || e.kind == event_kind::content_restored)
+      mark(std::string{content_prefix} + e.subject);
+    else // for the peers that get private blocks
+      mark(std::string{offer_key});
+  }
+
+  task<nothing> publish(const request_context& c, const publish_root& request) {
+    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_TRY(const auto record, record_for(state, env().records(), request, now(), t));
+      WEIR_CHECK(add_public_root(state, record, t));
+      return t;
+    };
+    WEIR_AWAIT_CHECK(c.commit(build, {.patient = false}));
+    WEIR_AWAIT_CHECK(await_pass(key_of(request.cid)));
+    co_return nothing{};
+  }
+
+  task<nothing> reconcile(const std::string& key) override {
+    if (key == offer_key)
+      return run_blocking(pool_lane::file, [network = network_] {
+        network->offer_new_blocks();
+        return status{};
+      });
+    return key.starts_with(content_prefix) ? update_content(content_id{key.substr(content_prefix.size())})
+                                           : index_slice(key);
+  }
+
+  bool is_settled(const std::string& key) const override { return !walks_.contains(key) && !waiting_.contains(key); }
+
+  /// Deletes the public root of a removed content, and completes the index of any other.
+  task<nothing> update_content(const content_id& id) {
+    return commit([this, id](const records::reader& state) -> result<transaction_builder> {
+      transaction_builder t;
+      WEIR_TRY(const auto kept, state.find<content>(id));
+      if (!kept)
+        return t;
+      WEIR_TRY(const auto root, state.find<public_root>({kept->value.cid, kept->value.owner, id}));
+      if (root && kept->value.state == content_state::removed)
+        remove_public_root(*root, t);
+      else if (root)
+        mark(key_of(kept->value.cid));
+      return t;
+    });
+  }
+
+  task<nothing> index_slice(std::string key) {
+    const auto walk = walks_.contains(key) ? walks_.at(key) : std::make_shared<root_walk>(root_walk{cid_of(key)});
+    const auto step = [walk, store = env().commits.records, blocks = blocks_] { return walk->step(*store, *blocks); };
+    WEIR_AWAIT_RESULT(const auto done, run_blocking(pool_lane::file, step));
+    walks_.erase(key);
+    waiting_.erase(key);
+    if (!done || *done) {
+      mark(std::string{offer_key});
+    } else if (walks_.size() < max_walks) {
+      walks_[key] = walk;
+      mark(key);
+    } else {
+      waiting_.insert(key);
+    }
+    if (walks_.size() < max_walks && !waiting_.empty())
+      mark(*waiting_.begin());
+    co_return done ? result<nothing>{nothing{}} : done.error();
+  }
+
+  std::shared_ptr<block_store> blocks_;
+  std::shared_ptr<dag_fetcher> network_;
+  std::map<std::string, std::shared_ptr<root_walk>> walks_;
+  std::set<std::string> waiting_; ///< for a place in `walks_`
+};
 
 } // namespace public_indexing
 
-public_indexer_actor spawn_public_indexer(caf::actor_system& system, domain d, std::shared_ptr<block_store> blocks,
-                                          std::shared_ptr<dag_fetcher> network) {
-  if (d.detach)
-    return system.spawn<caf::detached>(public_indexing::indexer, std::move(d), std::move(blocks), std::move(network));
-  return system.spawn(public_indexing::indexer, std::move(d), std::move(blocks), std::move(network));
+std::shared_ptr<service> make_public_indexer(std::shared_ptr<block_store> blocks,
+                                             std::shared_ptr<dag_fetcher> network) {
+  return std::make_shared<public_indexing::public_indexer>(std::move(blocks), std::move(network));
 }
 
 } // namespace weir

@@ -1,20 +1,27 @@
 #pragma once
-// Makes contents and pins public, and keeps the index of public blocks (public_blocks.hpp) in step with the records.
+// The `public_indexer` service makes contents and pins public, and keeps the index of public blocks (public_blocks.hpp)
+// in step with the records. It also deletes the public root of a removed content.
 //
-// in:  publish_root; events of public roots and contents
-// out: public.added; public.removed for a removed content
-// Roots are indexed in slices and in turn, so a large DAG does not delay a small one. Raw blocks are not read.
-// Survives a restart: the records and the index. Unfinished or lost parts of the index are rebuilt at the start.
-#include "actors/support/domain.hpp"
+// A pass indexes one slice of a root, so a large DAG does not delay a small one. Raw blocks are not read. Unfinished or
+// lost parts of the index are rebuilt at the start.
+#include "actors/support/service/service.hpp"
 #include "messages/actors/dag_fetcher.hpp"
-#include "messages/actors/ipfs.hpp"
 
 namespace weir {
 
 class block_store;
 
-/// `network` may be null.
-public_indexer_actor spawn_public_indexer(caf::actor_system& system, domain d, std::shared_ptr<block_store> blocks,
-                                          std::shared_ptr<dag_fetcher> network);
+/// Makes a content or a pin public. The answer comes when the record is committed and peers can get every block.
+/// Errors: not_found (no such content or pin), precondition (the content is not local).
+struct publish_root {
+  static constexpr auto service = service_ids::public_indexer;
+  static constexpr std::chrono::milliseconds timeout{0}; ///< none
+  using response = nothing;
+  weir::cid cid;
+  owner_id owner;     ///< of the content, or of the pin as `pins_as` names it
+  content_id content; ///< empty for the owner's pin
+};
+
+std::shared_ptr<service> make_public_indexer(std::shared_ptr<block_store> blocks, std::shared_ptr<dag_fetcher> network);
 
 } // namespace weir

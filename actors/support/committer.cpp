@@ -2,6 +2,7 @@
 
 #include "actors/support/request.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 
 namespace weir {
 
@@ -26,8 +27,7 @@ struct committer::pending {
   build_transaction build;
   commit_done done;
   commit_options options;
-  backoff wait = {};
-  unsigned conflicts = 0;
+  unsigned failures = 0, conflicts = 0;
   bool told = false;
   bool perhaps_written = false; ///< by a try before this one, whatever the next ones say
 };
@@ -74,7 +74,7 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   if (e.code == errc::disk_full && work->options.blocked && !std::exchange(work->told, true))
     work->options.blocked(e);
   spdlog::debug("retrying a commit: {}", to_string(e));
-  run_after(self, timer, work->wait.next(), [this, self, work] { attempt(self, work); });
+  run_after(self, timer, retry_policy{}.delay_after(++work->failures), [this, self, work] { attempt(self, work); });
 }
 
 } // namespace weir

@@ -30,17 +30,4 @@ timer_actor spawn_timer(caf::actor_system& system);
 void run_after(caf::scheduled_actor* self, const timer_actor& timer, std::chrono::milliseconds time,
                std::function<void()> what);
 
-/// Doubles from `first` to `most`.
-struct backoff {
-  std::chrono::milliseconds first{100};
-  std::chrono::milliseconds most{30'000};
-  std::chrono::milliseconds now{0};
-
-  std::chrono::milliseconds next() {
-    now = now.count() == 0 ? first : std::min(now * 2, most);
-    return now;
-  }
-  void reset() { now = std::chrono::milliseconds{0}; }
-};
-
 } // namespace weir

@@ -1,5 +1,7 @@
 #include "adapters/deals/boost_client.hpp"
 
+#include "adapters/libp2p/core/transport_address.hpp"
+
 namespace weir::deals {
 
 namespace {
@@ -28,13 +30,13 @@ std::optional<libp2p::peer_info> boost_peer(const std::vector<std::string>& mult
     auto peer = libp2p::peer_info::parse(text);
     if (!peer || peer->addresses.empty() || (found && found->id != peer->id))
       continue;
-    const auto& parts = peer->addresses.front().parts();
-    if (parts.size() > 2
-        || (parts.back().code != libp2p::address_code::tcp && parts.back().code != libp2p::address_code::dnsaddr))
+    const auto& address = peer->addresses.front();
+    const auto kind = libp2p::transport_of(address);
+    if (!libp2p::is_dialable(address) || kind == libp2p::transport_kind::websocket || libp2p::has_relay_part(address))
       continue;
     if (!found)
       found = libp2p::peer_info{peer->id, {}};
-    found->add(peer->addresses.front());
+    found->add(address);
   }
   return found;
 }

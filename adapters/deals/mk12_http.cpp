@@ -32,8 +32,9 @@ struct carrier_state {
     if (!bases && peer)
       bases = std::vector<std::string>{};
     else if (!bases)
-      bases = fail(errc::unsupported, "The provider has neither an HTTP address nor a TCP address with a peer id.",
-                   bases.error().value);
+      bases =
+          fail(errc::unsupported, "The provider has neither an HTTP address nor a TCP or QUIC address with a peer id.",
+               bases.error().value);
     if (!body || !bases || under_way->waiting() >= options.max_waiting) {
       promise.deliver(
           to_caf(!body    ? body.error()

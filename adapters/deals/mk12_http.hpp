@@ -2,7 +2,7 @@
 // The deal carrier over plain HTTP, as Curio serves mk12:
 // POST <base>/market/mk12/store, GET …/status and …/ask, each with a CBOR
 // body. The base URLs come from the provider's multiaddresses and are tried in
-// turn until one answers. A provider with a peer id and a TCP address is then
+// turn until one answers. A provider with a peer id and a TCP or QUIC address is then
 // called over libp2p, as Boost serves mk12.
 //
 // A proposal is never repeated here: once any of it went out and no verdict

@@ -6,6 +6,7 @@
 #include "storage/blocks/block_io.hpp"
 
 #include <functional>
+#include <stop_token>
 
 namespace weir::gateway {
 
@@ -66,6 +67,13 @@ struct backend {
   std::function<void(const std::string& name, std::function<void(const result<name_record>&)>)> find_record;
   /// Whether a Host with a DNSLink to a public root is served as a website. Needs `is_public` and `resolve_name`.
   bool websites = false;
+  /// The domains of the subdomain gateway, which also serves only public data. Needs `websites`.
+  std::vector<std::string> domains;
+  /// Optional. Returns the reader for a root that the client may not read here. It gives public blocks, and with
+  /// `may_fetch` those of the IPFS network. `stop` is requested when the client has gone.
+  std::function<block_reader(bool may_fetch, const std::stop_token& stop)> open_network_reader;
+  /// Optional, and called on any thread. Such a block, or such a path below it, is served to no client.
+  std::function<bool(const cid& block, std::string_view path)> is_denied;
 };
 
 } // namespace weir::gateway

@@ -41,9 +41,11 @@ std::string page_header(std::string_view title, const request& r) {
   std::string_view rest = path;
   auto href = "/" + http::percent_encode(ipld::take_name(rest));
   out.append(title).append(" ").append(href);
-  if (!r.website.empty()) {
+  if (!r.website.parent.empty()) {
+    href.insert(0, "//" + r.website.parent);
+  } else if (!r.website.empty()) {
     href = "//" + http::percent_encode(ipld::take_name(rest));
-    out.append("/").append(anchor(href + "/", r.website));
+    out.append("/").append(anchor(href + "/", r.website.root));
   }
   for (auto name = ipld::take_name(rest); !name.empty(); name = ipld::take_name(rest)) {
     href.append("/").append(http::percent_encode(name));
@@ -52,10 +54,11 @@ std::string page_header(std::string_view title, const request& r) {
   return out + "</h1>\n";
 }
 
-/// A website has no /ipfs of its own, so its CIDs lead to the IPFS project's CID inspector.
+/// A DNSLink website has no /ipfs of its own, so its CIDs lead to the IPFS project's CID inspector.
 std::string cid_anchor(const request& r, const std::string& id, const std::string& query) {
-  const auto target = r.website.empty()
-                          ? "/ipfs/" + id + query
+  const auto& parent = r.website.parent;
+  const auto target = r.website.empty() || !parent.empty()
+                          ? (parent.empty() ? "" : "//" + parent) + "/ipfs/" + id + query
                           : "https://cid.ipfs.tech/#" + id + R"(" target="_blank" rel="noreferrer noopener)";
   return R"(<a class="ipfs-hash" translate="no" href=")" + target + "\">" + id + "</a>";
 }

@@ -14,6 +14,76 @@ namespace {
 
 using namespace std::string_view_literals;
 
+struct named_type {
+  std::string_view extension, type;
+};
+
+/// The types that Kubo's gateway gives, beyond those of `http::mime_type`.
+constexpr std::array named_types{
+    named_type{"7z", "application/x-7z-compressed"},
+    named_type{"aac", "audio/aac"},
+    named_type{"apk", "application/vnd.android.package-archive"},
+    named_type{"apng", "image/apng"},
+    named_type{"atom", "application/atom+xml"},
+    named_type{"avi", "video/x-msvideo"},
+    named_type{"bmp", "image/bmp"},
+    named_type{"bz2", "application/x-bzip2"},
+    named_type{"deb", "application/vnd.debian.binary-package"},
+    named_type{"doc", "application/msword"},
+    named_type{"docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"},
+    named_type{"eml", "message/rfc822"},
+    named_type{"eps", "application/postscript"},
+    named_type{"epub", "application/epub+zip"},
+    named_type{"geojson", "application/geo+json"},
+    named_type{"glb", "model/gltf-binary"},
+    named_type{"gltf", "model/gltf+json"},
+    named_type{"heic", "image/heic"},
+    named_type{"ics", "text/calendar; charset=utf-8"},
+    named_type{"iso", "application/x-iso9660-image"},
+    named_type{"jfif", "image/jpeg"},
+    named_type{"jsonld", "application/ld+json"},
+    named_type{"jxl", "image/jxl"},
+    named_type{"m3u8", "application/vnd.apple.mpegurl"},
+    named_type{"m4a", "audio/mp4"},
+    named_type{"m4s", "video/iso.segment"},
+    named_type{"m4v", "video/mp4"},
+    named_type{"mkv", "video/x-matroska"},
+    named_type{"mov", "video/quicktime"},
+    named_type{"mpd", "application/dash+xml"},
+    named_type{"mpeg", "video/mpeg"},
+    named_type{"mpg", "video/mpeg"},
+    named_type{"odp", "application/vnd.oasis.opendocument.presentation"},
+    named_type{"ods", "application/vnd.oasis.opendocument.spreadsheet"},
+    named_type{"odt", "application/vnd.oasis.opendocument.text"},
+    named_type{"oga", "audio/ogg"},
+    named_type{"ogv", "video/ogg"},
+    named_type{"opus", "audio/ogg"},
+    named_type{"otf", "font/otf"},
+    named_type{"ppt", "application/vnd.ms-powerpoint"},
+    named_type{"pptx", "application/vnd.openxmlformats-officedocument.presentationml.presentation"},
+    named_type{"ps", "application/postscript"},
+    named_type{"rar", "application/vnd.rar"},
+    named_type{"rdf", "application/rdf+xml"},
+    named_type{"rss", "application/x-rss+xml"},
+    named_type{"rtf", "application/rtf"},
+    named_type{"shtml", "text/html; charset=utf-8"},
+    named_type{"srt", "text/plain; charset=utf-8"},
+    named_type{"text", "text/plain; charset=utf-8"},
+    named_type{"tif", "image/tiff"},
+    named_type{"tiff", "image/tiff"},
+    named_type{"tsv", "text/tab-separated-values; charset=utf-8"},
+    named_type{"ttf", "font/ttf"},
+    named_type{"vtt", "text/vtt; charset=utf-8"},
+    named_type{"webmanifest", "application/manifest+json"},
+    named_type{"xht", "application/xhtml+xml"},
+    named_type{"xhtml", "application/xhtml+xml"},
+    named_type{"xls", "application/vnd.ms-excel"},
+    named_type{"xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"},
+    named_type{"xsl", "application/xslt+xml"},
+    named_type{"xz", "application/x-xz"},
+    named_type{"zst", "application/zstd"},
+};
+
 struct magic_number {
   std::size_t offset;
   std::string_view text, extension;
@@ -38,6 +108,24 @@ constexpr std::array magic_numbers{
     magic_number{0, "PK\x03\x04", ".zip"},
     magic_number{0, "\x1f\x8b\x08", ".gz"},
     magic_number{0, "\0asm"sv, ".wasm"},
+    magic_number{8, "AVI LIST", ".avi"},
+    magic_number{4, "ftypqt  ", ".mov"},
+    magic_number{4, "ftypM4A ", ".m4a"},
+    magic_number{4, "ftypM4V ", ".m4v"},
+    magic_number{4, "ftypheic", ".heic"},
+    magic_number{0, "II*\0"sv, ".tiff"},
+    magic_number{0, "MM\0*"sv, ".tiff"},
+    magic_number{0, "wOFF", ".woff"},
+    magic_number{0, "wOF2", ".woff2"},
+    magic_number{0, "OTTO\0"sv, ".otf"},
+    magic_number{0, "glTF\x02", ".glb"},
+    magic_number{0, "{\\rtf", ".rtf"},
+    magic_number{0, "%!PS-Adobe-", ".ps"},
+    magic_number{0, "Rar!\x1a\x07", ".rar"},
+    magic_number{0, "7z\xbc\xaf\x27\x1c", ".7z"},
+    magic_number{0, "\3757zXZ\0"sv, ".xz"},
+    magic_number{0, "\x28\xb5\x2f\xfd", ".zst"},
+    magic_number{4, "1AY&SY", ".bz2"},
     magic_number{257, "ustar", ".tar"},
 };
 
@@ -80,7 +168,12 @@ std::string_view text_extension(std::string_view text, bool complete) {
     text.remove_prefix(3);
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   const auto begins = [text](std::string_view start) { return http::same_name(text.substr(0, start.size()), start); };
-  if (begins("<!doctype html") || begins("<html") || begins("<head") || begins("<body"))
+  // The other tags of https://mimesniff.spec.whatwg.org/#identifying-a-resource-with-an-unknown-mime-type
+  constexpr std::array tags{"<script"sv, "<iframe"sv, "<h1"sv,    "<div"sv, "<font"sv, "<table"sv,
+                            "<a"sv,      "<style"sv,  "<title"sv, "<b"sv,   "<br"sv,   "<p"sv};
+  const auto is_first_tag = [&](std::string_view tag) { return begins(tag) && text.find_first_of(" >") == tag.size(); };
+  if (begins("<!doctype html") || begins("<html") || begins("<head") || begins("<body")
+      || std::ranges::any_of(tags, is_first_tag))
     return ".html";
   if (begins("<svg") || (begins("<?xml") && text.find("<svg") != text.npos))
     return ".svg";
@@ -96,11 +189,19 @@ std::string_view text_extension(std::string_view text, bool complete) {
 
 } // namespace
 
+std::string_view type_of_name(std::string_view name) {
+  if (const auto dot = name.rfind('.'); dot != name.npos)
+    for (const auto& known : named_types)
+      if (http::same_name(known.extension, name.substr(dot + 1)))
+        return known.type;
+  return http::mime_type(name);
+}
+
 std::string_view sniff_type(bytes_view start, bool complete) {
   const auto text = as_text(start);
   for (const auto& magic : magic_numbers)
     if (magic.offset <= text.size() && text.substr(magic.offset).starts_with(magic.text))
-      return http::mime_type(magic.extension);
+      return type_of_name(magic.extension);
   if (has_control_bytes(text))
     return unknown_type;
   const auto extension = text_extension(text, complete);

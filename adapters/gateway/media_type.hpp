@@ -8,6 +8,9 @@ inline constexpr std::string_view unknown_type = "application/octet-stream";
 /// `sniff_type` needs no more bytes than this.
 inline constexpr std::size_t sniff_size = 16 << 10;
 
+/// The type that a name's extension stands for, or `unknown_type`.
+std::string_view type_of_name(std::string_view name);
+
 /// Guesses a media type from the first bytes of a file. `complete` says that they are the whole file.
 std::string_view sniff_type(bytes_view start, bool complete);
 

@@ -162,7 +162,7 @@ std::string website_of(const http::request& r) {
   return host && routing::is_domain(host->host) ? host->host : std::string{};
 }
 
-result<request> parse_request(const http::request& r, std::string website) {
+result<request> parse_request(const http::request& r, site website) {
   request out;
   out.website = std::move(website);
   out.url_path = r.path;

@@ -13,10 +13,19 @@ std::string_view name_of(format f);
 /// The media type, without parameters. Empty for format::automatic.
 std::string_view media_type_of(format f);
 
+/// Content that has an origin of its own, and is served at "/".
+struct site {
+  std::string root; ///< a CID, an IPNS name or a DNSLink domain
+  bool is_cid = false;
+  std::string parent{}; ///< the host of the subdomain gateway; empty if Host is the DNSLink domain
+
+  bool empty() const { return root.empty(); }
+};
+
 struct request {
   std::string url_path; ///< decoded, such as "/ipfs/CID/a/b/"
   std::string query;    ///< as it was sent
-  std::string website;  ///< the DNSLink domain whose root is "/"; empty for /ipfs and /ipns
+  site website;         ///< empty for /ipfs and /ipns
   bool head = false;
   bool cached_only = false; ///< Cache-Control: only-if-cached
 
@@ -32,12 +41,12 @@ struct request {
 
 /// The decoded path in /ipfs or /ipns, also for a website.
 inline std::string content_path_of(const request& r) {
-  return r.website.empty() ? r.url_path : "/ipns/" + r.website + r.url_path;
+  return r.website.empty() ? r.url_path : (r.website.is_cid ? "/ipfs/" : "/ipns/") + r.website.root + r.url_path;
 }
 
 /// The `format` and `car-*` parameters take precedence over Accept. Fails with errc::unsupported, which is a 406, for a
 /// format or CAR variant that the gateway lacks, and with errc::invalid_argument for other bad parameters.
-result<request> parse_request(const http::request& r, std::string website = {});
+result<request> parse_request(const http::request& r, site website = {});
 
 /// The domain in Host if the request is for a website and not for one of the gateway's own routes; otherwise empty.
 std::string website_of(const http::request& r);

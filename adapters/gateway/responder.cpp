@@ -57,6 +57,10 @@ body_producer stream_body(std::shared_ptr<Stream> stream) {
 
 } // namespace
 
+error denied_content(const cid& block) {
+  return fail(errc::forbidden, "The operator of this gateway has put this content on its denylist.", block.text());
+}
+
 void responder::step_source::expect(std::span<const cid> ids) {
   if (current != nullptr && !filter)
     current->expect(ids);
@@ -67,6 +71,10 @@ status responder::step_source::read(const cid& id, bytes& out) {
     out.assign(cached.view.begin(), cached.view.end());
     return {};
   }
+  if (is_denied && is_denied(id, {})) {
+    failed = denied = true;
+    return denied_content(id);
+  }
   const bool allowed = current != nullptr && (!filter || filter(id, *current));
   auto outcome = allowed ? current->get(id, out) : status{block_not_found(id)};
   failed = !outcome;
@@ -76,6 +84,7 @@ status responder::step_source::read(const cid& id, bytes& out) {
 responder::responder(request r, content_target target)
     : request_{std::move(r)}, target_{std::move(target)}, path_{target_.root, target_.path} {
   source_.filter = std::move(target_.filter);
+  source_.is_denied = std::move(target_.is_denied);
 }
 
 status responder::step(block_source& blocks) {
@@ -103,7 +112,7 @@ result<response_plan> responder::make_plan() {
             plan_index_entry(source_, target_.root, target_.path, request_, common_fields(request_.wants_html)))
       return *std::move(entry);
     if (source_.failed) // the step runs again when the block has been retrieved
-      return block_not_found(target_.root);
+      return source_.denied ? denied_content(target_.root) : block_not_found(target_.root);
   }
   if (!found) {
     const bool has_rules = !request_.website.empty() && rewrite_status_ == 0 && !is_binding(request_);
@@ -131,7 +140,7 @@ result<std::string> responder::read_redirects() {
     return is_missing(found.error()) ? result<std::string>{""} : found.error();
   WEIR_TRY(const auto content, file_content(source_, file.target()));
   if (content.size > max_redirects_size)
-    return fail(errc::too_large, "The _redirects file is too large.", std::to_string(content.size),
+    return fail(errc::too_large, "redirects file size cannot exceed 64 KiB.", std::to_string(content.size),
                 std::to_string(max_redirects_size) + " bytes");
   std::string text;
   while (text.size() < content.size) {
@@ -146,8 +155,11 @@ result<response_plan> responder::plan_redirect(const error& missing) {
   if (source_.failed && !rules)
     return rules.error();
   const auto found = rules ? find_redirect(*rules, request_.url_path) : rules.error();
-  if (!found)
-    return response_plan{{}, {}, http::response::problem(found.error(), 500)};
+  if (!found) {
+    auto why = found.error();
+    why.message.insert(0, "could not parse _redirects: "); // Clients look for these words.
+    return response_plan{{}, {}, http::response::problem(why, 500)};
+  }
   const auto& rule = *found;
   if (!rule)
     return missing;
@@ -216,7 +228,7 @@ result<response_plan> responder::plan_file(const cid& file, std::string_view nam
   auto fields = common_fields();
   if (request_.download || !request_.filename.empty())
     fields.add("Content-Disposition", content_disposition(request_.download, name));
-  const auto type = request_.format_in_url ? media_type_of(request_.wanted) : http::mime_type(name);
+  const auto type = request_.format_in_url ? media_type_of(request_.wanted) : type_of_name(name);
   return plan_sized(request_.conditions, content, type == unknown_type ? std::string_view{} : type,
                     http::entity_tag(path_.target().text()), std::move(fields));
 }
@@ -283,7 +295,7 @@ http::headers responder::common_fields(bool generated_page) const {
   fields.add("X-Ipfs-Path", http::percent_encode(content_path_of(request_), true));
   fields.add("X-Ipfs-Roots", std::move(roots));
   fields.add("Cache-Control", std::move(caching));
-  fields.add("Weir-Source", target_.local ? "local" : "provider");
+  fields.add("Weir-Source", target_.from_network ? "network" : target_.local ? "local" : "provider");
   fields.add("X-Content-Type-Options", "nosniff");
   // All CIDs share one origin. The sandbox gives a public page an origin of its own, so that its requests lack the
   // reader's rights. A private page could load nothing without those rights.

@@ -11,17 +11,22 @@ namespace weir::gateway {
 /// What the request's URL stands for, and how the response may be cached.
 struct content_target {
   cid root;
-  std::string path;                   ///< below `root`
-  std::string site_path;              ///< the start of `path` that a name resolved to
-  std::string name;                   ///< of the root; its extension gives the type of a single file
-  bool local = true;                  ///< false if the root is offloaded
-  block_filter filter;                ///< may be null
-  bool inline_only = false;           ///< only identity blocks may be read
-  bool is_public = false;             ///< pages may run scripts and load resources
-  bool shared_caches = false;         ///< caches other than the client's own may store the response
-  std::optional<std::uint32_t> ttl_s; ///< set if the URL has a mutable name
-  std::int64_t now_s = 0;             ///< Unix time, for tar entries without their own
+  std::string path;                       ///< below `root`
+  std::string site_path;                  ///< the start of `path` that a name resolved to
+  std::string name;                       ///< of the root; its extension gives the type of a single file
+  bool local = true;                      ///< false if the root is offloaded
+  bool from_network = false;              ///< the node does not keep the root
+  block_filter filter;                    ///< may be null
+  decltype(backend::is_denied) is_denied; ///< may be null
+  bool inline_only = false;               ///< only identity blocks may be read
+  bool is_public = false;                 ///< pages may run scripts and load resources
+  bool shared_caches = false;             ///< caches other than the client's own may store the response
+  std::optional<std::uint32_t> ttl_s;     ///< set if the URL has a mutable name
+  std::int64_t now_s = 0;                 ///< Unix time, for tar entries without their own
 };
+
+/// The error of a 410.
+error denied_content(const cid& block);
 
 class responder {
 public:
@@ -34,6 +39,8 @@ public:
   status step(block_source& blocks);
   /// Whether the last step failed on a block that could not be read.
   bool lacked_block() const { return source_.failed; }
+  /// Whether the last step failed on a block of the denylist.
+  bool met_denied_block() const { return source_.denied; }
 
   response_plan plan;
   body_part part; ///< the caller resets it between steps
@@ -46,9 +53,10 @@ private:
 
     block_source* current = nullptr; ///< null: only identity blocks can be read
     block_filter filter;
+    decltype(backend::is_denied) is_denied;
     cid cached_id; ///< the target's block, which planning reads several times
     http::owned_bytes cached;
-    bool failed = false;
+    bool failed = false, denied = false;
 
   private:
     status read(const cid& id, bytes& out) override;

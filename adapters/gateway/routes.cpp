@@ -1,6 +1,7 @@
 #include "adapters/gateway/routes.hpp"
 
 #include "adapters/gateway/media_type.hpp"
+#include "adapters/gateway/subdomains.hpp"
 #include "adapters/gateway/transfer.hpp"
 #include "adapters/http/guard.hpp"
 #include "adapters/http/ranges.hpp"
@@ -43,7 +44,7 @@ struct gateway_state {
 /// One request on its way through authentication, name resolution and authorization.
 class admission : public std::enable_shared_from_this<admission> {
 public:
-  admission(std::shared_ptr<gateway_state> gateway, http::exchange_ptr x, std::string website)
+  admission(std::shared_ptr<gateway_state> gateway, http::exchange_ptr x, site website)
       : gateway_{std::move(gateway)}, x_{std::move(x)}, website_{std::move(website)},
         has_token_{x_->request().fields.has("Authorization")},
         fields_{has_token_ ? open_fields() : same_origin_fields(x_->request())}, client_{identify()} {}
@@ -58,18 +59,20 @@ public:
       return refuse(parsed.error(), parsed.error().code == errc::unsupported ? 406 : 0);
     request_ = *std::move(parsed);
     target_.path = website_.empty() ? r.capture("path") : std::string_view{r.path};
-    if (const auto name = website_.empty() ? r.capture("name") : std::string_view{website_}; !name.empty())
+    if (!website_.empty() && !website_.is_cid)
+      return resolve(website_.root);
+    if (const auto name = r.capture("name"); !name.empty())
       return resolve(std::string{name});
     if (request_.wanted == format::ipns_record)
       return refuse(fail(errc::unsupported, "Only /ipns/NAME has an IPNS record."), 406);
-    const auto root = cid::parse(r.capture("cid"));
+    const auto root = cid::parse(website_.empty() ? r.capture("cid") : std::string_view{website_.root});
     root ? authorize(*root) : refuse(client_ || !website_.empty() ? root.error() : client_.error());
   }
 
 private:
   result<client> identify() const {
     if (!website_.empty())
-      return fail(errc::not_found, "The DNSLink of this host does not lead to public content.", website_);
+      return fail(errc::not_found, "This host does not lead to public content.", website_.root);
     if (!has_token_)
       WEIR_CHECK(check_same_origin(x_->request()));
     return gateway_->node.authenticate(x_->request());
@@ -83,7 +86,7 @@ private:
     const auto key = routing::canonical_name(name);
     const auto& node = gateway_->node;
     if (request_.wanted == format::ipns_record) {
-      if (!key || !target_.path.empty() || !node.find_record)
+      if (!key || target_.path.find_first_not_of('/') != std::string::npos || !node.find_record)
         return refuse(fail(errc::invalid_argument, "Only an IPNS key without a path has an IPNS record.", name));
       return node.find_record(*key, [me = shared_from_this(), key = *key](const result<name_record>& record) {
         record ? me->send_record(key, *record) : me->refuse(record.error());
@@ -127,8 +130,13 @@ private:
 
   void authorize(const cid& root) {
     target_.root = root;
+    if (const auto& is_denied = gateway_->node.is_denied;
+        is_denied && (is_denied(root, {}) || is_denied(root, target_.path)))
+      return refuse(denied_content(root), 410);
     if (gateway_->node.is_public && gateway_->node.is_public(root))
       return respond_to_anyone({});
+    if (!client_ && gateway_->node.open_network_reader)
+      return respond_from_network();
     // Anyone may read an identity CID where anyone may read public data.
     if (!client_ && root.hash_code() == hash_code::identity)
       return on_access(fail(errc::not_found));
@@ -145,6 +153,8 @@ private:
     if (access)
       return respond(*access);
     const bool unknown = access.error().code == errc::not_found;
+    if (unknown && gateway_->node.open_network_reader)
+      return respond_from_network();
     if (!unknown || target_.root.hash_code() != hash_code::identity)
       return respond_with_public_blocks(access.error(), unknown && request_.cached_only ? 412 : 0);
     // An identity CID contains its own data. Its links could name anyone's blocks, and are not followed.
@@ -162,9 +172,17 @@ private:
         {{}, true, false, [is_public_block](const cid& id, block_source&) { return is_public_block(id); }});
   }
 
+  void respond_from_network() {
+    target_.from_network = true;
+    respond_to_anyone({});
+  }
+
   void respond_to_anyone(const root_access& access) {
     fields_ = open_fields();
-    target_.is_public = target_.shared_caches = true;
+    if (!website_.parent.empty())
+      fields_.add("Vary", "X-Forwarded-Host");
+    target_.is_public = true;
+    target_.shared_caches = static_cast<bool>(gateway_->node.is_public); // Otherwise every client needs a token.
     respond(access);
   }
 
@@ -172,17 +190,21 @@ private:
     target_.filter = access.filter;
     target_.name = access.name;
     target_.local = access.local;
-    target_.now_s = gateway_->node.clock().value / 1000;
+    const auto& node = gateway_->node;
+    target_.is_denied = node.is_denied;
+    target_.now_s = node.clock().value / 1000;
     const bool cached_only = request_.cached_only;
+    const std::stop_source closed;
+    auto reader = target_.from_network ? node.open_network_reader(!cached_only, closed.get_token())
+                                       : node.open_reader(access.retrievable && !cached_only);
     gateway_->transfers->start({x_, client_ ? client_->owner : std::string{},
-                                std::make_shared<responder>(std::move(request_), std::move(target_)),
-                                gateway_->node.open_reader(access.retrievable && !cached_only), std::move(fields_),
-                                cached_only});
+                                std::make_shared<responder>(std::move(request_), std::move(target_)), std::move(reader),
+                                std::move(fields_), cached_only, closed});
   }
 
   std::shared_ptr<gateway_state> gateway_;
   http::exchange_ptr x_;
-  std::string website_;
+  site website_;
   bool has_token_;
   http::headers fields_;
   result<client> client_;
@@ -190,47 +212,79 @@ private:
   content_target target_;
 };
 
+void respond_to_preflight(http::exchange& x) {
+  http::response preflight{204, open_fields(), {}};
+  preflight.fields.add("Allow", allowed_methods);
+  preflight.fields.add("Access-Control-Max-Age", "86400");
+  x.respond(std::move(preflight));
+}
+
+void serve_website(const std::shared_ptr<gateway_state>& state, const http::exchange_ptr& x, site website) {
+  const auto verb = x->request().verb;
+  if (verb == http::method::options)
+    return respond_to_preflight(*x);
+  if (verb != http::method::get && verb != http::method::head)
+    return respond_error(*x, fail(errc::unsupported, "A website can only be read."), {{"Allow", allowed_methods}}, 405);
+  std::make_shared<admission>(state, x, std::move(website))->start();
+}
+
+bool serve_subdomain(const std::shared_ptr<gateway_state>& state, const http::exchange_ptr& x) {
+  auto route = route_by_host(x->request(), state->node.domains);
+  if (auto* website = std::get_if<site>(&route))
+    serve_website(state, x, std::move(*website));
+  else if (auto* response = std::get_if<http::response>(&route))
+    x->respond(std::move(*response));
+  return !std::holds_alternative<std::monostate>(route);
+}
+
+/// A client that uses the gateway as its proxy may ask for a tunnel. Whatever host it names, it reaches this listener.
+void respond_to_connect(http::exchange& x, bool is_proxy) {
+  x.respond(
+      is_proxy ? http::response::empty(200)
+               : http::response::problem(fail(errc::unsupported, "The HTTP method is not supported.", "CONNECT"), 501));
+}
+
 } // namespace
 
-void add_routes(http::router& routes, backend node, std::size_t max_transfers) {
+subdomain_handler add_routes(http::router& routes, backend node, std::size_t max_transfers) {
   auto transfers = std::make_shared<transfer_pool>(max_transfers, node.clock);
   const auto state = std::make_shared<gateway_state>(gateway_state{std::move(node), std::move(transfers)});
-  const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x, "")->start(); };
+  const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x, site{})->start(); };
   routes.add("GET", "/ipfs/{cid}", serve);
   routes.add("GET", "/ipfs/{cid}/{path*}", serve);
   if (!state->node.resolve_name)
-    return;
+    return {};
   routes.add("GET", "/ipns/{name}", serve);
   routes.add("GET", "/ipns/{name}/{path*}", serve);
   if (!state->node.websites)
-    return;
+    return {};
   routes.fallback([state](const http::exchange_ptr& x) {
     const auto& r = x->request();
     auto website = website_of(r);
     if (website.empty())
       return x->respond(http::response::problem(fail(errc::not_found, "The gateway has no such route.", r.path)));
-    if (r.verb != http::method::get && r.verb != http::method::head)
-      return respond_error(*x, fail(errc::unsupported, "A website can only be read."), {{"Allow", allowed_methods}},
-                           405);
-    std::make_shared<admission>(state, x, std::move(website))->start();
+    serve_website(state, x, {std::move(website)});
   });
+  return state->node.domains.empty() ? subdomain_handler{} : std::bind_front(serve_subdomain, state);
 }
 
-http::handler guarded(bool any_host, http::handler routes, bool websites) {
-  return [any_host, websites, routes = std::move(routes)](const http::exchange_ptr& x) {
+http::handler guarded(bool any_host, http::handler routes, bool websites, subdomain_handler subdomains) {
+  return [any_host, websites, routes = std::move(routes),
+          subdomains = std::move(subdomains)](const http::exchange_ptr& x) {
     const auto& r = x->request();
+    if (r.verb_name == "CONNECT")
+      return respond_to_connect(*x, static_cast<bool>(subdomains));
+    if (subdomains && subdomains(x))
+      return;
     const bool is_website = websites && !website_of(r).empty();
     const bool is_content = is_website || r.raw_path.starts_with("/ipfs/") || r.raw_path.starts_with("/ipns/");
     const auto allowed = http::check_guard(
         {.hosts = {}, .any_host = any_host || is_website, .origins = {}, .same_origin = !is_content}, r);
     if (!allowed)
       return x->respond(http::response::problem(allowed.error()));
-    if (!is_content || r.verb != http::method::options)
-      return routes(x);
-    http::response preflight{204, open_fields(), {}};
-    preflight.fields.add("Allow", allowed_methods);
-    preflight.fields.add("Access-Control-Max-Age", "86400");
-    x->respond(std::move(preflight));
+    if (is_content && r.verb == http::method::options)
+      return respond_to_preflight(*x);
+    routes(x);
   };
 }
 

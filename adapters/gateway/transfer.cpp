@@ -2,7 +2,6 @@
 
 #include "messages/types/user_error.hpp"
 
-#include <atomic>
 #include <utility>
 
 namespace weir::gateway {
@@ -29,15 +28,15 @@ public:
   transfer(std::shared_ptr<transfer_pool> pool, job work)
       : work{std::move(work)}, pool_{std::move(pool)}, place_{pool_->running_.insert(pool_->running_.end(), this)} {
     ++pool_->per_owner_[this->work.owner];
-    this->work.exchange->on_close([cancelled = cancelled_] { *cancelled = true; });
+    this->work.exchange->on_close([closed = this->work.closed]() mutable { closed.request_stop(); });
   }
   transfer(const transfer&) = delete;
   transfer& operator=(const transfer&) = delete;
   ~transfer() { leave_pool(); }
 
   void read_part() {
-    auto step = [source = work.source, cancelled = cancelled_](block_source& blocks) {
-      return *cancelled ? status{fail(errc::cancelled)} : source->step(blocks);
+    auto step = [source = work.source, closed = work.closed.get_token()](block_source& blocks) {
+      return closed.stop_requested() ? status{fail(errc::cancelled)} : source->step(blocks);
     };
     work.reader(std::move(step), [me = shared_from_this()](const status& outcome) { me->on_part(outcome); });
   }
@@ -75,6 +74,8 @@ private:
   void on_error(const error& why) {
     if (work.exchange->begun())
       return work.exchange->abort(); // The status is sent, so only a broken connection can tell the client.
+    if (why.code == errc::forbidden && work.source->met_denied_block())
+      return respond_error(*work.exchange, why, work.fields, 410);
     const bool not_cached = work.cached_only && why.code == errc::not_found && work.source->lacked_block();
     respond_error(*work.exchange, why, work.fields, not_cached ? 412 : 0);
   }
@@ -83,12 +84,12 @@ private:
     auto& x = *work.exchange;
     auto& plan = work.source->plan;
     auto& part = work.source->part;
+    if (plan.complete && plan.complete->status >= 400) // The error page of a website is cached like its other files.
+      plan.complete->fields.set("Cache-Control", "no-store");
     if (!plan.complete && part.last && (part.buffer.empty() || part.tail.view.empty()))
       plan.complete = {plan.head.status, std::move(plan.head.fields),
                        part.buffer.empty() ? std::move(part.tail) : http::owned_bytes{std::move(part.buffer)}};
     if (plan.complete) {
-      if (plan.complete->status >= 400)
-        plan.complete->fields.set("Cache-Control", "no-store");
       add_fields(plan.complete->fields, work.fields);
       return x.respond(*std::move(plan.complete));
     }
@@ -111,7 +112,6 @@ private:
 
   std::shared_ptr<transfer_pool> pool_;
   std::list<transfer*>::iterator place_;
-  std::shared_ptr<std::atomic<bool>> cancelled_ = std::make_shared<std::atomic<bool>>(false);
 };
 
 bool transfer_pool::make_room(const std::string& owner) {

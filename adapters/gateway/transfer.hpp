@@ -19,8 +19,9 @@ public:
     std::string owner;
     std::shared_ptr<responder> source;
     block_reader reader;
-    http::headers fields;     ///< added to every response, errors included
-    bool cached_only = false; ///< a missing block is a 412
+    http::headers fields;      ///< added to every response, errors included
+    bool cached_only = false;  ///< a missing block is a 412
+    std::stop_source closed{}; ///< is requested to stop when the client has gone
   };
 
   transfer_pool(std::size_t max_transfers, std::function<unix_ms()> clock)

@@ -71,11 +71,12 @@ status connection::fill_request(int& code) {
   auto& r = *building_;
   r.verb_name = llhttp_method_name(static_cast<llhttp_method_t>(parser_.method));
   r.verb = method_of(r.verb_name);
-  if (r.verb_name == "CONNECT") {
+  const bool is_connect = r.verb_name == "CONNECT";
+  if (is_connect && (!core_.options.passes_connect || body_length_ != 0U)) {
     code = 501;
     return fail(errc::unsupported, "The HTTP method is not supported.", r.verb_name);
   }
-  WEIR_TRY(auto parts, split_target(r.raw_target));
+  WEIR_TRY(auto parts, split_target(is_connect ? "/" : std::string_view{r.raw_target}));
   if (parts.path == "*" && r.verb != method::options)
     return fail(errc::malformed, "The request target \"*\" is allowed only with OPTIONS.");
   r.raw_path = parts.path;

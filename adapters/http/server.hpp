@@ -46,6 +46,8 @@ struct server_options {
   /// The text of the Date field; without it none is sent. Asked at most once
   /// per second of the loop's clock.
   std::function<std::string()> date;
+  /// Passes CONNECT to the handler, with the path "/". No tunnel is opened: what follows is more requests.
+  bool passes_connect = false;
 };
 
 struct bound_address {

@@ -31,7 +31,7 @@ void merge_peer(std::vector<libp2p::peer_info>& into, const libp2p::peer_info& p
 
 /// What other threads report to a fetch.
 struct fetch_news {
-  std::vector<std::string> providers;
+  std::vector<std::string> providers, local_providers; ///< the second are from sources on private networks
   std::vector<libp2p::peer_info> senders;
   std::size_t ended_lookups = 0;
   cid missing;
@@ -108,7 +108,7 @@ public:
       add_gateway(sources_.gateway, sources_.gateway_scope);
     for (const auto& peer : sources_.peers)
       add_peer(wire_.peers, peer, libp2p::fetch_request::max_peers);
-    add_origins(request_.origins, wire_.peers, libp2p::fetch_request::max_peers);
+    add_origins(request_.origins, wire_.scope, wire_.peers, libp2p::fetch_request::max_peers);
     while (!last.missing.empty()) {
       if (request_.flush)
         WEIR_CHECK(request_.flush());
@@ -138,13 +138,14 @@ private:
     libp2p::address_scope scope;
   };
 
-  void add_origins(const std::vector<std::string>& texts, std::vector<libp2p::peer_info>& peers, std::size_t max) {
+  void add_origins(const std::vector<std::string>& texts, libp2p::address_scope scope,
+                   std::vector<libp2p::peer_info>& peers, std::size_t max) {
     for (const auto& text : texts) {
       const auto parsed = origin::parse(text);
       if (parsed && parsed->peer)
         add_peer(peers, *parsed->peer, max);
       else if (parsed)
-        add_gateway(parsed->gateway, wire_.scope);
+        add_gateway(parsed->gateway, scope);
     }
   }
 
@@ -188,13 +189,35 @@ private:
 
   void start_lookup(const cid& block) {
     ++running_lookups_;
-    owner_.finder_(block, lookup_.get_token(), [inbox = inbox_](std::vector<std::string> found) {
+    owner_.finder_(block, lookup_.get_token(), [inbox = inbox_](std::vector<std::string> found, bool is_local) {
       inbox->post([&](auto& n) {
         n.ended_lookups += found.empty() ? 1 : 0;
-        found.resize(std::min(found.size(), max_unread_origins - n.providers.size()));
-        n.providers.insert(n.providers.end(), found.begin(), found.end());
+        auto& unread = is_local ? n.local_providers : n.providers;
+        found.resize(std::min(found.size(), max_unread_origins - unread.size()));
+        unread.insert(unread.end(), found.begin(), found.end());
       });
     });
+  }
+
+  /// The operator's right to private addresses does not pass to what a public router says.
+  libp2p::address_scope scope_of_provider(bool is_local) const {
+    return owner_.scope_for(request_.by_operator && is_local);
+  }
+
+  void add_providers(const std::vector<std::string>& origins, bool is_local) {
+    std::vector<libp2p::peer_info> found;
+    add_origins(origins, scope_of_provider(is_local), found, max_session_providers);
+    for (const auto& provider : found) {
+      merge_peer(providers_, provider, max_session_providers);
+      if (is_local && local_providers_.size() < max_session_providers)
+        local_providers_.insert(provider.id);
+      if (session_)
+        pass_to_session(provider);
+    }
+  }
+
+  void pass_to_session(const libp2p::peer_info& provider) const {
+    options_.bitswap->add_provider(*session_, provider, scope_of_provider(local_providers_.contains(provider.id)));
   }
 
   fetch_news receive() {
@@ -202,13 +225,8 @@ private:
     running_lookups_ -= news.ended_lookups;
     if (news.found)
       lookup_.request_stop();
-    std::vector<libp2p::peer_info> found;
-    add_origins(news.providers, found, max_session_providers);
-    for (const auto& provider : found) {
-      merge_peer(providers_, provider, max_session_providers);
-      if (session_)
-        options_.bitswap->add_provider(*session_, provider);
-    }
+    add_providers(news.local_providers, true);
+    add_providers(news.providers, false);
     if (!news.senders.empty()) // Earlier ones may have gone silent, and would delay every later block.
       sources_.peers = news.senders;
     return news;
@@ -251,7 +269,7 @@ private:
     });
     session_ = id;
     for (const auto& provider : providers_)
-      options_.bitswap->add_provider(id, provider);
+      pass_to_session(provider);
     for (;;) {
       if (stop_.stop_requested() || switching_)
         options_.bitswap->cancel(id);
@@ -280,6 +298,7 @@ private:
   libp2p::fetch_request wire_;
   std::optional<libp2p::fetch_id> session_;
   std::vector<libp2p::peer_info> providers_;
+  std::set<libp2p::peer_id> local_providers_;
   std::deque<gateway> gateways_; ///< not tried yet
   std::set<std::string> known_gateways_;
   std::string gateway_reason_;

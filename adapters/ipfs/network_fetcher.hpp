@@ -25,9 +25,10 @@ struct origin {
 };
 
 /// Looks up who has a block. It must not block. It calls `found` on any thread with origins as `origin::parse` reads
-/// them, and at the end with none. `stop` ends the lookup early.
-using provider_finder =
-    std::function<void(const cid& block, std::stop_token stop, std::function<void(std::vector<std::string>)> found)>;
+/// them, and at the end with none. `is_local` says that their source is on a private network itself, and so may name
+/// private addresses. `stop` ends the lookup early.
+using provider_finder = std::function<void(const cid& block, std::stop_token stop,
+                                           std::function<void(std::vector<std::string>, bool is_local)> found)>;
 
 struct fetcher_options {
   libp2p::host* host = nullptr; ///< both are null in a node without a swarm

@@ -45,6 +45,7 @@ status dht_source::start(libp2p::host& host, libp2p::kademlia_options options,
         dht_->bootstrap(bootstrap_peers_, on_loop<std::size_t>([this](const auto&) { (*on_joined_)(); }));
     });
   };
+  options.on_moved = options.on_first_peer;
   WEIR_TRY(dht_, libp2p::kademlia::start(host, std::move(options)));
   dht_->bootstrap(bootstrap_peers_, [](const auto&) {});
   return {};

@@ -9,16 +9,16 @@ namespace weir::routing {
 
 class dht_source : public source {
 public:
-  /// `on_joined` is called whenever an empty routing table has been filled.
+  /// `on_joined` is called whenever an empty routing table has been filled, or the host has moved to other addresses.
   dht_source(std::shared_ptr<loop::uv_loop> loop, std::function<void()> on_joined)
       : loop_{std::move(loop)}, on_joined_{std::make_shared<std::function<void()>>(std::move(on_joined))} {}
 
   /// Uses those of `bootstrap_peers` that belong to the network.
   status start(libp2p::host& host, libp2p::kademlia_options options,
                const std::vector<libp2p::peer_info>& bootstrap_peers);
-  std::uint32_t table_size() const { return static_cast<std::uint32_t>(dht_->routing_peers().size()); }
+  libp2p::kademlia_stats stats() const { return dht_->stats(); }
   /// Whether the node has peers on this network, or bootstrap peers for it.
-  bool is_in_use() const { return !bootstrap_peers_.empty() || table_size() > 0; }
+  bool is_in_use() const { return !bootstrap_peers_.empty() || stats().table_size > 0; }
 
   void providers_of(const find_providers& wanted, const callback<peer_routes>& done) override;
   void stream_providers(const cid& block, const std::stop_token& stop,

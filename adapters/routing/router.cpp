@@ -1,5 +1,6 @@
 #include "adapters/routing/router.hpp"
 
+#include "adapters/libp2p/routing/dht_addresses.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "adapters/routing/dht_source.hpp"
 #include "adapters/routing/http_source.hpp"
@@ -22,23 +23,43 @@ struct router::core {
 
   status open() {
     if (options.host != nullptr) {
-      has_public_address = std::ranges::any_of(options.host->info().addresses, [](const auto& address) {
-        return libp2p::in_scope(address, libp2p::address_scope::public_only);
-      });
-      serves_public_dht = options.dht == "server" || (options.dht == "auto" && has_public_address);
-      WEIR_TRY(public_dht, add_dht({.network = libp2p::dht_network::wan, .server = serves_public_dht}));
-      WEIR_TRY(local_dht, add_dht({.network = libp2p::dht_network::lan, .server = options.dht != "client"}));
-      if (!has_public_address && public_dht->is_in_use()) {
-        warning = "This node has no public address, so it announces nothing on the public DHT, and peers there cannot "
-                  "find its data. Forward its swarm port, and name the outside address in --swarm-announce.";
-        spdlog::warn("routing: {}", warning);
-      }
+      const bool may_serve = options.dht != "client";
+      WEIR_TRY(public_dht, add_dht({.network = libp2p::dht_network::wan,
+                                    .server = may_serve,
+                                    .needs_reachability = options.dht == "auto",
+                                    .folder = folder_of("public")}));
+      WEIR_TRY(local_dht,
+               add_dht({.network = libp2p::dht_network::lan, .server = may_serve, .folder = folder_of("local")}));
+      if (const auto problem = warning(); !problem.empty())
+        spdlog::warn("routing: {}", problem);
     }
     for (const auto& url : options.routers)
       network.push_back(make_http_source(*client, url, http_api::delegated));
     for (const auto& url : options.indexers)
       network.push_back(make_http_source(*client, url, http_api::indexer));
     names = std::make_unique<name_resolver>(*thread, network, options.names);
+    return {};
+  }
+
+  std::filesystem::path folder_of(const char* dht) const {
+    return options.dht_folder.empty() ? options.dht_folder : options.dht_folder / dht;
+  }
+
+  /// Why peers of the public network cannot find this node. Empty if no reason is known.
+  std::string warning() const {
+    if (!public_dht->is_in_use())
+      return {};
+    const auto own = options.host->own_state();
+    const auto announced = libp2p::with_addresses_in({{}, own.announced}, libp2p::address_scope::public_only).addresses;
+    const std::string fix = " Forward its swarm port or pass --port-mapping auto. An outside address that it does not "
+                            "find by itself goes in --swarm-append-announce or --swarm-announce.";
+    if (announced.empty())
+      return "This node has no public address yet, so it announces nothing on the public DHT, and peers there cannot "
+             "find its data."
+             + fix;
+    if (own.reachability == libp2p::reachability::unreachable
+        && std::ranges::none_of(announced, libp2p::has_relay_part))
+      return "Peers on the internet cannot dial this node, so they cannot fetch the data that it announces." + fix;
     return {};
   }
 
@@ -111,9 +132,21 @@ struct router::core {
   router_status describe() const {
     if (public_dht == nullptr)
       return {"off", 0, 0, options.routers, options.indexers};
-    return {serves_public_dht ? "server" : "client", public_dht->table_size(), local_dht->table_size(), options.routers,
-            options.indexers};
+    const auto figures = [](const char* name, const libp2p::kademlia_stats& s) {
+      return dht_figures{name,      s.is_server ? 1U : 0U, s.table_size,     s.running_lookups, s.record_bytes,
+                         s.lookups, s.failed_lookups,      s.requests_served};
+    };
+    const auto wan = public_dht->stats(), lan = local_dht->stats();
+    return {wan.is_server ? "server" : "client",
+            static_cast<std::uint32_t>(wan.table_size),
+            static_cast<std::uint32_t>(lan.table_size),
+            options.routers,
+            options.indexers,
+            warning(),
+            {figures("public", wan), figures("local", lan)}};
   }
+
+  bool is_local(const source& from) const { return &from == local_dht || from.is_local(); }
 
   /// Returns the origins that the pin queue understands, without this node.
   std::vector<std::string> origins_of(const peer_routes& providers) const {
@@ -138,8 +171,6 @@ struct router::core {
 
   sources network;
   dht_source *public_dht = nullptr, *local_dht = nullptr; ///< in `network`
-  bool has_public_address = false, serves_public_dht = false;
-  std::string warning; ///< constant after `open`
   std::unique_ptr<name_resolver> names;
   merged_calls<announced> announcements{max_requests};
   std::vector<caf::weak_actor_ptr> listeners;
@@ -216,21 +247,17 @@ void router::stop() {
   core_.reset();
 }
 
-const std::string& router::warning() const {
-  return core_->warning;
-}
-
 void router::find_origins(const cid& block, const std::stop_token& stop,
-                          const std::function<void(std::vector<std::string>)>& found) {
+                          const std::function<void(std::vector<std::string>, bool is_local)>& found) {
   core_->thread->wake([r = core_.get(), block, stop, found] {
-    const auto report = [r, found](const peer_routes& providers) {
-      if (auto origins = r->origins_of(providers); !origins.empty())
-        found(std::move(origins));
-    };
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
+      const auto report = [r, found, is_local = r->is_local(*from)](const peer_routes& providers) {
+        if (auto origins = r->origins_of(providers); !origins.empty())
+          found(std::move(origins), is_local);
+      };
       from->stream_providers(block, stop, report, done);
     };
-    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}); });
+    ask_all<nothing>(r->network, ask, [found](const auto&) { found({}, false); });
   });
 }
 
@@ -239,12 +266,14 @@ void router::find_addresses(const libp2p::peer_id& peer,
   core_->thread->wake([r = core_.get(), peer, found] {
     const auto is_answered = std::make_shared<bool>(false);
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
-      from->addresses_of(peer.ipns_name(), [peer, found, is_answered, done](const result<peer_routes>& routes) {
+      const auto scope = r->is_local(*from) ? libp2p::address_scope::any : libp2p::address_scope::public_only;
+      from->addresses_of(peer.ipns_name(), [peer, scope, found, is_answered, done](const result<peer_routes>& routes) {
         libp2p::peer_info dialable{peer, {}};
         for (const auto& route : routes.value_or({}))
           for (const auto& text : route.addresses)
-            if (const auto address = libp2p::multiaddr::parse(text);
-                address && route.id == peer.text() && libp2p::is_dialable(*address))
+            if (const auto address = libp2p::multiaddr::parse(text); address && route.id == peer.text()
+                                                                     && libp2p::is_dialable(*address)
+                                                                     && libp2p::in_scope(*address, scope))
               dialable.add(*address);
         if (!dialable.addresses.empty() && !std::exchange(*is_answered, true))
           found(dialable.addresses);

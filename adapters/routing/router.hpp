@@ -1,8 +1,10 @@
 #pragma once
 // Runs the router actor of messages/actors/routing.hpp on a loop thread of its own. It asks all sources at once: the
-// public and the local DHT, delegated routers and IPNI indexers. Nothing survives a restart.
+// public and the local DHT, delegated routers and IPNI indexers. Only the DHTs' records survive a restart.
 #include "adapters/libp2p/host/host.hpp"
 #include "adapters/routing/name_resolver.hpp"
+
+#include <filesystem>
 
 #include <caf/fwd.hpp>
 
@@ -10,11 +12,12 @@ namespace weir::routing {
 
 struct router_options {
   libp2p::host* host = nullptr; ///< null: no DHT. It outlives `stop`.
-  /// "client", "server" or "auto", which serves the public DHT only on a host that has a public address.
+  /// "client", "server" or "auto", which serves the public DHT only while the host is reachable.
   std::string dht = "auto";
   std::vector<libp2p::peer_info> bootstrap_peers;
   std::vector<std::string> routers, indexers; ///< base URLs
   resolver_options names;
+  std::filesystem::path dht_folder{}; ///< for the records of the DHTs; without one they are kept in memory
 };
 
 class router {
@@ -28,13 +31,12 @@ public:
   void stop();
 
   const router_actor& actor() const { return actor_; }
-  /// Why peers of the public network cannot find this node. Empty if no reason is known.
-  const std::string& warning() const;
   /// Calls `found` on the router's thread as other providers arrive, with addresses that end in /p2p/ID or /http, and
-  /// at the end with none. Any thread may call it.
+  /// at the end with none. `is_local` is that of their source. Any thread may call it.
   void find_origins(const cid& block, const std::stop_token& stop,
-                    const std::function<void(std::vector<std::string>)>& found);
-  /// A `libp2p::peer_finder`. It takes the first source that has a TCP address.
+                    const std::function<void(std::vector<std::string>, bool is_local)>& found);
+  /// A `libp2p::peer_finder`. It takes the first source that has a TCP address, and private ones only from a local
+  /// source.
   void find_addresses(const libp2p::peer_id& peer, const std::function<void(std::vector<libp2p::multiaddr>)>& found);
 
   struct core;

@@ -16,6 +16,8 @@ using callback = std::function<void(const result<T>&)>;
 class source {
 public:
   virtual ~source() = default;
+  /// Whether it is on a private network, so that the private addresses that it names may be dialed.
+  virtual bool is_local() const { return false; }
   virtual void providers_of(const find_providers& wanted, const callback<peer_routes>& done) = 0;
   /// Passes providers to `found` as they arrive. They may lack addresses.
   virtual void stream_providers(const cid& block, const std::stop_token& /* stop */,

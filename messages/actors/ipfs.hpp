@@ -1,16 +1,9 @@
 #pragma once
-// Public roots and the pin queue, implemented in actors/ipfs.
+// The messages of the pin queue, which is implemented in actors/ipfs.
 #include "messages/actors/content.hpp"
 #include "messages/actors/store.hpp"
 
 namespace weir {
-
-/// Makes a content or a pin public.
-struct publish_root {
-  weir::cid cid;
-  owner_id owner;     ///< of the content, or of the pin as `pins_as` names it
-  content_id content; ///< empty for the owner's pin
-};
 
 /// Returns one block that the owner may read here, or else from the network. Nothing is stored.
 struct fetch_block {
@@ -36,17 +29,12 @@ struct add_fetched_pin {
 } // namespace weir
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_ipfs, WEIR_TYPE_IDS(40))
-WEIR_OWN_MESSAGE(weir_ipfs, (weir::publish_root))
 WEIR_OWN_MESSAGE(weir_ipfs, (weir::fetch_block))
 WEIR_OWN_MESSAGE(weir_ipfs, (weir::add_user_pin))
 WEIR_OWN_MESSAGE(weir_ipfs, (weir::add_fetched_pin))
 CAF_END_TYPE_ID_BLOCK(weir_ipfs)
 
 namespace weir {
-
-/// Answers when the record is committed and peers can get every block. Errors: not_found (no such content or pin),
-/// precondition (the content is not local).
-using public_indexer_actor = caf::typed_actor<caf::replies_to<publish_root>::with<nothing>>;
 
 /// Implemented by the keeper. The errors are those of `add_pin`.
 using pin_adder_actor =

@@ -72,10 +72,18 @@ struct watch_joins {
 };
 
 struct get_status {};
+struct dht_figures {
+  std::string name; ///< "public" or "local"
+  std::uint64_t is_server = 0, table_size = 0, running_lookups = 0, record_bytes = 0;
+  std::uint64_t lookups = 0, failed_lookups = 0, requests_served = 0;
+};
+
 struct router_status {
   std::string dht; ///< "off", "client" or "server": the role in the public DHT
   std::uint32_t public_peers = 0, local_peers = 0;
   std::vector<std::string> routers, indexers;
+  std::string warning{}; ///< why peers of the public network cannot find the node, or empty
+  std::vector<dht_figures> dhts{};
 };
 
 } // namespace weir::routing

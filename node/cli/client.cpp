@@ -134,6 +134,13 @@ result<json::value> client::send(const std::string& verb, const std::string& pat
   return unknown ? attempt() : std::move(first);
 }
 
+result<json::value> client::post(const std::string& path, bytes body) {
+  auto r = impl_->request("POST", root_ + path);
+  r.fields.add("Content-Type", "application/octet-stream");
+  r.body = std::move(body);
+  return impl_->answer(std::move(r), base_);
+}
+
 result<json::value> client::put(const std::string& path, std::optional<std::uint64_t> length,
                                 const byte_source& source) {
   auto r = impl_->request("PUT", root_ + path);

@@ -44,6 +44,8 @@ public:
   /// `body` is JSON; empty for none. Sent with an idempotency key, and once
   /// more when it is not known whether it arrived.
   result<json::value> send(const std::string& verb, const std::string& path, const std::string& body = {});
+  /// Posts bytes, once and without an idempotency key.
+  result<json::value> post(const std::string& path, bytes body);
   /// Without a length the body goes in chunks.
   result<json::value> put(const std::string& path, std::optional<std::uint64_t> length, const byte_source& source);
   /// Where the node gives ranges, an answer that breaks off goes on behind what

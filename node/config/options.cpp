@@ -2,6 +2,8 @@
 
 #include "node/config/cluster_settings.hpp"
 #include "node/config/job_settings.hpp"
+#include "node/config/reachability_settings.hpp"
+#include "node/config/serving_settings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,7 +47,9 @@ status check_options(const node_options& o) {
                 o.rpc);
   if (o.swarm.empty() && !(o.bootstrap.empty() && o.swarm_announce.empty() && o.allow_peers.empty()))
     return fail(errc::usage, "--bootstrap, --swarm-announce and --allow-peers need --swarm.");
+  WEIR_CHECK(check_reachability_settings(o));
   WEIR_CHECK(check_cluster_settings(o));
+  WEIR_CHECK(check_serving_settings(o));
   if (!o.chain_token_file.empty() && o.chain.empty())
     return fail(errc::usage, "--chain-token-file needs --chain.");
   if (o.hot_layer != built_in_layer && !o.hot_layers.contains(o.hot_layer))

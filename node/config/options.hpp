@@ -73,6 +73,14 @@ struct node_options {
   std::string dnslink;         ///< DOMAIN=PATH, separated by commas
   std::string dns_server;      ///< IPV4:PORT for DNSLink lookups; empty is the system's resolver
 
+  std::vector<std::string> gateway_domains;   ///< of the subdomain gateway, in lower case
+  bool gateway_fetch = false;                 ///< the gateway fetches the CIDs that the node does not keep
+  std::uint64_t gateway_cache = 256 << 20;    ///< bytes of memory for the blocks that it has fetched
+  std::vector<std::string> kubo_origins;      ///< of the web pages that may call Kubo's RPC
+  std::string denylist;                       ///< file with the CIDs that are not served
+  std::string provide = "files";              ///< files | roots: what is announced
+  std::uint64_t auto_retrieve_rate = 8 << 20; ///< bytes per second that are retrieved for peers; 0: none
+
   std::vector<std::string> swarm;            ///< listen multiaddrs of the libp2p host; empty: no host
   std::vector<std::string> swarm_announce;   ///< told to peers instead
   std::string swarm_security = "both";       ///< tls | noise | both
@@ -84,6 +92,11 @@ struct node_options {
   std::uint64_t fetch_timeout_s = 60;        ///< without a new block
   std::uint64_t max_fetch_size = 1ull << 40; ///< bytes of one fetched DAG
   bool private_origins = false;              ///< users' fetches may dial private addresses
+
+  std::vector<std::string> swarm_append_announce; ///< told to peers besides the other addresses
+  std::vector<std::string> swarm_no_announce;     ///< IP ranges
+  std::string swarm_reachability = "auto";        ///< auto | public | private
+  std::string port_mapping = "off";               ///< off | auto | upnp | natpmp
 
   cluster::cluster_settings cluster;
   version_options versions;

@@ -25,8 +25,7 @@ status into_dns_server(std::string& value, const std::string& text) {
 }
 
 std::map<std::string, std::string> routing_settings_in_force(const node_options& options) {
-  return {{"gateway-public", options.gateway_public ? "true" : "false"},
-          {"dht", options.dht},
+  return {{"dht", options.dht},
           {"routers", options.routers},
           {"ipni", options.ipni},
           {"dnslink", options.dnslink},

@@ -7,7 +7,9 @@
 #include "node/config/cluster_settings.hpp"
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
+#include "node/config/reachability_settings.hpp"
 #include "node/config/routing_settings.hpp"
+#include "node/config/serving_settings.hpp"
 #include "node/config/singularity.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
@@ -96,8 +98,6 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_http_url(o.gateway_url, t.substr(0, t.find_last_not_of('/') + 1)); }},
     {"auth-url", "URL", "check users' tokens at this `weir auth-server`", "none",
      [](node_options& o, text t) { return into_auth_url(o.auth_url, t); }},
-    {"kubo-api", "HOST:PORT", "listen address of Kubo's RPC API, for IPFS programs", "off",
-     [](node_options& o, text t) { return into_address(o.kubo_api, t); }},
     {"s3", "HOST:PORT", "listen address of the S3 API", "off",
      [](node_options& o, text t) { return t.empty() ? (o.s3.clear(), status{}) : into_address(o.s3, t); }},
     {"s3-domain", "DOMAIN", "let the host name BUCKET.DOMAIN select an S3 bucket", "none",
@@ -115,14 +115,9 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) {
        return into_http_url(o.public_url, t.substr(0, t.find_last_not_of('/') + 1)); // a path is put behind it
      }},
-    {"swarm", "MULTIADDR,…", "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001",
+    {"swarm", "MULTIADDR,…",
+     "listen addresses of the IPFS (libp2p) host, as in /ip4/0.0.0.0/tcp/4001,/ip4/0.0.0.0/udp/4001/quic-v1",
      "none, so the node has no peers", [](node_options& o, text t) { return into_listen_addresses(o.swarm, t); }},
-    {"swarm-announce", "MULTIADDR,…", "addresses at which peers reach --swarm", "its listen addresses",
-     [](node_options& o, text t) { return into_multiaddrs(o.swarm_announce, t); }},
-    {"swarm-security", "tls|noise|both", "security protocols of the swarm", "both",
-     [](node_options& o, text t) { return into_choice(o.swarm_security, t, {"tls", "noise", "both"}); }},
-    {"swarm-connections", "NUMBER", "maximum connections to peers", "512",
-     [](node_options& o, text t) { return into_number_between(o.swarm_connections, t, 1, 100'000); }},
     {"bootstrap", "MULTIADDR,…", "peers through which the node joins a network; `public` is the public IPFS network",
      "none", [](node_options& o, text t) { return into_bootstrap_peers(o.bootstrap, t); }},
     {"share", "public|all", "blocks that every peer may fetch: those below public roots, or all as Kubo does", "public",
@@ -151,8 +146,6 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_dnslink_map(o.dnslink, t); }},
     {"dns-server", "IPV4:PORT", "DNS server for DNSLink lookups", "the system's",
      [](node_options& o, text t) { return into_dns_server(o.dns_server, t); }},
-    {"gateway-public", "", "serve public data and DNSLink websites on --gateway without a token", "off",
-     [](node_options& o, text t) { return into_switch(o.gateway_public, t); }},
     {"cluster", "", "make this data folder, with all its data, the first member of a cluster", "off",
      [](node_options& o, text t) { return into_switch(o.cluster.create, t); }},
     {"join", "TOKEN", "join a cluster with a token from `weir cluster invite`; the data folder must be new", "none",
@@ -301,7 +294,8 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  return all_settings;
+  static const auto all = with_reachability_settings(with_serving_settings(all_settings));
+  return all;
 }
 
 std::string setting_help(const setting& s) {
@@ -318,7 +312,7 @@ status apply_setting(node_options& into, std::string_view name, const std::strin
     return apply_scheduler(into.schedulers, name.substr(dot + 1), value);
   else if (dot != name.npos && name.substr(0, dot) == "jobs")
     return apply_job(into.jobs, name.substr(dot + 1), value);
-  for (const auto& s : all_settings) {
+  for (const auto& s : settings()) {
     if (s.name == name) {
       auto done = s.apply(into, value);
       if (done)
@@ -340,8 +334,10 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   for (const auto& [key, value] : o.jobs)
     out.emplace("jobs." + key, value);
   out.merge(swarm_settings_in_force(o));
+  out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(routing_settings_in_force(o));
+  out.merge(serving_settings_in_force(o));
   out.merge(version_settings_in_force(o));
   out.merge(singularity_settings_in_force(o));
   out.merge(std::map<std::string, std::string>{
@@ -350,7 +346,6 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"gateway", o.gateway},
       {"gateway-url", o.gateway_url},
       {"auth-url", o.auth_url},
-      {"kubo-api", o.kubo_api},
       {"pieces", o.pieces},
       {"s3", o.s3},
       {"s3-domain", o.s3_domain},

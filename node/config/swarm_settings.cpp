@@ -1,7 +1,8 @@
 #include "node/config/swarm_settings.hpp"
 
 #include "adapters/ipfs/network_fetcher.hpp"
-#include "adapters/libp2p/core/address.hpp"
+#include "adapters/libp2p/core/transport_address.hpp"
+#include "adapters/libp2p/host/resolver.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 
@@ -23,10 +24,12 @@ status into_checked_list(std::vector<std::string>& list, const std::string& text
 status into_listen_addresses(std::vector<std::string>& list, const std::string& text) {
   auto is_valid = [](const std::string& item) {
     const auto address = libp2p::multiaddr::parse(item);
-    return address && libp2p::to_socket_address(*address);
+    return address && libp2p::endpoint_of(*address);
   };
-  return into_checked_list(list, text, is_valid,
-                           "The address must be a TCP multiaddr, as in /ip4/0.0.0.0/tcp/4001 or /ip6/::/tcp/4001.");
+  return into_checked_list(
+      list, text, is_valid,
+      "The address must be a TCP multiaddr, as in /ip4/0.0.0.0/tcp/4001 or /ip6/::/tcp/4001, or one of "
+      "QUIC or WebSocket, as in /ip4/0.0.0.0/udp/4001/quic-v1 or /ip4/0.0.0.0/tcp/4002/ws.");
 }
 
 status into_multiaddrs(std::vector<std::string>& list, const std::string& text) {
@@ -38,9 +41,12 @@ status into_multiaddrs(std::vector<std::string>& list, const std::string& text) 
 }
 
 status into_bootstrap_peers(std::vector<std::string>& list, const std::string& text) {
-  return into_checked_list(
-      list, text, [](const std::string& item) { return item == "public" || libp2p::peer_info::parse(item); },
-      "A bootstrap peer must be `public` or a multiaddr that ends in /p2p/ID.");
+  auto is_valid = [](const std::string& item) {
+    return item == "public" || libp2p::peer_info::parse(item)
+           || libp2p::is_peer_list(libp2p::multiaddr::parse(item).value_or({}));
+  };
+  return into_checked_list(list, text, is_valid,
+                           "A bootstrap peer must be `public` or a multiaddr that ends in /p2p/ID, or /dnsaddr/HOST.");
 }
 
 status into_peer_ids(std::vector<std::string>& list, const std::string& text) {
@@ -70,7 +76,6 @@ status into_number_between(std::uint64_t& value, const std::string& text, std::u
 
 std::map<std::string, std::string> swarm_settings_in_force(const node_options& o) {
   return {{"swarm", join_with(o.swarm, ",")},
-          {"swarm-announce", join_with(o.swarm_announce, ",")},
           {"swarm-security", o.swarm_security},
           {"swarm-connections", std::to_string(o.swarm_connections)},
           {"bootstrap", join_with(o.bootstrap, ",")},

@@ -42,6 +42,7 @@ result<http::bound_address> door::listen(loop::uv_loop& loop, const std::string&
   o.name = name;
   o.date = current_http_date;
   o.drain_timeout = drain_time;
+  o.passes_connect = name == "gateway";
   server_ = std::make_unique<http::server>(loop, std::move(o),
                                            [current = handler_](http::exchange_ptr x) { (*current)(std::move(x)); });
   return server_->listen();

@@ -46,6 +46,8 @@ routing_runtime::routing_runtime(api::ipfs_services& ipfs) : ipfs_{ipfs} {}
 
 routing_runtime::~routing_runtime() {
   ipfs_.fetcher->set_provider_finder({});
+  if (ipfs_.gateway_fetcher)
+    ipfs_.gateway_fetcher->set_provider_finder({});
   if (ipfs_.host)
     ipfs_.host->set_peer_finder({});
   services->parts.router = routing::router_actor{}; // the actor system waits for every handle
@@ -58,9 +60,12 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
                                                                 const std::string& devnet_url) {
   WEIR_TRY(auto settings, router_settings(options, ipfs, devnet_url));
   settings.names.records = std::move(records);
+  settings.dht_folder = data / "dht";
   auto started = std::make_unique<routing_runtime>(ipfs);
   auto& [parts, keys] = *started->services;
   parts.announces_roots = settings.host != nullptr;
+  parts.announces_files = options.provide == "files";
+  parts.is_denied = [&ipfs](const cid& block) { return ipfs.denied.contains(block); };
   parts.announces_names = parts.announces_roots || !settings.routers.empty();
   keys = std::make_shared<routing::keyring>(data / "ipns", ipfs.identity_file);
   parts.sign = std::bind_front(&routing::keyring::sign, keys);
@@ -75,8 +80,9 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
                  .read_record = routing::read_record};
   WEIR_TRY(started->router_, routing::router::start(system, std::move(settings)));
   parts.router = started->router_->actor();
-  parts.warning = started->router_->warning();
-  ipfs.fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));
+  for (const auto& fetcher : {ipfs.fetcher, ipfs.gateway_fetcher})
+    if (fetcher)
+      fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));
   if (ipfs.host)
     ipfs.host->set_peer_finder(std::bind_front(&routing::router::find_addresses, started->router_.get()));
   return started;

@@ -154,6 +154,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.world = world;
   parts.ipfs_network = ipfs->fetcher;
   parts.swarm = ipfs;
+  parts.retrievals = ipfs->retrievals;
   parts.routing = routing->services->parts;
   parts.cluster = member ? member->context() : nullptr;
   parts.datasets = datasets;
@@ -229,6 +230,8 @@ void runtime::stop() {
     i.programs->stop();
   if (i.doors)
     i.doors->close_doors();
+  if (i.ipfs && i.ipfs->gateway_fetcher) // Its fetches hold threads of the pool.
+    i.ipfs->gateway_fetcher->stop();
   if (i.domain.supervisor) {
     weir::stop(i.domain);
     i.datasets->cancel();

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds bookworm-backports, which has libraft 0.22, on the Debian mirror that this machine uses. Run it as root.
+# Adds bookworm-backports, which has libraft 0.22 and ngtcp2 1.11, on the Debian mirror that this machine uses. Run it as root.
 # apt takes a package from there only on request, or if Debian 12 lacks it. On other releases it only updates the lists.
 set -euo pipefail
 

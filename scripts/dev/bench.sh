@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; recovery: 100,000 entries from the catalog
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; recovery: 100,000 entries from the catalog
 dev_bench() {
   case "${1:-}" in
     http)
@@ -33,6 +33,10 @@ dev_bench() {
       install_missing nginx-light wrk
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/ipfs_bench.py "${@:2}"
+      ;;
+    swarm)
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/swarm_bench.py "${@:2}"
       ;;
     cluster)
       install_missing wrk

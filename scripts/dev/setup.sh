@@ -2,7 +2,8 @@
 apt_packages="g++ cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
   clang-format-14 libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev node-llhttp libcurl4-openssl-dev zlib1g-dev
-  libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev"
+  libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev
+  libminiupnpc-dev libnatpmp-dev libgnutls28-dev"
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -29,10 +30,21 @@ install_libraft() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$package" >/dev/null
 }
 
+# The same holds for ngtcp2 1.11. Debian 12's own version has another API.
+install_ngtcp2() {
+  pkg-config --exists 'libngtcp2 >= 1.11' 'libngtcp2_crypto_gnutls >= 1.11' && return 0
+  local packages=(libngtcp2-dev libngtcp2-crypto-gnutls-dev)
+  grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && packages=("${packages[@]/%//bookworm-backports}")
+  echo "installing: ${packages[*]}"
+  as_root scripts/debian/enable-backports.sh
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+}
+
 dev_setup() {
   # shellcheck disable=SC2086
   install_missing $apt_packages
   install_libraft
+  install_ngtcp2
   # A nodejs that is not Debian's conflicts with Debian's npm package.
   command -v node >/dev/null && command -v npm >/dev/null || install_missing nodejs npm
 }

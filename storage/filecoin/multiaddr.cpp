@@ -1,6 +1,7 @@
 #include "storage/filecoin/multiaddr.hpp"
 
 #include "messages/types/cid.hpp"
+#include "messages/types/text.hpp"
 #include "messages/types/varint.hpp"
 
 #include <algorithm>
@@ -15,10 +16,12 @@ namespace {
 
 constexpr std::uint64_t ip4 = 0x04, tcp = 0x06, ip6 = 0x29, dns = 0x35, dns4 = 0x36, dns6 = 0x37, dnsaddr = 0x38,
                         udp = 0x0111, p2p_circuit = 0x0122, p2p = 0x01a5, https = 0x01bb, tls = 0x01c0, quic = 0x01cc,
-                        quic_v1 = 0x01cd, ws = 0x01dd, wss = 0x01de, http = 0x01e0;
+                        quic_v1 = 0x01cd, ws = 0x01dd, wss = 0x01de, http = 0x01e0, http_path = 0x01e1;
+
+constexpr std::size_t max_http_path = 128;
 
 /// What follows a part's code.
-enum class kind { nothing, v4, v6, port, host, peer };
+enum class kind { nothing, v4, v6, port, host, peer, path };
 
 struct protocol {
   std::uint64_t code;
@@ -40,6 +43,7 @@ constexpr std::array protocols{
     protocol{wss, "wss", kind::nothing},
     protocol{http, "http", kind::nothing},
     protocol{https, "https", kind::nothing},
+    protocol{http_path, "http-path", kind::path},
     protocol{quic, "quic", kind::nothing},
     protocol{quic_v1, "quic-v1", kind::nothing},
     protocol{p2p_circuit, "p2p-circuit", kind::nothing},
@@ -93,6 +97,52 @@ bytes with_length(bytes_view data) {
   return out;
 }
 
+bool is_unreserved_in_url(char c) {
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '_' || c == '.'
+         || c == '~';
+}
+
+/// The text form of /http-path is that of a URL's query: percent escapes, and '+' for a space.
+std::string escape_http_path(std::string_view path) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : path) {
+    const auto byte = static_cast<std::uint8_t>(c);
+    if (is_unreserved_in_url(c) || c == ' ')
+      out += c == ' ' ? '+' : c;
+    else
+      out += {'%', digits[byte >> 4], digits[byte & 15]};
+  }
+  return out;
+}
+
+result<std::string> unescape_http_path(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    auto byte = static_cast<std::uint8_t>(text[i] == '+' ? ' ' : text[i]);
+    if (text[i] == '%') {
+      const auto* digits = text.data() + i + 1;
+      if (text.size() - i < 3 || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
+        return fail(errc::malformed, "The HTTP path has an invalid percent escape.", std::string{text});
+      i += 2;
+    }
+    out += static_cast<char>(byte);
+  }
+  return out;
+}
+
+/// The path as it follows a URL's port: empty, or with a slash before each segment. Nothing if a segment is "." or
+/// "..", or has a character that a URL would have to escape.
+std::optional<std::string> url_path_of(std::string_view escaped) {
+  std::string out;
+  for (const auto& segment : split_at(unescape_http_path(escaped).value_or(".."), '/')) {
+    if (segment == "." || segment == ".." || !std::all_of(segment.begin(), segment.end(), is_unreserved_in_url))
+      return std::nullopt;
+    out += segment.empty() ? "" : "/" + segment;
+  }
+  return out;
+}
+
 /// The bytes that follow the code.
 result<bytes> encode_value(kind what, const std::string& text) {
   switch (what) {
@@ -111,6 +161,10 @@ result<bytes> encode_value(kind what, const std::string& text) {
   case kind::peer: {
     WEIR_TRY(auto hash, parse_peer_id(text));
     return with_length(hash);
+  }
+  case kind::path: {
+    WEIR_TRY(auto path, unescape_http_path(text));
+    return with_length(as_bytes(path));
   }
   }
   return bytes{};
@@ -136,6 +190,10 @@ result<std::string> decode_value(kind what, bytes_view data) {
     WEIR_TRY(auto checked, parse_peer_id(text));
     return text;
   }
+  case kind::path:
+    if (data.empty() || data.size() > max_http_path)
+      return fail(errc::malformed, "The HTTP path must have between 1 and 128 bytes.", std::to_string(data.size()));
+    return escape_http_path(as_text(data));
   }
   return std::string{};
 }
@@ -261,10 +319,11 @@ result<std::string> multiaddr::base_url() const {
     secure = true;
   else if (at(i) != http && at(i) != ws)
     return refused();
-  if (i + 1 < parts_.size() && (at(i + 1) != p2p || i + 2 < parts_.size()))
+  const auto path = at(i + 1) == http_path ? url_path_of(parts_[++i].value) : std::string{};
+  if (!path || (i + 1 < parts_.size() && (at(i + 1) != p2p || i + 2 < parts_.size())))
     return refused();
   auto host = at(0) == ip6 ? "[" + parts_[0].value + "]" : parts_[0].value;
-  return (secure ? "https://" : "http://") + host + ":" + (has_port ? parts_[1].value : secure ? "443" : "80");
+  return (secure ? "https://" : "http://") + host + ":" + (has_port ? parts_[1].value : secure ? "443" : "80") + *path;
 }
 
 result<std::vector<std::string>> base_urls(const std::vector<std::string>& multiaddrs) {

@@ -1,9 +1,9 @@
 #pragma once
 // Multiaddresses (https://github.com/multiformats/multiaddr): how providers
 // say on chain where they can be reached. Known parts: ip4, ip6, dns, dns4,
-// dns6, dnsaddr, tcp, udp, tls, ws, wss, http, https, quic, quic-v1, p2p,
-// p2p-circuit. One with another part is errc::unsupported: skip that address,
-// not the provider.
+// dns6, dnsaddr, tcp, udp, tls, ws, wss, http, https, http-path, quic, quic-v1,
+// p2p, p2p-circuit. One with another part is errc::unsupported: skip that
+// address, not the provider.
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
 
@@ -33,7 +33,7 @@ public:
 
   /// "https://example.com:443", without a slash at the end: http and ws give
   /// http, https, wss and either behind tls give https. errc::unsupported when
-  /// no HTTP is spoken there.
+  /// no HTTP is spoken there. An /http-path follows the port.
   result<std::string> base_url() const;
 
   friend bool operator==(const multiaddr&, const multiaddr&) = default;

@@ -117,7 +117,8 @@ GUIDES = {
         node="--devnet --config ~/schedulers.toml", setup=["weir ffs create team-a"], values={"ID": "team-a"}),
     "ipfs-tools.md": Guide(node=None, values={"DIR": "~/weir", "tcp/4001": "tcp/0"}),
     "ipfs.md": Guide(
-        node=None, values={"0.0.0.0/tcp/4001 --bootstrap public": "127.0.0.1/tcp/0", "bafy…": printed(A_CID)}),
+        node=None, values={"0.0.0.0/tcp/4001": "127.0.0.1/tcp/0", "0.0.0.0/udp/4001/quic-v1 --bootstrap public": "127.0.0.1/udp/0/quic-v1",
+                           "bafy…": printed(A_CID)}),
     "jobs.md": Guide(values={"/mnt/backup/weir": "~/backups", "log site": "log gc"}),
     "names.md": Guide(),
     "operating.md": Guide(before={"weir store check --data": stop_node}),

@@ -87,7 +87,7 @@ def the_pinning_service_keeps_the_origins_that_it_can_dial(folder: pathlib.Path)
     (folder / "file").write_bytes(b"from a node with many addresses")
     with swarm_node(folder / "holder", "--dht", "off") as holder, swarm_node(folder / "node", "--private-origins") as node:
         root = holder("add", folder / "file", "--public")[0]["cid"]
-        origins = [f"/ip4/127.0.0.1/udp/{port}/quic-v1/p2p/{holder.id}" for port in range(1, 50)] + [holder.address]
+        origins = [f"/ip4/127.0.0.1/udp/{port}/quic/p2p/{holder.id}" for port in range(1, 50)] + [holder.address]
         token = node.api.post("/api/v1/tokens", {"name": "laptop"})["token"]
         request = urllib.request.Request(f"{node.api.base}/pinning/pins", json.dumps({"cid": root, "origins": origins}).encode(),
                                          {"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
@@ -136,6 +136,8 @@ def a_node_without_a_public_address_says_so(folder: pathlib.Path) -> None:
     with swarm_node(folder / "hub") as hub:
         hub("add", folder / "file", "--public")
         wait_until(hub.process, "the failure is shown", lambda: hub.api.get("/api/v1/routing")["rootsFailed"] == 1)
+        wait_until(hub.process, "the failure is counted",
+                   lambda: b'weir_announcements{state="failed"} 1' in hub.api.request("GET", "/metrics", raw=True))
         check("warning" not in hub.api.get("/api/v1/routing"), "a private network needs no public address")
         # A name may lead to the public network.
         with swarm_node(folder / "node", "--bootstrap", hub.address.replace("/ip4/127.0.0.1", "/dns4/localhost")) as node:

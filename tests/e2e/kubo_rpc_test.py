@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Kubo's RPC on --kubo-api, as an HTTP client sees it. tests/interop/ipfs_tools_test.py runs the real programs."""
+import email.message
 import io
 import json
 import pathlib
@@ -12,6 +13,7 @@ from typing import Any
 
 from harness import DEADLINE, check, run_tests
 from ipld import RAW, block, car, directory, read_blocks, text
+from routing_test import wait_until
 from swarm import SwarmNode, swarm_node
 
 HELLO = "Qmf412jQZiuVUtdgnB36FXFX7xg5V6KEbSJ4dpQuhkLyfD"  # "hello world", as Kubo adds it
@@ -138,10 +140,39 @@ def names(rpc: Rpc) -> None:
     rpc.refused(400, "name/publish", HELLO, lifetime="soon")
 
 
+def keys(rpc: Rpc) -> None:
+    made = rpc("key/gen", "blog")[0]
+    same([key["Name"] for key in rpc("key/ls")[0]["Keys"]], ["self", "blog"])
+    same(rpc("key/list", ipns_base="b58mh")[0]["Keys"][0]["Id"], rpc("id")[0]["ID"])
+    same(rpc("id", peerid_base="k")[0]["ID"], rpc("key/list")[0]["Keys"][0]["Id"])
+    exported = {form: rpc.raw("key/export", "blog", format=form) for form in ("libp2p-protobuf-cleartext", "pem-pkcs8-cleartext")}
+    rpc.refused(500, "key/rm", "blog", "unknown")
+    for form, secret in exported.items():
+        same(rpc("key/rm", "blog"), [{"Keys": [made]}])
+        same(rpc("key/import", "blog", files={"": secret}, format=form), [made])
+    same(rpc("name/publish", HELLO, key="blog", resolve=True)[0]["Name"], made["Id"])
+    rpc.refused(500, "name/publish", HELLO + "/none", key="blog", resolve=True)
+    rpc.refused(400, "key/import", "other", files={"": b"no key"})
+    rpc.refused(400, "key/gen", "other", type="rsa")
+    rpc.refused(400, "key/gen", "other", ipns_base="nonsense")
+    rpc.refused(400, "key/export", "self")
+    same(len(rpc("key/ls")[0]["Keys"]), 2)
+
+
+def files_stat(rpc: Rpc) -> None:
+    same(rpc("files/stat", "/ipfs/" + HELLO), [{"Hash": HELLO, "Size": 11, "CumulativeSize": 19, "Blocks": 0, "Type": "file"}])
+    top = rpc("add", files={"top": None, "top/a": b"hello world"})[-1]
+    same(rpc("files/stat", "/ipfs/" + top["Hash"]),
+         [{"Hash": top["Hash"], "Size": 0, "CumulativeSize": int(top["Size"]), "Blocks": 1, "Type": "directory"}])
+    rpc.refused(500, "files/stat", "/")
+    rpc.refused(400, "files/stat", "/ipfs/" + HELLO, with_local=True)
+
+
 def bad_requests(rpc: Rpc) -> None:
     rpc.refused(404, "files/ls")
     rpc.refused(404, "refs/local")
     rpc.refused(405, "version", method="GET")
+    rpc.refused(400, "version", encoding="xml")
     rpc.refused(400, "cat")
     rpc.refused(400, "cat", "nonsense")
     rpc.refused(400, "cat", HELLO, offset=-1)
@@ -176,6 +207,8 @@ def commands_on_one_node(folder: pathlib.Path) -> None:
         files_and_pins(rpc)
         blocks_and_dags(rpc)
         names(rpc)
+        keys(rpc)
+        files_stat(rpc)
         bad_requests(rpc)
         same(node.api.get("/api/v1/contents")["items"], [])  # so no deals
         access_rules(node)
@@ -196,9 +229,35 @@ def peers_get_what_was_added(folder: pathlib.Path) -> None:
         same(b.raw("cat", unpinned), LARGE[-600_000:])
         same(b("pin/add", pinned, progress=True)[-1], {"Pins": [pinned]})
         same(b.raw("cat", pinned, offline=True), LARGE[:600_000])
+        for node in (first, second):
+            wait_until(node.process, "the peer has joined", lambda api=node.api: api.get("/api/v1/routing")["localPeers"])
+        wait_until(first.process, "the root is announced",
+                   lambda: [event["Responses"][0]["ID"] for event in b("routing/findprovs", pinned)].count(peer["ID"]) == 1)
+        same(a("routing/provide", pinned), [])
+        a.refused(500, "routing/provide", first.api.upload("secret", {"": b"private bytes"})["cid"])
+        [found] = b("routing/findpeer", peer["ID"])
+        same((found["Type"], found["Responses"][0]["ID"]), (2, peer["ID"]))
+        b.refused(400, "routing/findpeer", peer["ID"], offline=True)
         b("swarm/peering/add", peer["Addresses"][0])
         same([each["ID"] for each in b("swarm/peering/ls")[0]["Peers"]], [peer["ID"]])
 
 
+def allowed_pages_may_call(folder: pathlib.Path) -> None:
+    page = "https://app.example"
+    with swarm_node(folder / "node", *LISTENER, "--kubo-origins", page, swarm=False) as node:
+        def headers_of(method: str, command: str) -> email.message.Message:
+            request = urllib.request.Request(f"{Rpc(node).base}/api/v0/{command}", None,
+                                             {"Origin": page, "Sec-Fetch-Site": "cross-site"}, method=method)
+            with urllib.request.urlopen(request, timeout=DEADLINE) as response:
+                return response.headers
+
+        same(headers_of("OPTIONS", "add")["Access-Control-Allow-Methods"], "POST")
+        headers = headers_of("POST", "version?colour=red")
+        same((headers["Access-Control-Allow-Origin"], headers["Warning"]), (page, '299 weir "Ignored options: colour"'))
+        Rpc(node, Origin=page + ":8443").refused(403, "version")
+        Rpc(node)("key/gen", "blog")
+        Rpc(node, Origin=page).refused(403, "key/export", "blog")
+
+
 if __name__ == "__main__":
-    run_tests([commands_on_one_node, peers_get_what_was_added])
+    run_tests([commands_on_one_node, peers_get_what_was_added, allowed_pages_may_call])

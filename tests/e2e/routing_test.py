@@ -52,9 +52,10 @@ def dns_server(records: dict[str, str]) -> socketserver.BaseServer:
 def http_router(documents: dict[str, bytes]) -> socketserver.BaseServer:
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            self.send_response(200 if self.path in documents else 404)
+            path = self.path.partition("?")[0]
+            self.send_response(200 if path in documents else 404)
             self.end_headers()
-            self.wfile.write(documents.get(self.path, b""))
+            self.wfile.write(documents.get(path, b""))
 
         def do_PUT(self) -> None:
             documents[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
@@ -195,6 +196,41 @@ def http_routers_give_providers_and_names(folder: pathlib.Path) -> None:
         check(stored["peers"] == 1 and not stored["renewed"], stored)
 
 
+def a_router_is_read_as_it_answers_and_paused_after_429(folder: pathlib.Path) -> None:
+    asked: list[str] = []
+    finished, refuses = threading.Event(), threading.Event()
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            asked.append(self.path)
+            self.send_response(429 if refuses.is_set() else 200)
+            self.send_header("Retry-After", "600")
+            self.send_header("Content-Type", self.headers["Accept"].partition(",")[0])
+            self.end_headers()
+            if not refuses.is_set():
+                self.wfile.write(b"not JSON\n" + json.dumps(record).encode() + b"\n")
+                finished.wait(DEADLINE)
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)) as router, \
+            running_node(folder / "provider", *SWARM, "--dht", "off") as (provider, provider_api), \
+            running_node(folder / "seeker", *SWARM, "--dht", "off", "--routers", f"http://{router}", "--fetch-timeout", "20") as (_, api):
+        root = add(provider_api, folder / "site", SITE, "--public")
+        record = {"Schema": "peer", "ID": peer_id(provider), "Addrs": provider.addresses["swarm"]}
+        try:
+            weir(api, "pin", "add", root, "--fetch", "--wait")
+        finally:
+            finished.set()
+        filters = urllib.parse.parse_qs(urllib.parse.urlparse(asked[0]).query)
+        check("transport-bitswap" in filters["filter-protocols"][0] and "tcp" in filters["filter-addrs"][0], asked)
+        refuses.set()
+        for _ in range(3):
+            weir(api, "routing", "findprovs", "bafkqaaa", expect=1)
+        check(sum("bafkqaaa" in path for path in asked) == 1, f"the router was asked again: {asked}")
+
+
 if __name__ == "__main__":
     run_tests([names_and_websites_work_without_a_swarm, the_dht_carries_public_roots_and_names,
-               http_routers_give_providers_and_names])
+               http_routers_give_providers_and_names, a_router_is_read_as_it_answers_and_paused_after_429])

@@ -9,6 +9,7 @@ using namespace weir;
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = as_text(bytes_view{data, size});
   fuzz::require(routing::parse_routes(text, "url").value_or({}).size() <= routing::max_routes);
+  fuzz::require(routing::parse_route_line(text, "url").size() <= 1);
   for (const auto& path : {routing::content_path::parse(text, "/ipns/"), routing::choose_dnslink({std::string{text}})})
     if (path && path->text().size() <= routing::max_path_size)
       fuzz::require(routing::content_path::parse(path->text()).value_or({}).text() == path->text());

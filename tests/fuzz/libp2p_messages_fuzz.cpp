@@ -52,7 +52,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     break;
   case 2:
     if (identify_message message; merge_identify(in, message))
-      fuzz::require(message.addresses.size() <= max_peer_addresses);
+      fuzz::require(message.addresses.size() <= max_peer_addresses
+                    && message.opaque_addresses.size() <= max_peer_addresses);
     break;
   case 3:
     fuzz::require(!ipns::validate_record(identity::from_seed(bytes(32, 2))->id(), in, {}));

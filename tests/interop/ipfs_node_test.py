@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""The node against Kubo on loopback: bitswap both ways under each security protocol, and Kubo's trustless gateway."""
+"""The node against Kubo on loopback: bitswap both ways under each security protocol and transport, and Kubo's trustless gateway."""
 import pathlib
 import subprocess
 
-from libp2p_test import Kubo, kubo, kubo_binary, make_tree
+from libp2p_test import QUIC, WEBSOCKET, Kubo, kubo, kubo_binary, make_tree
 
 # isort: split
 from harness import check, run_tests, same_trees
@@ -15,8 +15,9 @@ def can_get(ipfs: Kubo, cid: str) -> bool:
                           capture_output=True, check=False).returncode == 0
 
 
-def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str) -> None:
-    with kubo(folder / "kubo") as ipfs, swarm_node(folder / "node", "--swarm-security", security) as node:
+def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
+    with (kubo(folder / "kubo", listen=[listen]) as ipfs,
+          swarm_node(folder / "node", "--swarm", listen, "--swarm-security", security, swarm=False) as node):
         theirs = ipfs("add", "-r", "-Q", make_tree(folder / "theirs", "theirs"))
         node("pin", "add", theirs, "--fetch", "--origin", ipfs.address, "--wait")
         node("get", theirs, "-o", folder / "from-kubo")
@@ -41,6 +42,14 @@ def bitswap_works_both_ways_over_noise(folder: pathlib.Path) -> None:
     bitswap_works_both_ways(folder, "noise", "/noise")
 
 
+def bitswap_works_both_ways_over_quic(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "both", "/quic-v1", QUIC)
+
+
+def bitswap_works_both_ways_over_websocket(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "noise", "/noise", WEBSOCKET)
+
+
 def a_dag_comes_from_kubos_gateway(folder: pathlib.Path) -> None:
     with kubo(folder / "kubo") as ipfs:
         root = ipfs("add", "-r", "-Q", make_tree(folder / "theirs", "theirs"))
@@ -59,4 +68,5 @@ def a_dag_comes_from_kubos_gateway(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([bitswap_works_both_ways_over_tls, bitswap_works_both_ways_over_noise, a_dag_comes_from_kubos_gateway])
+    run_tests([bitswap_works_both_ways_over_tls, bitswap_works_both_ways_over_noise, bitswap_works_both_ways_over_quic,
+               bitswap_works_both_ways_over_websocket, a_dag_comes_from_kubos_gateway])

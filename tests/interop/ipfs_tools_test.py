@@ -59,6 +59,8 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
                         ["dag", "get"], ["dag", "stat", "--progress=false"], ["block", "stat"], ["pin", "ls"],
                         ["pin", "rm"], ["pin", "add"]):
             both(*command, root)
+        for path in ("", "/a b.txt", "/link", "/sub/deep/large"):
+            both("files", "stat", f"/ipfs/{root}{path}")
         both("pin", "ls", any_order=True)
         both("pin", "verify", "--verbose", any_order=True)
         weir("get", root, "-o", folder / "copy")
@@ -83,6 +85,13 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
         same(weir("cat", f"/ipns/{name}/a b.txt"), "hello")
         (folder / "record").write_bytes(Rpc(node).raw("name/get", name))
         same(weir("routing", "put", "/ipns/" + name, folder / "record"), weir("id", "-f=<id>"))
+
+        ipfs("key", "gen", "moved")
+        for form in ("libp2p-protobuf-cleartext", "pem-pkcs8-cleartext"):
+            ipfs("key", "export", "moved", "-f", form, "-o", folder / form)
+            check(f"{weir('key', 'import', 'moved', '-f', form, folder / form)} moved" in ipfs("key", "ls", "-l"), "another key")
+            same(Rpc(node).raw("key/export", "moved", format=form), (folder / form).read_bytes())
+            same(weir("key", "rm", "moved"), "moved")
 
         # Over bitswap: Kubo gets what was added to Weir, and Weir pins what only Kubo has.
         same(weir("swarm", "connect", ipfs.address), f"connect {ipfs.id} success")

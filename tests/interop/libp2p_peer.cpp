@@ -1,7 +1,9 @@
-// libp2p_peer FOLDER [tls|noise]: a peer on loopback for libp2p_test.py, with bitswap and a LAN DHT server.
+// libp2p_peer FOLDER [tls|noise|MULTIADDR]...: a peer for the interop tests, with bitswap and a LAN DHT server.
+// It listens on the addresses, or on loopback TCP.
 // It prints its address, then answers each command line with "ok ..." or "error ...".
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/deals/boost.hpp"
+#include "adapters/libp2p/host/relay_reservations.hpp"
 #include "adapters/libp2p/routing/ipns.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -37,6 +39,7 @@ struct peer {
   std::unique_ptr<host> node;
   std::unique_ptr<bitswap> exchange;
   std::unique_ptr<kademlia> dht;
+  std::unique_ptr<relay_reservations> reservations;
 
   result<std::string> run(const std::string& command, const std::string& first, const std::string& second) {
     if (command == "add") {
@@ -45,6 +48,12 @@ struct peer {
       WEIR_CHECK(writer->commit());
       return root.id.text();
     }
+    if (command == "unreachable") {
+      node->set_reachability(reachability::unreachable);
+      return std::string{};
+    }
+    if (command == "addresses")
+      return joined(peer_info{node->info().id, node->own_state().announced}.texts());
     if (command == "publish") {
       ipns::entry content{first, std::stoull(second), std::chrono::sys_days{std::chrono::year{2200} / 1 / 1}};
       WEIR_TRY(auto stored, await<std::size_t>([&](auto done) { ipns::publish(*dht, node->self(), content, done); }));
@@ -54,7 +63,7 @@ struct peer {
       WEIR_TRY(auto other, peer_info::parse(first));
       return with_address(command, other);
     }
-    if (command == "resolve" || command == "find-peer") {
+    if (command == "resolve" || command == "find-peer" || command == "remote") {
       WEIR_TRY(auto id, peer_id::parse(first));
       return with_id(command, id);
     }
@@ -80,6 +89,8 @@ struct peer {
   }
 
   result<std::string> with_id(const std::string& command, const peer_id& id) {
+    if (command == "remote")
+      return node->status_of(id).value_or(peer_status{}).remote.text();
     if (command == "resolve") {
       WEIR_TRY(auto found, await<ipns::entry>([&](auto done) { ipns::resolve(*dht, id, done); }));
       return found.value;
@@ -116,15 +127,22 @@ struct peer {
   }
 };
 
-status serve(const std::filesystem::path& folder, const std::string& security) {
+status serve(const std::filesystem::path& folder, const std::vector<std::string>& arguments) {
   peer self;
   WEIR_TRY(self.store, block_store::open(folder / "blocks"));
   WEIR_TRY(auto key, identity::load_or_create(folder / "identity"));
-  WEIR_TRY(auto loopback, multiaddr::parse("/ip4/127.0.0.1/tcp/0"));
-  host_options options{{loopback}};
-  if (!security.empty())
-    options.security = {security == "tls" ? security_protocol::tls : security_protocol::noise};
+  host_options options;
+  for (const auto& argument : arguments) {
+    if (argument.starts_with('/')) {
+      WEIR_TRY(options.listen.emplace_back(), multiaddr::parse(argument));
+    } else {
+      options.security = {argument == "tls" ? security_protocol::tls : security_protocol::noise};
+    }
+  }
+  if (options.listen.empty())
+    options.listen = {*multiaddr::parse("/ip4/127.0.0.1/tcp/0")};
   WEIR_TRY(self.node, host::start(key, options));
+  WEIR_TRY(self.reservations, relay_reservations::start(*self.node));
   WEIR_TRY(self.exchange, bitswap::start(*self.node, {self.store.get(), [](auto&, auto&) { return true; }}));
   WEIR_TRY(self.dht, kademlia::start(*self.node, {dht_network::lan, true}));
   std::cout << self.node->info().texts().front() << '\n' << std::flush;
@@ -140,7 +158,8 @@ status serve(const std::filesystem::path& folder, const std::string& security) {
 } // namespace
 
 int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape): an exception fails the test
-  auto done = argc > 1 ? serve(argv[1], argc > 2 ? argv[2] : "") : fail(errc::usage, "libp2p_peer FOLDER [tls|noise]");
+  auto done = argc > 1 ? serve(argv[1], {argv + 2, argv + argc})
+                       : fail(errc::usage, "libp2p_peer FOLDER [tls|noise|MULTIADDR]...");
   if (!done)
     std::cerr << to_string(done.error()) << '\n';
   return done ? 0 : 1;

@@ -15,7 +15,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from gobuild import ROOT, built
 
@@ -24,6 +24,7 @@ from harness import Failure, check, run_tests, same_trees  # noqa: E402
 
 PEER = os.environ.get("WEIR_LIBP2P_PEER", str(ROOT / "build/release/libp2p_peer"))
 TIMEOUT = 240
+QUIC, WEBSOCKET = "/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0/ws"
 # The test profile already turns off bootstrap peers, mDNS and port mapping. Nothing here may leave the machine.
 ISOLATED = {
     "Addresses": {"API": "/ip4/127.0.0.1/tcp/0", "Gateway": [], "Swarm": ["/ip4/127.0.0.1/tcp/0"]},
@@ -54,38 +55,41 @@ def eventually(what: str, holds: Callable[[], object]) -> None:
 
 
 class Kubo:
-    def __init__(self, folder: pathlib.Path) -> None:
-        self.folder = folder
+    def __init__(self, folder: pathlib.Path, prefix: Sequence[str] = ()) -> None:
+        self.folder, self.command = folder, [*prefix, kubo_binary()]
         self.environment = dict(os.environ, IPFS_PATH=str(folder), IPFS_TELEMETRY="off")
         self.id = self.address = ""
         self.pid = 0
 
     def __call__(self, *arguments: object) -> str:
-        done = subprocess.run([kubo_binary(), *map(str, arguments)], env=self.environment, capture_output=True,
+        done = subprocess.run([*self.command, *map(str, arguments)], env=self.environment, capture_output=True,
                               text=True, timeout=TIMEOUT, check=False)
         check(done.returncode == 0, f"ipfs {arguments} failed: {done.stderr}")
         return done.stdout.strip()
 
 
 @contextlib.contextmanager
-def kubo(folder: pathlib.Path, private_key: bytes = b"") -> Iterator[Kubo]:
-    """Runs a daemon. `private_key` is an identity in libp2p's protobuf encoding."""
-    ipfs = Kubo(folder)
+def kubo(folder: pathlib.Path, private_key: bytes = b"", *, listen: Sequence[str] = (),
+         settings: dict[str, object] | None = None, prefix: Sequence[str] = ()) -> Iterator[Kubo]:
+    """Runs a daemon. `private_key` is an identity in libp2p's protobuf encoding, and `prefix` precedes each command."""
+    ipfs = Kubo(folder, prefix)
     ipfs("init", "--profile=test", "--empty-repo")
-    config = json.loads((folder / "config").read_text()) | ISOLATED
+    config = json.loads((folder / "config").read_text()) | ISOLATED | (settings or {})
+    if listen:
+        config["Addresses"] = {**config["Addresses"], "Swarm": list(listen)}
     if private_key:
         (folder / "key").write_bytes(private_key)
         peer = ipfs("key", "import", "--allow-any-key-type", "--ipns-base=b58mh", "identity", folder / "key")
         config["Identity"] = {"PeerID": peer, "PrivKey": base64.b64encode(private_key).decode()}
     (folder / "config").write_text(json.dumps(config))
     log = folder / "log"
-    with log.open("wb") as output, subprocess.Popen([kubo_binary(), "daemon"], env=ipfs.environment, stdout=output,
+    with log.open("wb") as output, subprocess.Popen([*ipfs.command, "daemon"], env=ipfs.environment, stdout=output,
                                                     stderr=output) as daemon:
         try:
             eventually("Kubo is ready", lambda: daemon.poll() is not None or "Daemon is ready" in log.read_text())
             check(daemon.poll() is None, f"Kubo ended: {log.read_text()}")
             described = json.loads(ipfs("id"))
-            ipfs.id, ipfs.address, ipfs.pid = described["ID"], described["Addresses"][0], daemon.pid
+            ipfs.id, ipfs.address, ipfs.pid = described["ID"], (described["Addresses"] or [""])[0], daemon.pid
             yield ipfs
         finally:
             daemon.kill()
@@ -127,8 +131,9 @@ def make_tree(folder: pathlib.Path, seed: str) -> pathlib.Path:
     return folder
 
 
-def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str) -> None:
-    with kubo(folder / "kubo") as ipfs, peer(folder / "client", security) as client, peer(folder / "server", security) as server:
+def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str, *listen: str) -> None:
+    with (kubo(folder / "kubo", listen=listen) as ipfs, peer(folder / "client", security) as client,
+          peer(folder / "server", security, *listen) as server):
         negotiated, agent = client("connect", ipfs.address)
         check(negotiated == protocol and agent.startswith("kubo/"), f"connected with {negotiated} to {agent}")
         root = ipfs("add", "-r", "-Q", make_tree(folder / "theirs", "theirs"))
@@ -150,6 +155,14 @@ def bitswap_works_both_ways_over_tls(folder: pathlib.Path) -> None:
 
 def bitswap_works_both_ways_over_noise(folder: pathlib.Path) -> None:
     bitswap_works_both_ways(folder, "noise", "/noise")
+
+
+def bitswap_works_both_ways_over_quic(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "tls", "/quic-v1", QUIC)
+
+
+def bitswap_works_both_ways_over_websocket(folder: pathlib.Path) -> None:
+    bitswap_works_both_ways(folder, "noise", "/noise", WEBSOCKET)
 
 
 def providers_peers_and_names_are_found_through_kubo(folder: pathlib.Path) -> None:
@@ -206,6 +219,8 @@ def peers_with_other_key_types_are_verified(folder: pathlib.Path) -> None:
     keys = {"rsa": private_key(0, "genrsa", "-traditional", "2048"), "secp256k1": private_key(2),
             "ecdsa": private_key(3, "ecparam", "-name", "prime256v1", "-genkey", "-noout")}
     for name, key in keys.items():
+        with kubo(folder / f"{name}-quic", key, listen=[QUIC]) as ipfs, peer(folder / f"{name}-client") as ours:
+            ours("connect", ipfs.address)
         with (kubo(folder / name, key) as ipfs, peer(folder / f"{name}-tls", "tls") as tls,
               peer(folder / f"{name}-noise", "noise") as noise):
             check(not ipfs.id.startswith("12D3"), f"Kubo does not use the {name} key")
@@ -215,7 +230,7 @@ def peers_with_other_key_types_are_verified(folder: pathlib.Path) -> None:
             check(noise("resolve", ipfs.id) == ["/ipfs/bafkqaaa"], f"the {name} record has another path")
 
 
-def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path) -> None:
+def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path, *listen: str) -> None:
     """Kubo forwards the protocol's streams to a socket that plays the provider."""
     request = bytes.fromhex("a1654d696e65724300e807")
     ask = bytes.fromhex("a8654d696e65724300e807655072696365450002faf080655365714e6f03664578706972791a006acfc06954696d657374616d"
@@ -228,13 +243,19 @@ def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path) -> None:
                 raise Failure("the provider received another request")
             client.sendall(b"\xa1\x63Ask\xa2\x63Ask" + ask + b"\x69Signature\xf6")
 
-    with kubo(folder / "kubo") as ipfs, peer(folder / "weir") as ours, socket.create_server(("127.0.0.1", 0)) as listener:
+    with (kubo(folder / "kubo", listen=listen) as ipfs, peer(folder / "weir") as ours,
+          socket.create_server(("127.0.0.1", 0)) as listener):
         threading.Thread(target=provide, args=[listener], daemon=True).start()
         ipfs("p2p", "listen", "--allow-custom-protocol", "/fil/storage/ask/1.1.0", f"/ip4/127.0.0.1/tcp/{listener.getsockname()[1]}")
         check(ours("ask", ipfs.address) == [str(32 << 30)], "the ask has another maximum piece size")
 
 
+def a_boost_ask_travels_over_quic(folder: pathlib.Path) -> None:
+    a_boost_ask_travels_over_go_libp2p(folder, QUIC)
+
+
 if __name__ == "__main__":
     run_tests([bitswap_works_both_ways_over_tls, bitswap_works_both_ways_over_noise,
+               bitswap_works_both_ways_over_quic, bitswap_works_both_ways_over_websocket,
                providers_peers_and_names_are_found_through_kubo, kubo_nodes_find_each_other_through_weir,
-               peers_with_other_key_types_are_verified, a_boost_ask_travels_over_go_libp2p])
+               peers_with_other_key_types_are_verified, a_boost_ask_travels_over_go_libp2p, a_boost_ask_travels_over_quic])

@@ -55,6 +55,45 @@ TEST(bitswap_search, reports_a_block_that_all_lack_and_takes_it_from_a_provider)
   EXPECT_EQ(excluded.exchange->stats().blocks_sent, 0U);
 }
 
+TEST(bitswap_search, dials_a_provider_only_in_its_own_scope) {
+  bitswap_peer named_by_stranger{1}, named_locally{2}, client{3};
+  const auto root = named_by_stranger.put(bytes(5000));
+  named_locally.put(bytes(5000));
+  auto request = client.request(root, {});
+  request.may_ask = any_connected_peer;
+  const mailbox<result<fetch_progress>> outcome;
+  const auto id = client.exchange->fetch(request, outcome);
+  client.exchange->add_provider(id, named_by_stranger.node->info(), address_scope::public_only);
+  client.exchange->add_provider(id, named_locally.node->info(), address_scope::any);
+  EXPECT_TRUE(outcome.take());
+  EXPECT_FALSE(client.node->status_of(named_by_stranger.node->info().id));
+}
+
+TEST(bitswap_search, the_server_does_not_deny_a_block_that_is_on_its_way) {
+  const auto coming = must(cid_of({}, bytes(10))), absent = must(cid_of({}, bytes(11))),
+             failing = must(cid_of({}, bytes(12)));
+  const auto has_failed = std::make_shared<std::atomic<bool>>(false);
+  bitswap_options options;
+  options.on_missing = [=](const peer_id&, const cid& id) { return id == coming || (id == failing && !*has_failed); };
+  bitswap_peer server{1, options};
+  const mailbox<wire::message> answers;
+  scripted_peer client{2, [answers](auto&, const auto&, const wire::message& m) { answers(m); }};
+  must(dial(*client.node, server.node->info()));
+  client.send_wants(
+      server.node->info().id,
+      {{coming, 1, false, false, true}, {absent, 1, false, false, true}, {failing, 1, false, false, true}});
+  const auto first = answers.take();
+  ASSERT_EQ(first.presences.size(), 1U);
+  EXPECT_EQ(first.presences[0].id, absent);
+  server.put(bytes(10));
+  *has_failed = true;
+  server.exchange->recheck_wants(client.node->info().id);
+  const auto second = answers.take();
+  EXPECT_EQ(second.blocks.size(), 1U);
+  ASSERT_EQ(second.presences.size(), 1U);
+  EXPECT_EQ(second.presences[0].id, failing);
+}
+
 TEST(bitswap_search, asks_the_other_origins_before_a_silent_one_has_timed_out) {
   const mailbox<bool> have_only;
   const auto note = [have_only](auto&, const auto&, const wire::message& m) { have_only(m.wants.at(0).have_only); };

@@ -5,6 +5,7 @@
 #include "tests/libp2p/support.hpp"
 
 #include <atomic>
+#include <set>
 
 namespace weir::libp2p::test {
 namespace {
@@ -84,6 +85,36 @@ TEST(libp2p_dialing, at_the_limit_the_least_valuable_peer_makes_room) {
   EXPECT_EQ(add(peer_value::none), errc::overloaded);
   EXPECT_EQ(add(peer_value::transfer), errc::none);
   EXPECT_EQ(connected(), "0168");
+}
+
+TEST(libp2p_dialing, a_full_host_closes_idle_connections_down_to_the_low_water_mark) {
+  auto options = loopback_options();
+  options.limits.max_connections = 8;
+  options.limits.idle_after = milliseconds{0};
+  const auto own = start_host(1, options);
+  const auto gone = watch(*own, peer_event::disconnected);
+  std::vector<std::unique_ptr<host>> peers;
+  for (std::uint8_t i = 0; i < 8; ++i) {
+    const auto& added = peers.emplace_back(start_host(static_cast<std::uint8_t>(2 + i)))->info();
+    if (i == 0 || i == 7)
+      own->protect(added.id);
+    must(dial_as(*own, added, {.value = i == 0 || i == 3 || i == 5 ? peer_value::none : peer_value::routing}));
+    EXPECT_TRUE(i == 7 || own->peers().size() == peers.size());
+  }
+  EXPECT_EQ((std::set{gone.take(), gone.take()}), (std::set{peers[3]->info().id, peers[5]->info().id}));
+  EXPECT_EQ(own->peers().size(), 6U);
+}
+
+TEST(libp2p_dialing, one_outside_address_has_few_inbound_connections_and_a_private_one_has_more) {
+  auto options = loopback_options();
+  options.limits.max_connections_per_subscriber = 1;
+  const auto on_lan = start_host(1, options);
+  options.outside = address_scope::any;
+  const auto on_internet = start_host(2, options), first = start_host(3), second = start_host(4);
+  for (const auto* server : {&on_lan, &on_internet})
+    must(dial(*first, (*server)->info()));
+  EXPECT_TRUE(dial(*second, on_lan->info()));
+  EXPECT_FALSE(dial(*second, on_internet->info()));
 }
 
 TEST(libp2p_dialing, a_peer_without_addresses_is_looked_up_once_and_then_remembered) {

@@ -98,6 +98,17 @@ inline mailbox<peer_id> watch(host& subject, peer_event event) {
   return peers;
 }
 
+/// Waits until the host's own state satisfies `is_wanted`, and returns that state.
+inline own_status await_own_state(host& subject, const std::function<bool(const own_status&)>& is_wanted) {
+  const mailbox<bool> changes;
+  const auto subscription = subject.watch_own_state([changes] { changes(true); });
+  auto current = subject.own_state();
+  for (; !is_wanted(current); current = subject.own_state())
+    changes.take();
+  subject.unsubscribe(subscription);
+  return current;
+}
+
 /// Opens a stream, writes `request` and returns the first message that comes back.
 inline result<std::optional<bytes>> round_trip(host& from, const peer_id& to, const std::string& protocol,
                                                const bytes& request, std::size_t max_size = 64 << 20) {

@@ -619,6 +619,7 @@ inline constexpr access_row kubo_rows[] = {
     {"get", "ruo"},
     {"ls", "ruo"},
     {"resolve", "ruo"},
+    {"files/stat", "ruo"},
     {"block/get", "ruo"},
     {"block/stat", "ruo"},
     {"dag/get", "ruo"},
@@ -657,6 +658,15 @@ inline constexpr access_row kubo_rows[] = {
     {"name/put", "o"},
     {"routing/get", "ruo"},
     {"routing/put", "o"},
+    {"routing/findprovs", "o"},
+    {"routing/findpeer", "o"},
+    {"routing/provide", "o"},
+    {"key/gen", "o"},
+    {"key/list", "o"},
+    {"key/ls", "o"},
+    {"key/rm", "o"},
+    {"key/import", "o"},
+    {"key/export", "o"},
 };
 
 /// These replace Kubo's rows. With a daemon behind the proxy, all other commands are the operator's.

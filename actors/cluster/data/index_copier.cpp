@@ -49,10 +49,10 @@ private:
   task<nothing> copy(cid id) {
     WEIR_AWAIT_RESULT(auto entries, read_index(id));
     if (!entries && entries.error().code != errc::not_found) {
-      WEIR_AWAIT_CHECK(delay(pause_.next()));
+      WEIR_AWAIT_CHECK(delay(retry_policy{}.delay_after(++failures_)));
       co_return entries.error();
     }
-    pause_.reset();
+    failures_ = 0;
     if (!entries)
       co_return nothing{};
     auto store = [local = env().commits.records, id, all = *std::move(entries)] {
@@ -70,7 +70,7 @@ private:
   }
 
   bool caught_up_ = false;
-  backoff pause_; ///< of all pieces, because a member that is down fails each of them
+  unsigned failures_ = 0; ///< of all pieces, because a member that is down fails each of them
 };
 
 } // namespace

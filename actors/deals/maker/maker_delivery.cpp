@@ -5,6 +5,7 @@
 #include "actors/deals/uuid_bytes.hpp"
 #include "actors/providers/selection/endpoint.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -172,7 +173,8 @@ void maker_state::ask_later(delivery_ptr x) {
 }
 
 void maker_state::later(delivery_ptr x) {
-  run_after(self, d.commits.timer, x->wait.next(), [this, x] {
+  constexpr retry_policy retries{std::chrono::milliseconds{500}, std::chrono::seconds{60}};
+  run_after(self, d.commits.timer, retries.delay_after(++x->failures), [this, x] {
     to_deliver.push_back(x);
     next_delivery();
   });

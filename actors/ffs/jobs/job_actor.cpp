@@ -92,7 +92,7 @@ bool job_state_of::is_restarting(const error& e) const {
 
 void job_state_of::cold_refused(const error& e) {
   if (is_restarting(e))
-    return run_after(self, d.commits.timer, wait.next(), [this] { store_cold(); });
+    return run_after(self, d.commits.timer, retries.delay_after(++failures), [this] { store_cold(); });
   if (e.code != errc::shutting_down && e.code != errc::cancelled)
     fail(e);
 }
@@ -130,7 +130,7 @@ void job_state_of::check_before_release() {
 /// instead, which leaves that copy in place.
 void job_state_of::release_refused(const error& why, bool local) {
   if (is_restarting(why))
-    return run_after(self, d.commits.timer, wait.next(), [this] { check_before_release(); });
+    return run_after(self, d.commits.timer, retries.delay_after(++failures), [this] { check_before_release(); });
   if (why.code == errc::shutting_down)
     return;
   how.retry_release = what.config.cold.fast_retrieval; // sealed-only deals would be refused again

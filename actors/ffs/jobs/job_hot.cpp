@@ -119,7 +119,7 @@ void job_state_of::hot_refused(const error& e) {
     auto now = self->clock().now();
     auto most = std::max(least_patience, std::chrono::seconds{what.config.hot.add_timeout});
     auto name = "Hot layer '" + parts.layers.mine + "' ", time = std::to_string(most.count()) + " s: " + e.message;
-    auto again = [this] { run_after(self, d.commits.timer, wait.next(), [this] { hot(); }); };
+    auto again = [this] { run_after(self, d.commits.timer, retries.delay_after(++failures), [this] { hot(); }); };
     mending = false; // what it was asked for has not been tried
     if (!silent_since) {
       silent_since = now;
@@ -162,7 +162,7 @@ void job_state_of::unfreeze() {
               [this](const caf::error& e) {
                 auto why = from_caf(e);
                 if (is_restarting(why))
-                  run_after(self, d.commits.timer, wait.next(), [this] { unfreeze(); });
+                  run_after(self, d.commits.timer, retries.delay_after(++failures), [this] { unfreeze(); });
                 else if (why.code != errc::shutting_down)
                   put_retrieval(false, cause_of(why), {}, [this, why] { hot_failed(why); });
               });

@@ -4,6 +4,7 @@
 #include "actors/ffs/jobs/job_actor.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/self.hpp"
+#include "messages/support/retry.hpp"
 
 namespace weir::ffs {
 
@@ -73,7 +74,8 @@ struct job_state_of {
   bool mending = false;                                     ///< the layer was asked once more for what it had lost
   bool doubted = false;                                     ///< it was asked whether it still has what the entry says
   std::optional<caf::actor_clock::time_point> silent_since; ///< the hot layer does not answer
-  backoff wait{std::chrono::milliseconds{200}, std::chrono::seconds{10}, {}};
+  static constexpr retry_policy retries{std::chrono::milliseconds{200}, std::chrono::seconds{10}};
+  unsigned failures = 0;
 };
 
 } // namespace weir::ffs

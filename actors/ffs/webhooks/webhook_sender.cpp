@@ -6,6 +6,7 @@
 #include "actors/support/timer.hpp"
 #include "messages/actors/webhook_retry.hpp"
 #include "messages/support/log.hpp"
+#include "messages/support/retry.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <caf/actor_cast.hpp>
@@ -118,7 +119,7 @@ struct sender_state {
     bool was_failing = std::exchange(now.failures, 0) > 0;
     now.err = {};
     now.next = {};
-    wait.reset();
+    failed_attempts = 0;
     if (++since_note >= note_every || was_failing)
       return note([this] { next(); });
     next();
@@ -132,7 +133,7 @@ struct sender_state {
     now.err = cause_of(why);
     if (is_gone(now.err))
       return stop();
-    auto pause = std::max<std::chrono::milliseconds>(wait.next(), retry_after(now.err));
+    auto pause = std::max<std::chrono::milliseconds>(retries.delay_after(++failed_attempts), retry_after(now.err));
     now.next = unix_ms{now.tried.value + pause.count()};
     note([this, pause] { run_after(self, d.commits.timer, pause, [this] { post(); }); });
   }
@@ -143,7 +144,7 @@ struct sender_state {
     note([this] {
       if (saved)
         return self->quit();
-      run_after(self, d.commits.timer, wait.next(), [this] { stop(); });
+      run_after(self, d.commits.timer, retries.delay_after(++failed_attempts), [this] { stop(); });
     });
   }
 
@@ -174,7 +175,8 @@ struct sender_state {
   unix_ms noted;      ///< not in this run yet: 0
   bool saved = false; ///< the last note was committed
   webhook_progress now;
-  backoff wait{std::chrono::seconds{5}, std::chrono::hours{1}};
+  static constexpr retry_policy retries{std::chrono::seconds{5}, std::chrono::hours{1}};
+  unsigned failed_attempts = 0;
 };
 
 webhook_sender_actor::behavior_type sender(self_of<webhook_sender_actor, sender_state> self, domain d,

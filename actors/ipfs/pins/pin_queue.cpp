@@ -4,6 +4,7 @@
 #include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/support/service/stall_detector.hpp"
 #include "messages/support/log.hpp"
@@ -242,7 +243,7 @@ private:
     }
     crash_point("fetch.kept");
     if (request.is_public)
-      WEIR_AWAIT_CHECK(ask(own_timeout, parts_.indexer, root));
+      WEIR_AWAIT_CHECK(ask(root));
     co_return sizes;
   }
 

@@ -15,7 +15,6 @@ namespace weir::ipfs {
 struct pin_queue_parts {
   fetch_worker worker;
   keeper_actor keeper;
-  public_indexer_actor indexer;
 
   // The cluster's part of a fetch. On a node that is alone these do nothing.
   fetch_worker (*with_member_blocks)(fetch_worker, const domain&, const dag_fetch&) = nullptr;

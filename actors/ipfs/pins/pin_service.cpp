@@ -6,6 +6,7 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_blocks.hpp"
+#include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/support/crash_point.hpp"
@@ -130,7 +131,7 @@ task<nothing> pin_service::unpin(const request_context& c, const remove_pin_requ
 
 task<public_root_view> pin_service::publish(const request_context& c, const add_public_root_request& q) {
   WEIR_CO_TRY(const auto target, choose_public_target(c, q));
-  WEIR_AWAIT_CHECK(ask(service_timeout, parts_.indexer, target));
+  WEIR_AWAIT_CHECK(c.ask(target));
   WEIR_CO_TRY(const auto made, newest()->get<public_root>({target.cid, target.owner, target.content}));
   co_return public_root_view::of(made.value);
 }

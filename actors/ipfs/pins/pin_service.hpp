@@ -12,7 +12,6 @@ class swarm_host;
 struct pin_service_parts {
   fetch_worker worker;
   keeper_actor keeper; ///< null without the role api
-  public_indexer_actor indexer;
   std::shared_ptr<swarm_host> swarm;
   /// Adds to `t` that the content goes into the collection that `target` names, once it has been fetched.
   status (*place_in_collection)(const records::reader&, const caller&, const content_id&,

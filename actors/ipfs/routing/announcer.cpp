@@ -1,11 +1,14 @@
 #include "actors/ipfs/routing/announcer.hpp"
 
 #include "actors/ipfs/records/public_roots.hpp"
+#include "actors/ipfs/routing/public_entries.hpp"
 #include "messages/support/log.hpp"
+#include "storage/blocks/block_store.hpp"
 #include "storage/hash/digest.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
+#include <deque>
 #include <set>
 
 namespace weir::routing {
@@ -20,9 +23,12 @@ struct announced_table {
   service_id announcer;
   event_kind added;
   std::chrono::hours interval; ///< DHT servers drop a record after 48 hours
-  status (*each)(const records::reader&, const item_visitor&);
+  std::function<status(const records::reader&, const item_visitor&)> each;
   /// Nothing if the item has been withdrawn.
-  result<std::optional<announce>> (*find)(const records::reader&, const std::string& item);
+  std::function<result<std::optional<announce>>(const records::reader&, const std::string& item)> find;
+  /// If set, the files and folders below the roots are items too, and are named "ROOT/ENTRY".
+  std::optional<public_entries> entries{};
+  std::shared_ptr<announcer_gauges> gauges = std::make_shared<announcer_gauges>();
 };
 
 status each_public_root(const records::reader& state, const item_visitor& visit) {
@@ -33,10 +39,22 @@ status each_public_root(const records::reader& state, const item_visitor& visit)
   });
 }
 
-result<std::optional<announce>> find_root_announcement(const records::reader& state, const std::string& item) {
-  WEIR_TRY(const auto root, cid::parse(item));
+std::string entry_item(const cid& root, const cid& entry) {
+  return root.text() + "/" + entry.text();
+}
+
+result<std::optional<announce>> find_root_announcement(const std::function<bool(const cid&)>& is_denied,
+                                                       const records::reader& state, const std::string& item) {
+  const auto slash = item.find('/');
+  const bool is_entry = slash != item.npos;
+  WEIR_TRY(const auto root, cid::parse(item.substr(0, slash)));
+  WEIR_TRY(const auto block, cid::parse(item.substr(is_entry ? slash + 1 : 0)));
   WEIR_TRY(const auto declarations, find_public_roots(state, root));
-  return declarations.empty() ? std::nullopt : std::optional{announce{root, {}}};
+  const bool is_public =
+      std::ranges::any_of(declarations, [&](const auto& d) { return d.value.recursive || !is_entry; });
+  if (!is_public || (is_denied && (is_denied(root) || is_denied(block))))
+    return std::optional<announce>{};
+  return std::optional{announce{block, {}}};
 }
 
 status each_stored_name(const records::reader& state, const item_visitor& visit) {
@@ -49,8 +67,9 @@ result<std::optional<announce>> find_name_announcement(const records::reader& st
   return found ? std::optional{announce{{}, found->value}} : std::nullopt;
 }
 
-/// The keys of the pass that sweeps and retries, and of the one that asks for a new sweep.
-constexpr const char *sweep_key = "*", *join_key = "+";
+/// The keys of the pass that sweeps and retries, of the one that asks for a new sweep, and of the one that lists the
+/// entries of new roots.
+constexpr const char *sweep_key = "*", *join_key = "+", *entries_key = "/";
 constexpr const char* position_table = "announcer-positions"; // the service's name → the last position announced
 
 /// Orders positions from the one after `start` to the end, and then from the beginning to `start`.
@@ -66,7 +85,7 @@ struct sweep_slice {
 result<sweep_slice> read_slice(const records::reader& state, const announced_table& table, const std::string& start,
                                const sweep_rank& done) {
   sweep_slice slice;
-  WEIR_CHECK(table.each(state, [&](std::string position, std::string item) {
+  const item_visitor add = [&](std::string position, std::string item) {
     const bool wraps = position <= start;
     if (sweep_rank rank{wraps, std::move(position)}; rank > done)
       slice.items.emplace(std::move(rank), std::move(item));
@@ -74,7 +93,12 @@ result<sweep_slice> read_slice(const records::reader& state, const announced_tab
       slice.items.erase(std::prev(slice.items.end()));
       ++slice.later;
     }
-  }));
+  };
+  WEIR_CHECK(table.each(state, add));
+  if (table.entries)
+    WEIR_CHECK(table.entries->each(state, [&](const cid& root, const cid& entry) {
+      add(to_hex(sha2_256(entry.multihash())), entry_item(root, entry));
+    }));
   return slice;
 }
 
@@ -86,7 +110,7 @@ join_listener::behavior_type announce_after_joins(join_listener::pointer self,
 class announcer : public service {
 public:
   announcer(router_actor router, const announced_table& table)
-      : service{{.events = {table.added}, .parallel = max_running + 1}}, router_{std::move(router)}, table_{table} {
+      : service{{.events = {table.added}, .parallel = max_running + 2}}, router_{std::move(router)}, table_{table} {
     serve(&announcer::show);
   }
 
@@ -96,8 +120,14 @@ private:
   static constexpr std::size_t max_failed = 4096;
   /// A pass pauses after this many failures in a row, because the network is probably unreachable.
   static constexpr std::size_t max_failures = 16;
+  /// Beyond this number, the entries of a new root are left to a sweep, which needs fewer lookups.
+  static constexpr std::size_t max_queued_entries = 512;
 
   status start(const records::reader& /* state */) override {
+    if (table_.entries) {
+      table_.entries->store = env().commits.records;
+      table_.entries->stopping = env().stopping;
+    }
     WEIR_TRY(const auto saved, env().records().local_find(position_table, table_.announcer.name));
     done_.second = saved.value_or("");
     const auto listener = self()->spawn(announce_after_joins, env().directory, table_.announcer);
@@ -108,15 +138,57 @@ private:
   }
 
   task<announcer_status> show(const request_context& /* c */, const get_root_announcer_status& /* q */) {
-    return announcer_status{queued_.size() + slice_.items.size() + slice_.later, failed_.size(), last_sweep_,
-                            failed_.empty() ? "" : last_error_};
+    return announcer_status{waiting(), failed_.size(), last_sweep_, failed_.empty() ? "" : last_error_};
+  }
+
+  std::uint64_t waiting() const { return queued_.size() + slice_.items.size() + slice_.later; }
+
+  void update_gauges() const {
+    table_.gauges->waiting = waiting();
+    table_.gauges->failed = failed_.size();
+    table_.gauges->last_sweep_ms = last_sweep_.value_or(unix_ms{}).value;
   }
 
   void on_event(const event& e) override {
+    enqueue(e.subject);
+    if (!table_.entries)
+      return;
+    if (unlisted_.size() >= max_queued)
+      return request_sweep();
+    unlisted_.push_back(e.subject);
+    mark(entries_key);
+  }
+
+  void enqueue(const std::string& item) {
     if (queued_.size() >= max_queued)
       return request_sweep();
-    queued_.insert(e.subject);
-    mark(e.subject);
+    queued_.insert(item);
+    mark(item);
+  }
+
+  task<nothing> list_new_roots() {
+    while (!unlisted_.empty()) {
+      const auto root = cid::parse(unlisted_.front()).value_or({});
+      unlisted_.pop_front();
+      auto list = [entries = *table_.entries, root] { return entries.add_root(root, max_queued_entries + 1); };
+      WEIR_AWAIT(const auto found, run_blocking(pool_lane::transfer, list));
+      if (found.size() > max_queued_entries)
+        request_sweep();
+      else
+        for (const auto& entry : found)
+          enqueue(entry_item(root, entry));
+    }
+    co_return nothing{};
+  }
+
+  /// A failure must not keep the roots from being announced.
+  task<nothing> update_entries() {
+    auto update = [entries = *table_.entries] { return entries.update(); };
+    WEIR_AWAIT_RESULT(const auto updated, run_blocking(pool_lane::transfer, update));
+    if (!updated && !*env().stopping)
+      spdlog::warn("{}: cannot list the files of the public roots: {}", table_.announcer.name,
+                   to_string(updated.error()));
+    co_return nothing{};
   }
 
   void request_sweep() {
@@ -127,6 +199,8 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     if (key == sweep_key)
       return sweep();
+    if (key == entries_key)
+      return list_new_roots();
     if (key != join_key)
       return announce_item(key);
     request_sweep();
@@ -145,6 +219,7 @@ private:
       failed_.erase(item);
     else
       on_failure(item, (sent ? partial_announcement() : sent.error()).message);
+    update_gauges();
     co_return nothing{};
   }
 
@@ -241,8 +316,11 @@ private:
     if (next_sweep_ > now())
       WEIR_AWAIT_CHECK(retry_failed());
     while (failures_ < max_failures && (sweep_began_ || next_sweep_ <= now())) {
-      if (next_sweep_ <= now())
+      if (next_sweep_ <= now()) {
         begin_sweep();
+        if (table_.entries)
+          WEIR_AWAIT_CHECK(update_entries());
+      }
       WEIR_AWAIT_CHECK(continue_sweep());
     }
     co_return nothing{};
@@ -254,6 +332,7 @@ private:
     is_in_pass_ = true;
     WEIR_AWAIT_RESULT(const auto outcome, announce_due());
     is_in_pass_ = false;
+    update_gauges();
     if (failed_.empty() && !sweep_began_ && !has_lost_failures_)
       retries_ = 0;
     else
@@ -264,7 +343,8 @@ private:
 
   router_actor router_;
   announced_table table_;
-  std::set<std::string> queued_; ///< new items that wait for their pass
+  std::set<std::string> queued_;     ///< new items that wait for their pass
+  std::deque<std::string> unlisted_; ///< new roots whose entries have not been listed
 
   unix_ms next_sweep_;
   std::optional<unix_ms> sweep_began_, last_sweep_; ///< the first is set until the current sweep is complete
@@ -283,11 +363,14 @@ private:
 
 } // namespace announcing
 
-std::shared_ptr<service> make_root_announcer(const router_actor& router) {
+std::shared_ptr<service> make_root_announcer(const routing_parts& parts, std::shared_ptr<block_store> blocks) {
   using namespace announcing;
-  return std::make_shared<announcer>(router,
-                                     announced_table{service_ids::root_announcer, event_kind::public_added,
-                                                     std::chrono::hours{22}, each_public_root, find_root_announcement});
+  announced_table table{service_ids::root_announcer, event_kind::public_added, std::chrono::hours{22}, each_public_root,
+                        std::bind_front(find_root_announcement, parts.is_denied)};
+  table.gauges = parts.root_gauges;
+  if (parts.announces_files)
+    table.entries = public_entries{{}, std::move(blocks), {}};
+  return std::make_shared<announcer>(parts.router, table);
 }
 
 std::shared_ptr<service> make_name_announcer(const router_actor& router) {

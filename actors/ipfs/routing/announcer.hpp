@@ -1,12 +1,17 @@
 #pragma once
-// The services that keep routing records alive on the network: one for the public roots, and one for the stored IPNS
-// records. Each announces an item when it is committed, and sweeps over all items at its start, when the DHT is joined,
-// and at an interval. Items that failed are retried after a minute, and then at doubling intervals.
+// The services that keep routing records alive on the network: one for the public roots with their files and folders,
+// and one for the stored IPNS records. Each announces an item when it is committed, and sweeps over all items at its
+// start, when the DHT is joined, and at an interval. Items that failed are retried after a minute, and then at doubling
+// intervals.
 //
 // A sweep goes through the roots in the order of their DHT positions, so that neighbours share a lookup. It starts
 // where the last one stopped, also after a restart, and wraps around.
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/support/service/service.hpp"
+
+namespace weir {
+class block_store;
+}
 
 namespace weir::routing {
 
@@ -22,7 +27,7 @@ struct get_root_announcer_status {
   using response = announcer_status;
 };
 
-std::shared_ptr<service> make_root_announcer(const router_actor& router);
+std::shared_ptr<service> make_root_announcer(const routing_parts& parts, std::shared_ptr<block_store> blocks);
 std::shared_ptr<service> make_name_announcer(const router_actor& router);
 
 } // namespace weir::routing

@@ -2,6 +2,7 @@
 // What the routing services need from the node.
 #include "messages/actors/routing.hpp"
 
+#include <atomic>
 #include <functional>
 
 namespace weir::routing {
@@ -23,13 +24,21 @@ struct name_functions {
   result<ipns_record> (*read_record)(const std::string& name, const bytes& data, unix_ms now) = nullptr;
 };
 
+/// The state of the root announcer, for the metrics. Any thread may read it.
+struct announcer_gauges {
+  std::atomic<std::uint64_t> waiting{0}, failed{0};
+  std::atomic<std::int64_t> last_sweep_ms{0};
+};
+
 struct routing_parts {
   router_actor router;
   record_signer sign;
   name_functions names;
-  bool announces_roots = false; ///< the node has a DHT
-  bool announces_names = false; ///< it has a DHT or a delegated router
-  std::string warning{};        ///< why peers of the public network cannot find the node, or empty
+  std::shared_ptr<announcer_gauges> root_gauges = std::make_shared<announcer_gauges>();
+  bool announces_roots = false;                ///< the node has a DHT
+  bool announces_files = false;                ///< with the roots: the files and folders below them
+  std::function<bool(const cid&)> is_denied{}; ///< optional: such a block is not announced. Any thread may call it.
+  bool announces_names = false;                ///< it has a DHT or a delegated router
 };
 
 } // namespace weir::routing

@@ -13,6 +13,12 @@ void swarm_view::describe(schema::builder& f) {
   f("bytesSent", bytes_sent);
   f("blocksReceived", blocks_received);
   f("bytesReceived", bytes_received);
+  f("reachability", reachability, "Whether peers on the internet can dial the node directly.")
+      .one_of("unknown reachable unreachable");
+  f("confirmedAddresses", confirmed_addresses, "Where peers have reached the node when it asked them to try.");
+  f("observedAddresses", observed_addresses, "Where the node may be reached, judging by what connected peers see.");
+  f("mappedAddresses", mapped_addresses, "What the router forwards to the node, with --port-mapping.");
+  f("portMappingProblem", port_mapping_problem, "Why --port-mapping has yielded no public address.").omit_empty();
 }
 
 void swarm_peer_view::describe(schema::builder& f) {

@@ -13,6 +13,9 @@ struct swarm_view {
   std::string id, share;
   std::vector<std::string> addresses;
   std::uint64_t peers = 0, blocks_sent = 0, bytes_sent = 0, blocks_received = 0, bytes_received = 0;
+  std::string reachability = "unknown";
+  std::vector<std::string> confirmed_addresses{}, observed_addresses{}, mapped_addresses{};
+  std::string port_mapping_problem{};
 
   friend bool operator==(const swarm_view&, const swarm_view&) = default;
   void describe(schema::builder& f);

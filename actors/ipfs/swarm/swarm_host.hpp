@@ -20,7 +20,8 @@ public:
   /// Reads a multiaddr that ends in /p2p/ID, or an id alone.
   virtual result<peer_address> parse_peer(const std::string& text) const = 0;
   virtual result<std::string> parse_peer_id(const std::string& text) const = 0;
-  /// Calls `listener` once, on any thread, when a peer next connects or disconnects. It replaces an earlier one.
+  /// Calls `listener` once, on any thread, when a peer next connects or disconnects, or the host's addresses or
+  /// reachability change. It replaces an earlier one.
   virtual void on_next_peer_event(std::function<void()> listener) = 0;
 
   // The rest waits for the host's thread, so call it on the pool. Only `sample` works without a host.
@@ -29,6 +30,8 @@ public:
   virtual swarm_sample sample() = 0;
   /// Calls `done` on any thread.
   virtual void connect(const peer_address& peer, std::function<void(const status&)> done) = 0;
+  /// Looks up the peers that a /dnsaddr/HOST lists. Calls `done` on any thread.
+  virtual void list_peers(const std::string& dnsaddr, std::function<void(result<std::vector<peer_address>>)> done) = 0;
   /// Returns whether the peer was connected.
   virtual bool disconnect(const std::string& id) = 0;
 

@@ -130,35 +130,60 @@ private:
     });
   }
 
-  /// The host answers on its own thread, so no thread of the pool waits for the dial.
-  task<nothing> dial(const peer_address& peer) const {
-    const task_promise<nothing> done;
-    const auto outcome = std::make_shared<status>();
-    const actor_wakeup wakeup{self(), [done, outcome] { done(to_result(*outcome)); }};
-    run_blocking(pool_lane::file, [host = host_, peer, outcome, wakeup] {
-      host->connect(peer, [outcome, wakeup](const status& s) {
-        *outcome = s;
-        wakeup.send();
-      });
+  /// Calls `start` on the pool with a callback. The host answers on its own thread, so the pool does not wait for it.
+  template <class T, class Start>
+  task<T> ask_host(Start start) const {
+    const task_promise<T> done;
+    const auto outcome = std::make_shared<result<T>>(T{});
+    const actor_wakeup wakeup{self(), [done, outcome] { done(*outcome); }};
+    const auto answer = [outcome, wakeup](result<T> given) {
+      *outcome = std::move(given);
+      wakeup.send();
+    };
+    run_blocking(pool_lane::file, [start, answer] {
+      start(answer);
       return status{};
-    }).then([outcome, wakeup](const result<nothing>& started) {
-      if (!started) {
-        *outcome = started.error();
-        wakeup.send();
-      }
+    }).then([answer](const result<nothing>& started) {
+      if (!started)
+        answer(started.error());
     });
     return done.get_task();
   }
 
+  task<nothing> dial(const peer_address& peer) const {
+    return ask_host<nothing>([host = host_, peer](const auto& answer) {
+      host->connect(peer, [answer](const status& connected) { answer(to_result(connected)); });
+    });
+  }
+
+  /// /dnsaddr/HOST alone stands for all the peers that the name lists.
+  task<std::vector<peer_address>> peers_at(const std::string& address) const {
+    if (address.starts_with("/dnsaddr/") && std::ranges::count(address, '/') == 2)
+      return ask_host<std::vector<peer_address>>(
+          [host = host_, address](const auto& answer) { host->list_peers(address, answer); });
+    WEIR_TRY(const auto peer, host_->parse_peer(address));
+    return std::vector<peer_address>{peer};
+  }
+
+  /// Dials the peers at once, and answers with the first of them that is connected.
   task<swarm_peer_view> connect(const request_context& /* c */, const connect_peer_request& q) {
     WEIR_CO_CHECK(host_->require_swarm());
-    WEIR_CO_TRY(const auto peer, host_->parse_peer(q.address));
-    WEIR_AWAIT_CHECK(dial(peer));
+    WEIR_AWAIT(const auto peers, peers_at(q.address));
+    std::vector<task<nothing>> dials;
+    dials.reserve(peers.size());
+    for (const auto& peer : peers)
+      dials.push_back(dial(peer));
+    auto failure = fail(errc::unreachable, "The peer closed the connection.", peers.front().id);
+    for (auto& pending : dials) {
+      WEIR_AWAIT_RESULT(const auto dialed, std::move(pending));
+      if (!dialed)
+        failure = dialed.error();
+    }
     WEIR_AWAIT(const auto taken, sample());
-    const auto connected = std::ranges::find(taken.items, peer.id, &swarm_peer_view::id);
-    if (connected == taken.items.end())
-      co_return fail(errc::unreachable, "The peer closed the connection.", peer.id);
-    co_return *connected;
+    for (const auto& peer : peers)
+      if (const auto found = std::ranges::find(taken.items, peer.id, &swarm_peer_view::id); found != taken.items.end())
+        co_return *found;
+    co_return failure;
   }
 
   result<std::string> id_of(const peer_id_field& q) const {

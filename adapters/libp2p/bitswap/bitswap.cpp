@@ -100,6 +100,13 @@ void bitswap::add_provider(fetch_id fetch, const peer_info& provider) {
   });
 }
 
+void bitswap::add_provider(fetch_id fetch, const peer_info& provider, address_scope scope) {
+  host_.event_loop().run([&] {
+    if (auto session = state_->client->find(fetch))
+      session->add_provider(provider, scope);
+  });
+}
+
 void bitswap::cancel(fetch_id fetch) {
   host_.event_loop().run([&] {
     if (auto session = state_->client->find(fetch))
@@ -109,6 +116,13 @@ void bitswap::cancel(fetch_id fetch) {
 
 void bitswap::recheck_wants() {
   host_.event_loop().run([this] { state_->server.recheck(); });
+}
+
+void bitswap::recheck_wants(const peer_id& peer) {
+  host_.event_loop().wake([weak = std::weak_ptr{state_}, peer] {
+    if (const auto self = weak.lock())
+      self->server.recheck(peer);
+  });
 }
 
 bitswap_stats bitswap::stats() {

@@ -17,6 +17,9 @@ struct bitswap_options {
   std::size_t server_threads = 4, client_threads = 4;
   std::size_t max_wants_per_peer = 2048; ///< that wait for the server; further ones are ignored
   std::size_t max_fetches = 128;
+  /// Optional. It is called for a block that the peer may have and the source lacks. If it returns true the server
+  /// does not say that it lacks the block, and the caller must later call `recheck_wants` for the peer.
+  std::function<bool(const peer_id&, const cid&)> on_missing{};
 };
 
 struct fetch_progress {
@@ -92,11 +95,15 @@ public:
   /// Queues a provider that routing has found. It is dialed while a block is missing, and then asked like any other
   /// connected peer, so the fetch needs `may_ask`.
   void add_provider(fetch_id fetch, const peer_info& provider);
+  /// The same, but the provider is dialed only in `scope`, which should be no wider than that of the fetch.
+  void add_provider(fetch_id fetch, const peer_info& provider, address_scope scope);
   void cancel(fetch_id fetch);
 
   /// Makes the server look again at the wants that it could not answer with a block. Call it after the source has
   /// gained blocks or the policy allows more. It does not wait for the reads.
   void recheck_wants();
+  /// The same for one peer. It does not wait for the loop thread either.
+  void recheck_wants(const peer_id& peer);
 
   bitswap_stats stats();
 

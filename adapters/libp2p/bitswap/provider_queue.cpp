@@ -1,10 +1,11 @@
 #include "adapters/libp2p/bitswap/provider_queue.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::libp2p {
 
-void provider_queue::add(const peer_info& provider) {
+void provider_queue::add(const peer_info& provider, std::optional<address_scope> scope) {
   auto known = std::ranges::find_if(entries_, [&](const entry& e) { return e.info.id == provider.id; });
   if (known == entries_.end() && entries_.size() >= max_providers) {
     const auto tried = std::ranges::find_if(entries_, [](const entry& e) { return e.dials > 0 && !e.dialing_since; });
@@ -18,8 +19,13 @@ void provider_queue::add(const peer_info& provider) {
   const auto before = known->info.addresses.size();
   for (const auto& address : provider.addresses)
     known->info.add(address);
-  if (known->info.addresses.size() > before)
+  if (std::exchange(known->scope, scope) != scope || known->info.addresses.size() > before)
     known->dials = 0;
+}
+
+std::optional<address_scope> provider_queue::scope_of(const peer_id& provider) const {
+  const auto known = std::ranges::find_if(entries_, [&](const entry& e) { return e.info.id == provider; });
+  return known == entries_.end() ? std::nullopt : known->scope;
 }
 
 std::vector<peer_info> provider_queue::take(milliseconds now) {

@@ -17,7 +17,9 @@ public:
   provider_queue(milliseconds dial_time, milliseconds first_retry) : dial_time_{dial_time}, first_retry_{first_retry} {}
 
   /// A provider with new addresses counts as not tried.
-  void add(const peer_info& provider);
+  void add(const peer_info& provider, std::optional<address_scope> scope = {});
+  /// The scope that the provider was last added with.
+  std::optional<address_scope> scope_of(const peer_id& provider) const;
   /// Returns the providers to dial now. Report the end of each dial to `on_dialed`.
   std::vector<peer_info> take(milliseconds now);
   void on_dialed(const peer_id& provider, milliseconds now);
@@ -28,6 +30,7 @@ private:
     unsigned dials = 0;
     std::optional<milliseconds> dialing_since{};
     milliseconds retry_at{};
+    std::optional<address_scope> scope{};
   };
 
   milliseconds dial_time_, first_retry_;

@@ -67,6 +67,13 @@ void bitswap_server::recheck() {
   }
 }
 
+void bitswap_server::recheck(const peer_id& peer) {
+  if (const auto found = peers_.find(peer); found != peers_.end()) {
+    found->second->recheck_due = true;
+    serve(peer);
+  }
+}
+
 void bitswap_server::serve(const peer_id& peer) {
   auto& wants = *peers_.at(peer);
   // Between jobs, so that a want whose read was already running is retried too.
@@ -105,8 +112,9 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
   for (const auto& [place, want] : wants) {
     if (out.message.size() >= answer_target_size)
       break;
-    bool available = options.source && options.may_serve && want.id.hash_code() != hash_code::identity
-                     && options.may_serve(peer, want.id);
+    const bool allowed = options.source && options.may_serve && want.id.hash_code() != hash_code::identity
+                         && options.may_serve(peer, want.id);
+    bool available = allowed;
     if (available && presences && want.have_only) {
       auto size = options.source->size_of(want.id);
       available = size.ok();
@@ -121,6 +129,10 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
       ++out.blocks;
       out.block_bytes += block.size();
       out.served.push_back(place);
+      continue;
+    }
+    if (allowed && options.on_missing && options.on_missing(peer, want.id)) {
+      out.awaited.push_back(place);
       continue;
     }
     out.missing.push_back(place);
@@ -140,6 +152,9 @@ void bitswap_server::send(const peer_id& peer, ledger& wants, answer& ready) {
       wants.unanswered.insert(std::move(missing));
     }
   }
+  for (const auto& place : ready.awaited)
+    if (auto awaited = wants.queue.extract(place))
+      wants.unanswered.insert(std::move(awaited));
   while (wants.unanswered.size() > options_.max_wants_per_peer / 2) // a recheck leaves room for new wants
     remove(wants, cid{wants.unanswered.rbegin()->second.id});
   stats_.blocks_sent += ready.blocks;

@@ -20,6 +20,7 @@ public:
 
   void on_wants(const peer_id& peer, const bitswap_wire::message& message);
   void recheck();
+  void recheck(const peer_id& peer);
   void on_disconnected(const peer_id& peer) { peers_.erase(peer); }
 
 private:
@@ -36,7 +37,7 @@ private:
   };
   struct answer {
     bytes message;
-    std::vector<position> served, missing;
+    std::vector<position> served, missing, awaited; ///< the last are missing, but may soon arrive
     std::uint64_t blocks = 0, block_bytes = 0;
   };
 

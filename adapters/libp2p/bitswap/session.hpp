@@ -22,7 +22,7 @@ public:
 
   void start();
   void add_peer(const peer_info& peer);
-  void add_provider(const peer_info& provider);
+  void add_provider(const peer_info& provider, std::optional<address_scope> scope = {});
   /// Ends the fetch as soon as no worker uses its sink.
   void stop(const error& reason);
   /// Ends the fetch at once.

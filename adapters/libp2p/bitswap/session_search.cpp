@@ -130,8 +130,8 @@ void fetch_session::end_search(const cid& id, const peer_id& sender) {
     request_.on_found();
 }
 
-void fetch_session::add_provider(const peer_info& provider) {
-  providers_.add(provider);
+void fetch_session::add_provider(const peer_info& provider, std::optional<address_scope> scope) {
+  providers_.add(provider, scope);
   advance();
 }
 
@@ -149,9 +149,9 @@ void fetch_session::find_more_peers() {
       return;
     missing = &*oldest;
   }
-  const dial_options how{
-      .scope = request_.scope, .value = peer_value::transfer, .background = true, .find_addresses = true};
-  for (const auto& provider : providers_.take(now))
+  dial_options how{.value = peer_value::transfer, .background = true, .find_addresses = true};
+  for (const auto& provider : providers_.take(now)) {
+    how.scope = providers_.scope_of(provider.id).value_or(request_.scope);
     client_.host_.dial(provider, how, [weak = weak_from_this(), id = provider.id](const status& outcome) {
       const auto self = weak.lock();
       if (!self)
@@ -161,6 +161,7 @@ void fetch_session::find_more_peers() {
         self->dial_failure_ = outcome.error();
       self->advance();
     });
+  }
   if (!request_.on_missing || (!reported_.empty() && now - reported_at_ < search_delay()))
     return;
   reported_ = missing->id;

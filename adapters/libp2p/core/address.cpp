@@ -1,6 +1,7 @@
 #include "adapters/libp2p/core/address.hpp"
 
 #include "adapters/http/public_address.hpp"
+#include "adapters/libp2p/core/transport_address.hpp"
 
 #include <algorithm>
 #include <array>
@@ -40,6 +41,18 @@ void peer_info::add(const multiaddr& address) {
     addresses.push_back(address);
 }
 
+void peer_info::add_encoded(bytes_view address) {
+  constexpr std::size_t max_parsed_parts = 12; // A parsed part takes far more memory than its bytes.
+  if (address.empty() || address.size() > max_wire_address_size)
+    return;
+  const auto parsed = multiaddr::from_bytes(address);
+  if (parsed && parsed->parts().size() <= max_parsed_parts)
+    add(*parsed);
+  else if ((parsed || parsed.error().code == errc::unsupported) && opaque_addresses.size() < max_peer_addresses
+           && std::ranges::count(opaque_addresses, to_bytes(address)) == 0)
+    opaque_addresses.push_back(to_bytes(address));
+}
+
 std::vector<std::string> peer_info::texts() const {
   std::vector<std::string> out;
   out.reserve(addresses.size());
@@ -66,8 +79,7 @@ std::optional<sockaddr_storage> to_socket_address(const multiaddr& address) {
 
 bool is_dialable(const multiaddr& address) {
   const auto& parts = address.parts();
-  return (parts.size() == 2 && parts[1].code == address_code::tcp)
-         || (!parts.empty() && parts[0].code == address_code::dnsaddr);
+  return transport_of(address) != transport_kind::none || (!parts.empty() && parts[0].code == address_code::dnsaddr);
 }
 
 result<multiaddr> from_socket_address(const sockaddr_storage& address) {

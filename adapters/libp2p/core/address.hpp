@@ -18,15 +18,21 @@ inline constexpr std::uint64_t ip4 = 0x04, tcp = 0x06, ip6 = 0x29, dns = 0x35, d
 
 /// Addresses beyond this number are ignored, wherever they come from.
 inline constexpr std::size_t max_peer_addresses = 32;
+/// A longer binary address from a peer is ignored.
+inline constexpr std::size_t max_wire_address_size = 384;
 
 struct peer_info {
   peer_id id;
   std::vector<multiaddr> addresses; ///< without /p2p/ID
+  /// Binary multiaddrs that Weir cannot read. A DHT server passes them on to peers that can.
+  std::vector<bytes> opaque_addresses{};
 
   /// Splits an address that ends in /p2p/ID. errc::malformed, errc::unsupported.
   static result<peer_info> parse(std::string_view text);
   /// Adds an address unless it is known or `max_peer_addresses` is reached.
   void add(const multiaddr& address);
+  /// Adds a binary multiaddr to either list, within `max_peer_addresses` and `max_wire_address_size`.
+  void add_encoded(bytes_view address);
   /// Each address followed by /p2p/ID.
   std::vector<std::string> texts() const;
 };
@@ -40,7 +46,7 @@ bool in_scope(const multiaddr& address, address_scope scope);
 /// The socket address of /ip4/…/tcp/… or /ip6/…/tcp/…, and nothing for any other address.
 std::optional<sockaddr_storage> to_socket_address(const multiaddr& address);
 result<multiaddr> from_socket_address(const sockaddr_storage& address);
-/// Whether the address is plain TCP on an IP address or a name, or a /dnsaddr that may lead to one.
+/// Whether the address has a transport of transport_address.hpp, or is a /dnsaddr that may lead to one.
 bool is_dialable(const multiaddr& address);
 
 } // namespace weir::libp2p

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <openssl/err.h>
+#include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/x509.h>
 
@@ -169,6 +170,19 @@ bytes identity::sign(bytes_view message) const {
       || EVP_DigestSign(context.get(), signature.data(), &size, message.data(), message.size()) != 1)
     throw std::bad_alloc{}; // with a valid key, only an allocation can fail
   return signature;
+}
+
+result<bytes> identity::derive_secret(std::string_view purpose) const {
+  std::array<std::uint8_t, ed25519_key_size> seed{};
+  auto size = seed.size();
+  bytes out(32);
+  const bool derived = EVP_PKEY_get_raw_private_key(secret_.get(), seed.data(), &size) == 1
+                       && HMAC(EVP_sha256(), seed.data(), static_cast<int>(size), as_bytes(purpose).data(),
+                               purpose.size(), out.data(), nullptr);
+  OPENSSL_cleanse(seed.data(), seed.size());
+  if (!derived)
+    return fail(errc::internal, "OpenSSL could not derive a secret from the identity key.");
+  return out;
 }
 
 status random_bytes(std::span<std::uint8_t> out) {

@@ -44,6 +44,8 @@ public:
   const public_key& key() const { return public_; }
   const peer_id& id() const { return id_; }
   bytes sign(bytes_view message) const;
+  /// 32 secret bytes that depend only on this key and on `purpose` (HMAC-SHA256).
+  result<bytes> derive_secret(std::string_view purpose) const;
 
 private:
   identity(std::shared_ptr<evp_pkey_st> secret, public_key key);

@@ -33,6 +33,8 @@ status read(bytes_view message, const std::function<status(const field&)>& visit
       } else if (reader.has_wire_type(protozero::pbf_wire_type::length_delimited)) {
         auto view = reader.get_view();
         next.data = as_bytes({view.data(), view.size()});
+      } else if (reader.has_wire_type(protozero::pbf_wire_type::fixed64)) {
+        next.fixed = reader.get_fixed64();
       } else {
         reader.skip();
       }
@@ -46,6 +48,10 @@ status read(bytes_view message, const std::function<status(const field&)>& visit
 
 void put_uint(bytes& out, std::uint32_t number, std::uint64_t value) {
   protozero::basic_pbf_writer<bytes>{out}.add_uint64(number, value);
+}
+
+void put_fixed64(bytes& out, std::uint32_t number, std::uint64_t value) {
+  protozero::basic_pbf_writer<bytes>{out}.add_fixed64(number, value);
 }
 
 void put_bytes(bytes& out, std::uint32_t number, bytes_view data) {

@@ -32,7 +32,24 @@ struct bootstrapper::state : std::enable_shared_from_this<state> {
     has_connected = has_dialed_saved = false;
     for (const auto& peer : options.peers)
       dial(peer, is_first_round);
+    for (const auto& list : options.peer_lists)
+      dial_listed(list, is_first_round);
     is_first_round = false;
+  }
+
+  void dial_listed(const multiaddr& list, bool report_failure) {
+    ++pending;
+    owner.resolve_peers(list, [weak = weak_from_this(), report_failure](const result<std::vector<peer_info>>& listed) {
+      const auto self = weak.lock();
+      if (!self)
+        return;
+      if (!listed && report_failure && self->options.on_failure)
+        self->options.on_failure({}, listed.error());
+      for (const auto& peer : listed.value_or({}))
+        if (peer.id != self->owner.info().id)
+          self->dial(peer, report_failure);
+      self->on_dialed(false);
+    });
   }
 
   void dial(const peer_info& peer, bool report_failure) {

@@ -42,6 +42,36 @@ const peer_info& host::info() const {
   return swarm_->own;
 }
 
+own_status host::own_state() {
+  own_status out;
+  swarm_->loop.run([&] { out = swarm_->own_state(); });
+  return out;
+}
+
+std::size_t host::watch_own_state(std::function<void()> changed) {
+  std::size_t number = 0;
+  swarm_->loop.run([&] {
+    number = swarm_->next_subscription++;
+    swarm_->own_state_watchers[number] = std::move(changed);
+  });
+  return number;
+}
+
+void host::set_addresses(address_source source, std::vector<multiaddr> addresses) {
+  swarm_->loop.run(
+      [&] { swarm_->change_own_addresses([&](own_addresses& book) { book.set(source, std::move(addresses)); }); });
+}
+
+void host::set_reachability(reachability found) {
+  swarm_->loop.run([&] { swarm_->change_own_addresses([&](own_addresses& book) { book.set_reachability(found); }); });
+}
+
+peer_info host::reported_addresses(const peer_id& peer) {
+  peer_info out;
+  swarm_->loop.run([&] { out = swarm_->reported_addresses(peer); });
+  return out;
+}
+
 loop::uv_loop& host::event_loop() {
   return swarm_->loop;
 }
@@ -60,6 +90,14 @@ void host::set_peer_finder(peer_finder finder) {
 
 void host::disconnect(const peer_id& peer) {
   swarm_->loop.run([this, peer] { swarm_->disconnect(peer); });
+}
+
+void host::resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done) {
+  swarm_->loop.run([&] { swarm_->resolve_peers(dnsaddr, std::move(done)); });
+}
+
+void host::accept_circuit(const stream_ptr& stop) {
+  swarm_->loop.run([&] { swarm_->accept_circuit(stop); });
 }
 
 void host::protect(const peer_id& peer) {
@@ -102,7 +140,10 @@ std::size_t host::subscribe(peer_listener listener) {
 }
 
 void host::unsubscribe(std::size_t subscription) {
-  swarm_->loop.run([&] { swarm_->subscribers.erase(subscription); });
+  swarm_->loop.run([&] {
+    swarm_->subscribers.erase(subscription);
+    swarm_->own_state_watchers.erase(subscription);
+  });
 }
 
 status host::add_protocol(const std::string& protocol, stream_handler serve) {

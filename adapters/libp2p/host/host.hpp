@@ -1,11 +1,12 @@
 #pragma once
-// A libp2p host: it listens and dials over TCP, authenticates peers, and dispatches streams by protocol. It answers
-// identify and ping itself. docs/internals/libp2p.md has an overview.
+// A libp2p host: it listens and dials over TCP, QUIC and WebSocket, authenticates peers, and dispatches streams by
+// protocol. It answers identify and ping itself. docs/internals/libp2p.md has an overview.
 //
 // The host runs one thread with a libuv loop. Any thread may call its methods, which wait briefly for that loop. All
 // callbacks run on the loop thread and must not block. Destroy the services that use a host before the host, and
 // destroy neither from a callback.
 #include "adapters/libp2p/core/keys.hpp"
+#include "adapters/libp2p/host/own_addresses.hpp"
 #include "adapters/libp2p/host/resolver.hpp"
 #include "adapters/libp2p/transport/stream.hpp"
 #include "adapters/loop/uv_loop.hpp"
@@ -13,7 +14,8 @@
 namespace weir::libp2p {
 
 struct host_limits {
-  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`.
+  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`. The host then closes
+  /// idle connections until three quarters of this number are left.
   std::size_t max_connections = 512;
   std::size_t max_connections_per_peer = 4; ///< a further one replaces the oldest
   std::size_t max_connections_per_ip = 64;  ///< inbound
@@ -30,8 +32,13 @@ struct host_limits {
   milliseconds keepalive_interval{30'000};  ///< a connection is closed in its third interval of silence
   milliseconds idle_after{20'000};          ///< without stream traffic
   // These apply to background dials only.
-  milliseconds connect_timeout{5'000};                             ///< for the TCP connect
+  milliseconds connect_timeout{5'000};                             ///< for the peer's first answer
   milliseconds min_dial_backoff{5'000}, max_dial_backoff{300'000}; ///< for an address that failed
+  // These apply to peers that are reached through a relay.
+  std::size_t max_relayed = 32;            ///< connections in each direction
+  milliseconds hole_punch_interval{4'000}; ///< between the attempts at a direct connection
+
+  std::size_t max_connections_per_subscriber = 8; ///< inbound, from one outside IPv4 address or IPv6 /56
 };
 
 enum class security_protocol : std::uint8_t { tls, noise };
@@ -45,6 +52,10 @@ struct host_options {
   std::function<bool(const peer_id&)> admit;
   name_service names = system_name_service();
   host_limits limits;
+  std::vector<multiaddr> append_announce{}; ///< told to peers besides the other addresses
+  std::vector<ip_range> no_announce{};      ///< addresses in these ranges are never told to peers
+  /// The addresses that count as outside of the host's network, for observed addresses, AutoNAT and limits.
+  address_scope outside = address_scope::public_only;
 };
 
 struct peer_status {
@@ -74,7 +85,7 @@ enum class peer_value : std::uint8_t {
 
 struct dial_options {
   address_scope scope = address_scope::any;
-  peer_value value = peer_value::requested;
+  peer_value value = peer_value::requested; ///< below `requested`, the peer is not dialed through relays
   /// For peers that others have named. Addresses that failed lately are skipped, with errc::overloaded if none is
   /// left, and a quarter of `max_dials` stays free. It has no effect on a protected peer.
   bool background = false;
@@ -90,25 +101,37 @@ public:
   using stream_handler = std::function<void(stream_ptr)>;
   using peer_listener = std::function<void(peer_event, const peer_id&)>;
 
-  /// errc::io if an address cannot be bound, errc::unsupported if it is not TCP.
+  /// errc::io if an address cannot be bound, errc::unsupported if it is not TCP, QUIC or WebSocket.
   static result<std::unique_ptr<host>> start(const identity& self, host_options options);
   /// Closes all connections. Pending operations end with errc::shutting_down.
   ~host();
 
   const identity& self() const;
-  /// The id and the announced addresses. A wildcard listen address yields one for each interface.
+  /// The id, and the addresses that were announced at the start. A wildcard listen address yields one for each
+  /// interface. `own_state` has the current addresses.
   const peer_info& info() const;
+  own_status own_state();
+  /// Calls `changed` after each change of `own_state`. Returns the number that `unsubscribe` takes.
+  std::size_t watch_own_state(std::function<void()> changed);
+  /// Replaces the addresses from this source. Connected peers are told if the announced addresses change.
+  void set_addresses(address_source source, std::vector<multiaddr> addresses);
+  void set_reachability(reachability found);
   /// Use `post` on it to reach a stream from another thread.
   loop::uv_loop& event_loop();
 
   /// Succeeds once the peer is connected and identify has ended. Addresses outside `scope` are not dialed, also when
   /// DNS yields them. Errors: unreachable, timeout, unauthenticated (another peer answered), forbidden, overloaded.
+  /// A peer behind a relay is connected once hole punching has led to a direct connection.
   void connect(const peer_info& peer, address_scope scope, handler<void> done);
   /// `connect` with options.
   void dial(const peer_info& peer, const dial_options& how, handler<void> done);
   /// Once this returns, the previous finder is no longer called, and its pending lookups have failed.
   void set_peer_finder(peer_finder finder);
   void disconnect(const peer_id& peer);
+  /// Returns the peers that a /dnsaddr/HOST lists. errc::unreachable if it has none.
+  void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
+  /// Serves a relay's stream of the stop protocol. `relay_reservations` calls this.
+  void accept_circuit(const stream_ptr& stop);
   /// A protected peer is never dropped or refused for `max_connections`. Calls nest.
   void protect(const peer_id& peer);
   void unprotect(const peer_id& peer);
@@ -119,6 +142,8 @@ public:
   std::vector<peer_status> peers();
   /// Nothing if the peer is not connected.
   std::optional<peer_status> status_of(const peer_id& peer);
+  /// The addresses that a peer reported, if it is connected or was within the last 15 minutes.
+  peer_info reported_addresses(const peer_id& peer);
   /// Returns the number that `unsubscribe` takes.
   std::size_t subscribe(peer_listener listener);
   void unsubscribe(std::size_t subscription);

@@ -18,11 +18,14 @@ bytes encode_identify(const identify_message& message, const public_key& key, co
 }
 
 status merge_identify(bytes_view encoded, identify_message& message) {
-  return pb::read(encoded, [&](const pb::field& field) {
+  peer_info sender{{}, std::move(message.addresses), std::move(message.opaque_addresses)};
+  auto outcome = pb::read(encoded, [&](const pb::field& field) {
     auto text = as_text(field.data);
-    if (field.number == 2 && message.addresses.size() < max_peer_addresses) {
+    if (field.number == 2) {
+      sender.add_encoded(field.data);
+    } else if (field.number == 4 && field.data.size() <= max_wire_address_size) {
       if (auto address = multiaddr::from_bytes(field.data))
-        message.addresses.push_back(*std::move(address));
+        message.observed = *std::move(address);
     } else if (field.number == 3 && message.protocols.size() < identify_message::max_protocols) {
       if (text.size() <= identify_message::max_text_size)
         message.protocols.emplace_back(text);
@@ -31,6 +34,9 @@ status merge_identify(bytes_view encoded, identify_message& message) {
     }
     return status{};
   });
+  message.addresses = std::move(sender.addresses);
+  message.opaque_addresses = std::move(sender.opaque_addresses);
+  return outcome;
 }
 
 } // namespace weir::libp2p

@@ -12,11 +12,13 @@ struct identify_message {
   std::string agent;
   std::vector<multiaddr> addresses;
   std::vector<std::string> protocols;
+  std::vector<bytes> opaque_addresses{}; ///< as in `peer_info`
+  std::optional<multiaddr> observed{};   ///< where the peer sees the receiver; `encode_identify` does not read it
 };
 
 /// `observed` is the address that the receiver is seen at.
 bytes encode_identify(const identify_message& message, const public_key& key, const multiaddr& observed);
-/// Adds the fields of `encoded` to `message`. It skips addresses that Weir cannot read and entries over the limits.
+/// Adds the fields of `encoded` to `message`. It skips invalid addresses and entries over the limits.
 status merge_identify(bytes_view encoded, identify_message& message);
 
 } // namespace weir::libp2p

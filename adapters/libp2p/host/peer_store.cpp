@@ -21,7 +21,7 @@ void peer_store::on_connected(const peer_info& peer, milliseconds now) {
   failed_.erase(peer.id);
   peer_info dialable{peer.id, {}};
   for (const auto& address : peer.addresses)
-    if (to_socket_address(address))
+    if (is_dialable(address))
       dialable.add(address);
   if (!dialable.addresses.empty())
     updated_store_entry(known_, peer.id, now).info = std::move(dialable);
@@ -30,6 +30,18 @@ void peer_store::on_connected(const peer_info& peer, milliseconds now) {
 peer_info peer_store::addresses_of(const peer_id& peer) const {
   const auto found = known_.find(peer);
   return found == known_.end() ? peer_info{peer, {}} : found->second.info;
+}
+
+void peer_store::on_disconnected(const peer_info& reported, milliseconds now) {
+  if (!reported.addresses.empty() || !reported.opaque_addresses.empty())
+    updated_store_entry(reported_, reported.id, now).info = reported;
+}
+
+peer_info peer_store::recently_reported(const peer_id& peer, milliseconds now) const {
+  const auto found = reported_.find(peer);
+  if (found == reported_.end() || now - found->second.updated >= report_lifetime)
+    return {peer, {}};
+  return found->second.info;
 }
 
 void peer_store::on_failed(const peer_info& peer, milliseconds now) {

@@ -10,8 +10,9 @@ namespace weir::libp2p {
 
 class peer_store {
 public:
-  /// Of peers with addresses, and again of peers with failures. The oldest entry makes room for a new one.
+  /// Of each kind of entry: addresses, reports and failures. The oldest entry makes room for a new one.
   static constexpr std::size_t max_peers = 2048;
+  static constexpr milliseconds report_lifetime{15 * 60'000};
 
   peer_store(milliseconds min_backoff, milliseconds max_backoff)
       : min_backoff_{min_backoff}, max_backoff_{max_backoff} {}
@@ -19,6 +20,10 @@ public:
   /// Keeps the dialable addresses of a connected peer, and forgets its failures.
   void on_connected(const peer_info& peer, milliseconds now);
   peer_info addresses_of(const peer_id& peer) const;
+
+  /// Keeps all addresses that a peer reported for `report_lifetime`, to answer other peers that look for it.
+  void on_disconnected(const peer_info& reported, milliseconds now);
+  peer_info recently_reported(const peer_id& peer, milliseconds now) const;
 
   /// Starts or doubles the back-off of each address. It is kept by address, so that a wrong address from a third party
   /// does not block the right one.
@@ -41,7 +46,7 @@ private:
   };
 
   milliseconds min_backoff_, max_backoff_;
-  std::map<peer_id, known_peer> known_;
+  std::map<peer_id, known_peer> known_, reported_;
   std::map<peer_id, failed_peer> failed_;
 };
 

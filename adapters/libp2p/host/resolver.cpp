@@ -133,4 +133,37 @@ result<std::vector<multiaddr>> resolve_addresses(const name_service& names, cons
   return resolution.found.addresses;
 }
 
+bool is_peer_list(const multiaddr& address) {
+  return address.parts().size() == 1 && address.parts().front().code == address_code::dnsaddr;
+}
+
+result<std::vector<peer_info>> list_peers(const name_service& names, const multiaddr& dnsaddr) {
+  if (!is_peer_list(dnsaddr))
+    return fail(errc::invalid_argument, "A list of peers must have the form /dnsaddr/HOST.", dnsaddr.text());
+  constexpr std::string_view prefix = "dnsaddr=";
+  auto failure = fail(errc::unreachable, "DNS lists no peer under the name.", dnsaddr.text());
+  std::vector<peer_info> peers;
+  std::vector<multiaddr> lists{dnsaddr};
+  for (std::size_t i = 0; i < lists.size(); ++i) {
+    const auto records = names.txt_records("_dnsaddr." + lists[i].parts().front().value);
+    if (!records)
+      failure = records.error();
+    for (const auto& record : records.value_or({})) {
+      const auto text = record.starts_with(prefix) ? record.substr(prefix.size()) : "";
+      if (const auto peer = peer_info::parse(text); peer && !peer->addresses.empty()) {
+        if (const auto known = std::ranges::find(peers, peer->id, &peer_info::id); known != peers.end())
+          known->add(peer->addresses.front());
+        else if (peers.size() < max_listed_peers)
+          peers.push_back(*peer);
+      } else if (const auto nested = multiaddr::parse(text); nested && is_peer_list(*nested)) {
+        if (lists.size() < max_dns_lookups && std::ranges::count(lists, *nested) == 0)
+          lists.push_back(*nested);
+      }
+    }
+  }
+  if (peers.empty())
+    return failure;
+  return peers;
+}
+
 } // namespace weir::libp2p

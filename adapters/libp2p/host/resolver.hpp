@@ -26,4 +26,11 @@ bool needs_dns(const multiaddr& address);
 /// Fails only if no address is left.
 result<std::vector<multiaddr>> resolve_addresses(const name_service& names, const peer_info& peer);
 
+inline constexpr std::size_t max_listed_peers = 32;
+
+/// Whether the address is /dnsaddr/HOST alone, which stands for all peers that the name lists.
+bool is_peer_list(const multiaddr& address);
+/// Returns those peers. Their addresses may still have names. Fails if there is none.
+result<std::vector<peer_info>> list_peers(const name_service& names, const multiaddr& dnsaddr);
+
 } // namespace weir::libp2p

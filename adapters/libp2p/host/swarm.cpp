@@ -1,77 +1,14 @@
 #include "adapters/libp2p/host/swarm.hpp"
 
+#include "adapters/libp2p/transport/stream_negotiation.hpp"
+
 #include <algorithm>
-#include <cstring>
-#include <uv.h>
 
 namespace weir::libp2p {
 
 namespace {
 
 constexpr std::size_t resolver_threads = 8;
-
-/// Replaces a wildcard IP address by those of the machine's interfaces.
-std::vector<multiaddr> reachable_addresses(const multiaddr& bound) {
-  const auto& ip = bound.parts().front();
-  uv_interface_address_t* interfaces = nullptr;
-  int count = 0;
-  if ((ip.value != "0.0.0.0" && ip.value != "::") || uv_interface_addresses(&interfaces, &count) != 0)
-    return {bound};
-  std::vector<multiaddr> out;
-  auto port = htons(static_cast<std::uint16_t>(std::stoi(bound.parts().back().value)));
-  for (auto& interface : std::span{interfaces, static_cast<std::size_t>(count)}) {
-    interface.address.address4.sin_port = port; // at the same offset for IPv6
-    sockaddr_storage name{};
-    std::memcpy(&name, &interface.address, sizeof interface.address);
-    auto address = from_socket_address(name);
-    if (address && address->parts().front().code == ip.code && !address->parts().front().value.starts_with("fe80:"))
-      out.push_back(*address);
-  }
-  uv_free_interface_addresses(interfaces, count);
-  return out;
-}
-
-/// Runs multistream-select on a new stream.
-struct stream_negotiation : std::enable_shared_from_this<stream_negotiation> {
-  stream_negotiation(std::shared_ptr<yamux::muxed_stream> opened, negotiation side, milliseconds limit,
-                     handler<stream_ptr> on_done)
-      : raw{std::move(opened)}, handle{raw->make_handle()}, state{std::move(side)}, timeout{limit}, done{std::move(
-                                                                                                        on_done)} {
-    raw->write(state.greeting());
-  }
-
-  void read() {
-    raw->read_message(negotiation::max_message_size, timeout, [self = shared_from_this()](const auto& message) {
-      if (auto outcome = self->step(message); !outcome) {
-        self->raw->reset();
-        self->done(outcome.error());
-      }
-    });
-  }
-
-  status step(const result<std::optional<bytes>>& message) {
-    if (!message)
-      return message.error();
-    if (!*message)
-      return fail(errc::unreachable, "The peer closed the stream before a protocol was selected.", raw->peer().text());
-    bytes reply;
-    WEIR_CHECK(state.on_message(**message, reply));
-    raw->write(std::move(reply));
-    if (state.done()) {
-      raw->set_protocol(state.selected());
-      done(std::move(handle));
-    } else {
-      read();
-    }
-    return {};
-  }
-
-  std::shared_ptr<yamux::muxed_stream> raw;
-  stream_ptr handle;
-  negotiation state;
-  milliseconds timeout;
-  handler<stream_ptr> done;
-};
 
 } // namespace
 
@@ -83,16 +20,11 @@ swarm::swarm(host_options chosen, settings upgrade)
 }
 
 status swarm::listen() {
-  for (const auto& address : options.announce)
-    own.add(address);
   for (const auto& address : options.listen) {
-    auto& listener = listeners_.emplace_back(std::make_unique<tcp_socket>(loop));
-    WEIR_TRY(auto bound, listener->listen(address, [this](auto socket) { accept(std::move(socket)); }));
-    if (options.announce.empty())
-      for (const auto& reachable : reachable_addresses(bound))
-        own.add(reachable);
+    WEIR_TRY(const auto bound, listen_on(address));
+    own_addresses_.add_listener(bound);
   }
-  return {};
+  return read_own_addresses();
 }
 
 void swarm::close() {
@@ -101,11 +33,18 @@ void swarm::close() {
   resolvers_.reset();
   handlers.clear();
   subscribers.clear();
+  own_state_watchers.clear();
+  interface_watcher_.reset();
+  trim_timer_.reset();
   set_peer_finder({});
   while (!dials_.empty())
     fail_dial(peer_id{dials_.begin()->first}, shutdown_error());
+  for (auto& [number, done] : std::exchange(peer_lists_, {}))
+    complete<std::vector<peer_info>>(std::move(done), shutdown_error());
+  relayed_.close();
   while (!connections_.empty())
     connections_.begin()->first->close(shutdown_error());
+  quic_.close();
 }
 
 std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
@@ -114,17 +53,16 @@ std::shared_ptr<connection> swarm::add_connection(const multiaddr& remote) {
   return created;
 }
 
-void swarm::accept(std::unique_ptr<tcp_socket> socket) {
-  auto remote = socket->remote_address();
-  if (!remote)
-    return;
-  std::size_t handshakes = 0, from_ip = 0;
+bool swarm::may_accept(const multiaddr& remote) const {
+  const auto subscriber = in_scope(remote, options.outside) ? subscriber_of(remote) : std::nullopt;
+  std::size_t handshakes = 0, from_ip = 0, from_subscriber = 0;
   for (const auto& [link, owned] : connections_) {
-    handshakes += !link->outbound() && !link->muxer() ? 1 : 0;
-    from_ip += !link->outbound() && link->remote_address().parts().front() == remote->parts().front() ? 1 : 0;
+    handshakes += !link->outbound() && !link->ready() ? 1 : 0;
+    from_ip += !link->outbound() && link->remote_address().parts().front() == remote.parts().front() ? 1 : 0;
+    from_subscriber += !link->outbound() && subscriber && subscriber->contains(link->remote_address()) ? 1 : 0;
   }
-  if (handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip)
-    add_connection(*remote)->accept(std::move(socket));
+  return handshakes < options.limits.max_handshakes && from_ip < options.limits.max_connections_per_ip
+         && from_subscriber < options.limits.max_connections_per_subscriber;
 }
 
 status swarm::check_peer(const peer_id& peer) const {
@@ -152,7 +90,8 @@ result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
   if (!state.budget)
     state.budget = std::make_shared<memory_budget>(options.limits.max_peer_memory, budget_);
   state.connections.push_back(&upgraded);
-  ++ready_connections_;
+  if (++ready_connections_ >= options.limits.max_connections)
+    start_trimming();
   mark(peer, value);
   return state.budget;
 }
@@ -174,7 +113,7 @@ peer_value swarm::value_of(const connection& link) const {
   const auto idle_since = loop.now() - options.limits.idle_after;
   if (state.last_transfer && *state.last_transfer > idle_since)
     return peer_value::transfer;
-  if (state.is_requested && link.muxer()->last_used() > idle_since)
+  if (state.is_requested && link.last_used() > idle_since)
     return peer_value::requested;
   return state.is_routing ? peer_value::routing : peer_value::none;
 }
@@ -183,9 +122,9 @@ bool swarm::make_room(peer_value newcomer) {
   connection* victim = nullptr;
   std::pair<peer_value, milliseconds> lowest;
   for (const auto& [link, owned] : connections_) {
-    if (!link->muxer() || protected_peers.contains(link->peer()))
+    if (!link->ready() || protected_peers.contains(link->peer()))
       continue;
-    if (const std::pair rank{value_of(*link), link->muxer()->last_used()}; !victim || rank < lowest) {
+    if (const std::pair rank{value_of(*link), link->last_used()}; !victim || rank < lowest) {
       victim = link;
       lowest = rank;
     }
@@ -203,16 +142,14 @@ void swarm::on_ready(connection& ready) {
     for (auto& done : end_dial(ready.peer(), ready.outbound()))
       peers_.at(ready.peer()).waiting.push_back(std::move(done));
   }
+  relayed_.on_direct(ready.peer());
   request_identify(ready);
 }
 
 void swarm::on_closed(connection& closed, const error& reason) {
   connections_.erase(&closed);
   const auto& peer = closed.peer();
-  if (auto dial = dials_.find(peer); dial != dials_.end() && dial->second->attempts.erase(&closed) > 0) {
-    dial->second->failure = reason;
-    dial_next(peer);
-  }
+  on_attempt_closed(closed, reason);
   auto known = peers_.find(peer);
   if (known == peers_.end() || std::erase(known->second.connections, &closed) == 0)
     return;
@@ -222,12 +159,14 @@ void swarm::on_closed(connection& closed, const error& reason) {
   emit(peer_event::disconnected, peer);
   for (auto& done : known->second.waiting)
     complete<void>(std::move(done), reason);
+  on_peer_gone(peer);
   peers_.erase(known);
 }
 
 void swarm::disconnect(const peer_id& peer) {
   auto reason = fail(errc::cancelled, "The peer was disconnected on request.", peer.text());
   fail_dial(peer, reason);
+  relayed_.disconnect(peer, reason);
   while (peers_.contains(peer))
     peers_.at(peer).connections.back()->close(reason);
 }
@@ -240,16 +179,14 @@ void swarm::emit(peer_event event, const peer_id& peer) {
   });
 }
 
-void swarm::on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) {
+void swarm::on_peer_stream(connection&, const std::shared_ptr<transport_stream>& opened) {
   auto side = negotiation::listener([this](const std::string& protocol) { return handlers.contains(protocol); });
-  std::make_shared<stream_negotiation>(opened, std::move(side), options.limits.negotiation_timeout,
-                                       [this](result<stream_ptr> selected) {
-                                         if (!selected)
-                                           return;
-                                         auto serve = handlers.at((*selected)->protocol()); // it may remove itself
-                                         serve(*std::move(selected));
-                                       })
-      ->read();
+  negotiate_stream(opened, std::move(side), options.limits.negotiation_timeout, [this](result<stream_ptr> selected) {
+    if (!selected)
+      return;
+    auto serve = handlers.at((*selected)->protocol()); // it may remove itself
+    serve(*std::move(selected));
+  });
 }
 
 void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done) {
@@ -262,12 +199,11 @@ void swarm::open_stream(const peer_id& peer, std::vector<std::string> protocols,
 }
 
 void swarm::open_on(connection& link, std::vector<std::string> protocols, handler<stream_ptr> done) {
-  auto opened = link.muxer()->open();
+  auto opened = link.open_stream();
   if (!opened)
     return complete<stream_ptr>(std::move(done), opened.error());
-  std::make_shared<stream_negotiation>(*opened, negotiation::dialer(std::move(protocols)),
-                                       options.limits.negotiation_timeout, std::move(done))
-      ->read();
+  negotiate_stream(*opened, negotiation::dialer(std::move(protocols)), options.limits.negotiation_timeout,
+                   std::move(done));
 }
 
 std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
@@ -276,7 +212,7 @@ std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
     return std::nullopt;
   const auto& state = known->second;
   const auto& newest = *state.connections.back();
-  peer_status out{{peer, state.identified_as.addresses},
+  peer_status out{{peer, state.identified_as.addresses, state.identified_as.opaque_addresses},
                   newest.remote_address(),
                   newest.outbound(),
                   newest.security(),
@@ -285,7 +221,7 @@ std::optional<peer_status> swarm::status_of(const peer_id& peer) const {
                   state.connections.size()};
   out.buffered_bytes = state.budget->used();
   for (const auto* link : state.connections) {
-    out.streams += link->muxer()->stream_count();
+    out.streams += link->stream_count();
     out.bytes_received += link->bytes_received();
     out.bytes_sent += link->bytes_sent();
   }

@@ -3,8 +3,10 @@
 #include "adapters/libp2p/core/worker_pool.hpp"
 #include "adapters/libp2p/host/host.hpp"
 #include "adapters/libp2p/host/identify.hpp"
+#include "adapters/libp2p/host/interface_watcher.hpp"
 #include "adapters/libp2p/host/peer_store.hpp"
-#include "adapters/libp2p/transport/connection.hpp"
+#include "adapters/libp2p/host/relayed_connections.hpp"
+#include "adapters/libp2p/quic/endpoint.hpp"
 
 #include <map>
 #include <set>
@@ -23,11 +25,17 @@ public:
   void set_peer_finder(peer_finder finder);
   void mark(const peer_id& peer, peer_value value);
   void disconnect(const peer_id& peer);
+  void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
+  void accept_circuit(const stream_ptr& stop) { relayed_.accept(stop); }
   void open_stream(const peer_id& peer, std::vector<std::string> protocols, handler<stream_ptr> done);
   std::optional<peer_status> status_of(const peer_id& peer) const;
   std::vector<peer_status> statuses() const;
-  /// Tells the connected peers that the set of protocols has changed.
+  /// Tells the connected peers that the protocols or the addresses have changed.
   void push_identify();
+  const own_status& own_state() const { return own_state_; }
+  /// Applies `change`, and then tells the peers and the watchers what it has changed.
+  void change_own_addresses(const std::function<void(own_addresses&)>& change);
+  peer_info reported_addresses(const peer_id& peer) const;
 
   /// Calls `done` in a later turn of the loop.
   template <class T>
@@ -41,10 +49,17 @@ public:
   peer_info own; ///< constant after `listen`
   std::map<std::string, host::stream_handler> handlers;
   std::map<std::size_t, host::peer_listener> subscribers;
+  std::map<std::size_t, std::function<void()>> own_state_watchers;
   std::size_t next_subscription = 1;
   std::multiset<peer_id> protected_peers;
 
 private:
+  friend class relayed_connections;
+
+  struct tcp_listener {
+    multiaddr bound; ///< of TCP or of WebSocket
+    std::unique_ptr<tcp_socket> socket;
+  };
   struct peer_state {
     std::vector<connection*> connections; ///< oldest first
     std::shared_ptr<memory_budget> budget;
@@ -60,6 +75,9 @@ private:
     peer_info candidates;
     std::size_t tried = 0, resolving = 0;
     std::set<connection*> attempts;
+    std::vector<std::pair<peer_info, address_scope>> relays; ///< tried one at a time
+    std::size_t relays_tried = 0;
+    connection* relayed = nullptr; ///< the one among the attempts that leads through a relay
     std::optional<error> failure;
     peer_value value = peer_value::none; ///< the highest among the callers
     bool background = true;              ///< for all callers
@@ -68,11 +86,17 @@ private:
 
   result<std::shared_ptr<memory_budget>> admit(connection& upgraded) override;
   void on_ready(connection& ready) override;
-  void on_stream(const std::shared_ptr<yamux::muxed_stream>& opened) override;
+  void on_peer_stream(connection& link, const std::shared_ptr<transport_stream>& opened) override;
   void on_closed(connection& closed, const error& reason) override;
 
   std::shared_ptr<connection> add_connection(const multiaddr& remote);
-  void accept(std::unique_ptr<tcp_socket> socket);
+  result<multiaddr> listen_on(const multiaddr& address);
+  void accept(std::unique_ptr<tcp_socket> socket, transport_kind kind);
+  void start_attempt(connection& attempt, const peer_id& peer, circuit::direct_dial how);
+  /// Starts an attempt of a hole punch, which belongs to no dial. Returns null if it only sent a datagram.
+  std::shared_ptr<connection> dial_direct(const peer_id& peer, const multiaddr& address, circuit::direct_dial how);
+  /// Whether the limits allow another inbound connection from this address.
+  bool may_accept(const multiaddr& remote) const;
   status check_peer(const peer_id& peer) const;
   /// Closes the connection that a new one of this value may replace. Returns whether there was one.
   bool make_room(peer_value newcomer);
@@ -83,12 +107,24 @@ private:
   void dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done);
   void dial_in_background(const peer_info& peer, const dial_options& how, handler<void> done);
   void find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done);
-  void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, address_scope scope);
-  void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, address_scope scope);
+  void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, const dial_options& how);
+  void add_relay(dial_state& dial, const multiaddr& address, const dial_options& how);
+  void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, const dial_options& how);
   void dial_next(const peer_id& peer);
+  void dial_next_relay(const peer_id& peer, dial_state& dial);
+  void on_attempt_closed(connection& closed, const error& reason);
   /// Removes the dial and returns the handlers that waited for it.
   std::vector<handler<void>> end_dial(const peer_id& peer, bool close_attempts);
   void fail_dial(const peer_id& peer, const error& reason);
+
+  /// Closes idle connections, now and after each `idle_after`, until the low-water mark is reached.
+  void start_trimming();
+  void trim();
+
+  /// Sets `own` once the listeners are bound, and starts to follow the interfaces.
+  status read_own_addresses();
+  /// Called before the state of a peer without connections is erased.
+  void on_peer_gone(const peer_id& peer);
 
   void serve_identify();
   void send_identify(const stream_ptr& out);
@@ -96,14 +132,25 @@ private:
   void on_identified(const peer_id& peer, const result<identify_message>& message);
 
   std::shared_ptr<memory_budget> budget_;
-  std::vector<std::unique_ptr<tcp_socket>> listeners_;
+  std::vector<tcp_listener> listeners_;
+  quic::endpoint quic_{loop, transport.self, [this](const multiaddr& remote) {
+                         return may_accept(remote) ? add_connection(remote) : nullptr;
+                       }};
+  relayed_connections relayed_{*this};
   std::map<connection*, std::shared_ptr<connection>> connections_;
   std::map<peer_id, peer_state> peers_;
   std::map<peer_id, std::shared_ptr<dial_state>> dials_;
   peer_store store_{options.limits.min_dial_backoff, options.limits.max_dial_backoff};
+  own_addresses own_addresses_{{options.announce, options.append_announce, options.no_announce, options.outside}};
+  own_status own_state_;
+  std::optional<interface_watcher> interface_watcher_;
+  std::optional<loop::timer> trim_timer_;
   peer_finder finder_;
   /// The callers that wait for the finder.
   std::map<peer_id, std::vector<std::pair<dial_options, handler<void>>>> searches_;
+  /// The callers of `resolve_peers`, by the number of their lookup.
+  std::map<std::size_t, handler<std::vector<peer_info>>> peer_lists_;
+  std::size_t next_peer_list_ = 0;
   std::optional<worker_pool> resolvers_;
   std::size_t ready_connections_ = 0, lookups_ = 0;
   bool closed_ = false, push_pending_ = false;

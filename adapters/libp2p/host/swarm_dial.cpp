@@ -10,6 +10,12 @@ namespace {
 constexpr milliseconds dial_stagger{250};
 constexpr std::size_t max_parallel_attempts = 4;
 constexpr std::size_t max_peer_searches = 64;
+constexpr std::size_t max_relays_per_dial = 4;
+
+/// A circuit and a hole punch cost too much for a peer that is only asked a question.
+bool may_use_relays(const dial_options& how) {
+  return how.value >= peer_value::requested;
+}
 
 } // namespace
 
@@ -45,8 +51,9 @@ void swarm::dial_in_background(const peer_info& peer, const dial_options& how, h
   if (left.addresses.size() < peer.addresses.size() && std::ranges::none_of(left.addresses, is_dialable))
     return complete<void>(std::move(done),
                           fail(errc::overloaded, "The peer was unreachable a moment ago.", peer.id.text()));
-  std::erase_if(left.addresses,
-                [&](const multiaddr& address) { return !is_dialable(address) || !in_scope(address, how.scope); });
+  std::erase_if(left.addresses, [&](const multiaddr& address) {
+    return !is_dialable(address) || !in_scope(address, how.scope) || (has_relay_part(address) && !may_use_relays(how));
+  });
   if (left.addresses.empty()) // The dial names the reason.
     return dial_addresses(peer, how, std::move(done));
   dial_addresses(left, how, [this, left, done = std::move(done)](const status& connected) {
@@ -90,7 +97,6 @@ void swarm::set_peer_finder(peer_finder finder) {
 }
 
 void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done) {
-  const auto scope = how.scope;
   if (auto allowed = check_peer(peer.id); !allowed)
     return complete(std::move(done), allowed);
   if (auto known = peers_.find(peer.id); known != peers_.end()) {
@@ -105,6 +111,7 @@ void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handl
       return complete<void>(std::move(done),
                             fail(errc::overloaded, "Too many peers are being dialed.", {}, std::to_string(max_dials)));
     auto& created = dials_[peer.id] = std::make_shared<dial_state>(loop);
+    created->candidates.id = peer.id;
     created->deadline.start(options.limits.dial_timeout, [this, id = peer.id] {
       fail_dial(id, fail(errc::timeout, "Connecting to the peer timed out.", id.text()));
     });
@@ -113,23 +120,25 @@ void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handl
   dial->waiting.push_back(std::move(done));
   dial->value = std::max(dial->value, how.value);
   dial->background = dial->background && how.background;
-  add_candidates(*dial, peer.addresses, scope);
+  add_candidates(*dial, peer.addresses, how);
   peer_info names{peer.id, {}};
   for (const auto& address : peer.addresses)
-    if (needs_dns(address))
+    if (needs_dns(address) && !has_relay_part(address)) // The dial to a relay resolves its name.
       names.add(address);
   if (!names.addresses.empty())
-    resolve(dial, names, scope);
+    resolve(dial, names, how);
   if (!dial->stagger.active())
     dial_next(peer.id);
 }
 
-void swarm::add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, address_scope scope) {
+void swarm::add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, const dial_options& how) {
+  const auto scope = how.scope;
   for (const auto& address : addresses) {
-    if (!to_socket_address(address))
+    const bool is_circuit = transport_of(address) == transport_kind::circuit;
+    if (is_circuit ? !may_use_relays(how) : !endpoint_of(address))
       continue;
     if (in_scope(address, scope))
-      dial.candidates.add(address);
+      is_circuit ? add_relay(dial, address, how) : dial.candidates.add(address);
     else if (!dial.failure)
       dial.failure = fail(errc::forbidden,
                           scope == address_scope::public_only ? "The peer's address must be a public one."
@@ -138,22 +147,53 @@ void swarm::add_candidates(dial_state& dial, const std::vector<multiaddr>& addre
   }
 }
 
-void swarm::resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, address_scope scope) {
+void swarm::add_relay(dial_state& dial, const multiaddr& address, const dial_options& how) {
+  const auto relay = relay_of(address);
+  if (!relay || relay->id == dial.candidates.id)
+    return;
+  if (options.listen.empty()) {
+    dial.failure = fail(errc::unreachable, "The peer is behind a NAT, and this host has no listener for it to dial.",
+                        dial.candidates.id.text());
+    return;
+  }
+  const auto known = std::ranges::find(dial.relays, relay->id, [](const auto& entry) { return entry.first.id; });
+  if (known == dial.relays.end() && dial.relays.size() < max_relays_per_dial)
+    dial.relays.emplace_back(*relay, how.scope);
+  else if (known != dial.relays.end() && !relay->addresses.empty())
+    known->first.add(relay->addresses.front());
+}
+
+void swarm::resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done) {
+  if (closed_ || lookups_ >= options.limits.max_dials)
+    return complete<std::vector<peer_info>>(
+        std::move(done), closed_ ? shutdown_error() : fail(errc::overloaded, "Too many DNS lookups are pending."));
+  ++lookups_;
+  peer_lists_[++next_peer_list_] = std::move(done);
+  resolvers_->submit([this, number = next_peer_list_, dnsaddr, service = options.names]() -> loop::task {
+    return [this, number, found = list_peers(service, dnsaddr)] {
+      --lookups_;
+      if (const auto waiting = peer_lists_.extract(number))
+        waiting.mapped()(found);
+    };
+  });
+}
+
+void swarm::resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, const dial_options& how) {
   if (lookups_ >= options.limits.max_dials) { // a lookup can outlast its dial
     dial->failure = fail(errc::overloaded, "Too many DNS lookups are pending.");
     return;
   }
   ++lookups_;
   ++dial->resolving;
-  resolvers_->submit([this, weak = std::weak_ptr{dial}, names, scope, service = options.names]() -> loop::task {
-    return [this, weak, scope, id = names.id, found = resolve_addresses(service, names)] {
+  resolvers_->submit([this, weak = std::weak_ptr{dial}, names, how, service = options.names]() -> loop::task {
+    return [this, weak, how, id = names.id, found = resolve_addresses(service, names)] {
       --lookups_;
       auto waiting = weak.lock();
       if (!waiting)
         return;
       --waiting->resolving;
       if (found)
-        add_candidates(*waiting, *found, scope);
+        add_candidates(*waiting, *found, how);
       else
         waiting->failure = found.error();
       dial_next(id);
@@ -163,16 +203,48 @@ void swarm::resolve(const std::shared_ptr<dial_state>& dial, const peer_info& na
 
 void swarm::dial_next(const peer_id& peer) {
   auto dial = dials_.at(peer);
-  if (dial->tried < dial->candidates.addresses.size() && dial->attempts.size() < max_parallel_attempts) {
+  const auto direct_attempts = dial->attempts.size() - (dial->relayed ? 1 : 0);
+  if (dial->tried < dial->candidates.addresses.size() && direct_attempts < max_parallel_attempts) {
     auto attempt = add_connection(dial->candidates.addresses[dial->tried++]);
     dial->attempts.insert(attempt.get());
     dial->stagger.start(dial_stagger, [this, peer] { dial_next(peer); });
     if (dial->background)
       attempt->set_connect_timeout(options.limits.connect_timeout);
-    attempt->dial(peer);
+    start_attempt(*attempt, peer, circuit::direct_dial::ordinary);
+  } else if (dial->relays_tried < dial->relays.size() && !dial->relayed) {
+    dial_next_relay(peer, *dial);
   } else if (dial->attempts.empty() && dial->resolving == 0) {
-    fail_dial(peer, dial->failure.value_or(fail(errc::unreachable, "The peer has no TCP address.", peer.text())));
+    fail_dial(peer, dial->failure.value_or(
+                        fail(errc::unreachable, "The peer has no TCP, QUIC or WebSocket address.", peer.text())));
   }
+}
+
+/// The relayed connection remains an attempt until a direct connection ends the dial.
+void swarm::dial_next_relay(const peer_id& peer, dial_state& dial) {
+  const auto [relay, scope] = dial.relays[dial.relays_tried++];
+  const auto attempt = relayed_.prepare_dial(relay);
+  if (!attempt) {
+    dial.failure = attempt.error();
+    return dial_next(peer);
+  }
+  dial.relayed = attempt->get();
+  dial.attempts.insert(dial.relayed);
+  relayed_.dial(**attempt, peer, relay,
+                {.scope = scope, .value = peer_value::none, .background = dial.background, .find_addresses = true});
+}
+
+void swarm::on_attempt_closed(connection& closed, const error& reason) {
+  const auto found = dials_.find(closed.peer());
+  if (found == dials_.end() || found->second->attempts.erase(&closed) == 0)
+    return;
+  auto& dial = *found->second;
+  dial.failure = reason;
+  if (dial.relayed == &closed) {
+    dial.relayed = nullptr;
+    if (closed.ready()) // Hole punching has failed, and another relay would not change that.
+      dial.relays_tried = dial.relays.size();
+  }
+  dial_next(closed.peer());
 }
 
 std::vector<handler<void>> swarm::end_dial(const peer_id& peer, bool close_attempts) {

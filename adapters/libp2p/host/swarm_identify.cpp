@@ -41,7 +41,7 @@ void swarm::send_identify(const stream_ptr& out) {
   auto known = peers_.find(out->peer());
   if (known == peers_.end())
     return;
-  identify_message message{options.agent, own.addresses, {}};
+  identify_message message{options.agent, own_state_.announced, {}};
   for (const auto& [protocol, serve] : handlers)
     message.protocols.push_back(protocol);
   out->write_message(
@@ -63,8 +63,14 @@ void swarm::push_identify() {
 
 void swarm::request_identify(connection& link) {
   handler<identify_message> done = [this, weak = link.weak_from_this()](const auto& message) {
-    if (auto asked = weak.lock(); asked && connections_.contains(asked.get()))
-      on_identified(asked->peer(), message);
+    const auto asked = weak.lock();
+    if (!asked || !connections_.contains(asked.get()))
+      return;
+    if (message && message->observed)
+      change_own_addresses([&](own_addresses& book) {
+        book.on_observed(asked->peer(), asked->remote_address(), *message->observed, asked->outbound());
+      });
+    on_identified(asked->peer(), message);
   };
   open_on(link, {identify_protocol}, [this, done](const result<stream_ptr>& in) {
     if (in)

@@ -172,6 +172,8 @@ void dht_node::advance(const std::shared_ptr<lookup_state>& state) {
                   if (auto reachable = self->filtered(peer);
                       !reachable.addresses.empty() && peer.id != self->owner.info().id)
                     running->learn(reachable);
+              if (response && running->how.on_response)
+                running->how.on_response(id, *response);
               if (response && running->how.visit && running->how.visit(*response))
                 self->end_lookup(running);
               else
@@ -187,8 +189,11 @@ void dht_node::end_lookup(const std::shared_ptr<lookup_state>& state) {
   for (const auto& [distance, next] : state->candidates)
     if (next.state == lookup_state::progress::answered && closest.size() < options.bucket_size)
       closest.push_back(next.peer);
-  if (closest.empty() && !state->how.stop.stop_requested())
+  ++stats.lookups;
+  if (closest.empty() && !state->how.stop.stop_requested()) {
+    ++stats.failed_lookups;
     is_isolated_ = true;
+  }
   owner.event_loop().wake([weak = weak_from_this(), done = std::move(state->done), closest = std::move(closest)] {
     if (auto self = weak.lock(); !self || self->closed_)
       done(shutdown_error());
@@ -198,6 +203,42 @@ void dht_node::end_lookup(const std::shared_ptr<lookup_state>& state) {
       done(closest);
   });
   std::erase(lookups_, state);
+}
+
+void dht_node::look_up_value(const bytes& key, std::optional<bytes> held, bool needs_peers, handler<bytes> done) {
+  constexpr std::size_t quorum = 16; // of valid values, as the specification has it
+  struct search {
+    std::optional<bytes> best;
+    std::set<peer_id> holders{}; ///< of `best`
+    std::size_t answers = 0;
+  };
+  const auto found = std::make_shared<search>(search{std::move(held)});
+  lookup_options how{[found](const dht_message&) { return found->answers >= quorum; },
+                     [found] { return found->answers > 0; }};
+  how.on_response = [this, key, found](const peer_id& peer, const dht_message& response) {
+    if (!response.value)
+      return;
+    const auto is_newer = response.value == found->best
+                              ? result<bool>{false}
+                              : supersedes(key, *response.value, found->best, options.clock());
+    found->answers += is_newer.ok() ? 1 : 0;
+    if (is_newer.value_or(false)) {
+      found->best = response.value;
+      found->holders.clear();
+    }
+    if (response.value == found->best)
+      found->holders.insert(peer);
+  };
+  run_lookup({dht_message::kind::get_value, key}, std::move(how),
+             [this, key, found, needs_peers, done = std::move(done)](const result<std::vector<peer_info>>& closest) {
+               if (!found->best || (!closest && needs_peers))
+                 return done(closest ? fail(errc::not_found, "The DHT has no valid record for the key.")
+                                     : closest.error());
+               for (const auto& peer : closest.value_or({}))
+                 if (!found->holders.contains(peer.id))
+                   request(peer, {dht_message::kind::put_value, key, found->best}, [](const auto&) {});
+               done(*found->best);
+             });
 }
 
 void dht_node::store_at_closest(const dht_message& message, handler<std::size_t> done) {

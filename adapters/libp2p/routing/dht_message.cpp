@@ -4,18 +4,13 @@
 
 namespace weir::libp2p {
 
-namespace {
-
-/// Bounds the memory of a peer entry. Longer addresses are relay or browser addresses, which Weir cannot dial.
-constexpr std::size_t max_dht_address_size = 272;
-
-} // namespace
-
 bytes encode_dht_peer(const peer_info& peer) {
   bytes out;
   pb::put_bytes(out, 1, peer.id.data());
   for (const auto& address : peer.addresses)
     pb::put_bytes(out, 2, address.data());
+  for (const auto& address : peer.opaque_addresses)
+    pb::put_bytes(out, 2, address);
   return out;
 }
 
@@ -26,9 +21,8 @@ result<peer_info> decode_dht_peer(bytes_view encoded) {
   WEIR_CHECK(pb::read(encoded, [&](const pb::field& field) {
     if (field.number == 1)
       id = field.data;
-    if (field.number == 2 && ++seen <= 4 * max_peer_addresses && field.data.size() <= max_dht_address_size)
-      if (auto address = multiaddr::from_bytes(field.data); address && address->parts().size() <= 6)
-        peer.add(*address);
+    if (field.number == 2 && ++seen <= 4 * max_peer_addresses)
+      peer.add_encoded(field.data);
     return status{};
   }));
   WEIR_TRY(peer.id, peer_id::from_bytes(id));

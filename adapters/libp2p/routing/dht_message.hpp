@@ -16,7 +16,7 @@ struct dht_message {
   std::vector<peer_info> closer_peers, providers;
 
   bytes encode() const;
-  /// Skips invalid peers and addresses that Weir cannot read. errc::malformed.
+  /// Skips invalid peers and addresses. errc::malformed.
   static result<dht_message> decode(bytes_view encoded);
 };
 

@@ -1,7 +1,7 @@
-// The routing table's upkeep and the server side of the DHT.
+// The upkeep of the routing table.
 #include "adapters/libp2p/routing/dht_node.hpp"
 
-#include "adapters/libp2p/routing/ipns_record.hpp"
+#include "adapters/libp2p/routing/dht_addresses.hpp"
 
 #include <algorithm>
 
@@ -9,28 +9,30 @@ namespace weir::libp2p {
 
 namespace {
 
-constexpr std::size_t max_providers_per_key = 20;
 /// Finding a key for bucket n takes about 2^n hashes. The lookup of the host's own id covers the later buckets.
 constexpr std::size_t max_refreshed_buckets = 12;
-constexpr milliseconds dht_stream_idle_timeout{60'000};
+constexpr std::size_t max_parallel_peer_checks = 16, max_unreachable_peers = 4096;
 
-record_cache make_cache(const kademlia_options& options, std::size_t per_key) {
-  return record_cache{{options.max_record_bytes, options.max_record_bytes, per_key, options.record_lifetime}};
+std::vector<multiaddr> without_loopback(std::vector<multiaddr> addresses) {
+  std::erase_if(addresses, [](const multiaddr& address) {
+    const auto& first = address.parts().front();
+    return (first.code == address_code::ip4 && first.value.starts_with("127.")) || first.value == "::1";
+  });
+  return addresses;
 }
 
 } // namespace
 
 dht_node::dht_node(host& on, kademlia_options chosen)
-    : owner{on}, options{std::move(chosen)}, table{on.info().id, options.bucket_size},
+    : owner{on}, options{std::move(chosen)}, table{on.info().id, options.bucket_size}, records{on.event_loop(), options},
       protocol_{options.network == dht_network::lan ? "/ipfs/lan/kad/1.0.0" : "/ipfs/kad/1.0.0"},
-      scope_{options.network == dht_network::lan ? address_scope::private_only : address_scope::public_only},
-      providers_{make_cache(options, max_providers_per_key)}, values_{make_cache(options, 1)}, refresh_timer_{
-                                                                                                   on.event_loop()} {}
+      scope_{options.network == dht_network::lan ? address_scope::private_only : options.wan_scope},
+      dial_back_{on, scope_, options.request_timeout}, refresh_timer_{on.event_loop()} {}
 
 status dht_node::start() {
-  if (options.server)
-    WEIR_CHECK(owner.add_protocol(protocol_, [this](const stream_ptr& client) { serve(client); }));
-  serving_ = options.server;
+  known_addresses_ = without_loopback(own_info().addresses);
+  WEIR_CHECK(on_own_state());
+  own_subscription_ = owner.watch_own_state([this] { std::ignore = on_own_state(); });
   subscription_ = owner.subscribe([this](peer_event event, const peer_id& peer) {
     if (event != peer_event::identified)
       return;
@@ -40,8 +42,8 @@ status dht_node::start() {
   });
   for (const auto& peer : owner.peers())
     consider(peer.info.id);
-  auto refresh = [this] { bootstrap([](const auto&) {}); };
-  refresh_timer_.start(options.refresh_interval, refresh, options.refresh_interval);
+  refresh_timer_.start(
+      options.refresh_interval, [this] { refresh(); }, options.refresh_interval);
   return {};
 }
 
@@ -49,38 +51,108 @@ void dht_node::close() {
   closed_ = true;
   refresh_timer_.stop();
   owner.unsubscribe(subscription_);
-  if (serving_)
-    owner.remove_protocol(protocol_);
+  owner.unsubscribe(own_subscription_);
+  std::ignore = set_serving(false);
+  records.close();
   while (!lookups_.empty())
     end_lookup(std::shared_ptr{lookups_.back()});
 }
 
+status dht_node::on_own_state() {
+  auto addresses = without_loopback(own_info().addresses);
+  if (!addresses.empty() && std::ranges::find_first_of(addresses, known_addresses_) == addresses.end()) {
+    known_addresses_ = std::move(addresses);
+    if (options.on_moved)
+      options.on_moved();
+  }
+  return set_serving(options.server
+                     && (!options.needs_reachability || owner.own_state().reachability == reachability::reachable));
+}
+
 peer_info dht_node::filtered(const peer_info& peer) const {
-  peer_info out{peer.id, {}};
-  for (const auto& address : peer.addresses)
-    if (in_scope(address, scope_))
-      out.add(address);
-  return out;
+  return with_addresses_in(peer, scope_);
+}
+
+peer_info dht_node::own_info() const {
+  return filtered({owner.info().id, owner.own_state().announced});
 }
 
 void dht_node::consider(const peer_id& peer) {
-  auto connected = owner.status_of(peer);
+  const auto connected = owner.status_of(peer);
   if (!connected || !in_scope(connected->remote, scope_))
     return;
-  if (connected->outbound)
-    connected->info.add(connected->remote);
-  auto reachable = filtered(connected->info);
-  const auto size_before = table.size();
-  if (std::ranges::find(connected->protocols, protocol_) == connected->protocols.end() || reachable.addresses.empty())
+  if (std::ranges::count(connected->protocols, protocol_) == 0)
     return table.remove(peer);
-  table.update(reachable);
-  if (table.contains(peer))
-    owner.mark(peer, peer_value::routing);
+  const auto reported = filtered(connected->info);
+  const bool is_direct = !has_relay_part(connected->remote);
+  if (connected->outbound && is_direct)
+    return add_to_table(reported, connected->remote);
+  if (std::ranges::all_of(reported.addresses, has_relay_part))
+    return table.remove(peer);
+  if (options.network == dht_network::lan || table.contains(peer))
+    add_to_table(reported, {});
+  else if (is_direct && table.has_room_for(peer, network_of(connected->remote)))
+    verify(reported);
+}
+
+/// A peer that has dialed this host may be behind a firewall, or may have reported addresses that are not its own.
+void dht_node::verify(const peer_info& peer) {
+  if (unreachable_peers_.contains(peer.id) || unreachable_peers_.size() >= max_unreachable_peers)
+    return;
+  dial_back_.test(peer, std::nullopt, [this, id = peer.id](const result<dial_back::outcome>& dialed) {
+    if (!dialed && dialed.error().code != errc::overloaded)
+      unreachable_peers_.insert(id);
+    const auto connected = owner.status_of(id);
+    if (dialed && !closed_ && connected && std::ranges::count(connected->protocols, protocol_) > 0)
+      add_to_table(filtered(connected->info), dialed->address);
+  });
+}
+
+void dht_node::add_to_table(peer_info peer, const multiaddr& address) {
+  if (!address.parts().empty() && std::ranges::count(peer.addresses, address) == 0) {
+    peer.addresses.resize(std::min(peer.addresses.size(), max_peer_addresses - 1));
+    peer.add(address);
+  }
+  const auto size_before = table.size();
+  table.on_heard(peer, options.network == dht_network::wan ? network_of(address) : std::nullopt,
+                 owner.event_loop().now());
+  if (table.contains(peer.id))
+    owner.mark(peer.id, peer_value::routing);
   if (table.size() == size_before)
     return;
-  forget_regions_near(peer);
+  forget_regions_near(peer.id);
   is_isolated_ = is_isolated_ || size_before == 0;
   end_isolation();
+}
+
+/// Silent peers are checked only after a lookup has succeeded, so an outage does not empty the table.
+void dht_node::refresh() {
+  unreachable_peers_.clear();
+  bootstrap([this](const result<std::size_t>& joined) {
+    if (!joined || !silent_peers_.empty())
+      return;
+    silent_peers_ = table.silent_since(owner.event_loop().now() - options.refresh_interval / 2);
+    for (std::size_t i = 0; i < max_parallel_peer_checks; ++i)
+      check_next_peer();
+  });
+}
+
+void dht_node::check_next_peer() {
+  if (silent_peers_.empty())
+    return;
+  const auto peer = std::move(silent_peers_.back());
+  silent_peers_.pop_back();
+  request(peer, {dht_message::kind::find_node, to_bytes(owner.info().id.data())},
+          [weak = weak_from_this(), id = peer.id](const result<dht_message>& response) {
+            const auto self = weak.lock();
+            if (!self || self->closed_)
+              return;
+            if (response)
+              self->consider(id);
+            else if (response.error().code != errc::overloaded) // which is not the peer's fault
+              self->table.remove(id);
+            self->check_next_peer();
+          });
 }
 
 void dht_node::end_isolation() {
@@ -127,106 +199,6 @@ void dht_node::refresh_buckets(std::size_t from) {
     if (closest)
       refresh_buckets(from + 1);
   });
-}
-
-std::vector<peer_info> dht_node::stored_providers(const bytes& key) {
-  std::vector<peer_info> out;
-  for (const auto& encoded : providers_.get(key, options.clock()))
-    if (auto provider = decode_dht_peer(encoded))
-      out.push_back(*std::move(provider));
-  return out;
-}
-
-status dht_node::store_provider(const bytes& key, const peer_info& provider) {
-  return providers_.put(key, provider.id, encode_dht_peer(filtered(provider)), options.clock());
-}
-
-result<bool> dht_node::supersedes(const bytes& key, const bytes& value, const std::optional<bytes>& current) const {
-  auto text = as_text(key);
-  bool is_name = text.starts_with("/ipns/");
-  if (!is_name && !text.starts_with("/pk/"))
-    return fail(errc::unsupported, "A DHT key must begin with /ipns/ or /pk/.");
-  WEIR_TRY(auto id, peer_id::from_bytes(as_bytes(text.substr(text.find('/', 1) + 1))));
-  if (!is_name) {
-    WEIR_TRY(auto decoded, public_key::decode(value));
-    if (decoded.id() != id || decoded.encoded() != value)
-      return fail(errc::signature, "The public key does not match the DHT key.", id.text());
-    return true;
-  }
-  WEIR_TRY(auto offered, ipns::validate_record(id, value, options.clock()));
-  auto held = current ? ipns::validate_record(id, *current, options.clock()) : error{};
-  return !held || ipns::is_newer(offered, *held)
-         || (!ipns::is_newer(*held, offered) && as_text(value) >= as_text(*current));
-}
-
-std::optional<bytes> dht_node::stored_value(const bytes& key) {
-  auto held = values_.get(key, options.clock());
-  if (held.empty() || !supersedes(key, held.front(), std::nullopt))
-    return std::nullopt;
-  return held.front();
-}
-
-status dht_node::store_value(const bytes& key, const peer_id& sender, const bytes& value) {
-  WEIR_TRY(bool newer, supersedes(key, value, stored_value(key)));
-  if (!newer)
-    return fail(errc::conflict, "A newer record exists for this key. Publish with a higher sequence number.");
-  return values_.put(key, sender, value, options.clock());
-}
-
-void dht_node::serve(const stream_ptr& client) {
-  auto on_query = [weak = weak_from_this(), client](const result<std::optional<bytes>>& encoded) {
-    auto self = weak.lock();
-    if (!self || !encoded || !*encoded)
-      return;
-    auto query = dht_message::decode(**encoded);
-    auto response = query ? self->answer(client->peer(), *query) : query.error();
-    if (!response)
-      return client->reset();
-    if (*response)
-      client->write_message((*response)->encode());
-    client->when_drained(0, [weak, client](const status& sent) {
-      if (auto node = weak.lock(); node && sent)
-        node->serve(client);
-    });
-  };
-  client->read_message(dht_message::max_request_size, dht_stream_idle_timeout, on_query);
-}
-
-result<std::optional<dht_message>> dht_node::answer(const peer_id& sender, const dht_message& query) {
-  using kind = dht_message::kind;
-  dht_message response{query.type, query.key};
-  if (query.type == kind::ping)
-    return std::optional{response};
-  if (query.key.empty() || (query.type == kind::put_value && !query.value))
-    return fail(errc::protocol, "The DHT request lacks its key or value.");
-  if (query.type == kind::put_value) {
-    WEIR_CHECK(store_value(query.key, sender, *query.value));
-    response.value = query.value;
-    return std::optional{response};
-  }
-  if (query.type == kind::add_provider) { // a peer may announce only itself
-    auto own = std::ranges::find(query.providers, sender, &peer_info::id);
-    if (own == query.providers.end())
-      return fail(errc::forbidden, "A provider record must name its sender.");
-    WEIR_CHECK(store_provider(query.key, *own));
-    return std::optional<dht_message>{};
-  }
-  response.closer_peers = table.closest(query.key, options.bucket_size + 1);
-  std::erase_if(response.closer_peers, [&](const peer_info& peer) { return peer.id == sender; });
-  response.closer_peers.resize(std::min(response.closer_peers.size(), options.bucket_size));
-  if (query.type == kind::get_value) {
-    response.value = stored_value(query.key);
-  } else if (query.type == kind::get_providers) {
-    response.providers = stored_providers(query.key);
-  } else if (auto target =
-                 peer_id::from_bytes(query.key)) { // a DHT client is found through the servers it is connected to
-    auto connected = owner.status_of(*target);
-    if (connected && *target != sender
-        && (response.closer_peers.empty() || response.closer_peers.front().id != *target))
-      if (auto reachable = filtered(connected->info); !reachable.addresses.empty())
-        response.closer_peers.insert(response.closer_peers.begin(), std::move(reachable));
-  }
-  return std::optional{response};
 }
 
 } // namespace weir::libp2p

@@ -1,10 +1,12 @@
 #pragma once
 // The state behind `kademlia`: the routing table, the stored records and the running lookups.
 // Internal, and for the loop thread only.
+#include "adapters/libp2p/reachability/dial_back.hpp"
 #include "adapters/libp2p/routing/dht_message.hpp"
-#include "adapters/libp2p/routing/kademlia.hpp"
-#include "adapters/libp2p/routing/record_cache.hpp"
+#include "adapters/libp2p/routing/dht_records.hpp"
 #include "adapters/libp2p/routing/routing_table.hpp"
+
+#include <set>
 
 namespace weir::libp2p {
 
@@ -18,6 +20,7 @@ public:
     std::function<bool()> has_result{};
     bool waits_for_all = false; ///< slow peers get their whole timeout
     std::stop_token stop{};
+    std::function<void(const peer_id&, const dht_message&)> on_response{}; ///< called before `visit`
   };
 
   dht_node(host& on, kademlia_options chosen);
@@ -37,19 +40,21 @@ public:
 
   /// Drops the addresses that do not belong to this network.
   peer_info filtered(const peer_info& peer) const;
-  std::vector<peer_info> stored_providers(const bytes& key);
-  status store_provider(const bytes& key, const peer_info& provider);
-  std::optional<bytes> stored_value(const bytes& key);
-  status store_value(const bytes& key, const peer_id& sender, const bytes& value);
-  /// Whether `value` is valid for the key and should replace `current`. An invalid value is an error.
-  result<bool> supersedes(const bytes& key, const bytes& value, const std::optional<bytes>& current) const;
+  /// The host with its current addresses on this network.
+  peer_info own_info() const;
+  /// Returns the newest valid value among `held` and those of the closest peers, and corrects these peers.
+  void look_up_value(const bytes& key, std::optional<bytes> held, bool needs_peers, handler<bytes> done);
+  std::size_t running_lookups() const { return lookups_.size(); }
 
   host& owner;
   const kademlia_options options;
   routing_table table;
+  dht_records records;
+  kademlia_stats stats; ///< only its mode and its counters are kept up to date
   std::vector<peer_info> bootstrap_peers;
 
 private:
+  using responder = std::function<void(const result<std::optional<dht_message>>&)>;
   struct lookup_state;
   struct lookup_failures;
   /// The result of a recent lookup, which serves every key that shares `bits` leading bits with its target.
@@ -74,19 +79,32 @@ private:
   void remove_from_regions(const peer_id& peer);
   void end_isolation();
   void consider(const peer_id& peer);
+  void verify(const peer_info& peer);
+  /// `address` is where the peer has been reached.
+  void add_to_table(peer_info peer, const multiaddr& address);
+  void refresh();
   void refresh_buckets(std::size_t from);
+  /// Sends a request to the next of `silent_peers_`, and removes it from the table if that fails.
+  void check_next_peer();
+  status on_own_state();
+
+  status set_serving(bool serving);
   void serve(const stream_ptr& client);
-  result<std::optional<dht_message>> answer(const peer_id& sender, const dht_message& query);
+  void answer(const peer_id& sender, const dht_message& query, const responder& respond);
+  std::vector<peer_info> closer_peers(const peer_id& sender, const dht_message& query);
 
   const std::string protocol_;
   const address_scope scope_;
-  record_cache providers_, values_;
+  dial_back dial_back_;
+  std::set<peer_id> unreachable_peers_; ///< that failed a dial-back since the last refresh
+  std::vector<peer_info> silent_peers_;
+  std::vector<multiaddr> known_addresses_; ///< the host's, at the start or at the last `on_moved`
   std::vector<std::shared_ptr<lookup_state>> lookups_;
   loop::timer refresh_timer_;
-  std::size_t subscription_ = 0;
+  std::size_t subscription_ = 0, own_subscription_ = 0;
   std::vector<std::shared_ptr<region>> regions_;
   std::size_t region_bits_ = 0; ///< of the last region, as the estimate for the next
-  bool serving_ = false, closed_ = false;
+  bool closed_ = false;
   bool is_isolated_ = false; ///< no peer answered the last lookup
 };
 

@@ -6,6 +6,28 @@
 
 namespace weir::libp2p {
 
+namespace {
+
+/// Returns a handler for a read of the node's own records. It passes them to `next`, or none if they are busy.
+template <class Held, class T>
+handler<Held> after_local_read(const handler<T>& done, std::function<void(Held)> next) {
+  return [done, next = std::move(next)](const result<Held>& held) {
+    if (!held && held.error().code == errc::shutting_down)
+      done(held.error());
+    else
+      next(held.value_or(Held{}));
+  };
+}
+
+void find_dht_value(dht_node& node, const bytes& key, bool needs_peers, const handler<bytes>& done) {
+  node.records.get_value(
+      key, after_local_read<std::optional<bytes>>(done, [&node, key, needs_peers, done](std::optional<bytes> held) {
+        node.look_up_value(key, std::move(held), needs_peers, done);
+      }));
+}
+
+} // namespace
+
 result<std::unique_ptr<kademlia>> kademlia::start(host& owner, kademlia_options options) {
   std::unique_ptr<kademlia> started{new kademlia{owner}};
   status outcome;
@@ -20,6 +42,7 @@ result<std::unique_ptr<kademlia>> kademlia::start(host& owner, kademlia_options 
 
 kademlia::~kademlia() {
   event_loop().run([this] { node_->close(); });
+  node_->records.join();
   event_loop().run([this] { node_.reset(); }); // after the handlers of the lookups, which may still call in
 }
 
@@ -33,6 +56,17 @@ void kademlia::bootstrap(std::vector<peer_info> peers, handler<std::size_t> done
 std::vector<peer_info> kademlia::routing_peers() {
   std::vector<peer_info> out;
   event_loop().run([&] { out = node_->table.closest(host_.info().id.data(), SIZE_MAX); });
+  return out;
+}
+
+kademlia_stats kademlia::stats() {
+  kademlia_stats out;
+  event_loop().run([&] {
+    out = node_->stats;
+    out.table_size = node_->table.size();
+    out.running_lookups = node_->running_lookups();
+    out.record_bytes = node_->records.used_bytes();
+  });
   return out;
 }
 
@@ -61,14 +95,15 @@ void kademlia::find_peer(const peer_id& peer, handler<peer_info> done) {
 void kademlia::provide(const cid& content, handler<std::size_t> done) {
   event_loop().run([&] {
     dht_message message{dht_message::kind::add_provider, to_bytes(content.multihash())};
-    message.providers.push_back(node_->filtered(host_.info()));
+    message.providers.push_back(node_->own_info());
     if (message.providers.front().addresses.empty()) {
       event_loop().wake([done = std::move(done)] {
         done(fail(errc::precondition, "The host has no address on this DHT's network. Listen on one or announce one."));
       });
       return;
     }
-    std::ignore = node_->store_provider(message.key, host_.info()); // the copies at other peers suffice
+    node_->records.put_provider(message.key, message.providers.front(),
+                                [](const status&) {}); // the copies at other peers suffice
     node_->store_in_region(message, std::move(done));
   });
 }
@@ -86,16 +121,17 @@ void kademlia::find_providers(const cid& content, std::size_t max_count, handler
       }
       return found->size() >= max_count;
     };
-    dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())}, local;
-    local.providers = node_->stored_providers(query.key);
-    visit(local);
-    node_->run_lookup(query, {visit, [found] { return !found->empty(); }},
-                      [found, done = std::move(done)](const auto& closest) {
-                        if (closest || !found->empty())
-                          done(*found);
-                        else
-                          done(closest.error());
-                      });
+    const dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())};
+    const auto look_up = [node = node_.get(), query, visit, found, done](std::vector<peer_info> held) {
+      visit(dht_message{.providers = std::move(held)});
+      node->run_lookup(query, {visit, [found] { return !found->empty(); }}, [found, done](const auto& closest) {
+        if (closest || !found->empty())
+          done(*found);
+        else
+          done(closest.error());
+      });
+    };
+    node_->records.get_providers(query.key, after_local_read<std::vector<peer_info>>(done, look_up));
   });
 }
 
@@ -107,7 +143,8 @@ void kademlia::stream_providers(const cid& content, std::size_t max_count, std::
       for (const auto& provider : response.providers) {
         const auto reachable = node->filtered(provider);
         const bool dialable = std::ranges::any_of(reachable.addresses, is_dialable);
-        if (!dialable && (!reachable.addresses.empty() || seen->size() >= 4 * max_count))
+        const bool has_addresses = !reachable.addresses.empty() || !reachable.opaque_addresses.empty();
+        if (!dialable && (has_addresses || seen->size() >= 4 * max_count))
           continue;
         const auto [known, is_new] = seen->try_emplace(provider.id, dialable);
         if (is_new || (dialable && !std::exchange(known->second, true)))
@@ -116,52 +153,34 @@ void kademlia::stream_providers(const cid& content, std::size_t max_count, std::
       return static_cast<std::size_t>(std::ranges::count_if(*seen, [](const auto& entry) { return entry.second; }))
              >= max_count;
     };
-    dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())}, local;
-    local.providers = node_->stored_providers(query.key);
-    visit(local);
-    node_->run_lookup(query, {.visit = visit, .waits_for_all = true, .stop = std::move(stop)},
-                      [done = std::move(done)](const auto& closest) { done(closest ? status{} : closest.error()); });
+    const dht_message query{dht_message::kind::get_providers, to_bytes(content.multihash())};
+    const auto look_up = [node = node_.get(), query, visit, stop, done](std::vector<peer_info> held) {
+      visit(dht_message{.providers = std::move(held)});
+      node->run_lookup(query, {.visit = visit, .waits_for_all = true, .stop = stop},
+                       [done](const auto& closest) { done(closest ? status{} : closest.error()); });
+    };
+    node_->records.get_providers(query.key, after_local_read<std::vector<peer_info>>(done, look_up));
   });
 }
 
 void kademlia::put_value(const bytes& key, const bytes& value, handler<std::size_t> done) {
   event_loop().run([&] {
-    auto stored = node_->store_value(key, host_.info().id, value);
-    if (stored || stored.error().code == errc::overloaded) // the copies at other peers suffice
-      node_->store_at_closest({dht_message::kind::put_value, key, value}, std::move(done));
-    else
-      event_loop().wake([done = std::move(done), stored] { done(stored.error()); });
+    node_->records.put_value(key, host_.info().id, value, [node = node_.get(), key, value, done](const status& stored) {
+      const auto code = stored ? errc::none : stored.error().code;
+      if (stored || code == errc::overloaded || code == errc::io) // the copies at other peers suffice
+        node->store_at_closest({dht_message::kind::put_value, key, value}, done);
+      else
+        done(stored.error());
+    });
   });
 }
 
 void kademlia::get_value(const bytes& key, handler<bytes> done) {
-  event_loop().run([&] { look_up_value(key, false, std::move(done)); });
+  event_loop().run([&] { find_dht_value(*node_, key, false, done); });
 }
 
 void kademlia::get_value_from_peers(const bytes& key, handler<bytes> done) {
-  event_loop().run([&] { look_up_value(key, true, std::move(done)); });
-}
-
-void kademlia::look_up_value(const bytes& key, bool needs_peers, handler<bytes> done) {
-  constexpr std::size_t quorum = 16; // of valid values, as the specification has it
-  auto best = std::make_shared<std::optional<bytes>>(node_->stored_value(key));
-  auto answers = std::make_shared<std::size_t>(0);
-  auto visit = [node = node_.get(), best, answers, key](const dht_message& response) {
-    if (!response.value)
-      return false;
-    const auto is_newer = response.value == *best ? result<bool>{false} : node->supersedes(key, *response.value, *best);
-    if (is_newer.value_or(false))
-      *best = response.value;
-    return is_newer.ok() && ++*answers >= quorum;
-  };
-  node_->run_lookup({dht_message::kind::get_value, key}, {visit, [answers] { return *answers > 0; }},
-                    [best, needs_peers, done = std::move(done)](const auto& closest) {
-                      if (*best && (closest || !needs_peers))
-                        done(**best);
-                      else
-                        done(closest ? fail(errc::not_found, "The DHT has no valid record for the key.")
-                                     : closest.error());
-                    });
+  event_loop().run([&] { find_dht_value(*node_, key, true, done); });
 }
 
 } // namespace weir::libp2p

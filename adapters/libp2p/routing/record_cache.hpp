@@ -1,19 +1,15 @@
 #pragma once
-// The records that a DHT server holds for others, in bounded memory. A key has at most one record from each sender.
-// When the cache is full, the sender that uses the most of it loses its oldest record. So a sender can use room that is
-// free, and cannot displace the records of smaller ones.
-#include "adapters/libp2p/core/peer_id.hpp"
+// A `record_storage` in memory.
+#include "adapters/libp2p/routing/record_storage.hpp"
 
-#include <chrono>
 #include <list>
 #include <map>
 #include <set>
 
 namespace weir::libp2p {
 
-class record_cache {
+class record_cache final : public record_storage {
 public:
-  using time_point = std::chrono::system_clock::time_point;
   struct limits {
     std::size_t max_bytes, max_bytes_per_sender;
     std::size_t max_records_per_key; ///< a further one replaces the oldest
@@ -23,9 +19,9 @@ public:
   explicit record_cache(const limits& chosen) : limits_{chosen} {}
 
   /// errc::overloaded if the sender has used up its share.
-  status put(const bytes& key, const peer_id& sender, const bytes& value, time_point now);
-  /// Oldest first.
-  std::vector<bytes> get(const bytes& key, time_point now);
+  status put(const bytes& key, const peer_id& sender, const bytes& value, time_point now) override;
+  std::vector<bytes> get(const bytes& key, time_point now) override;
+  std::size_t used_bytes() const override { return bytes_; }
 
 private:
   struct record;

@@ -26,16 +26,45 @@ std::size_t routing_table::bucket_of(bytes_view key) const {
 }
 
 void routing_table::update(const peer_info& peer) {
-  auto index = bucket_of(peer.id.data());
-  if (index == 8 * self_.size())
+  on_heard(peer, std::nullopt, {});
+}
+
+void routing_table::on_heard(const peer_info& peer, const std::optional<ip_range>& network, milliseconds now) {
+  if (!has_room_for(peer.id, network))
     return;
+  const auto index = bucket_of(peer.id.data());
   buckets_.resize(std::max(buckets_.size(), index + 1));
   auto& bucket = buckets_[index];
-  if (auto known = std::ranges::find_if(bucket, [&](const entry& e) { return e.peer.id == peer.id; });
-      known != bucket.end())
-    known->peer = peer;
-  else if (bucket.size() < bucket_size_)
-    bucket.push_back({sha2_256(peer.id.data()), peer});
+  auto known = std::ranges::find_if(bucket, [&](const entry& e) { return e.peer.id == peer.id; });
+  if (known == bucket.end())
+    known = bucket.insert(bucket.end(), entry{sha2_256(peer.id.data()), {}, network});
+  known->peer = peer;
+  known->last_heard = now;
+}
+
+bool routing_table::has_room_for(const peer_id& peer, const std::optional<ip_range>& network) const {
+  if (contains(peer))
+    return true;
+  const auto index = bucket_of(peer.data());
+  if (index == 8 * self_.size() || (index < buckets_.size() && buckets_[index].size() >= bucket_size_))
+    return false;
+  std::size_t total = 0;
+  for (std::size_t i = 0; network && i < buckets_.size(); ++i) {
+    const auto count = static_cast<std::size_t>(std::ranges::count(buckets_[i], network, &entry::network));
+    if (i == index && count >= max_per_network_and_bucket)
+      return false;
+    total += count;
+  }
+  return total < max_per_network;
+}
+
+std::vector<peer_info> routing_table::silent_since(milliseconds time) const {
+  std::vector<peer_info> out;
+  for (const auto& bucket : buckets_)
+    for (const auto& known : bucket)
+      if (known.last_heard <= time)
+        out.push_back(known.peer);
+  return out;
 }
 
 void routing_table::remove(const peer_id& peer) {

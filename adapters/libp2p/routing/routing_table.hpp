@@ -1,6 +1,7 @@
 #pragma once
 // Kademlia's k-buckets. A full bucket keeps its old peers, which are removed only when they fail a request.
-#include "adapters/libp2p/core/address.hpp"
+#include "adapters/libp2p/core/handler.hpp"
+#include "adapters/libp2p/core/ip_range.hpp"
 #include "storage/hash/digest.hpp"
 
 namespace weir::libp2p {
@@ -12,11 +13,20 @@ std::size_t shared_bits(const sha256_digest& a, const sha256_digest& b);
 
 class routing_table {
 public:
+  /// Of the peers from one network, so that one operator cannot surround a key.
+  static constexpr std::size_t max_per_network = 3, max_per_network_and_bucket = 2;
+
   routing_table(const peer_id& self, std::size_t bucket_size)
       : self_{sha2_256(self.data())}, bucket_size_{bucket_size} {}
 
   /// Adds a peer if its bucket has room, or replaces its addresses.
   void update(const peer_info& peer);
+  /// The same for a peer that has just been heard from. One that is new must also be within the limits for `network`.
+  void on_heard(const peer_info& peer, const std::optional<ip_range>& network, milliseconds now);
+  /// Whether the peer is in the table or could be added.
+  bool has_room_for(const peer_id& peer, const std::optional<ip_range>& network) const;
+  /// The peers that were last heard from at this time or before.
+  std::vector<peer_info> silent_since(milliseconds time) const;
   void remove(const peer_id& peer);
   bool contains(const peer_id& peer) const;
   /// Up to `count` peers, closest first.
@@ -31,6 +41,8 @@ private:
   struct entry {
     sha256_digest position;
     peer_info peer;
+    std::optional<ip_range> network{};
+    milliseconds last_heard{};
   };
 
   sha256_digest self_;

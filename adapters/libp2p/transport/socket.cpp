@@ -2,6 +2,8 @@
 
 #include <uv.h>
 
+#include <unistd.h>
+
 namespace weir::libp2p {
 
 namespace {
@@ -83,6 +85,30 @@ result<multiaddr> tcp_socket::listen(const multiaddr& address,
     return fail(errc::io, std::string{"Cannot listen on the swarm address: "} + uv_strerror(code) + ".",
                 address.text());
   return impl_->address(uv_tcp_getsockname);
+}
+
+/// The listener allows sharing only for this moment. Otherwise a second program could listen on its port unnoticed.
+bool tcp_socket::share_port_of(const tcp_socket& listener) {
+  sockaddr_storage name{};
+  int size = sizeof name, listening = -1;
+  if (uv_tcp_getsockname(&listener.impl_->handle, reinterpret_cast<sockaddr*>(&name), &size) != 0
+      || uv_fileno(reinterpret_cast<const uv_handle_t*>(&listener.impl_->handle), &listening) != 0)
+    return false;
+  const int own = ::socket(name.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (own < 0)
+    return false;
+  const auto set = [](int descriptor, int level, int option, int value) {
+    return setsockopt(descriptor, level, option, &value, sizeof value) == 0;
+  };
+  const bool is_bound = (name.ss_family == AF_INET || set(own, IPPROTO_IPV6, IPV6_V6ONLY, 1))
+                        && set(own, SOL_SOCKET, SO_REUSEADDR, 1) && set(own, SOL_SOCKET, SO_REUSEPORT, 1)
+                        && set(listening, SOL_SOCKET, SO_REUSEPORT, 1)
+                        && ::bind(own, reinterpret_cast<const sockaddr*>(&name), static_cast<socklen_t>(size)) == 0;
+  set(listening, SOL_SOCKET, SO_REUSEPORT, 0);
+  if (is_bound && uv_tcp_open(&impl_->handle, own) == 0)
+    return true;
+  ::close(own);
+  return false;
 }
 
 status tcp_socket::connect(const multiaddr& address, handler<void> done) {

@@ -1,8 +1,6 @@
 #pragma once
 // The yamux stream multiplexer (https://github.com/libp2p/specs/tree/master/yamux), without I/O. Loop thread only.
-#include "adapters/libp2p/core/memory_budget.hpp"
-#include "adapters/libp2p/transport/stream.hpp"
-#include "adapters/loop/uv_loop.hpp"
+#include "adapters/libp2p/transport/transport_stream.hpp"
 
 #include <deque>
 #include <unordered_map>
@@ -24,15 +22,12 @@ void put_header(bytes& out, frame_type type, unsigned flags, std::uint32_t strea
 
 class session;
 
-class muxed_stream final : public stream, public std::enable_shared_from_this<muxed_stream> {
+class muxed_stream final : public transport_stream {
 public:
   muxed_stream(session& owner, std::uint32_t id);
-  ~muxed_stream() override;
 
-  /// Wraps the stream in the pointer that its user holds. Call it once.
-  stream_ptr make_handle();
-  /// Call it when multistream-select has ended.
-  void set_protocol(std::string name);
+  stream_ptr make_handle() override { return new_handle(); }
+  void set_protocol(std::string name) override;
 
   const peer_id& peer() const override { return peer_; }
   const std::string& protocol() const override { return protocol_; }
@@ -53,50 +48,19 @@ private:
   void on_window_update(std::uint32_t delta);
   /// Appends the next frame to `out`. Returns whether another is ready.
   bool produce(bytes& out);
-  /// Ends the stream without telling the peer.
-  void terminate(const error& reason);
-
-  void start_read(std::size_t max_size, bool framed, milliseconds timeout, read_handler done);
-  void deliver();
-  void deliver_later();
-  /// The outcome of the pending read, or nothing if it must wait.
-  std::optional<result<std::optional<bytes>>> try_read();
-  bytes_view buffered() const { return bytes_view{inbox_}.subspan(inbox_read_); }
-  void consume(std::size_t size);
-  void grant(std::size_t consumed);
-  bool reserve(std::size_t size);
-  void release(std::size_t size);
-  void watch_reads();
-  void watch_writes();
-  void notify_drained();
-  void abort(const error& reason);
-  void abandon();
   void detach_if_closed();
-  void detach();
+
+  void grant(std::size_t consumed) override;
+  void send_reset() override;
+  void on_detached() override;
 
   session* session_; ///< null once the stream has ended
-  loop::uv_loop& loop_;
-  std::shared_ptr<memory_budget> budget_;
-  peer_id peer_;
   std::uint32_t id_;
-  std::string protocol_;
-  std::size_t reserved_ = 0;
-  std::optional<error> failure_;
-  std::optional<loop::timer> read_timer_, write_timer_;
-
-  bytes inbox_;
-  std::size_t inbox_read_ = 0;
-  bytes message_;                           ///< the part of the pending message that has arrived
-  std::optional<std::size_t> message_size_; ///< set once its length prefix has been read
-  read_handler reader_;
-  std::size_t read_max_ = 0;
-  bool read_framed_ = false, read_timed_ = false, delivering_ = false, input_ended_ = false, abandoned_ = false;
   std::size_t window_ = initial_window, receive_credit_ = initial_window, unacknowledged_ = 0, consumed_at_size_ = 0;
 
   std::deque<bytes> outbox_;
-  std::size_t outbox_sent_ = 0, queued_ = 0, drain_level_ = 0;
+  std::size_t outbox_sent_ = 0;
   std::uint64_t send_credit_ = initial_window;
-  handler<void> on_drained_;
   bool write_closed_ = false, fin_sent_ = false, scheduled_ = false;
   /// js-libp2p discards data whose FIN arrives before it has processed the protocol's confirmation. Until the dialer
   /// has shown that it did, the FIN waits for the answer to a ping that carries the stream's id.

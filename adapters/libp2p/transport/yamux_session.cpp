@@ -7,8 +7,6 @@ namespace weir::libp2p::yamux {
 
 namespace {
 
-constexpr std::size_t stream_overhead = 2048; ///< charged for each stream that the peer opens
-
 std::uint32_t big_endian(bytes_view data) {
   std::uint32_t value = 0;
   for (auto byte : data)
@@ -96,7 +94,7 @@ status session::accept(std::uint32_t id) {
   }
   ++inbound_;
   auto opened = streams_[id] = std::make_shared<muxed_stream>(*this, id);
-  if (!opened->reserve(stream_overhead))
+  if (!opened->reserve(transport_stream::stream_overhead))
     return {};
   send_control(frame_type::window_update, ack, id, 0);
   options_.on_stream(opened);

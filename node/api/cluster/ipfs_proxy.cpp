@@ -144,6 +144,8 @@ kubo::command_overrides ipfs_proxy_commands(const services& node) {
        {"add", add, pin_writer, 0, many_arguments, kubo::body_use::stream},
        {"repo/stat", repository_statistics, allow::admin}},
       {}};
+  overrides.options = "name replication replication-min replication-max user-allocations origins expire-at expire-in "
+                      "pin-update meta- format";
   if (!node.options.cluster.ipfs_api.empty())
     overrides.others = {"", pass_to_daemon, allow::admin, 0, many_arguments, kubo::body_use::stream};
   return overrides;

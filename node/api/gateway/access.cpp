@@ -1,10 +1,12 @@
 #include "node/api/gateway/access.hpp"
 
 #include "actors/holdings/unpinned.hpp"
+#include "actors/ipfs/readable_blocks.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/contents/kept.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
+#include "storage/blocks/block_store.hpp"
 
 namespace weir::api {
 
@@ -19,12 +21,25 @@ gateway::block_filter kept_blocks_filter(const context& c) {
   };
 }
 
+bool is_left_to_network(const services& node, const cid& root) {
+  return node.options.gateway_fetch && !node.ipfs->blocks->has(root);
+}
+
+/// A search can miss a block of the caller's offloaded private content, which the network must not learn of.
+bool must_not_be_fetched(const context& c, const cid& root) {
+  return c.node->options.gateway_fetch
+         && is_private_content(c.node->commits.records, c.who.owner, c.who.admin, root).value_or(true);
+}
+
 /// The operator also gets any local block as a block or a CAR, even if nothing keeps it.
 void authorize_root(const context& c, const gateway::root_query& query,
                     const std::function<void(const result<gateway::root_access>&)>& done) {
-  auto found = [c, done, any_local = c.who.admin && query.verifiable](const result<kept_dag>& kept) {
+  const bool any_local = c.who.admin && query.verifiable && !is_left_to_network(*c.node, query.root);
+  auto found = [c, done, any_local, root = query.root](const result<kept_dag>& kept) {
     if (kept)
       done(gateway::root_access{kept->name, kept->local, true, kept->with_links ? nullptr : kept_blocks_filter(c)});
+    else if (!any_local && kept.error().code == errc::not_found && must_not_be_fetched(c, root))
+      done(gateway::root_access{{}, true, false, [](const cid&, block_source&) { return false; }});
     else
       done(any_local ? result<gateway::root_access>{gateway::root_access{{}, true, false}} : kept.error());
   };
@@ -44,7 +59,8 @@ public:
         return false;
       });
     }
-    return (has_public_roots_ || node_.ipfs->share_all) && node_.ipfs->is_public(root);
+    return (node_.ipfs->share_all && !is_left_to_network(node_, root))
+           || (has_public_roots_ && node_.ipfs->published->contains_dag(root));
   }
 
 private:
@@ -60,6 +76,10 @@ void add_access_hooks(gateway::backend& backend, services& node, const access_ru
     WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
     return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
   };
+  if (!node.options.denylist.empty())
+    backend.is_denied = [ipfs = node.ipfs](const cid& block, std::string_view path) {
+      return ipfs->denied.contains(block, path);
+    };
   // On loopback the pages of a public site need these to load their parts, because they lack the operator's rights.
   if (rules.need_token && !node.options.gateway_public)
     return;

@@ -5,7 +5,7 @@
 
 namespace weir::api {
 
-/// Sets `authenticate`, and the hooks for public data if the listener serves it to everyone.
+/// Sets `authenticate` and `is_denied`, and the hooks for public data if the listener serves it to everyone.
 void add_access_hooks(gateway::backend& backend, services& node, const access_rules& rules);
 
 } // namespace weir::api

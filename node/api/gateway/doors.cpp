@@ -7,6 +7,7 @@
 #include "messages/actors/block_reads.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/gateway/access.hpp"
+#include "node/api/gateway/network_reader.hpp"
 #include "node/api/streams/dataset_downloads.hpp"
 #include "node/api/streams/generated_download.hpp"
 #include "node/operations/core/token_uses.hpp"
@@ -88,23 +89,32 @@ void serve_piece(services& node, const piece_host_actor& host, const http::excha
           refused);
 }
 
-} // namespace
-
-http::router gateway_routes(services& node, access_rules rules) {
-  http::router routes;
+gateway::subdomain_handler add_gateway_routes(http::router& routes, services& node, const access_rules& rules) {
   routes.add("GET", "/health", health);
   gateway::backend backend;
   backend.open_reader = [&node](bool may_retrieve) { return retriever_reader(node, may_retrieve); };
   backend.clock = [&node] { return node.clock(); };
   backend.websites = node.options.gateway_public;
+  backend.domains = node.options.gateway_domains;
   add_access_hooks(backend, node, rules);
   add_name_hooks(backend, node);
-  gateway::add_routes(routes, std::move(backend));
+  if (node.options.gateway_fetch)
+    add_network_reader(backend, node);
+  return gateway::add_routes(routes, std::move(backend));
+}
+
+} // namespace
+
+http::router gateway_routes(services& node, access_rules rules) {
+  http::router routes;
+  add_gateway_routes(routes, node, rules);
   return routes;
 }
 
 http::handler gateway_handler(services& node, access_rules rules) {
-  return gateway::guarded(rules.need_token, gateway_routes(node, rules).handler(), node.options.gateway_public);
+  http::router routes;
+  auto subdomains = add_gateway_routes(routes, node, rules);
+  return gateway::guarded(rules.need_token, routes.handler(), node.options.gateway_public, std::move(subdomains));
 }
 
 http::router pieces_routes(services& node, const piece_host_actor& host) {

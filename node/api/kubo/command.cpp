@@ -2,6 +2,7 @@
 
 #include "messages/types/text.hpp"
 #include "messages/types/user_error.hpp"
+#include "storage/filecoin/multiaddr.hpp"
 
 #include <charconv>
 
@@ -10,14 +11,16 @@ namespace weir::api::kubo {
 namespace {
 
 /// Kubo's client takes text/plain for a stream of bytes. The other fields keep a browser from running them.
-http::headers response_fields(bool is_bytes, const http::headers& more = {}) {
+http::headers response_fields(const command& c, const http::headers& more = {}) {
+  const bool is_bytes = c.sends_bytes;
   http::headers fields{{"Content-Type", is_bytes ? "text/plain" : "application/json"},
                        {is_bytes ? "X-Stream-Output" : "X-Chunked-Output", "1"},
                        {"Cache-Control", "no-store"},
                        {"X-Content-Type-Options", "nosniff"},
                        {"Content-Security-Policy", "sandbox; default-src 'none'"}};
-  for (const auto& field : more)
-    fields.add(field.name, field.value);
+  for (const auto* group : {&more, &c.extra_fields})
+    for (const auto& field : *group)
+      fields.add(field.name, field.value);
   return fields;
 }
 
@@ -34,9 +37,19 @@ error invalid_option(std::string_view name, const std::string& rule, const std::
 } // namespace
 
 std::string cid_encoder::operator()(const cid& id) const {
-  if (!base || (id.version() == 0 && *base == multibase::base58btc))
+  if (!base || (id.version() == 0 && (keeps_version_0 || *base == multibase::base58btc)))
     return id.text();
   return cid::v1(id.codec(), id.multihash()).text(*base);
+}
+
+result<multibase> parse_base(std::string_view option_name, const std::string& text) {
+  static const std::map<std::string, multibase> bases{
+      {"base16", multibase::base16}, {"base32", multibase::base32},       {"base32upper", multibase::base32_upper},
+      {"base36", multibase::base36}, {"base58btc", multibase::base58btc}, {"base64url", multibase::base64url}};
+  for (const auto& [name, base] : bases)
+    if (text == name || text == std::string(1, static_cast<char>(base)))
+      return base;
+  return invalid_option(option_name, "base16, base32, base32upper, base36, base58btc or base64url", text);
 }
 
 std::string json_line(const json::value& object) {
@@ -98,9 +111,19 @@ result<std::optional<double>> command::seconds(std::string_view name, std::strin
   return text.empty() ? std::nullopt : std::optional{std::min(total, double{UINT32_MAX})};
 }
 
+result<std::string> command::encode_key(const std::string& key, std::string_view option_name,
+                                        const char* absent) const {
+  const auto name = option(option_name).value_or(absent);
+  WEIR_TRY(const auto multihash, filecoin::parse_peer_id(key));
+  if (name == "b58mh" || name == "v0")
+    return base_encode(multibase::base58btc, multihash);
+  WEIR_TRY(const auto base, parse_base(option_name, name));
+  return cid::v1(codec::libp2p_key, multihash).text(base);
+}
+
 void command::finish(http::owned_bytes rest) const {
   if (!http.x->begun())
-    return http.x->respond({200, response_fields(sends_bytes), std::move(rest)});
+    return http.x->respond({200, response_fields(*this), std::move(rest)});
   http.x->write(std::move(rest));
   http.x->end();
 }
@@ -111,7 +134,7 @@ void command::finish(const json::value& object) const {
 
 void command::send(http::owned_bytes part, const http::headers& fields) const {
   if (!http.x->begun())
-    http.x->begin({200, response_fields(sends_bytes, fields), {}});
+    http.x->begin({200, response_fields(*this, fields), {}});
   http.x->write(std::move(part));
 }
 
@@ -124,6 +147,8 @@ void command::fail(const error& why, int status) const {
                                : json::object({{"Message", error_text(why)}, {"Code", kind}, {"Type", "error"}}));
   if (!http.x->begun()) {
     auto response = http::response::json(status, std::move(body));
+    for (const auto& field : extra_fields)
+      response.fields.add(field.name, field.value);
     if (status == 401)
       response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
     if (status == 405)

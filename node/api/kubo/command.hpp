@@ -11,6 +11,7 @@ namespace weir::api::kubo {
 /// Writes CIDs as the `cid-base` option asks. Any thread may use it.
 struct cid_encoder {
   std::optional<multibase> base;
+  bool keeps_version_0 = false; ///< whatever the base
   std::string operator()(const cid& id) const;
 };
 
@@ -25,12 +26,16 @@ struct command {
   std::shared_ptr<void> slot{}; ///< counts this call as running
   bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
   std::stop_token timed_out{};  ///< by the option `timeout`, after which the call has been answered
+  http::headers extra_fields{}; ///< of every response: CORS, and the warning about ignored options
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;
   result<std::int64_t> number(std::string_view name, std::int64_t absent, std::string_view alias = {}) const;
   /// Reads a duration such as "1h30m" or "1.5h", in seconds. Nothing if the option is absent.
   result<std::optional<double>> seconds(std::string_view name, std::string_view alias = {}) const;
+  /// Writes an IPNS name or a peer id in the base that an option names.
+  result<std::string> encode_key(const std::string& key, std::string_view option_name = "ipns-base",
+                                 const char* absent = "base36") const;
 
   /// Sends the rest of the response.
   void finish(http::owned_bytes rest) const;
@@ -43,6 +48,9 @@ struct command {
   /// errc::cancelled once the client has gone.
   status check_open() const;
 };
+
+/// Reads the name or the prefix of a multibase, as the value of the option `option_name`.
+result<multibase> parse_base(std::string_view option_name, const std::string& text);
 
 std::string json_line(const json::value& object);
 /// A CID as Kubo's JSON has it: {"/": "bafy…"}.
@@ -85,6 +93,7 @@ using command_table = std::vector<command_definition>;
 struct command_overrides {
   command_table commands;
   std::optional<command_definition> others; ///< replaces every command that is not listed
+  std::string_view options{};               ///< that `commands` apply beyond Kubo's, as `check_options` takes them
 };
 
 inline constexpr std::size_t many_arguments = 10'000;
@@ -100,5 +109,7 @@ command_table import_commands();
 command_table pin_commands();
 command_table node_commands();
 command_table network_commands();
+command_table routing_commands();
+command_table key_commands();
 
 } // namespace weir::api::kubo

@@ -2,7 +2,7 @@
 #include "actors/ipfs/swarm/requests.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/base64.hpp"
-#include "node/api/kubo/command.hpp"
+#include "node/api/kubo/block_output.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
@@ -20,14 +20,32 @@ std::string last_segment(const std::string& text) {
   return text.substr(text.rfind('/') + 1);
 }
 
+json::value identity_of_peer(const ipfs::swarm_peer_view& peer) {
+  auto addresses = json::array();
+  for (const auto& address : peer.listen_addresses)
+    addresses.items.push_back(json::scalar(address + "/p2p/" + peer.id));
+  return json::object({{"ID", peer.id},
+                       {"PublicKey", ""},
+                       {"Addresses", addresses},
+                       {"AgentVersion", peer.agent},
+                       {"Protocols", json::array_of(peer.protocols)}});
+}
+
 task<json::value> peers(const command& c) {
   WEIR_CO_TRY(const bool verbose, c.flag("verbose", false, "v"));
   WEIR_CO_TRY(const bool directions, c.flag("direction", verbose));
+  WEIR_CO_TRY(const bool latencies, c.flag("latency", verbose));
+  WEIR_CO_TRY(const bool identities, c.flag("identify", verbose));
   WEIR_AWAIT(const auto connected, call(c.http, ipfs::list_swarm_peers_request{}));
   auto list = json::array();
   for (const auto& peer : connected.items) {
     const int direction = !directions ? 0 : peer.direction == "inbound" ? 1 : 2;
-    list.items.push_back(json::object({{"Addr", peer.address}, {"Peer", peer.id}, {"Direction", direction}}));
+    auto item = json::object({{"Addr", peer.address}, {"Peer", peer.id}, {"Direction", direction}});
+    if (latencies) // Kubo's word for one that has not been measured
+      item.members.emplace_back("Latency", json::scalar("n/a"));
+    if (identities)
+      item.members.emplace_back("Identify", identity_of_peer(peer));
+    list.items.push_back(std::move(item));
   }
   co_return json::object({{"Peers", list}});
 }
@@ -93,6 +111,17 @@ result<std::uint32_t> seconds_of(const command& c, std::uint32_t absent, std::st
   return seconds ? static_cast<std::uint32_t>(std::llround(*seconds)) : absent;
 }
 
+/// Fails unless the block at the end of the argument's path can be read.
+task<nothing> require_block(const command& c) {
+  WEIR_AWAIT(const auto ids, resolve_arguments(c));
+  auto read = [id = ids.front()](caller_blocks& blocks) -> status {
+    WEIR_CHECK(blocks.get(id));
+    return {};
+  };
+  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out)->run(c.http, read));
+  co_return nothing{};
+}
+
 task<json::value> publish(const command& c) {
   routing::publish_name_request request{c.arguments[0], c.option("key", "k").value_or("self")};
   WEIR_CO_TRY(request.lifetime_s, seconds_of(c, request.lifetime_s, "lifetime", "t"));
@@ -103,8 +132,12 @@ task<json::value> publish(const command& c) {
       co_return fail(errc::invalid_argument, "The option `sequence` must not be negative.");
     request.sequence = static_cast<std::uint64_t>(sequence);
   }
+  WEIR_CO_TRY(const bool must_resolve, c.flag("resolve"));
+  if (must_resolve)
+    WEIR_AWAIT_CHECK(require_block(c));
   WEIR_AWAIT(const auto record, call(c.http, request));
-  co_return json::object({{"Name", record.name}, {"Value", record.value}});
+  WEIR_CO_TRY(const auto name, c.encode_key(record.name));
+  co_return json::object({{"Name", name}, {"Value", record.value}});
 }
 
 task<json::value> put_record(const command& c) {

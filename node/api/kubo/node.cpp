@@ -40,7 +40,8 @@ task<json::value> id_of_other(const command& c) {
     co_return no_such("connected peer", c.arguments[0]);
   for (auto& address : peer->listen_addresses)
     address.append("/p2p/").append(id);
-  co_return json::object({{"ID", id},
+  WEIR_CO_TRY(const auto shown, c.encode_key(id, "peerid-base", "b58mh"));
+  co_return json::object({{"ID", shown},
                           {"PublicKey", ""},
                           {"Addresses", json::array_of(peer->listen_addresses)},
                           {"AgentVersion", peer->agent},
@@ -53,7 +54,8 @@ task<json::value> id(const command& c) {
     WEIR_AWAIT(auto other, id_of_other(c));
     co_return other;
   }
-  co_return json::object({{"ID", self.id},
+  WEIR_CO_TRY(const auto shown, c.encode_key(self.id, "peerid-base", "b58mh"));
+  co_return json::object({{"ID", shown},
                           {"PublicKey", base64_encode(self.public_key)},
                           {"Addresses", json::array_of(self.addresses)},
                           {"AgentVersion", agent()},
@@ -91,6 +93,8 @@ task<json::value> show_config(const command& c) {
   std::vector<std::string> bootstrap;
   for (const auto& peer : node.ipfs->bootstrap_peers)
     std::ranges::copy(peer.texts(), std::back_inserter(bootstrap));
+  for (const auto& list : node.ipfs->bootstrap_lists)
+    bootstrap.push_back(list.text());
   co_return json::object(
       {{"Identity", json::object({{"PeerID", self.id}})},
        {"Addresses", json::object({{"Swarm", json::array_of(self.listen_addresses())}})},

@@ -1,10 +1,13 @@
-// The commands that read files and folders: cat, get, ls and resolve.
+// The commands that read files and folders: cat, get, ls, resolve and files stat.
 #include "adapters/json/writer.hpp"
 #include "messages/types/times.hpp"
 #include "node/api/kubo/block_output.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "storage/export/tar_stream.hpp"
+#include "storage/ipld/dag_pb.hpp"
 #include "storage/unixfs/any_node.hpp"
+
+#include <numeric>
 
 namespace weir::api::kubo {
 
@@ -181,6 +184,49 @@ status resolve(const command& c) {
   return send_paths(c, {open});
 }
 
+std::string octal_text(std::uint32_t value) {
+  std::string text;
+  for (; value != 0 || text.size() < 4; value /= 8)
+    text.insert(text.begin(), static_cast<char>('0' + value % 8));
+  return text;
+}
+
+result<json::value> describe_node(block_source& blocks, const cid& id, const cid_encoder& encode) {
+  WEIR_TRY(const auto block, blocks.get(id));
+  WEIR_TRY(const auto node, unixfs::stat_any(blocks, id));
+  if (!node.unixfs)
+    return fail(errc::precondition, "The block is not a UnixFS file or folder.", id.text());
+  WEIR_TRY(const auto parent, id.codec() == codec::raw ? result<pb_node>{pb_node{}} : decode_dag_pb(block));
+  const auto total =
+      std::accumulate(parent.links.begin(), parent.links.end(), std::uint64_t{block.size()},
+                      [](std::uint64_t sum, const pb_link& link) { return sum + link.tsize.value_or(0); });
+  const bool is_symlink = node.kind == unixfs::node_kind::symlink;
+  auto out = json::object({{"Hash", encode(id)},
+                           {"Size", is_symlink ? std::uint64_t{node.target.size()} : node.size},
+                           {"CumulativeSize", total},
+                           {"Blocks", parent.links.size()},
+                           {"Type", node.kind == unixfs::node_kind::directory ? "directory" : "file"}});
+  constexpr std::uint32_t default_symlink_mode = 1U << 27 | 0777;
+  if (const auto mode = go_file_mode(node); mode != 0 || is_symlink)
+    out.members.emplace_back("Mode", json::scalar(octal_text(mode != 0 ? mode : default_symlink_mode)));
+  if (node.attr.mtime)
+    out.members.emplace_back("Mtime", json::scalar(node.attr.mtime->seconds));
+  if (node.attr.mtime && node.attr.mtime->nanoseconds != 0)
+    out.members.emplace_back("MtimeNsecs", json::scalar(node.attr.mtime->nanoseconds));
+  return out;
+}
+
+status files_stat(const command& c) {
+  if (!c.arguments[0].starts_with("/ipfs/") && !c.arguments[0].starts_with("/ipns/"))
+    return fail(errc::unsupported, "Weir has no mutable file system. Give a path in /ipfs or /ipns.", c.arguments[0]);
+  auto open = [encode = c.encode](caller_blocks& blocks, const path_argument& at) -> result<body_producer> {
+    WEIR_CHECK(at.require_link());
+    WEIR_TRY(const auto described, describe_node(blocks, at.id, encode));
+    return whole_output(json_line(described));
+  };
+  return send_paths(c, {open});
+}
+
 } // namespace reads
 
 command_table read_commands() {
@@ -189,6 +235,7 @@ command_table read_commands() {
       {"get", reads::get, allow::reader, 1, 1, body_use::arguments, true},
       {"ls", reads::ls, allow::reader, 1, many_arguments},
       {"resolve", reads::resolve, allow::reader, 1, 1},
+      {"files/stat", reads::files_stat, allow::reader, 1, 1},
   };
 }
 

@@ -2,9 +2,12 @@
 
 #include "adapters/http/guard.hpp"
 #include "adapters/http/multipart.hpp"
+#include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/kubo/command.hpp"
+#include "node/api/kubo/options.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
+#include "node/operations/routing/routing_services.hpp"
 
 #include <algorithm>
 
@@ -13,8 +16,8 @@ namespace weir::api {
 const kubo::command_table& kubo::all_commands() {
   static const auto all = [] {
     command_table found;
-    for (const auto& group :
-         {read_commands(), dag_commands(), import_commands(), pin_commands(), node_commands(), network_commands()})
+    for (const auto& group : {read_commands(), dag_commands(), import_commands(), pin_commands(), node_commands(),
+                              network_commands(), routing_commands(), key_commands()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();
@@ -23,7 +26,10 @@ const kubo::command_table& kubo::all_commands() {
 
 namespace kubo::server {
 
-using running_calls = std::multiset<owner_id>;
+struct listener_state {
+  std::multiset<owner_id> running;                      ///< the owner of each call
+  std::set<std::pair<std::string, std::string>> logged; ///< commands with the options that they have ignored
+};
 
 const command_definition* find_command(const command_overrides& overrides, std::string_view name) {
   if (const auto own = std::ranges::find(overrides.commands, name, &command_definition::name);
@@ -52,20 +58,28 @@ const command_definition* route(const command_overrides& overrides, std::string_
 }
 
 /// An owner may run as many calls as are left for all others.
-result<std::shared_ptr<void>> take_slot(const std::shared_ptr<running_calls>& running, const owner_id& owner) {
+result<std::shared_ptr<void>> take_slot(const std::shared_ptr<listener_state>& listener, const owner_id& owner) {
   constexpr std::size_t max_calls = 512;
-  if (running->count(owner) + running->size() >= max_calls)
+  auto& running = listener->running;
+  if (running.count(owner) + running.size() >= max_calls)
     return fail(errc::overloaded, "Too many commands are running. Retry later.");
-  return std::shared_ptr<void>{nullptr, [running, place = running->insert(owner)](void*) { running->erase(place); }};
+  return std::shared_ptr<void>{nullptr,
+                               [listener, place = running.insert(owner)](void*) { listener->running.erase(place); }};
 }
 
-/// Applies the option `timeout`. The timer does nothing once the last copy of the command has gone.
+/// Applies the option `timeout`, or `dht-timeout` of a lookup. The timer does nothing once the last copy of the command
+/// has gone.
 status start_timeout(command& c, const command_definition& definition) {
   struct timed_call {
     command call;
     std::stop_source expired{};
   };
-  WEIR_TRY(const auto seconds, c.seconds("timeout"));
+  WEIR_TRY(auto seconds, c.seconds("timeout"));
+  if (definition.name == "resolve" || definition.name == "name/resolve") {
+    WEIR_TRY(const auto lookup, c.seconds("dht-timeout", "dhtt"));
+    if (lookup.value_or(0) > 0 && (seconds.value_or(0) <= 0 || *lookup < *seconds))
+      seconds = lookup;
+  }
   if (seconds.value_or(0) <= 0)
     return {};
   const auto timed = std::make_shared<timed_call>(timed_call{c});
@@ -87,16 +101,54 @@ status start_timeout(command& c, const command_definition& definition) {
 }
 
 result<cid_encoder> encoder_of(const command& c) {
-  static const std::map<std::string, multibase> bases{
-      {"base16", multibase::base16}, {"base32", multibase::base32},       {"base32upper", multibase::base32_upper},
-      {"base36", multibase::base36}, {"base58btc", multibase::base58btc}, {"base64url", multibase::base64url}};
   const auto name = c.option("cid-base").value_or("");
-  if (name.empty())
+  WEIR_TRY(const bool upgrades, c.flag("upgrade-cidv0-in-output", !name.empty()));
+  if (name.empty() && !upgrades)
     return cid_encoder{};
-  if (const auto found = bases.find(name); found != bases.end())
-    return cid_encoder{found->second};
-  return fail(errc::invalid_argument,
-              "The option `cid-base` must be base16, base32, base32upper, base36, base58btc or base64url.", name);
+  WEIR_TRY(const auto base, parse_base("cid-base", name.empty() ? "base32" : name));
+  return cid_encoder{base, !upgrades};
+}
+
+/// Lets the pages of --kubo-origins read the response. Returns true if it has answered a preflight.
+bool allow_origin(command& c) {
+  const auto& request = c.http.x->request();
+  const auto& allowed = c.http.node->options.kubo_origins;
+  const std::string origin{request.header("Origin").value_or("")};
+  if (std::ranges::find(allowed, origin) == allowed.end())
+    return false;
+  c.extra_fields = {{"Access-Control-Allow-Origin", origin},
+                    {"Access-Control-Expose-Headers", "Warning, X-Chunked-Output, X-Content-Length, X-Stream-Output"},
+                    {"Vary", "Origin"}};
+  if (request.verb != http::method::options)
+    return false;
+  http::response preflight{204, c.extra_fields, {}};
+  preflight.fields.add("Access-Control-Allow-Methods", "POST");
+  preflight.fields.add("Access-Control-Allow-Headers",
+                       "Authorization, Content-Type, Range, User-Agent, X-Requested-With");
+  preflight.fields.add("Access-Control-Allow-Private-Network", "true");
+  preflight.fields.add("Access-Control-Max-Age", "600");
+  c.http.x->respond(std::move(preflight));
+  return true;
+}
+
+/// Refuses the options that the command cannot apply, and reports those that it ignores.
+status apply_option_rules(command& c, std::string_view name, std::string_view more_applied, listener_state& listener) {
+  constexpr std::size_t max_logged = 64;
+  WEIR_TRY(const auto ignored, check_options(name, c.http.x->request().params, more_applied));
+  const auto names = join_with(ignored, ", ");
+  if (!names.empty())
+    c.extra_fields.add("Warning", "299 weir \"Ignored options: " + names + "\"");
+  if (!names.empty() && listener.logged.size() < max_logged && listener.logged.emplace(name, names).second)
+    spdlog::warn("Kubo's RPC: `{}` ignores these options: {}", name, names);
+  if (const auto base = c.option("ipns-base"); base && base != "b58mh" && base != "v0")
+    WEIR_CHECK(parse_base("ipns-base", *base)); // before the command has changed anything
+  WEIR_TRY(const bool local, c.flag("local", false, "L"));
+  WEIR_TRY(const bool offline, c.flag("offline", local && more_applied.empty())); // ipfs-cluster has another `local`
+  const auto& node = *c.http.node;
+  if (offline && node.routing->parts.announces_names && (name.starts_with("name/") || name.starts_with("routing/")))
+    return fail(errc::invalid_argument, "This command uses the node's routing, so it does not support `offline`.");
+  c.may_fetch = !offline && (node.ipfs->host || !node.options.fetch_gateways.empty());
+  return {};
 }
 
 status run_checked(const command_definition& definition, const command& c) {
@@ -139,12 +191,15 @@ status run_with_body(const command_definition& definition, command c, const resu
 }
 
 status start(command& c, const access_rules& rules, const command_overrides& overrides,
-             const std::shared_ptr<running_calls>& running) {
+             const std::shared_ptr<listener_state>& listener) {
   constexpr std::size_t max_small_body = 1 << 20;
   const auto& request = c.http.x->request();
   http::guard_rules guard;
   guard.any_host = rules.need_token; // every request there has a token instead
+  guard.origins = c.http.node->options.kubo_origins;
   WEIR_CHECK(http::check_guard(guard, request));
+  if (allow_origin(c))
+    return {};
   const auto* definition = route(overrides, request.path, c.arguments);
   if (definition == nullptr && overrides.others && request.path.starts_with("/api/v0/"))
     definition = &*overrides.others;
@@ -157,10 +212,11 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
     return {};
   }
   WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, definition->allowed));
-  WEIR_TRY(c.slot, take_slot(running, c.http.who.owner));
+  WEIR_TRY(c.slot, take_slot(listener, c.http.who.owner));
   WEIR_TRY(c.encode, encoder_of(c));
-  WEIR_TRY(const bool offline, c.flag("offline"));
-  c.may_fetch = !offline && (c.http.node->ipfs->host || !c.http.node->options.fetch_gateways.empty());
+  const bool is_replaced = std::ranges::count(overrides.commands, definition->name, &command_definition::name) > 0;
+  if (!definition->name.empty()) // A daemon gets all the options of the commands that are passed to it.
+    WEIR_CHECK(apply_option_rules(c, definition->name, is_replaced ? overrides.options : "", *listener));
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
   c.http.balanced = is_balanced(request);
   c.http.has_waited_for_log = true; // in `with_cluster_sync`
@@ -187,9 +243,9 @@ http::handler kubo_handler(services& node, const access_rules& rules) {
 
 http::handler kubo_handler(services& node, const access_rules& rules, kubo::command_overrides overrides) {
   return [&node, rules, overrides = std::make_shared<const kubo::command_overrides>(std::move(overrides)),
-          running = std::make_shared<kubo::server::running_calls>()](const http::exchange_ptr& x) {
+          listener = std::make_shared<kubo::server::listener_state>()](const http::exchange_ptr& x) {
     kubo::command c{http_call{{{}, &node, node.self}, x}};
-    if (const auto started = kubo::server::start(c, rules, *overrides, running); !started)
+    if (const auto started = kubo::server::start(c, rules, *overrides, listener); !started)
       c.fail(started.error());
   };
 }

@@ -2,9 +2,11 @@
 #include "node/api/server/metrics.hpp"
 
 #include "messages/support/log.hpp"
+#include "node/api/server/network_metrics.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
+#include "node/operations/routing/routing_services.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/support/version.hpp"
 
@@ -16,7 +18,8 @@ namespace {
 
 /// One scrape. Records that cannot be read are left out of the counts.
 struct scrape {
-  scrape(const services& of, const cluster_condition& condition) : node{of}, cluster{condition} {
+  scrape(const services& of, const cluster_condition& condition, const network_metrics& peers)
+      : node{of}, cluster{condition}, swarm{peers.swarm}, dhts{peers.dhts} {
     for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
       open_jobs[s.name] = 0;
     for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
@@ -58,6 +61,8 @@ struct scrape {
 
   const services& node;
   const cluster_condition& cluster;
+  const swarm_figures& swarm;
+  const std::vector<routing::dht_figures>& dhts;
   const tally& totals = *node.tally;
   node_figures figures = node.figures();
   snapshot records = node.newest();
@@ -117,6 +122,15 @@ constexpr metric_family metric_families[] = {
      [](scrape& s) { s.put_each(s.statuses, &service_status::queued); }},
     {"weir_service_failing_items", "gauge", "service", "Items whose last pass failed.",
      [](scrape& s) { s.put_each(s.statuses, &service_status::failing); }},
+    {"weir_announcements", "gauge", "state",
+     "Public roots, files and folders that wait to be announced, or for a retry.",
+     [](scrape& s) {
+       s.put(s.node.routing->parts.root_gauges->waiting.load(), "waiting");
+       s.put(s.node.routing->parts.root_gauges->failed.load(), "failed");
+     }},
+    {"weir_announcement_sweep_timestamp_seconds", "gauge", "",
+     "When the last complete sweep over them began, or 0 if none has ended since the start.",
+     [](scrape& s) { s.put(s.node.routing->parts.root_gauges->last_sweep_ms.load() / 1000); }},
     {"weir_pool_running_jobs", "gauge", "lane", "Blocking work that is running, by lane of the pool.",
      [](scrape& s) { s.put_each(s.lanes, &blocking_pool::lane_load::running); }},
     {"weir_pool_waiting_jobs", "gauge", "lane", "Blocking work that waits for a thread, by lane of the pool.",
@@ -151,6 +165,50 @@ constexpr metric_family metric_families[] = {
      [](scrape& s) { s.put_each(s.cluster.objects.states); }},
     {"weir_cluster_lost_objects", "gauge", "", "Pins, contents and pieces that have lost their last copy on a member.",
      [](scrape& s) { s.put(s.cluster.objects.lost); }},
+    {"weir_swarm_peers", "gauge", "direction", "Connected IPFS peers, by the direction of their newest connection.",
+     [](scrape& s) {
+       s.put(s.swarm.inbound_peers, "inbound");
+       s.put(s.swarm.outbound_peers, "outbound");
+     }},
+    {"weir_swarm_connections", "gauge", "", "Connections to peers.", [](scrape& s) { s.put(s.swarm.connections); }},
+    {"weir_swarm_streams", "gauge", "", "Open streams on those connections.",
+     [](scrape& s) { s.put(s.swarm.streams); }},
+    {"weir_swarm_buffered_bytes", "gauge", "", "Bytes in the buffers of those streams.",
+     [](scrape& s) { s.put(s.swarm.buffered_bytes); }},
+    {"weir_swarm_reachability", "gauge", "state", "1 for the state that says whether the internet can dial the node.",
+     [](scrape& s) {
+       for (const std::string_view state : {"unknown", "reachable", "unreachable"})
+         s.put(s.swarm.reachability == state ? 1 : 0, state);
+     }},
+    {"weir_bitswap_blocks_total", "counter", "direction", "Blocks exchanged with peers since the start.",
+     [](scrape& s) {
+       s.put(s.swarm.blocks_sent, "sent");
+       s.put(s.swarm.blocks_received, "received");
+     }},
+    {"weir_bitswap_bytes_total", "counter", "direction", "Bytes of those blocks.",
+     [](scrape& s) {
+       s.put(s.swarm.bytes_sent, "sent");
+       s.put(s.swarm.bytes_received, "received");
+     }},
+    {"weir_bitswap_ignored_wants_total", "counter", "", "Wants that were ignored because a peer's queue was full.",
+     [](scrape& s) { s.put(s.swarm.wants_ignored); }},
+    {"weir_bitswap_dropped_peers_total", "counter", "", "Peers that were disconnected for invalid messages or blocks.",
+     [](scrape& s) { s.put(s.swarm.peers_dropped); }},
+    {"weir_dht_server", "gauge", "dht", "1 while the node answers queries on the public or the local DHT.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::is_server); }},
+    {"weir_dht_peers", "gauge", "dht", "Peers in the routing table.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::table_size); }},
+    {"weir_dht_running_lookups", "gauge", "dht", "Lookups that are running.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::running_lookups); }},
+    {"weir_dht_lookups_total", "counter", "dht", "Lookups that have ended since the start.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::lookups); }},
+    {"weir_dht_failed_lookups_total", "counter", "dht", "Those of them that no peer answered.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::failed_lookups); }},
+    {"weir_dht_served_requests_total", "counter", "dht", "Requests of peers since the start.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::requests_served); }},
+    {"weir_dht_record_bytes", "gauge", "dht",
+     "Size of the records that the node holds, as it counts against their limit.",
+     [](scrape& s) { s.put_each(s.dhts, &routing::dht_figures::record_bytes); }},
     {"weir_ffs_instances", "gauge", "", "FFS instances.",
      [](scrape& s) {
        std::uint64_t count = 0;
@@ -182,8 +240,8 @@ constexpr metric_family metric_families[] = {
 
 } // namespace
 
-std::string metrics_text(const services& node, const cluster_condition& cluster) {
-  scrape s{node, cluster};
+std::string metrics_text(const services& node, const cluster_condition& cluster, const network_metrics& network) {
+  scrape s{node, cluster, network};
   for (const auto& family : metric_families) {
     s.name = family.name;
     s.label = family.labels;

@@ -2,6 +2,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
 #include "node/api/server/metrics.hpp"
+#include "node/api/server/network_metrics.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
 
@@ -38,9 +39,11 @@ task<health_view> ready_for_writes(const context& c, const no_request&) {
 }
 
 status metrics(const http_call& c, const no_request&) {
-  read_condition(c).then([c](const result<cluster_condition>& cluster) {
-    const auto text = metrics_text(*c.node, cluster.value_or({}));
-    c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, text});
+  read_network_metrics(c).then([c](const result<network_metrics>& read) {
+    read_condition(c).then([c, network = read.value_or({})](const result<cluster_condition>& cluster) {
+      const auto text = metrics_text(*c.node, cluster.value_or({}), network);
+      c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, text});
+    });
   });
   return {};
 }

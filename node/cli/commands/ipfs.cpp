@@ -38,9 +38,20 @@ result<int> print_swarm_id(context& c, const api_request& request) {
     return fail(errc::precondition,
                 "The node has no swarm. Start it with --swarm, as in --swarm /ip4/0.0.0.0/tcp/4001.");
   c.print(swarm, swarm["id"].text);
-  if (!c.json())
-    for (const auto& address : swarm["addresses"].items)
-      c.line(address.text);
+  if (c.json())
+    return 0;
+  for (const auto& address : swarm["addresses"].items)
+    c.line(address.text);
+  // Scripts read the addresses from standard output, so the rest goes to standard error.
+  const auto reachability = swarm["reachability"].text;
+  if (reachability == "reachable")
+    c.note("Peers on the internet can dial this node.");
+  else if (reachability == "unreachable")
+    c.note("Peers on the internet cannot dial this node. `weir doctor` suggests what to change.");
+  else if (reachability == "unknown")
+    c.note("No peer on the internet has tested yet whether it can dial this node.");
+  if (const auto problem = swarm["portMappingProblem"].text; !problem.empty())
+    c.note("Port mapping failed. " + problem);
   return 0;
 }
 
@@ -94,7 +105,7 @@ std::vector<command> ipfs_commands() {
   const std::string peer = "/ip4/192.0.2.1/tcp/4001/p2p/12D3Koo…";
   return {
       api_command("swarm id", "swarm.id", "", print_swarm_id)
-          .with_summary("Show the node's peer id and its addresses. Operator only."),
+          .with_summary("Show the node's peer id, its addresses, and whether peers can reach it. Operator only."),
       api_command("swarm peers", "swarm.peers", "",
                   as_table({{"PEER", "{id}"},
                             {"ADDRESS", "{address}"},

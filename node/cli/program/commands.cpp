@@ -8,6 +8,7 @@
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/kubo/import_kubo.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/cli/setup/init.hpp"
@@ -60,6 +61,7 @@ constexpr std::array command_groups{
     offline_commands,
     key_commands,
     store_commands,
+    kubo_import_commands,
     recovery_commands,
     demo_commands,
     doctor_commands,

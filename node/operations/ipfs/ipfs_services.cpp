@@ -1,6 +1,7 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 
 #include "actors/holdings/unpinned.hpp"
+#include "actors/ipfs/peer_retrievals.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"
@@ -38,13 +39,17 @@ result<libp2p::host_options> host_options_of(const node_options& options) {
   libp2p::host_options chosen;
   WEIR_TRY(chosen.listen, parse_each<libp2p::multiaddr>(options.swarm));
   WEIR_TRY(chosen.announce, parse_each<libp2p::multiaddr>(options.swarm_announce));
+  WEIR_TRY(chosen.append_announce, parse_each<libp2p::multiaddr>(options.swarm_append_announce));
+  WEIR_TRY(chosen.no_announce, parse_each<libp2p::ip_range>(options.swarm_no_announce));
   if (options.swarm_security != "both")
     chosen.security = {options.swarm_security == "tls" ? libp2p::security_protocol::tls
                                                        : libp2p::security_protocol::noise};
   chosen.agent = "weir/" + std::string{version()};
   chosen.limits.max_connections = options.swarm_connections;
-  if (options.cluster.create) // a transaction of 16 MiB may be on its way in both directions
-    chosen.limits.max_peer_memory = 96U << 20U;
+  if (options.cluster.create) {
+    chosen.limits.max_peer_memory = 96U << 20U; // a transaction of 16 MiB may be on its way in both directions
+    chosen.limits.max_connections_per_subscriber = chosen.limits.max_connections_per_ip; // Members may share a /56.
+  }
   return chosen;
 }
 
@@ -67,7 +72,7 @@ libp2p::bootstrap_options bootstrap_options_of(const std::vector<libp2p::peer_in
       spdlog::debug("cannot save the peers for the next start: {}", to_string(written.error()));
   };
   chosen.on_failure = [](const libp2p::peer_id& peer, const error& why) {
-    spdlog::warn("cannot connect to the bootstrap peer {}: {}", peer.text(), to_string(why));
+    spdlog::warn("cannot connect to the bootstrap peer {}: {}", peer.empty() ? "list" : peer.text(), to_string(why));
   };
   return chosen;
 }
@@ -85,6 +90,22 @@ result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
   return libp2p::peer_info{std::move(id), std::move(addresses)};
 }
 
+class stored_or_retrieved_blocks : public block_source {
+public:
+  stored_or_retrieved_blocks(block_source& stored, shared_block_cache& retrieved)
+      : stored_{stored}, retrieved_{retrieved} {}
+
+private:
+  status read(const cid& id, bytes& out) override { return retrieved_.get(id, out) ? status{} : stored_.get(id, out); }
+  result<std::uint64_t> measure(const cid& id) override {
+    bytes block;
+    return retrieved_.get(id, block) ? result<std::uint64_t>{block.size()} : stored_.size_of(id);
+  }
+
+  block_source& stored_;
+  shared_block_cache& retrieved_;
+};
+
 } // namespace
 
 result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& options,
@@ -100,11 +121,20 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   self->records_ = std::move(records);
   WEIR_TRY(const auto allowed, parse_each<libp2p::peer_id>(options.allow_peers));
   self->allowed_.insert(allowed.begin(), allowed.end());
+  if (!options.denylist.empty()) {
+    WEIR_TRY(self->denied, ipfs::denylist::load(options.denylist));
+  }
   auto bootstrap = options.bootstrap;
   self->public_network = std::erase(bootstrap, "public") > 0;
   if (self->public_network)
     bootstrap.insert(bootstrap.end(), public_bootstrap_peers.begin(), public_bootstrap_peers.end());
-  WEIR_TRY(self->bootstrap_peers, parse_each<libp2p::peer_info>(bootstrap));
+  for (const auto& text : bootstrap) {
+    if (const auto list = libp2p::multiaddr::parse(text); list && libp2p::is_peer_list(*list)) {
+      self->bootstrap_lists.push_back(*list);
+    } else {
+      WEIR_TRY(self->bootstrap_peers.emplace_back(), libp2p::peer_info::parse(text));
+    }
+  }
   if (!options.swarm.empty())
     WEIR_CHECK(self->start_host(options));
 
@@ -118,7 +148,13 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   fetching.limits.want_timeout = std::min(fetching.limits.want_timeout, fetching.limits.progress_timeout / 2);
   fetching.scratch_folder = data;
   fetching.is_cluster_member = std::bind_front(&ipfs_services::is_cluster_member, self.get());
-  self->fetcher = std::make_shared<ipfs::network_fetcher>(std::move(fetching));
+  self->fetcher = std::make_shared<ipfs::network_fetcher>(fetching);
+  if (options.gateway_fetch) {
+    constexpr libp2p::milliseconds max_gateway_timeout{30'000};
+    fetching.limits.progress_timeout = std::min(fetching.limits.progress_timeout, max_gateway_timeout);
+    fetching.is_cluster_member = std::bind_front(&ipfs_services::is_allowed, self.get());
+    self->gateway_fetcher = std::make_shared<ipfs::network_fetcher>(std::move(fetching));
+  }
   return self;
 }
 
@@ -129,23 +165,52 @@ status ipfs_services::start_host(const node_options& options) {
   libp2p::bitswap_options serving;
   serving.source = blocks.get();
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
+  serving.max_fetches = 256; // for the pin queue, single blocks, the gateway and reading ahead together
+  if (options.auto_retrieve_rate > 0)
+    set_up_retrievals(options, serving);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
   peering = std::make_unique<libp2p::peering>(*host);
-  self_.store(
-      std::make_shared<own_peer>(own_peer{identity.id().text(), identity.key().encoded(), host->info().texts()}));
-  host->subscribe([this](libp2p::peer_event, const libp2p::peer_id&) {
+  const auto on_change = [this] {
     if (const auto listener = peer_listener_.exchange({}))
       (*listener)();
-  });
-  if (!bootstrap_peers.empty())
-    bootstrapper_ = std::make_unique<libp2p::bootstrapper>(*host, bootstrap_options_of(bootstrap_peers, records_));
+  };
+  const auto on_own_state = [this, key = identity.key().encoded(), id = identity.id(),
+                             on_change](const libp2p::own_status& own) {
+    self_.store(std::make_shared<own_peer>(own_peer{id.text(), key, libp2p::peer_info{id, own.announced}.texts()}));
+    on_change();
+  };
+  WEIR_TRY(reachability_, reachability_services::start(*host, options, on_own_state));
+  host->subscribe([on_change](libp2p::peer_event, const libp2p::peer_id&) { on_change(); });
+  WEIR_TRY(reservations_, libp2p::relay_reservations::start(*host));
+  if (!bootstrap_peers.empty() || !bootstrap_lists.empty()) {
+    auto joining = bootstrap_options_of(bootstrap_peers, records_);
+    joining.peer_lists = bootstrap_lists;
+    bootstrapper_ = std::make_unique<libp2p::bootstrapper>(*host, std::move(joining));
+  }
   return {};
 }
 
+/// Only a block below a public root is retrieved, whatever else the peer may have. Members retrieve for themselves.
+void ipfs_services::set_up_retrievals(const node_options& options, libp2p::bitswap_options& serving) {
+  retrievals = std::make_shared<ipfs::peer_retrievals>(options.auto_retrieve_rate, [this](const std::string& text) {
+    if (const auto peer = libp2p::peer_id::parse(text); peer && bitswap)
+      bitswap->recheck_wants(*peer);
+  });
+  served_blocks_ = std::make_unique<stored_or_retrieved_blocks>(*blocks, retrievals->retrieved);
+  serving.source = served_blocks_.get();
+  serving.on_missing = [this](const libp2p::peer_id& peer, const cid& block) {
+    return !is_cluster_member(peer) && published->contains(block) && retrievals->request(peer.text(), block);
+  };
+}
+
 void ipfs_services::stop() {
+  if (gateway_fetcher)
+    gateway_fetcher->stop();
   if (fetcher)
     fetcher->stop();
+  reachability_.reset();
   bootstrapper_.reset();
+  reservations_.reset();
   peering.reset();
   bitswap.reset();
   host.reset();
@@ -168,8 +233,11 @@ status ipfs_services::require_swarm() const {
 }
 
 bool ipfs_services::may_serve(const libp2p::peer_id& peer, const cid& block) const {
-  return share_all || is_allowed(peer) || published->contains(block)
-         || is_public_unpinned(*records_, block).value_or(false);
+  return is_cluster_member(peer) || ((allowed_.contains(peer) || is_public_block(block)) && !denied.contains(block));
+}
+
+bool ipfs_services::is_public_block(const cid& block) const {
+  return share_all || published->contains(block) || is_public_unpinned(*records_, block).value_or(false);
 }
 
 void ipfs_services::set_cluster_members(std::set<libp2p::peer_id> members) {
@@ -225,7 +293,7 @@ ipfs::swarm_sample ipfs_services::sample() {
   const auto traffic = bitswap->stats();
   taken.enabled = true;
   taken.id = host->info().id.text();
-  taken.addresses = host->info().texts();
+  reachability_->fill(taken);
   taken.peers = taken.items.size();
   taken.blocks_sent = traffic.blocks_sent;
   taken.bytes_sent = traffic.bytes_sent;
@@ -237,6 +305,21 @@ ipfs::swarm_sample ipfs_services::sample() {
 void ipfs_services::connect(const ipfs::peer_address& peer, std::function<void(const status&)> done) {
   const auto info = peer_info_of(peer);
   info ? host->dial(*info, {.find_addresses = true}, std::move(done)) : done(info.error());
+}
+
+void ipfs_services::list_peers(const std::string& dnsaddr,
+                               std::function<void(result<std::vector<ipfs::peer_address>>)> done) {
+  const auto list = libp2p::multiaddr::parse(dnsaddr);
+  if (!list)
+    return done(list.error());
+  host->resolve_peers(*list, [done = std::move(done)](const result<std::vector<libp2p::peer_info>>& listed) {
+    if (!listed)
+      return done(listed.error());
+    std::vector<ipfs::peer_address> peers;
+    for (const auto& peer : *listed)
+      peers.push_back({peer.id.text(), text_of_each(peer.addresses)});
+    done(std::move(peers));
+  });
 }
 
 bool ipfs_services::disconnect(const std::string& id) {

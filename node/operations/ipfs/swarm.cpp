@@ -7,7 +7,7 @@ namespace weir::api::swarm_ops {
 operations table() {
   return {
       define<ipfs::get_swarm_request>("swarm.id", "GET /swarm", allow::admin,
-                                      "Show the peer id, the addresses and the traffic."),
+                                      "Show the peer id, the addresses, the reachability and the traffic."),
       define<ipfs::list_swarm_peers_request>("swarm.peers", "GET /swarm/peers", allow::admin,
                                              "List the connected peers."),
       define<ipfs::connect_peer_request>("swarm.connect", "POST /swarm/peers", allow::admin, "Connect to a peer.")

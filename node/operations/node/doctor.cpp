@@ -8,6 +8,7 @@
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/node/catalog_status.hpp"
 #include "node/operations/node/info.hpp"
+#include "node/operations/node/reachability_check.hpp"
 #include "node/operations/node/setup_checks.hpp"
 #include "node/operations/node/warm_checks.hpp"
 
@@ -59,6 +60,8 @@ public:
     }
     check_recovery();
     check_warm();
+    if (!node.options.swarm.empty())
+      check_swarm();
     if (!node.options.chain.empty())
       call_chain("ChainHead", "[]", facts_.head, [this] { probe_endpoint(); });
     finish_one();
@@ -145,6 +148,15 @@ private:
     });
   }
 
+  void check_swarm() {
+    ++pending_;
+    call_.ask(ipfs::get_swarm_request{}).then([self = shared_from_this()](const result<ipfs::swarm_view>& swarm) {
+      if (swarm)
+        self->reachability_ = check_reachability(*swarm, self->facts_.options);
+      self->finish_one();
+    });
+  }
+
   void finish_one() {
     if (--pending_ > 0)
       return;
@@ -154,6 +166,8 @@ private:
     if (warm_.is_default)
       skip_market_problems(checks);
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
+    if (reachability_)
+      checks.push_back(*reachability_);
     for (const auto& one : checks) {
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
@@ -183,6 +197,7 @@ private:
   setup_facts facts_;
   std::vector<recovery_check> recovery_checks_;
   warm_findings warm_;
+  std::optional<setup_check> reachability_;
   std::string token_;
   unsigned pending_ = 1; ///< `start` counts as one
 };

@@ -47,7 +47,7 @@ result<routing::routing_list<name_view>> list(const context& c, const no_request
   return names;
 }
 
-task<routing::routing_list<routing::key_view>> list_keys(const context& c, const no_request&) {
+task<routing::routing_list<routing::key_view>> list_keys(const context& c, const list_keys_request& /* q */) {
   return c.ask(routing::list_name_keys_request{c.balanced});
 }
 

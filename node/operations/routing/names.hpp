@@ -8,6 +8,11 @@ struct get_request : routing::name_reference {
   using response = routing::name_view;
 };
 
+struct list_keys_request {
+  using response = routing::routing_list<routing::key_view>;
+  static void describe(schema::builder& /* f */) {}
+};
+
 struct resolution : routing::resolved_path {
   void describe(schema::builder& f);
 };

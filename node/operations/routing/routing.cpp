@@ -1,23 +1,13 @@
 // Finding providers and peers, and announcing public roots.
-#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/announcer.hpp"
-#include "actors/ipfs/routing/name_requests.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
+#include "node/operations/routing/requests.hpp"
 #include "node/operations/routing/routing_services.hpp"
 
 namespace weir::api::routing_ops {
 
-struct route_view : routing::peer_route {
-  void describe(schema::builder& f) {
-    f.named("PeerRoute");
-    f("id", id);
-    f("addresses", addresses);
-    f("source", source, "dht, or the URL of the HTTP router that knew the peer.");
-  }
-};
-
 struct status_view : routing::router_status {
   routing::announcer_status roots{};
-  std::string warning{};
   void describe(schema::builder& f) {
     f("dht", dht, "The node's role in the public DHT.").one_of("off client server");
     f("publicPeers", public_peers, "Peers in the routing table of the public DHT.");
@@ -35,22 +25,12 @@ struct status_view : routing::router_status {
 task<status_view> show(const context& c, const no_request&) {
   WEIR_AWAIT(const auto current, c.node->routing->ask(c, routing::get_status{}));
   status_view view{current};
-  view.warning = c.node->routing->parts.warning;
   if (c.node->routing->parts.announces_roots) {
     WEIR_AWAIT_RESULT(const auto roots, c.ask(routing::get_root_announcer_status{})); // It may not have started yet.
     view.roots = roots.value_or({});
   }
   co_return view;
 }
-
-struct providers_request {
-  weir::cid cid;
-  std::uint32_t max = 20;
-  void describe(schema::builder& f) {
-    f("cid", cid, "The CID to look for.").required();
-    f("max", max, "The number of providers to look for, 20 by default.").range(1, 100);
-  }
-};
 
 task<routing::routing_list<route_view>> providers(const context& c, const providers_request& q) {
   WEIR_AWAIT(const auto routes, c.node->routing->ask(c, routing::find_providers{q.cid, q.max}));
@@ -59,23 +39,9 @@ task<routing::routing_list<route_view>> providers(const context& c, const provid
   co_return found;
 }
 
-struct peer_request {
-  std::string id;
-  void describe(schema::builder& f) { f("id", id, "A peer id.").required(); }
-};
-
 task<route_view> peer(const context& c, const peer_request& q) {
   return c.node->routing->ask(c, routing::find_peer{q.id}).map(as_view<route_view>{});
 }
-
-struct provide_request {
-  weir::cid cid;
-  void describe(schema::builder& f) { f("cid", cid, "A public root.").required(); }
-};
-
-struct provided_view : routing::announced {
-  void describe(schema::builder& f) { f("peers", peers, "The DHT peers that accepted the announcement."); }
-};
 
 task<provided_view> announce_root(const context& c, cid root) {
   const routing::announce request{std::move(root), {}};
@@ -88,9 +54,12 @@ task<provided_view> announce_root(const context& c, cid root) {
 task<provided_view> provide(const context& c, const provide_request& q) {
   if (!c.node->routing->parts.announces_roots)
     return fail(errc::precondition, "This node has no DHT. Start it with --swarm, and without --dht off.");
-  WEIR_TRY(const auto declarations, find_public_roots(*c.newest(), q.cid));
-  if (declarations.empty())
-    return fail(errc::precondition, "Only a public root can be announced. Add or pin it with --public.", q.cid.text());
+  if (!c.node->ipfs->published->contains(q.cid))
+    return fail(errc::precondition,
+                "Only a public root, or a block below one, can be announced. Add or pin it with --public.",
+                q.cid.text());
+  if (c.node->ipfs->denied.contains(q.cid))
+    return fail(errc::precondition, "The CID is on the denylist.", q.cid.text());
   return announce_root(c, q.cid);
 }
 

@@ -314,8 +314,9 @@ void cluster_runtime::announce(const std::map<std::string, std::string>& urls, c
       own.name = known == file.members.end() ? default_member_name(*s.given.folder) : known->name;
     file.bound_swarm = s.options.swarm;
     auto& first = file.bound_swarm.front();
-    if (first.ends_with("/tcp/0") && s.options.swarm_announce.empty() && !own.addresses.empty())
-      first.replace(first.size() - 1, 1, own.addresses[0].substr(own.addresses[0].rfind('/') + 1));
+    const auto listening = s.given.ipfs->host->own_state().listening;
+    if (first.ends_with("/tcp/0") && s.options.swarm_announce.empty() && !listening.empty())
+      first.replace(first.size() - 1, 1, listening.front().parts()[1].value);
   });
   // The commit goes on after the timeout.
   (void)ask_and_wait<nothing>(s.system, s.context->caught_up ? 5000ms : 1ms, s.admission, add_peer{own});

@@ -69,6 +69,12 @@ struct fake_swarm_host : ipfs::swarm_host {
     peer_event();
     done({});
   }
+  void list_peers(const std::string& dnsaddr,
+                  std::function<void(result<std::vector<ipfs::peer_address>>)> done) override {
+    if (dnsaddr != "/dnsaddr/peers.test")
+      return done(fail(errc::unreachable));
+    done(std::vector<ipfs::peer_address>{{"down", {}}, {"first", {}}, {"second", {}}});
+  }
   bool disconnect(const std::string& id) override { return connected.erase(id) > 0; }
   std::vector<ipfs::peering_entry> peering_entries() override {
     std::vector<ipfs::peering_entry> entries;

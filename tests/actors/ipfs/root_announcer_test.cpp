@@ -9,7 +9,8 @@ namespace {
 struct root_announcer : ipfs_fixture {
   std::vector<cid> announced_roots;
   bool has_peers = true;
-  cid refused_in_public;
+  bool announces_files = true;
+  cid refused_in_public, denied;
   std::size_t max_announcements = SIZE_MAX;
   caf::actor router;
 
@@ -26,6 +27,8 @@ struct root_announcer : ipfs_fixture {
     });
     parts.routing.router = caf::actor_cast<routing::router_actor>(router);
     parts.routing.announces_roots = true;
+    parts.routing.announces_files = announces_files;
+    parts.routing.is_denied = [this](const cid& id) { return id == denied; };
   }
   void undress() override {
     ipfs_fixture::undress();
@@ -36,6 +39,22 @@ struct root_announcer : ipfs_fixture {
     const auto made = upload("public", random_bytes(100));
     EXPECT_TRUE(request(ipfs::add_public_root_request{made.cid, made.id}));
     return made.cid;
+  }
+
+  /// A folder with a subfolder, which has the files "0", "1" and so on. Each contains its name.
+  content add_folder(std::size_t files) {
+    const auto id = *ask<upload_id>(domain_tree.content, open_upload{operator_owner, "folder", {}, 2, false});
+    for (std::size_t i = 0; i < files; ++i) {
+      const auto name = std::to_string(i);
+      const auto file = ask<file_ticket>(domain_tree.content, open_file{id, "sub/" + name})->file;
+      EXPECT_TRUE(tell(domain_tree.content, write_file{id, file, std::make_shared<bytes>(to_bytes(as_bytes(name)))}));
+      EXPECT_TRUE(ask<imported_file>(domain_tree.content, close_file{id, file, false}));
+    }
+    return *ask<content>(domain_tree.content, atom::commit_v, id);
+  }
+  std::set<cid> take_announced() {
+    const auto all = std::exchange(announced_roots, {});
+    return {all.begin(), all.end()};
   }
 };
 
@@ -51,6 +70,35 @@ TEST_F(root_announcer, announces_a_root_at_once_at_each_start_and_every_22_hours
   ASSERT_TRUE(request(ipfs::remove_public_root_request{root}));
   elapse(std::chrono::hours{22});
   EXPECT_EQ(announced_roots.size(), 3U);
+}
+
+TEST_F(root_announcer, announces_the_files_and_folders_of_a_public_root_except_denied_ones) {
+  denied = *cid_of({}, as_bytes("1"));
+  const auto folder = add_folder(3);
+  EXPECT_TRUE(take_announced().empty());
+  ASSERT_TRUE(request(ipfs::add_public_root_request{folder.cid, folder.id}));
+  const auto at_once = take_announced();
+  EXPECT_EQ(at_once.size(), 4U);
+  EXPECT_TRUE(at_once.contains(*cid_of({}, as_bytes("2"))));
+  EXPECT_FALSE(at_once.contains(denied));
+  elapse(std::chrono::hours{22});
+  EXPECT_EQ(take_announced(), at_once);
+  announces_files = false;
+  restart();
+  EXPECT_EQ(take_announced(), std::set{folder.cid});
+}
+
+TEST_F(root_announcer, leaves_a_large_folder_to_a_sweep_and_forgets_it_when_it_is_withdrawn) {
+  const auto folder = add_folder(600);
+  ASSERT_TRUE(request(ipfs::add_public_root_request{folder.cid, folder.id}));
+  EXPECT_EQ(take_announced().size(), 602U);
+  ASSERT_TRUE(request(ipfs::remove_public_root_request{folder.cid}));
+  elapse(std::chrono::hours{22});
+  EXPECT_TRUE(take_announced().empty());
+  std::size_t rows = 0;
+  ASSERT_TRUE(
+      records->local_scan("public-entries", {}, [&](std::string_view, std::string_view) { return ++rows > 0; }));
+  EXPECT_EQ(rows, 0U);
 }
 
 TEST_F(root_announcer, repeats_a_failed_announcement_after_a_minute) {

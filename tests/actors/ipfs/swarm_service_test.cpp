@@ -26,6 +26,12 @@ TEST_F(swarm_service, connects_and_disconnects) {
   EXPECT_EQ(request(ipfs::disconnect_peer_request{{"peer"}}).error().code, errc::not_found);
 }
 
+TEST_F(swarm_service, connects_to_all_peers_that_a_dnsaddr_lists) {
+  EXPECT_EQ(request(ipfs::connect_peer_request{{"/dnsaddr/gone.test"}}).error().code, errc::unreachable);
+  EXPECT_EQ(request(ipfs::connect_peer_request{{"/dnsaddr/peers.test"}}).value_or({}).id, "first");
+  EXPECT_TRUE(host->connected.contains("second"));
+}
+
 TEST_F(swarm_service, takes_one_sample_for_all_watchers_when_a_peer_connects) {
   const auto initial = request(ipfs::await_swarm_change_request{});
   ASSERT_TRUE(initial);

@@ -287,6 +287,20 @@ TEST_F(mk12_http, libp2p_is_tried_only_if_http_had_no_effect_and_the_address_is_
   EXPECT_EQ(requests, 2);
 }
 
+TEST_F(mk12_http, a_provider_with_only_quic_gets_its_proposal) {
+  libp2p::host_options listening;
+  listening.listen = {*filecoin::multiaddr::parse("/ip4/127.0.0.1/udp/0/quic-v1")};
+  auto miner = *libp2p::host::start(*libp2p::identity::generate(), listening);
+  ASSERT_TRUE(miner->add_protocol("/fil/storage/mk/1.2.1", [](const libp2p::stream_ptr& stream) {
+    stream->write(encode(mk12::deal_response{true, "over QUIC"}));
+  }));
+  auto boost = *deals::boost_client::start(loop, [] { return false; });
+  how.boost = boost.get();
+  begin();
+  here.multiaddrs = miner->info().texts();
+  EXPECT_EQ(ask<proposal_answer>(carrier, parcel()).value_or({}).message, "over QUIC");
+}
+
 TEST(transfer_params, are_boosts) {
   auto data = deals::encode_http_transfer({"https://example.com/piece.car", {{"Authorization", "Basic Zm9v"}}});
   EXPECT_EQ(as_text(data), R"({"URL":"https://example.com/piece.car","Headers":{"Authorization":"Basic Zm9v"}})");

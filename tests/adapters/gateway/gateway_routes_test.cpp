@@ -73,6 +73,18 @@ TEST(gateway_media_type, is_sniffed_from_the_first_bytes) {
   EXPECT_EQ(sniff("caf\xc3", false), "text/plain; charset=utf-8");
   EXPECT_EQ(sniff("caf\xc3"), unknown_type);
   EXPECT_EQ(sniff("\x01\x02"), unknown_type);
+  EXPECT_EQ(sniff("<P>A fragment"), "text/html; charset=utf-8");
+  EXPECT_EQ(sniff("<package>"), "text/plain; charset=utf-8");
+  EXPECT_EQ(sniff("wOF2...."), "font/woff2");
+  EXPECT_EQ(sniff(std::string_view{"\3757zXZ\0\0", 7}), "application/x-xz");
+}
+
+TEST(gateway_media_type, comes_from_the_extension_as_in_kubo) {
+  EXPECT_EQ(type_of_name("film.MKV"), "video/x-matroska");
+  EXPECT_EQ(type_of_name("film.en.vtt"), "text/vtt; charset=utf-8");
+  EXPECT_EQ(type_of_name("site.webmanifest"), "application/manifest+json");
+  EXPECT_EQ(type_of_name("a.png"), "image/png");
+  EXPECT_EQ(type_of_name("mkv"), unknown_type);
 }
 
 TEST(gateway_names, stay_text_in_headers_and_pages) {

@@ -44,6 +44,22 @@ TEST(router_responses, keep_only_usable_providers_and_addresses) {
   EXPECT_EQ(parse_routes("<html>", "url").error().code, errc::protocol);
 }
 
+TEST(router_responses, are_also_read_line_by_line) {
+  const auto peer = R"({"ID":")" + std::string{example_peer} + R"(","Addrs":["/ip4/1.1.1.1/tcp/1"])";
+  EXPECT_EQ(parse_route_line(peer + "}", "url").size(), 1U);
+  EXPECT_EQ(parse_route_line(R"({"Metadata":"gBI=","Provider":)" + peer + "}}", "url").size(), 1U);
+  for (const auto& line : {peer, peer + R"(,"Protocols":["transport-graphsync-filecoinv1"]})", std::string{},
+                           R"({"Metadata":"kBKg","Provider":)" + peer + "}}"})
+    EXPECT_TRUE(parse_route_line(line, "url").empty()) << line;
+}
+
+TEST(router_urls, are_private_only_with_a_private_address) {
+  for (const auto* url : {"http://127.0.0.1:1/x", "http://localhost", "https://10.1.2.3", "http://[::1]:1"})
+    EXPECT_TRUE(is_private_url(url)) << url;
+  for (const auto* url : {"https://router.example", "http://1.1.1.1", "nonsense"})
+    EXPECT_FALSE(is_private_url(url)) << url;
+}
+
 TEST(redirects_file, applies_the_first_matching_rule) {
   const auto apply = [](std::string_view path) {
     const auto rule = gateway::find_redirect("# old pages\r\n/a /b\r\n\n/p/:id/:id2 /q/:id2/:id 302\n/go/* /:splat\n"

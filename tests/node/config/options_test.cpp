@@ -174,6 +174,24 @@ TEST(config, combinations_that_make_no_sense) {
   EXPECT_EQ(check_options(o).error().code, errc::usage);
 }
 
+TEST(config, a_serving_setting_without_effect_is_refused) {
+  for (const auto& [name, value] : std::map<std::string, std::string>{{"gateway-domains", "Example.org, localhost"},
+                                                                      {"gateway-fetch", "true"},
+                                                                      {"gateway-cache", "1GiB"},
+                                                                      {"kubo-origins", "https://a.example"}}) {
+    node_options o;
+    o.data = "x";
+    ASSERT_TRUE(apply_setting(o, name, value)) << name;
+    EXPECT_EQ(check_options(o).error().code, errc::usage) << name;
+  }
+  node_options o;
+  EXPECT_FALSE(apply_setting(o, "gateway-domains", "example.org:80"));
+  EXPECT_FALSE(apply_setting(o, "kubo-origins", "*"));
+  EXPECT_FALSE(apply_setting(o, "kubo-origins", "https://a.example/path"));
+  ASSERT_TRUE(apply_setting(o, "kubo-origins", "https://A.example:443/,http://localhost:3000"));
+  EXPECT_EQ(settings_in_force(o).at("kubo-origins"), "https://a.example,http://localhost:3000");
+}
+
 TEST(config, an_outside_address_needs_tls_in_front) {
   node_options o;
   o.data = "x";

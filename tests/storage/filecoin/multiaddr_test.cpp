@@ -51,6 +51,20 @@ TEST(multiaddr, base_urls_are_those_of_curio) {
     EXPECT_EQ(multiaddr::parse(text)->base_url().error().code, errc::unsupported) << text;
 }
 
+TEST(multiaddr, an_http_path_is_escaped_in_text_and_follows_the_port_in_a_url) {
+  const auto address = multiaddr::parse("/dns/h/tcp/443/https/http-path/%2fa%2Fb%2F");
+  ASSERT_TRUE(address);
+  EXPECT_EQ(address->text(), "/dns/h/tcp/443/https/http-path/%2Fa%2Fb%2F");
+  EXPECT_EQ(to_hex(address->data()), "3501680601bbbb03e103052f612f622f");
+  EXPECT_EQ(*multiaddr::from_bytes(address->data()), *address);
+  EXPECT_EQ(*address->base_url(), "https://h:443/a/b");
+  for (const std::string unsafe : {"a%2F..%2Fb", "a%3Fb", "a+b", "%40evil", "a%0D%0A"})
+    EXPECT_EQ(multiaddr::parse("/dns/h/http/http-path/" + unsafe)->base_url().error().code, errc::unsupported)
+        << unsafe;
+  for (const std::string bad : {"", "%", "%2", "%zz", "%-1"})
+    EXPECT_EQ(multiaddr::parse("/dns/h/http/http-path/" + bad).error().code, errc::malformed) << bad;
+}
+
 TEST(multiaddr, unknown_parts_are_told_from_broken_ones) {
   EXPECT_EQ(multiaddr::parse("/ip4/1.2.3.4/sctp/5").error().code, errc::unsupported);
   EXPECT_EQ(multiaddr::from_bytes(unhex("047f0000018401")).error().code, errc::unsupported);

@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""What a node serves to strangers: the gateway that fetches, subdomains, the denylist, and offloaded public blocks."""
+import pathlib
+import random
+
+import ipld
+from gateway_test import expect
+from harness import check, run_tests, same_trees, weir
+from ipfs_test import NOWHERE, import_dag
+from routed_nodes import add, providers
+from routing_test import SITE, get, wait_until
+from swarm import swarm_node
+
+LARGE = random.Random(1).randbytes(5 << 20)
+FETCHING = ("--gateway-fetch", "--gateway-public", "--fetch-timeout", 2)
+AS_STRANGER = {"Origin": "https://page.example"}
+
+
+def raw_cid(data: bytes) -> str:
+    return ipld.text(ipld.block(ipld.RAW, data)[0])
+
+
+def the_gateway_fetches_only_when_told_and_keeps_a_cache(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "holder") as holder:
+        root = add(holder.api, folder / "site", SITE | {"large": LARGE}, "--public")
+        with swarm_node(folder / "plain", "--bootstrap", holder.address) as plain:
+            expect(get(plain.process, f"/ipfs/{root}/a.css"), 404)
+        with swarm_node(folder / "gateway", *FETCHING, "--gateway-domains", "gw.test") as node:
+            node("swarm", "connect", holder.address)
+            expect(get(node.process, f"/ipfs/{root}/large", Cache_Control="only-if-cached"), 412)
+            expect(get(node.process, f"/ipfs/{root}/large"), 200, LARGE, Weir_Source="network")
+            expect(get(node.process, f"/ipfs/{raw_cid(SITE['a.css'])}?format=raw"), 200, SITE["a.css"])
+            expect(get(node.process, f"/ipfs/{root}/old/x.txt", Host="gw.test"), 301,
+                   Location=f"http://{root}.ipfs.gw.test/old/x.txt")
+            expect(get(node.process, "/old/x.txt", Host=f"{root}.ipfs.gw.test"), 302, Location="/docs/x.txt")
+            expect(get(node.process, f"/ipfs/{NOWHERE}"), 504)
+            received = node.traffic("blocksReceived")
+            expect(get(node.process, f"/ipfs/{root}/large", **AS_STRANGER), 200, LARGE)
+            check(node.traffic("blocksReceived") == received, "the file was fetched again")
+            stored = node.api.get("/api/v1/store")
+            check(stored["loose"]["blocks"] + stored["packed"]["blocks"] == 0, f"fetched blocks were stored: {stored}")
+
+
+def the_fetching_gateway_gives_no_private_block(folder: pathlib.Path) -> None:
+    """Neither one of its own node that a public block links to, nor one that a friendly peer gives to this node."""
+    own, of_friend = ipld.block(ipld.RAW, b"own secret"), ipld.block(ipld.RAW, b"the friend's secret")
+    bait = ipld.directory({b"own": own})
+    with swarm_node(folder / "gateway") as node:
+        gateway_id = node.id
+        import_dag(node, folder / "own.car", [own])
+    with (swarm_node(folder / "friend", "--allow-peers", gateway_id) as friend, swarm_node(folder / "stranger") as stranger,
+          swarm_node(folder / "gateway", *FETCHING, "--allow-peers", friend.id) as node):
+        import_dag(friend, folder / "friend.car", [of_friend])
+        (folder / "bait").write_bytes(bait[1])
+        stranger("add", folder / "bait", "--public")
+        for peer in (friend, stranger):
+            node("swarm", "connect", peer.address)
+        expect(get(node.process, f"/ipfs/{ipld.text(bait[0])}?format=raw", **AS_STRANGER), 200, bait[1])
+        for path in (f"{ipld.text(bait[0])}/own", ipld.text(own[0]), ipld.text(of_friend[0])):
+            expect(get(node.process, f"/ipfs/{path}", **AS_STRANGER), 504)
+        expect(get(node.process, f"/ipfs/{ipld.text(own[0])}"), 200, own[1])
+
+
+def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
+    bad, good = raw_cid(b"bad"), raw_cid(b"good")
+    (folder / "list").write_text("/ipns/a.example\n")
+    listeners = [word for name in ("--api", "--gateway", "--pieces") for word in (name, "127.0.0.1:0")]
+    weir(None, "node", "--data", folder / "node", *listeners, "--denylist", folder / "list", expect=1, json_lines=False)
+    (folder / "list").write_text(f"/ipfs/{bad}\n")
+    with (swarm_node(folder / "peer", "--fetch-timeout", 2) as peer,
+          swarm_node(folder / "node", "--denylist", folder / "list", "--bootstrap", peer.address) as node):
+        root = add(node.api, folder / "files", {"bad": b"bad", "good": b"good"}, "--public")
+        expect(get(node.process, f"/ipfs/{root}/bad"), 410)
+        expect(get(node.process, f"/ipfs/{root}/good"), 200, b"good")
+        wait_until(peer.process, "the node has joined", lambda: peer.api.get("/api/v1/routing")["localPeers"])
+        wait_until(node.process, "the file is announced", lambda: providers(peer.api, good) == [node.id])
+        node("routing", "provide", bad, expect=1)
+        check(providers(peer.api, bad) == [], "the denied file was announced")
+        peer("pin", "add", good, "--fetch", "--wait")
+        peer("pin", "add", bad, "--fetch", "--wait", "--origin", node.address, expect=1)
+        node("get", root, "-o", folder / "copy")
+        check(same_trees(folder / "files", folder / "copy"), "the owner cannot read its data")
+
+
+def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "peer", "--fetch-timeout", 3) as impatient, swarm_node(folder / "reader") as reader, \
+            swarm_node(folder / "node", "--devnet", "--allow-peers", impatient.id) as node:
+        public = add(node.api, folder / "public", {"large": LARGE, "small": b"small"}, "--public", "--copies", "2")
+        private = add(node.api, folder / "private", {"secret": b"secret"}, "--copies", "2")
+        node("bucket", "close", "global")
+        for content in node.api.everything("/api/v1/contents"):
+            node.watch.wait_for(lambda e, wanted=content["id"]: e["kind"] == "content.active" and e["subject"] == wanted)
+            node.api.post(f"/api/v1/contents/{content['id']}/offload")
+        node.watch.wait_for(lambda e: e["kind"] == "piece.offloaded")
+        reader("add", f"/ipfs/{public}", "--origin", node.address)
+        reader("get", public, "-o", folder / "copy")
+        check(same_trees(folder / "public", folder / "copy"), "other files arrived")
+        impatient("pin", "add", private, "--fetch", "--wait", "--origin", node.address, expect=1)
+        check(not any(content["local"] for content in node.api.everything("/api/v1/contents")), "a content was restored")
+
+
+if __name__ == "__main__":
+    run_tests([the_gateway_fetches_only_when_told_and_keeps_a_cache, the_fetching_gateway_gives_no_private_block,
+               a_denied_cid_is_neither_served_nor_announced, peers_get_offloaded_blocks_if_they_are_public])

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""AutoNAT v2 and the public DHT with Kubo, in a network namespace that stands in for the internet."""
+import contextlib
+import json
+import os
+import pathlib
+import sys
+from collections.abc import Iterator
+
+from gobuild import ROOT
+from libp2p_test import ISOLATED, Kubo, eventually, kubo, kubo_binary
+
+sys.path.insert(0, str(ROOT / "tests/e2e"))
+from harness import check, run_tests  # noqa: E402
+from reachability_test import metric, node_at, public_server, shown  # noqa: E402
+from simulated_internet import HOME, OUTSIDE, SERVERS, enter  # noqa: E402
+
+
+@contextlib.contextmanager
+def kubo_at(folder: pathlib.Path, host: str) -> Iterator[Kubo]:
+    ISOLATED["Addresses"]["Swarm"] = [f"/ip4/{host}/tcp/0"]
+    with kubo(folder) as ipfs:
+        yield ipfs
+
+
+def kubo_tests_the_addresses_of_a_node(folder: pathlib.Path) -> None:
+    """Kubo sees every peer at OUTSIDE, so it asks for padding before it dials another address."""
+    with kubo_at(folder / "kubo", SERVERS[0]) as ipfs:
+        with node_at(folder / "hidden", HOME, "--bootstrap", ipfs.address) as hidden:
+            eventually("the node is unreachable", lambda: shown(hidden)["reachability"] == "unreachable")
+        with node_at(folder / "open", SERVERS[1], "--bootstrap", ipfs.address) as node:
+            eventually("the node is reachable", lambda: shown(node)["reachability"] == "reachable")
+            check(shown(node)["confirmedAddresses"] == [node.address.partition("/p2p/")[0]], shown(node))
+            eventually("Kubo lists the node on the public DHT", lambda: node.id in ipfs("stats", "dht", "wan"))
+
+
+def a_node_tests_the_address_of_kubo_and_lists_it(folder: pathlib.Path) -> None:
+    with public_server(folder) as server, kubo_at(folder / "kubo", OUTSIDE) as ipfs:
+        ipfs("swarm", "connect", server.address)
+        eventually("the node has dialed Kubo back", lambda: metric(server, 'weir_dht_peers{dht="public"}') == 1)
+        eventually("Kubo has a confirmed address", lambda: json.loads(ipfs("swarm", "addrs", "autonat", "--enc=json")).get("reachable"))
+
+
+if __name__ == "__main__":
+    os.environ["KUBO_BINARY"] = kubo_binary()  # It may have to be built, which needs the network.
+    enter()
+    run_tests([kubo_tests_the_addresses_of_a_node, a_node_tests_the_address_of_kubo_and_lists_it])

@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+"""`weir store import-kubo` with a repository that Kubo wrote. KUBO_BINARY names the program to use."""
+import pathlib
+import random
+import sys
+
+from gobuild import ROOT
+from libp2p_test import kubo
+
+sys.path.insert(0, str(ROOT / "tests/e2e"))
+from harness import check, run_tests, same_trees, write_tree  # noqa: E402
+from kubo_rpc_test import EMPTY_FOLDER, LISTENER, Rpc, same  # noqa: E402
+from swarm import swarm_node  # noqa: E402
+
+
+def contents_of(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
+    write_tree(folder / "tree", {"a": b"hello", "sub/large": random.Random(1).randbytes(3 << 20)})
+    write_tree(folder, {"unpinned": b"unpinned", "direct": b"direct", "in-files": b"in files", "blake3": b"blake3"})
+    with swarm_node(folder / "node", *LISTENER, swarm=False) as node:
+        with kubo(folder / "kubo") as ipfs:
+            root = ipfs("add", "-r", "-Q", "--pin-name=tree", folder / "tree")
+            unpinned, direct = (ipfs("add", "-Q", "--pin=false", folder / name) for name in ("unpinned", "direct"))
+            ipfs("pin", "add", "--recursive=false", direct)
+            ipfs("files", "write", "--create", "/note", folder / "in-files")
+            files, name = ipfs("files", "stat", "--hash", "/"), ipfs("key", "gen", "blog")
+            ipfs("files", "flush")
+            node("store", "import-kubo", ipfs.folder, expect=1)
+        before = contents_of(ipfs.folder)
+        for options in ((), ("--public",)):
+            [report] = node("store", "import-kubo", ipfs.folder, *options)
+            same((report["keys"], report["leftOut"]), (2, 0))
+            same(len(node("public", "ls")), report["pins"] if options else 0)
+        check(contents_of(ipfs.folder) == before, "the repository was changed")
+        same({pin["cid"]: (pin["mode"], pin["name"]) for pin in node("pin", "ls") if pin["cid"] != EMPTY_FOLDER},
+             {root: ("recursive", "tree"), direct: ("direct", ""), files: ("recursive", "Kubo's files")})
+        keys = {key["Name"]: key["Id"] for key in Rpc(node)("key/ls", ipns_base="b58mh")[0]["Keys"]}
+        same(keys["kubo-self"], ipfs.id)
+        same(node("name", "publish", root, "--key", "blog")[0]["name"], name)
+        same(Rpc(node).raw("cat", unpinned), b"unpinned")
+        node("store", "gc")
+        node("get", root, "-o", folder / "copy")
+        check(same_trees(folder / "tree", folder / "copy"), "the copy differs")
+
+        ipfs("key", "gen", "--type=rsa", "old")
+        ipfs("block", "put", "--mhtype=blake3", "--pin", folder / "blake3")
+        same(node("store", "import-kubo", ipfs.folder, expect=1)[0]["leftOut"], 3)  # the key, the block and its pin
+
+
+if __name__ == "__main__":
+    run_tests([blocks_pins_and_keys_arrive])
