@@ -23,6 +23,15 @@ if(NOT _kind STREQUAL "INTERFACE_LIBRARY")
   target_compile_options(weir_storage PRIVATE $<$<CONFIG:Release>:-O2>)
   weir_precompile(weir_storage support/pch.hpp)
 endif()
+# Debian 12 has BLAKE3's official C code only as sources, inside the package of its Rust crate.
+file(GLOB _blake3_folders /usr/share/cargo/registry/blake3-*/c)
+find_path(BLAKE3_SOURCE_DIR blake3_portable.c PATHS ${_blake3_folders} REQUIRED)
+set(_blake3 blake3.c blake3_dispatch.c blake3_portable.c)
+list(TRANSFORM _blake3 PREPEND "${BLAKE3_SOURCE_DIR}/")
+set_source_files_properties(${_blake3} PROPERTIES SKIP_PRECOMPILE_HEADERS ON
+  COMPILE_DEFINITIONS "BLAKE3_NO_SSE2;BLAKE3_NO_SSE41;BLAKE3_NO_AVX2;BLAKE3_NO_AVX512;BLAKE3_USE_NEON=0")
+target_sources(weir_storage PRIVATE ${_blake3})
+target_include_directories(weir_storage SYSTEM PRIVATE "${BLAKE3_SOURCE_DIR}")
 # The word list of BIP-39 (filecoin/bip39_english.txt, as the BIP publishes it) becomes string literals.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS filecoin/bip39_english.txt)
 file(STRINGS filecoin/bip39_english.txt _words)

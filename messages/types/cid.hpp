@@ -27,6 +27,7 @@ inline constexpr std::uint64_t identity = 0x00;
 inline constexpr std::uint64_t sha2_256 = 0x12;
 inline constexpr std::uint64_t sha2_512 = 0x13;
 inline constexpr std::uint64_t sha3_256 = 0x16;
+inline constexpr std::uint64_t blake3 = 0x1e;
 inline constexpr std::uint64_t blake2b_256 = 0xb220;
 inline constexpr std::uint64_t fr32_sha256_trunc254_padbintree = 0x1011;
 inline constexpr std::uint64_t sha2_256_trunc254_padded = 0x1012;

@@ -4,6 +4,7 @@
 #include <new>
 
 #include <blake2.h>
+#include <blake3.h>
 #include <openssl/evp.h>
 
 namespace weir {
@@ -78,7 +79,8 @@ void blake2b(std::span<std::uint8_t> out, bytes_view data) {
 }
 
 bool hash_supported(std::uint64_t code) {
-  return code == hash_code::identity || code == hash_code::blake2b_256 || evp_digest(code) != nullptr;
+  return code == hash_code::identity || code == hash_code::blake2b_256 || code == hash_code::blake3
+         || evp_digest(code) != nullptr;
 }
 
 result<hash_digest> digest_of(std::uint64_t code, bytes_view data) {
@@ -92,6 +94,11 @@ result<hash_digest> digest_of(std::uint64_t code, bytes_view data) {
     blake2b(out.span(), data);
     return out;
   }
+  if (code == hash_code::blake3) {
+    auto stream = hash_stream::create(code);
+    stream->update(data);
+    return stream->finish();
+  }
   if (code != hash_code::identity)
     return unsupported(code);
   if (data.size() > max_digest_size)
@@ -103,13 +110,16 @@ result<hash_digest> digest_of(std::uint64_t code, bytes_view data) {
 }
 
 struct hash_stream::state {
-  const EVP_MD* evp = nullptr; ///< BLAKE2b without one
+  const EVP_MD* evp = nullptr; ///< BLAKE2b or BLAKE3 without one
   evp_context context;
   blake2b_state blake{};
+  std::unique_ptr<blake3_hasher> blake3;
 
   void start() {
     if (evp != nullptr)
       need(EVP_DigestInit_ex2(context.ctx, evp, nullptr) == 1);
+    else if (blake3)
+      blake3_hasher_init(blake3.get());
     else
       need(blake2b_init(&blake, 32) == 0);
   }
@@ -123,7 +133,9 @@ hash_stream::~hash_stream() = default;
 result<hash_stream> hash_stream::create(std::uint64_t code) {
   auto s = std::make_unique<state>();
   s->evp = evp_digest(code);
-  if (s->evp == nullptr && code != hash_code::blake2b_256)
+  if (code == hash_code::blake3)
+    s->blake3 = std::make_unique<blake3_hasher>();
+  else if (s->evp == nullptr && code != hash_code::blake2b_256)
     return unsupported(code);
   s->start();
   return hash_stream{std::move(s)};
@@ -132,6 +144,8 @@ result<hash_stream> hash_stream::create(std::uint64_t code) {
 void hash_stream::update(bytes_view data) {
   if (state_->evp != nullptr)
     need(EVP_DigestUpdate(state_->context.ctx, data.data(), data.size()) == 1);
+  else if (state_->blake3)
+    blake3_hasher_update(state_->blake3.get(), data.data(), data.size());
   else
     need(blake2b_update(&state_->blake, data.data(), data.size()) == 0);
 }
@@ -140,6 +154,8 @@ hash_digest hash_stream::finish() {
   hash_digest out{state_->evp != nullptr ? static_cast<std::size_t>(EVP_MD_get_size(state_->evp)) : 32};
   if (state_->evp != nullptr)
     need(EVP_DigestFinal_ex(state_->context.ctx, out.span().data(), nullptr) == 1);
+  else if (state_->blake3)
+    blake3_hasher_finalize(state_->blake3.get(), out.span().data(), BLAKE3_OUT_LEN);
   else
     need(blake2b_final(&state_->blake, out.span().data(), 32) == 0);
   state_->start();

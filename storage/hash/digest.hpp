@@ -1,6 +1,6 @@
 #pragma once
 // The hash functions of multihash that Weir computes: SHA-256, SHA-512,
-// SHA3-256 (OpenSSL), BLAKE2b-256 (libb2) and identity, whole or streamed.
+// SHA3-256 (OpenSSL), BLAKE2b-256 (libb2), BLAKE3 of 32 bytes and identity, whole or streamed.
 // https://github.com/multiformats/multicodec/blob/master/table.csv
 //
 // OpenSSL's digests are fetched once per process and its contexts reused per

@@ -21,7 +21,7 @@ struct put_request : import_request {
   std::string codec = "raw", hash = "sha2-256";
   void describe(schema::builder& f) {
     f("codec", codec, "The codec of the CID. The default is raw.").one_of("raw dag-pb dag-cbor dag-json cbor json");
-    f("hash", hash, "The default is sha2-256.").one_of("sha2-256 sha2-512 sha3-256 blake2b-256");
+    f("hash", hash, "The default is sha2-256.").one_of("sha2-256 sha2-512 sha3-256 blake2b-256 blake3");
     import_request::describe(f);
   }
 };

@@ -17,7 +17,9 @@ result<std::uint64_t> hash_named(const std::string& name) {
     return hash_code::sha3_256;
   if (name == "blake2b-256")
     return hash_code::blake2b_256;
-  return fail(errc::usage, "--hash must be sha2-256, sha2-512, sha3-256 or blake2b-256.", name);
+  if (name == "blake3")
+    return hash_code::blake3;
+  return fail(errc::usage, "--hash must be sha2-256, sha2-512, sha3-256, blake2b-256 or blake3.", name);
 }
 
 /// Leaves `into` alone when the option is not there.
@@ -75,7 +77,7 @@ std::vector<option> import_option_table() {
       {"max-file-links", "N", "maximum links in a file node"},
       {"max-directory-links", "N", "entries at which a folder becomes a HAMT; 0 decides by size"},
       {"max-hamt-fanout", "N", "width of a HAMT, a power of two from 8 to 1024"},
-      {"hash", "NAME", "sha2-256, sha2-512, sha3-256 or blake2b-256"},
+      {"hash", "NAME", "sha2-256, sha2-512, sha3-256, blake2b-256 or blake3"},
       {"inline", "", "inline small blocks into their CIDs"},
       {"inline-limit", "BYTES", "largest block to inline, in bytes (default: 32)"},
       {"trickle", "", "use the trickle layout"},
