@@ -305,7 +305,13 @@ result<garbage> block_ledger::count_garbage(const records::reader& state, const 
 
 result<store_compaction> block_ledger::compact(const std::function<status()>& go_on) {
   WEIR_CHECK(complete_);
-  return blocks_->compact([this](bytes_view multihash) { return held(multihash); }, go_on);
+  // A release marks a block's pack for compaction before it deletes the block's rows. A count between those two steps
+  // would clear the mark and still find the block held, so that the pack stayed until the next start.
+  const auto is_needed = [this](bytes_view multihash) {
+    const std::lock_guard lock{mutex_};
+    return held(multihash);
+  };
+  return blocks_->compact(is_needed, go_on);
 }
 
 result<std::vector<content_id>> block_ledger::unfinished_uploads(const std::string& prefix) const {
