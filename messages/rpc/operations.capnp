@@ -696,7 +696,7 @@ interface StoreApi @0xb4cdc35940782e0f {
 
 interface SwarmApi @0xb5630377a9a57841 {
   id @0 () -> Swarm;
-  # Show the peer id, the addresses and the traffic.
+  # Show the peer id, the addresses, the reachability and the traffic.
   # `swarm.id`. For the operator.
   peers @1 () -> SwarmPeersResult;
   # List the connected peers.
@@ -865,7 +865,7 @@ struct BlocksImportResult @0xd4f500b78b978e03 {
 
 struct BlocksPutRequest @0xbe1ca292dde624a7 {
   codec @0 :Text; # The codec of the CID. The default is raw. One of: raw, dag-pb, dag-cbor, dag-json, cbor, json.
-  hash @1 :Text; # The default is sha2-256. One of: sha2-256, sha2-512, sha3-256, blake2b-256.
+  hash @1 :Text; # The default is sha2-256. One of: sha2-256, sha2-512, sha3-256, blake2b-256, blake3.
   public @2 :Bool; # Serve the blocks to any peer.
 }
 
@@ -4251,6 +4251,11 @@ struct Swarm @0xe89b451df0cad015 {
   bytesSent @6 :UInt64;
   blocksReceived @7 :UInt64;
   bytesReceived @8 :UInt64;
+  reachability @9 :Text; # Whether peers on the internet can dial the node directly. One of: unknown, reachable, unreachable.
+  confirmedAddresses @10 :List(Text); # Where peers have reached the node when it asked them to try.
+  observedAddresses @11 :List(Text); # Where the node may be reached, judging by what connected peers see.
+  mappedAddresses @12 :List(Text); # What the router forwards to the node, with --port-mapping.
+  portMappingProblem @13 :Text; # Why --port-mapping has yielded no public address.
 }
 
 struct SwarmConnectRequest @0xea0801b692ffb076 {

@@ -374,7 +374,7 @@ public:
   template <class Fill = no_parameters>
   auto public_remove(Fill fill = {}) { return call(api().getPublic().removeRequest(), fill); }
 
-  /// Show the peer id, the addresses and the traffic.
+  /// Show the peer id, the addresses, the reachability and the traffic.
   template <class Fill = no_parameters>
   auto swarm_id(Fill fill = {}) { return call(api().getSwarm().idRequest(), fill); }
 

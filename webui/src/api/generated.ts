@@ -1893,6 +1893,11 @@ export type Swarm = {
   bytesSent: number
   blocksReceived: number
   bytesReceived: number
+  reachability: 'unknown' | 'reachable' | 'unreachable' // Whether peers on the internet can dial the node directly.
+  confirmedAddresses: string[] // Where peers have reached the node when it asked them to try.
+  observedAddresses: string[] // Where the node may be reached, judging by what connected peers see.
+  mappedAddresses: string[] // What the router forwards to the node, with --port-mapping.
+  portMappingProblem?: string // Why --port-mapping has yielded no public address.
 }
 
 export type SwarmPeer = {
