@@ -55,6 +55,39 @@ TEST(bitswap_search, reports_a_block_that_all_lack_and_takes_it_from_a_provider)
   EXPECT_EQ(excluded.exchange->stats().blocks_sent, 0U);
 }
 
+TEST(bitswap_search, does_not_wait_again_for_a_peer_that_ignored_a_search) {
+  const scripted_peer silent{1, [](auto&, const auto&, const wire::message&) {}};
+  bitswap_peer client{2};
+  must(dial(*client.node, silent.node->info()));
+  for (const auto timeout : {milliseconds{500}, never}) {
+    auto request = client.request(must(cid_of({}, as_bytes(std::to_string(timeout.count())))), {});
+    request.limits.want_timeout = timeout;
+    request.may_ask = any_connected_peer;
+    const mailbox<cid> missing;
+    request.on_missing = missing;
+    client.exchange->fetch(request, [](const auto&) {});
+    EXPECT_EQ(missing.take(), request.root);
+  }
+}
+
+TEST(bitswap_search, takes_no_block_that_an_excluded_peer_has_sent_for_another_fetch) {
+  bitswap_peer holder{1}, client{2};
+  const auto root = holder.put(bytes(5000));
+  auto restricted = client.request(root, {});
+  const auto received = std::make_shared<memory_blocks>();
+  restricted.sink = received;
+  restricted.may_ask = [](const peer_id&) { return false; };
+  const mailbox<cid> missing;
+  restricted.on_missing = missing;
+  const mailbox<result<fetch_progress>> outcome;
+  const auto id = client.exchange->fetch(restricted, outcome);
+  EXPECT_EQ(missing.take(), root);
+  EXPECT_TRUE(client.fetch(client.request(root, {holder.node->info()})));
+  client.exchange->cancel(id);
+  EXPECT_EQ(code_of(outcome.take()), errc::cancelled);
+  EXPECT_FALSE(received->get(root));
+}
+
 TEST(bitswap_search, dials_a_provider_only_in_its_own_scope) {
   bitswap_peer named_by_stranger{1}, named_locally{2}, client{3};
   const auto root = named_by_stranger.put(bytes(5000));

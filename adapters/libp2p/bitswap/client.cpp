@@ -114,11 +114,13 @@ void bitswap_client::on_disconnected(const peer_id& peer) {
 
 void bitswap_client::update_peer(const peer_id& peer) {
   const auto is_bitswap = [](const std::string& protocol) { return protocol.starts_with("/ipfs/bitswap"); };
-  if (const auto state = host_.status_of(peer); !state || std::ranges::none_of(state->protocols, is_bitswap))
+  if (const auto state = host_.status_of(peer); !state || std::ranges::none_of(state->protocols, is_bitswap)) {
     connected_.erase(peer);
-  else if (connected_.insert(peer).second)
+    silent_.erase(peer);
+  } else if (connected_.insert(peer).second) {
     for (const auto& session : all_sessions())
       session->on_peer_connected(peer);
+  }
 }
 
 void bitswap_client::drop_peer(const peer_id& peer) {
@@ -157,6 +159,7 @@ std::shared_ptr<const bytes> bitswap_client::hold(const std::shared_ptr<remote>&
 }
 
 void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire::message decoded) {
+  silent_.erase(peer);
   auto from = peers_.find(peer);
   if (from == peers_.end()) // nothing was requested from it
     return;

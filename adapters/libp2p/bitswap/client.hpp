@@ -65,6 +65,7 @@ private:
   std::map<peer_id, std::shared_ptr<remote>> peers_;
   std::map<fetch_id, std::shared_ptr<fetch_session>> sessions_;
   std::set<peer_id> connected_; ///< the peers that speak bitswap
+  std::set<peer_id> silent_;    ///< those of them that have ignored a search and sent nothing since
   fetch_id last_id_ = 0;
   bool closed_ = false;
 };

@@ -22,7 +22,7 @@ fetch_session::fetch_session(bitswap_client& client, fetch_id id, fetch_request 
       walker_{std::make_shared<dag_walker>(request_)}, last_progress_{loop_.now()}, ticker_{loop_} {}
 
 void fetch_session::start() {
-  auto interval = std::max(std::min(search_delay(), request_.limits.progress_timeout) / 4, milliseconds{1});
+  auto interval = std::max(std::min(search_delay(), request_.limits.progress_timeout) / 10, milliseconds{1});
   ticker_.start(
       interval, [this] { on_tick(); }, interval);
   for (const auto& peer : request_.peers)
@@ -138,6 +138,8 @@ bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shar
     return false;
   auto& wanted = found->second;
   auto sender = adopt(peer, id);
+  if (!sender && !(request_.may_ask && request_.may_ask(peer)))
+    return false; // It may be a private block, which the peer has sent for a fetch with more rights.
   if (sender) {
     auto& from = sources_[*sender];
     from.suspect = false;
@@ -306,9 +308,13 @@ void fetch_session::on_tick() {
     if (!wanted.assigned && candidates(wanted).none() && now - wanted.since >= limits.want_timeout)
       wanted.lacking.reset(); // a peer may have the block by now
   }
-  for (auto& running : searches_)
+  for (auto& running : searches_) {
+    if (running.is_wide && running.rounds == 1 && now - running.since >= search_delay())
+      std::ranges::set_intersection(running.unanswered, client_.connected_,
+                                    std::inserter(client_.silent_, client_.silent_.end()));
     if (now >= running.repeat_at)
       start_round(running);
+  }
   for (std::size_t i = 0; i < sources_.size(); ++i)
     if (sources_[i].state == link_state::down && now - sources_[i].down_since >= limits.want_timeout)
       dial(i);

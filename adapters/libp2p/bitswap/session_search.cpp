@@ -137,10 +137,11 @@ void fetch_session::add_provider(const peer_info& provider, std::optional<addres
 
 void fetch_session::find_more_peers() {
   const auto now = loop_.now();
+  const auto is_silent = [this](const peer_id& peer) { return client_.silent_.contains(peer); };
   const auto has_failed = [&](const search& running) {
     const auto& wanted = wants_.at(running.id);
     return running.is_wide && wanted.having.none()
-           && (running.unanswered.empty() || now - running.since >= search_delay());
+           && (now - running.since >= search_delay() || std::ranges::all_of(running.unanswered, is_silent));
   };
   auto* missing = search_for(reported_);
   if (!missing || !has_failed(*missing)) {
