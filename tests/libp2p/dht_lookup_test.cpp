@@ -17,7 +17,7 @@ struct scripted_dht {
   enum class behaviour : std::uint8_t { answers, is_silent, resets };
   struct server {
     std::atomic<behaviour> mode = behaviour::answers;
-    std::atomic<std::size_t> lookups = 0;
+    std::atomic<std::size_t> lookups = 0, streams = 0;
     std::vector<stream_ptr> held;
     std::unique_ptr<host> node;
   };
@@ -53,6 +53,11 @@ struct scripted_dht {
       return self.held.push_back(in);
     if (self.mode == behaviour::resets)
       return in->reset();
+    ++self.streams;
+    read(self, in);
+  }
+
+  void read(server& self, const stream_ptr& in) {
     in->read_message(dht_message::max_request_size, never, [this, &self, in](const auto& encoded) {
       if (!encoded || !*encoded)
         return;
@@ -60,10 +65,11 @@ struct scripted_dht {
       if (query.type == dht_message::kind::add_provider) {
         const std::lock_guard lock{mutex};
         holders[query.key].push_back(self.node->info().id);
-        return;
+      } else {
+        ++self.lookups;
+        in->write_message(dht_message{query.type, query.key, {}, everyone, {everyone.front()}}.encode());
       }
-      ++self.lookups;
-      in->write_message(dht_message{query.type, query.key, {}, everyone, {everyone.front()}}.encode());
+      read(self, in);
     });
   }
 
@@ -139,6 +145,22 @@ TEST(dht_lookup, neighbouring_keys_share_a_lookup_and_reach_their_closest_peer) 
     });
     EXPECT_EQ(std::ranges::count(network.holders[to_bytes(content.multihash())], closest.id), 1);
   }
+}
+
+TEST(dht_lookup, the_records_of_a_region_share_a_stream_of_at_most_256) {
+  scripted_dht network{2, 20, never};
+  const mailbox<result<std::size_t>> sent;
+  network.client->event_loop().run([&] {
+    for (int i = 0; i < 300; ++i)
+      network.dht->provide(numbered_content(i), sent);
+  });
+  for (int i = 0; i < 300; ++i)
+    EXPECT_EQ(must(sent.take()), 2U);
+  for (const auto& server : network.servers)
+    EXPECT_EQ(server.streams - server.lookups, 2U);
+  const std::lock_guard lock{network.mutex};
+  for (int i = 0; i < 300; ++i)
+    EXPECT_EQ(network.holders[to_bytes(numbered_content(i).multihash())].size(), 2U);
 }
 
 TEST(dht_record_cache, a_sender_can_use_free_room_but_not_displace_a_smaller_one) {

@@ -11,24 +11,8 @@ namespace {
 constexpr std::size_t max_lookup_candidates = 256;
 /// A lookup passes over slow peers only when this many of the closest have answered, or a quarter in a small network.
 constexpr std::size_t min_close_answers = 3;
-
-void exchange_messages(const stream_ptr& server, const dht_message& message, milliseconds timeout,
-                       const handler<dht_message>& done) {
-  server->write_message(message.encode());
-  bool one_way = message.type == dht_message::kind::add_provider;
-  if (one_way) // the server closes the stream once it has handled the message
-    server->close_write();
-  server->read_message(dht_message::max_response_size, timeout, [server, one_way, done](const auto& response) {
-    if (!response)
-      done(response.error());
-    else if (*response)
-      done(dht_message::decode(**response));
-    else if (one_way)
-      done(dht_message{});
-    else
-      done(fail(errc::protocol, "The peer closed the DHT stream without a response.", server->peer().text()));
-  });
-}
+/// Provider records on one stream.
+constexpr std::size_t max_batched_records = 256;
 
 } // namespace
 
@@ -69,19 +53,57 @@ struct dht_node::lookup_state {
   loop::timer deadline, ticker;
 };
 
-void dht_node::request(const peer_info& peer, const dht_message& message, handler<dht_message> done) {
+void dht_node::open_stream(const peer_info& peer, handler<stream_ptr> done) {
   owner.dial(peer, {.scope = scope_, .value = peer_value::none, .background = true},
-             [&owner = owner, id = peer.id, protocol = protocol_, timeout = options.request_timeout, message,
-              done = std::move(done)](const status& connected) {
-               if (!connected)
-                 return done(connected.error());
-               owner.open_stream(id, {protocol}, [message, timeout, done](const result<stream_ptr>& opened) {
-                 if (opened)
-                   exchange_messages(*opened, message, timeout, done);
-                 else
-                   done(opened.error());
-               });
+             [&owner = owner, id = peer.id, protocol = protocol_, done = std::move(done)](const status& connected) {
+               connected ? owner.open_stream(id, {protocol}, done) : done(connected.error());
              });
+}
+
+void dht_node::request(const peer_info& peer, const dht_message& message, handler<dht_message> done) {
+  open_stream(peer, [timeout = options.request_timeout, encoded = message.encode(),
+                     done = std::move(done)](const result<stream_ptr>& opened) {
+    if (!opened)
+      return done(opened.error());
+    const auto& server = *opened;
+    server->write_message(encoded);
+    server->read_message(dht_message::max_response_size, timeout, [server, done](const auto& response) {
+      if (!response)
+        done(response.error());
+      else if (*response)
+        done(dht_message::decode(**response));
+      else
+        done(fail(errc::protocol, "The peer closed the DHT stream without a response.", server->peer().text()));
+    });
+  });
+}
+
+void dht_node::send_provider_record(const peer_info& peer, const dht_message& message, handler<void> done) {
+  auto& batch = unsent_records_[peer.id];
+  if (!batch || batch->size() >= max_batched_records)
+    batch = std::make_shared<record_batch>();
+  batch->emplace_back(message.encode(), std::move(done));
+  if (batch->size() > 1)
+    return;
+  open_stream(peer, [weak = weak_from_this(), id = peer.id, batch = batch,
+                     timeout = options.request_timeout](const result<stream_ptr>& opened) {
+    if (const auto self = weak.lock())
+      if (const auto open = self->unsent_records_.find(id);
+          open != self->unsent_records_.end() && open->second == batch)
+        self->unsent_records_.erase(open);
+    const auto finish = [batch](const status& outcome) {
+      for (const auto& [record, waiting] : *batch)
+        waiting(outcome);
+    };
+    if (!opened)
+      return finish(opened.error());
+    const auto& server = *opened;
+    for (auto& [record, waiting] : *batch)
+      server->write_message(std::move(record));
+    server->close_write(); // There is no response, but the server closes the stream once it has handled the records.
+    server->read_message(dht_message::max_response_size, timeout,
+                         [server, finish](const auto& end) { finish(end ? status{} : end.error()); });
+  });
 }
 
 void dht_node::lookup(const dht_message& query, response_visitor visit, handler<std::vector<peer_info>> done) {
@@ -256,8 +278,8 @@ void dht_node::store_at(const std::vector<peer_info>& peers, const dht_message& 
     handler<std::size_t> done;
   };
   auto tally = std::make_shared<counts>(counts{peers.size(), 0, std::move(done)});
-  for (const auto& peer : peers)
-    request(peer, message, [node = weak_from_this(), id = peer.id, tally](const result<dht_message>& response) {
+  for (const auto& peer : peers) {
+    const auto count = [node = weak_from_this(), id = peer.id, tally](const auto& response) {
       if (const auto self = node.lock(); self && !response)
         self->remove_from_regions(id);
       tally->accepted += response ? 1 : 0;
@@ -267,7 +289,12 @@ void dht_node::store_at(const std::vector<peer_info>& peers, const dht_message& 
         tally->done(tally->accepted);
       else
         tally->done(fail(errc::unreachable, "No DHT peer accepted the record. A peer may hold a newer one."));
-    });
+    };
+    if (message.type == dht_message::kind::add_provider)
+      send_provider_record(peer, message, count);
+    else
+      request(peer, message, count);
+  }
 }
 
 } // namespace weir::libp2p

@@ -66,8 +66,14 @@ private:
     std::vector<std::pair<dht_message, handler<std::size_t>>> waiting{};
   };
 
-  /// `done` is called even after the node has gone. add_provider has no response, so it yields an empty message.
+  /// Encoded provider records that wait for a stream to one peer.
+  using record_batch = std::vector<std::pair<bytes, handler<void>>>;
+
+  /// These three call `done` even after the node has gone.
+  void open_stream(const peer_info& peer, handler<stream_ptr> done);
   void request(const peer_info& peer, const dht_message& message, handler<dht_message> done);
+  /// Records that are sent while the stream is being opened share it.
+  void send_provider_record(const peer_info& peer, const dht_message& message, handler<void> done);
   void advance(const std::shared_ptr<lookup_state>& state);
   void end_lookup(const std::shared_ptr<lookup_state>& state);
   void on_lookup_response(lookup_failures& failures, const peer_id& peer, const result<dht_message>& response);
@@ -103,6 +109,7 @@ private:
   loop::timer refresh_timer_;
   std::size_t subscription_ = 0, own_subscription_ = 0;
   std::vector<std::shared_ptr<region>> regions_;
+  std::map<peer_id, std::shared_ptr<record_batch>> unsent_records_;
   std::size_t region_bits_ = 0; ///< of the last region, as the estimate for the next
   bool closed_ = false;
   bool is_isolated_ = false; ///< no peer answered the last lookup
