@@ -2,7 +2,7 @@
 #include "adapters/libp2p/host/bootstrapper.hpp"
 #include "adapters/libp2p/host/peer_store.hpp"
 #include "adapters/libp2p/host/peering.hpp"
-#include "tests/libp2p/support.hpp"
+#include "tests/libp2p/transport_support.hpp"
 
 #include <atomic>
 #include <set>
@@ -55,6 +55,27 @@ TEST(libp2p_dialing, back_off_delays_neither_a_requested_dial_nor_a_protected_pe
   EXPECT_EQ(code_of(dial(*own, absent)), errc::unauthenticated);
   own->protect(absent.id);
   EXPECT_EQ(code_of(dial_as(*own, absent, background)), errc::unauthenticated);
+}
+
+/// Dials a peer whose first eight addresses drop all QUIC packets.
+status dial_after_silent_addresses(const std::string& listen, milliseconds connect_timeout) {
+  auto options = loopback_options();
+  options.limits.connect_timeout = connect_timeout;
+  const auto own = start_host(1, options), other = start_host(2, listening_on(listen));
+  const std::array<plain_udp, 8> silent;
+  peer_info peer{other->info().id, {}};
+  for (const auto& socket : silent)
+    peer.add(socket.address());
+  peer.add(other->info().addresses.front());
+  return dial(*own, peer);
+}
+
+TEST(libp2p_dialing, silent_addresses_do_not_delay_another_transport) {
+  EXPECT_TRUE(dial_after_silent_addresses(tcp_loopback, never));
+}
+
+TEST(libp2p_dialing, silent_addresses_give_way_to_the_later_ones) {
+  EXPECT_TRUE(dial_after_silent_addresses(quic_loopback, milliseconds{100}));
 }
 
 TEST(libp2p_dialing, at_the_limit_the_least_valuable_peer_makes_room) {

@@ -8,13 +8,24 @@ namespace weir::libp2p {
 namespace {
 
 constexpr milliseconds dial_stagger{250};
-constexpr std::size_t max_parallel_attempts = 4;
+constexpr std::size_t max_parallel_attempts = 8;
 constexpr std::size_t max_peer_searches = 64;
 constexpr std::size_t max_relays_per_dial = 4;
 
 /// A circuit and a hole punch cost too much for a peer that is only asked a question.
 bool may_use_relays(const dial_options& how) {
   return how.value >= peer_value::requested;
+}
+
+/// Moves the first address of a transport that is not being tried to the front. A firewall often drops all UDP.
+void prefer_another_transport(std::span<multiaddr> untried, const std::set<connection*>& attempts) {
+  const auto other = std::ranges::find_if(untried, [&](const multiaddr& address) {
+    return std::ranges::none_of(attempts, [kind = transport_of(address)](const connection* running) {
+      return transport_of(running->remote_address()) == kind;
+    });
+  });
+  if (other != untried.end())
+    std::rotate(untried.begin(), other, other + 1);
 }
 
 } // namespace
@@ -123,7 +134,7 @@ void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handl
   add_candidates(*dial, peer.addresses, how);
   peer_info names{peer.id, {}};
   for (const auto& address : peer.addresses)
-    if (needs_dns(address) && !has_relay_part(address)) // The dial to a relay resolves its name.
+    if (needs_dns(address) && is_dialable(address) && !has_relay_part(address)) // A relay's dial resolves its name.
       names.add(address);
   if (!names.addresses.empty())
     resolve(dial, names, how);
@@ -204,18 +215,21 @@ void swarm::resolve(const std::shared_ptr<dial_state>& dial, const peer_info& na
 void swarm::dial_next(const peer_id& peer) {
   auto dial = dials_.at(peer);
   const auto direct_attempts = dial->attempts.size() - (dial->relayed ? 1 : 0);
-  if (dial->tried < dial->candidates.addresses.size() && direct_attempts < max_parallel_attempts) {
+  const auto untried = std::span{dial->candidates.addresses}.subspan(dial->tried);
+  if (!untried.empty() && direct_attempts < max_parallel_attempts) {
+    prefer_another_transport(untried, dial->attempts);
     auto attempt = add_connection(dial->candidates.addresses[dial->tried++]);
     dial->attempts.insert(attempt.get());
     dial->stagger.start(dial_stagger, [this, peer] { dial_next(peer); });
-    if (dial->background)
+    if (dial->background || untried.size() > max_parallel_attempts) // A later address will need its place.
       attempt->set_connect_timeout(options.limits.connect_timeout);
     start_attempt(*attempt, peer, circuit::direct_dial::ordinary);
   } else if (dial->relays_tried < dial->relays.size() && !dial->relayed) {
     dial_next_relay(peer, *dial);
   } else if (dial->attempts.empty() && dial->resolving == 0) {
-    fail_dial(peer, dial->failure.value_or(
-                        fail(errc::unreachable, "The peer has no TCP, QUIC or WebSocket address.", peer.text())));
+    fail_dial(peer, dial->failure.value_or(fail(errc::unreachable,
+                                                "The peer has no address for TCP, QUIC v1 or WebSocket without TLS.",
+                                                peer.text())));
   }
 }
 

@@ -4,6 +4,7 @@
 #include "actors/content/upload.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "adapters/json/build.hpp"
+#include "adapters/libp2p/core/transport_address.hpp"
 #include "messages/types/times.hpp"
 #include "node/api/pinning/pin_filter.hpp"
 #include "node/operations/core/call.hpp"
@@ -76,15 +77,24 @@ result<ipfs::pin_object_fields> parse_pin_object(const json::value& body) {
   return pin;
 }
 
-/// The specification allows 20 origins, but Kubo sends all of its addresses. Those that a fetch can use are kept first.
+/// The specification allows 20 origins, but Kubo sends all of its addresses. Those that a fetch can use are kept first,
+/// and their transports take turns, because the one that works may be listed last.
 void limit_origins(const context& c, std::vector<std::string>& origins) {
   if (origins.size() <= max_origins)
     return;
-  std::ranges::stable_partition(origins, [&c](const std::string& text) {
+  std::map<libp2p::transport_kind, std::size_t> counts;
+  std::multimap<std::size_t, std::string> ranked;
+  for (const auto& text : origins) {
     const auto parsed = ipfs::origin::parse(text);
-    return parsed && parsed->is_dialable() && c.node->ipfs->check_origin(text, c.who.admin);
-  });
+    const bool is_usable = parsed && parsed->is_dialable() && c.node->ipfs->check_origin(text, c.who.admin);
+    const bool has_address = is_usable && parsed->peer && !parsed->peer->addresses.empty();
+    const auto kind = has_address ? libp2p::transport_of(parsed->peer->addresses[0]) : libp2p::transport_kind::none;
+    ranked.emplace(is_usable ? counts[kind]++ : SIZE_MAX, text);
+  }
   origins.resize(max_origins);
+  auto next = ranked.begin();
+  for (auto& kept : origins)
+    kept = std::move(next++->second);
 }
 
 /// A `meta.collection` that names no collection of the caller is ordinary metadata.
