@@ -3,12 +3,12 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
+#include "actors/ipfs/routing/public_entries.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 
-#include <algorithm>
 #include <map>
 #include <set>
 
@@ -42,16 +42,11 @@ result<public_root> record_for(const records::reader& state, const records::reco
   return public_root{found->value.cid, request.owner, request.content, true, now};
 }
 
-result<bool> is_wanted(const records::reader& state, const cid& root) {
-  WEIR_TRY(const auto declared, find_public_roots(state, root));
-  return std::ranges::any_of(declared, [](const auto& record) { return record.value.recursive; });
-}
-
 struct root_walk {
   /// Does one slice of work. Returns true when the root's index agrees with the records.
   result<bool> step(records::record_store& store, block_store& blocks) {
     public_index index{store};
-    WEIR_TRY(const bool wanted, is_wanted(*store.snapshot(), root));
+    WEIR_TRY(const bool wanted, routing::is_public_dag(*store.snapshot(), root));
     if (!wanted) {
       walk.reset();
       return index.remove(root, slice_blocks, removal_cursor);
@@ -110,14 +105,14 @@ private:
     }));
     WEIR_TRY(const auto indexed, index.roots());
     for (const auto& root : indexed)
-      if (!is_wanted(state, root).value_or(true))
+      if (!routing::is_public_dag(state, root).value_or(true))
         mark(key_of(root));
     return {};
   }
 
   void on_event(const event& e) override {
     if (const auto root = cid_of(fact_of(e, "cid"));
-        e.kind == event_kind::replica_stored && is_wanted(*newest(), root).value_or(false))
+        e.kind == event_kind::replica_stored && routing::is_public_dag(*newest(), root).value_or(false))
       mark(key_of(root)); // its blocks may have arrived after it became public
     if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
       mark(key_of(cid_of(e.subject)));

@@ -6,6 +6,7 @@ import json
 import pathlib
 import random
 import shutil
+import socket
 import threading
 import urllib.request
 from collections.abc import Callable, Iterator
@@ -85,15 +86,20 @@ def the_option_timeout_ends_a_command_and_its_fetch(folder: pathlib.Path) -> Non
 
 def the_pinning_service_keeps_the_origins_that_it_can_dial(folder: pathlib.Path) -> None:
     (folder / "file").write_bytes(b"from a node with many addresses")
-    with swarm_node(folder / "holder", "--dht", "off") as holder, swarm_node(folder / "node", "--private-origins") as node:
+    with swarm_node(folder / "holder", "--dht", "off") as holder, swarm_node(folder / "node", "--private-origins") as node, \
+            contextlib.ExitStack() as stack:
         root = holder("add", folder / "file", "--public")[0]["cid"]
-        origins = [f"/ip4/127.0.0.1/udp/{port}/quic/p2p/{holder.id}" for port in range(1, 50)] + [holder.address]
+        silent = [stack.enter_context(socket.socket(type=socket.SOCK_DGRAM)) for _ in range(24)]
+        for udp in silent:
+            udp.bind(("127.0.0.1", 0))
+        origins = [f"/ip4/127.0.0.1/udp/{udp.getsockname()[1]}/{version}/p2p/{holder.id}"
+                   for version in ("quic", "quic-v1") for udp in silent] + [holder.address]
         token = node.api.post("/api/v1/tokens", {"name": "laptop"})["token"]
         request = urllib.request.Request(f"{node.api.base}/pinning/pins", json.dumps({"cid": root, "origins": origins}).encode(),
                                          {"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
         with urllib.request.urlopen(request, timeout=DEADLINE) as response:
             kept = json.load(response)["pin"]["origins"]
-        same((len(kept), kept[0]), (20, holder.address))
+        same(kept, [origins[24], holder.address, *origins[25:43]])
         node.watch.wait_for(lambda event: event["kind"] == "fetch.done")
 
 
@@ -131,6 +137,18 @@ def a_name_continues_after_a_restore_and_on_another_node(folder: pathlib.Path) -
             same(publish(new), 7)
 
 
+def only_a_public_block_is_announced_on_request(folder: pathlib.Path) -> None:
+    (folder / "file").write_bytes(b"private")
+    with swarm_node(folder / "hub") as hub, swarm_node(folder / "node", "--bootstrap", hub.address, "--share", "all", *KUBO) as node:
+        join(node)
+        private = node("add", folder / "file")[0]["cid"]
+        node("routing", "provide", private, expect=1)
+        unpinned = Rpc(node)("add", files={"file": b"unpinned"}, pin="false")[0]["Hash"]
+        node("routing", "provide", unpinned)
+        same([found["id"] for found in hub.api.get(f"/api/v1/routing/providers/{unpinned}")["items"]], [node.id])
+        same(hub.api.get(f"/api/v1/routing/providers/{private}")["items"], [])
+
+
 def a_node_without_a_public_address_says_so(folder: pathlib.Path) -> None:
     (folder / "file").write_bytes(b"public")
     with swarm_node(folder / "hub") as hub:
@@ -149,4 +167,4 @@ def a_node_without_a_public_address_says_so(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([a_read_keeps_its_provider_and_reads_ahead, the_option_timeout_ends_a_command_and_its_fetch,
                the_pinning_service_keeps_the_origins_that_it_can_dial, a_name_continues_after_a_restore_and_on_another_node,
-               a_node_without_a_public_address_says_so])
+               only_a_public_block_is_announced_on_request, a_node_without_a_public_address_says_so])

@@ -1,4 +1,5 @@
 // Finding providers and peers, and announcing public roots.
+#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/routing/announcer.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/routing/requests.hpp"
@@ -54,10 +55,8 @@ task<provided_view> announce_root(const context& c, cid root) {
 task<provided_view> provide(const context& c, const provide_request& q) {
   if (!c.node->routing->parts.announces_roots)
     return fail(errc::precondition, "This node has no DHT. Start it with --swarm, and without --dht off.");
-  if (!c.node->ipfs->published->contains(q.cid))
-    return fail(errc::precondition,
-                "Only a public root, or a block below one, can be announced. Add or pin it with --public.",
-                q.cid.text());
+  if (!c.node->ipfs->published->contains(q.cid) && !is_public_unpinned(*c.node->commits.records, q.cid).value_or(false))
+    return fail(errc::precondition, "Only a public block can be announced. Add or pin it with --public.", q.cid.text());
   if (c.node->ipfs->denied.contains(q.cid))
     return fail(errc::precondition, "The CID is on the denylist.", q.cid.text());
   return announce_root(c, q.cid);
