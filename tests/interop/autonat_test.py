@@ -35,9 +35,11 @@ def kubo_tests_the_addresses_of_a_node(folder: pathlib.Path) -> None:
 
 
 def a_node_tests_the_address_of_kubo_and_lists_it(folder: pathlib.Path) -> None:
-    with public_server(folder) as server, kubo_at(folder / "kubo", OUTSIDE) as ipfs:
-        ipfs("swarm", "connect", server.address)
-        eventually("the node has dialed Kubo back", lambda: metric(server, 'weir_dht_peers{dht="public"}') == 1)
+    """Kubo needs two answers, and asks a server only every two minutes."""
+    with public_server(folder) as server, node_at(folder / "second", SERVERS[1], "--swarm-reachability", "public") as second, \
+            kubo_at(folder / "kubo", OUTSIDE) as ipfs:
+        ipfs("swarm", "connect", server.address, second.address)
+        eventually("the node has dialed Kubo back", lambda: metric(server, 'weir_dht_peers{dht="public"}') > 0)
         eventually("Kubo has a confirmed address", lambda: json.loads(ipfs("swarm", "addrs", "autonat", "--enc=json")).get("reachable"))
 
 
