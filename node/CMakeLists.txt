@@ -14,6 +14,15 @@ pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
 target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 
+# The commit is checked at every build. It has a library of its own, so that a new commit costs one small file and a link.
+set(_commit_source "${CMAKE_CURRENT_BINARY_DIR}/source_commit.cpp")
+add_custom_target(weir_check_commit BYPRODUCTS "${_commit_source}" COMMENT "Checking the commit" VERBATIM
+  COMMAND "${CMAKE_COMMAND}" "-DSOURCE=${PROJECT_SOURCE_DIR}" "-DOUTPUT=${_commit_source}"
+          -P "${PROJECT_SOURCE_DIR}/cmake/write_commit.cmake")
+add_library(weir_commit STATIC "${_commit_source}")
+add_dependencies(weir_commit weir_check_commit)
+target_link_libraries(weir_node PRIVATE weir_commit)
+
 add_executable(weir main.cpp)
 target_link_libraries(weir PRIVATE weir_node)
 # What threads hand to one another is many small pieces of memory; sanitizers bring an allocator of their own.

@@ -1,6 +1,8 @@
 // version, completion, debug: what needs no node.
+#include "adapters/json/build.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/completion.hpp"
+#include "node/support/source_commit.hpp"
 #include "node/support/version.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -9,7 +11,14 @@ namespace weir::cli {
 namespace {
 
 int version_command(context& c) {
-  c.json() ? c.object(one_member("version", std::string{version()})) : c.line("weir " + std::string{version()});
+  const std::string number{version()};
+  const std::string commit{source_commit()};
+  if (c.json()) {
+    c.object(json::object({{"version", number}, {"commit", commit}}));
+  } else {
+    c.line("weir " + number);
+    c.line("commit " + commit);
+  }
   return 0;
 }
 
@@ -31,7 +40,7 @@ std::vector<command> shell_commands() {
   return {
       {"completion bash|zsh|fish", "Print a shell completion script.", "bash > /etc/bash_completion.d/weir",
        completion},
-      {"version", "Print the version.", "", version_command},
+      {"version", "Print the version and the commit.", "", version_command},
       {"debug crash-points", "List the named points at which a test can kill the node.", "", crash_points},
   };
 }
