@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Preparing, searching and retrieving data sets, through the command line and Singularity's routes."""
 import contextlib
-import ctypes
 import json
 import os
 import pathlib
@@ -9,7 +8,8 @@ import resource
 import shutil
 
 from datasets import Node, fetch, running, snapshot, survey, until
-from harness import CRASHED, Skipped, check, run_tests, weir, write_tree
+from faults import as_ordinary_user
+from harness import CRASHED, check, run_tests, weir, write_tree
 
 
 def check_cars(node: Node, folder: pathlib.Path, made: dict) -> None:
@@ -178,15 +178,13 @@ def a_sparse_terabyte_is_planned_paused_and_stopped_by_a_full_disk(folder: pathl
 
 
 def unreadable_files_fail_or_are_reported(folder: pathlib.Path) -> None:
-    """Last, because root gives up reading everything for all later children."""
-    drop_from_bounding_set, dac_override, dac_read_search = 24, 1, 2
-    if os.geteuid() == 0 and any(ctypes.CDLL(None).prctl(drop_from_bounding_set, capability, 0, 0, 0)
-                                 for capability in (dac_override, dac_read_search)):
-        raise Skipped("root can read everything")
     with running(folder) as node:
         source = node.sources / "s"
         write_tree(source, {"a": b"a", "locked": b"secret"})
         (source / "locked").chmod(0)
+        node.process.stop()
+        node.process.arguments[:0] = as_ordinary_user(folder)
+        check(node.start(), f"the node ended: {node.process.tail()}")
         problem = node.prepare("s", expect=1)["problem"]["message"]
         check("locked: The node has no permission" in problem and "--skip-unreadable" in problem, problem)
         check(node.weir("prep", "resume", "s", "--skip-unreadable", "--watch")[0]["skipped"] == 1, "nothing skipped")

@@ -54,8 +54,22 @@ ROUTES = {
         GET /admin/shuttle/list; POST /admin/autoretrieve/init; GET /admin/autoretrieve/list""",
     "autoretrieve": "POST /autoretrieve/heartbeat",
 }
-LEVEL_OF = {route.strip(): level for level, text in ROUTES.items() for route in text.strip().replace("\n", ";").split(";")}
-answered = set()  # the routes that have given the answer that a test expected
+
+
+def split_routes(text):
+    return [route.strip() for route in text.strip().replace("\n", ";").split(";")]
+
+
+LEVEL_OF = {route: level for level, text in ROUTES.items() for route in split_routes(text)}
+# The routes that docs/estuary.md lists as not implemented. No other route may answer 501.
+NOT_IMPLEMENTED = set(split_routes("""
+    GET /debug/pprof/X; GET /debug/cpuprofile; GET /debug/metrics/prometheus; GET /debug/metrics/opencensus
+    GET /deals/transfer/status/X; POST /deals/transfer/status; GET /deals/transfer/in-progress
+    POST /deal/transfer/status; GET /deal/transfer/in-progress; GET /admin/miners/transfers/X
+    POST /admin/cm/transfer/restart/X; GET /shuttle/conn; POST /shuttle/content/create; POST /admin/shuttle/init
+    POST /admin/cm/move; POST /admin/cm/repinall/X; POST /admin/cm/break-aggregate/X; GET /admin/fixdeals
+    POST /content/importdeal"""))
+succeeded = set()  # the routes that have succeeded with the answer that a test expected
 
 
 def route_of(method, path):
@@ -100,8 +114,8 @@ class Estuary:
         if has:
             items = answer if isinstance(answer, list) else [answer]
             check(items and all(set(has.split()) <= item.keys() for item in items), f"{route} lacks {has}: {answer}")
-        if status < 400 or status == 501:
-            answered.add(route_of(*route.split(" ", 1)))
+        if status < 400:
+            succeeded.add(route_of(*route.split(" ", 1)))
         return answer
 
     def refused(self, status, reason, route, body=None, headers=None):

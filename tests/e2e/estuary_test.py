@@ -6,7 +6,7 @@ import time
 import urllib.parse
 import urllib.request
 
-from estuary_client import LEVEL_OF, Estuary, answered, form
+from estuary_client import LEVEL_OF, NOT_IMPLEMENTED, Estuary, form, succeeded
 from harness import DEADLINE, check, devnet_node, run_tests
 from swarm import swarm_node
 
@@ -289,10 +289,8 @@ def network(admin, peer):
     server = admin("POST /admin/autoretrieve/init", body, has="handle token addrInfo advertiseInterval")
     beat = Estuary(admin.base, server["token"])("POST /autoretrieve/heartbeat", has="handle lastConnection")
     check(admin("GET /admin/autoretrieve/list") == [beat] and beat["lastConnection"] > server["lastConnection"], beat)
-    for route in LEVEL_OF:
-        if any(word in route for word in ("/debug/", "transfer", "/shuttle/c", "shuttle/init", "cm/move", "repinall",
-                                          "break-aggregate", "fixdeals", "importdeal")):
-            check(admin(route, status=501)["error"]["details"].count(".") >= 2, f"{route} names no replacement")
+    for route in sorted(NOT_IMPLEMENTED):
+        check(admin(route, status=501)["error"]["details"].count(".") >= 2, f"{route} names no replacement")
 
 
 def every_route_answers_and_users_see_only_their_own(folder):
@@ -320,7 +318,8 @@ def every_route_answers_and_users_see_only_their_own(folder):
         network(admin, peer)
         claims(api, alice, bob, admin)
         administration(admin, big)
-    check(not LEVEL_OF.keys() - answered, f"never answered: {sorted(LEVEL_OF.keys() - answered)}")
+    untested = LEVEL_OF.keys() - NOT_IMPLEMENTED - succeeded
+    check(not untested, f"never succeeded: {sorted(untested)}")
 
 
 def every_route_checks_its_caller_and_its_input(folder):
@@ -336,7 +335,7 @@ def every_route_checks_its_caller_and_its_input(folder):
                 status, answer = caller.send(route)
                 is_refusal = status in (401, 403) and answer["error"]["reason"] != "invalid address in request body"
                 check(is_refusal != (level in ["anyone", *admitted.split()]), f"{route} as {admitted!r}: {status} {answer}")
-                check(status < 500 or status == 501, f"{route}: {status} {answer}")
+                check(status < 500 or (status == 501 and route in NOT_IMPLEMENTED), f"{route}: {status} {answer}")
         for path in ("/content/x", "/content/status/-1", "/content/by-cid/x", "/public/by-cid/x", "/deals/info/x",
                      "/deals/query/x", "/get/x", "/gw/ipfs/x", "/content/99999999999999999999999"):
             alice.refused(400, "ERR_INVALID_INPUT", "GET " + path)

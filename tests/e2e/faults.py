@@ -17,6 +17,17 @@ def run_weir(*arguments, **options):
                           timeout=DEADLINE, stdin=subprocess.DEVNULL, **options)
 
 
+def as_ordinary_user(folder):
+    """The words to put before a command so that file permissions apply to it. Under root, gives `folder` to that user."""
+    if os.geteuid() != 0:
+        return []
+    nobody = 65534
+    for path in (folder, *folder.rglob("*")):
+        os.lchown(path, nobody, nobody)
+    # setpriv keeps root's capabilities until the program starts, so the program may be in a private folder.
+    return ["setpriv", f"--reuid={nobody}", f"--regid={nobody}", "--clear-groups"]
+
+
 def refused(api, code, *arguments, words=(), status=1):
     """The command fails with this code, and its error names what is asked for."""
     done = run_weir(*arguments, "--api", api.base)

@@ -2,10 +2,11 @@
 """Bad input and faults of the outside world: a clear error, nothing lost."""
 import os
 import socket
+import subprocess
 
-from faults import (answer, bucket_and_upload, event, nothing_is_sent_twice, peak_memory, refused, run_weir,
-                    six_with_six)
-from harness import (DEADLINE, Api, Process, Skipped, Watch, check, devnet_node, run_tests, same_trees, test_tree,
+from faults import (answer, as_ordinary_user, bucket_and_upload, event, nothing_is_sent_twice, peak_memory, refused,
+                    run_weir, six_with_six)
+from harness import (DEADLINE, WEIR, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree,
                      weir, write_tree)
 
 
@@ -32,13 +33,9 @@ def an_unreadable_file_is_named(folder):
     secret.parent.mkdir()
     secret.write_bytes(b"x" * 1000)
     secret.chmod(0)
-    folder.chmod(0o755)
-    options = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}  # root reads everything
+    command = [*as_ordinary_user(folder), WEIR, "add", secret.parent]
     with devnet_node(folder) as (_, api, _w):
-        try:
-            done = run_weir("add", secret.parent, "--api", api.base, **options)
-        except PermissionError as denied:
-            raise Skipped("only root can run the program here") from denied
+        done = subprocess.run([*command, "--api", api.base], capture_output=True, text=True, timeout=DEADLINE)
         check(done.returncode == 1 and "secret.bin" in done.stderr, f"{done}")
         check(api.get("/api/v1/contents")["items"] == [], "something was added all the same")
 
