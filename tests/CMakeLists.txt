@@ -14,6 +14,12 @@ weir_precompile(weir_test_pch support/pch.hpp)
 weir_test(types_test FOLDERS types LIBS weir_types)
 weir_test(messages_test FOLDERS messages LIBS weir_messages)
 weir_test(storage_test FOLDERS storage support LIBS weir_storage)
+# lasting_test.cpp checks every table that the sources declare.
+file(GLOB_RECURSE _record_headers CONFIGURE_DEPENDS ../actors/*.hpp ../storage/records/*.hpp)
+add_custom_command(OUTPUT tables/all_tables.hpp DEPENDS storage/records/list_tables.py ${_record_headers}
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/storage/records/list_tables.py" tables/all_tables.hpp)
+target_sources(storage_test PRIVATE tables/all_tables.hpp)
+set_source_files_properties(storage/records/lasting_test.cpp PROPERTIES INCLUDE_DIRECTORIES "${CMAKE_CURRENT_BINARY_DIR}/tables")
 if(TARGET weir_adapters)
   weir_test(adapters_test FOLDERS adapters LIBS weir_adapters weir_storage OpenSSL::SSL)
   target_sources(adapters_test PRIVATE actors/support/ask.cpp)

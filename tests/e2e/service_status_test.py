@@ -11,7 +11,8 @@ LANES = ["read", "history", "file", "password", "transfer"]
 
 def services_of_the_table() -> list[str]:
     """The names in the order of actors/service_table.hpp."""
-    names = dict(re.findall(r'service_id (\w+)\{"([^"]+)"', (ROOT / "actors/support/service/service_ids.hpp").read_text()))
+    headers = "".join(header.read_text() for header in ROOT.glob("actors/**/*.hpp"))
+    names = dict(re.findall(r'constexpr service_id (\w+)\{"([^"]+)"', headers))
     rows = re.findall(r"^WEIR_SERVICE\(\s*(?:service_ids::)?(\w+)", (ROOT / "actors/service_table.hpp").read_text(), re.M)
     return [names[row] for row in rows]
 
