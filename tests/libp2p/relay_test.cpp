@@ -92,7 +92,7 @@ protected:
     await_circuits({relay.circuit_address()});
   }
   void await_circuits(const std::vector<multiaddr>& expected) {
-    own_state_once(*hidden, [&](own_status state) {
+    await_own_state(*hidden, [&](own_status state) {
       std::erase_if(state.announced, std::not_fn(has_relay_part));
       return state.announced == expected;
     });
@@ -179,6 +179,39 @@ TEST_F(relayed_peer, refuses_circuits_from_other_relays_from_refused_peers_and_o
   reserve();
   EXPECT_FALSE(dial(*dialer, through_relay()));
   EXPECT_EQ(relay.circuits, 0);
+}
+
+TEST_F(relayed_peer, is_dialed_again_in_the_same_round_if_tcp_is_reset) {
+  auto& loop = relay.node->event_loop();
+  std::optional<tcp_socket> nat;
+  const mailbox<bool> attempts;
+  auto options = options_for(quic_loopback);
+  loop.run([&] {
+    options.announce = {must(nat.emplace(loop).listen(address_of(tcp_loopback), [attempts](auto) { attempts(true); }))};
+  });
+  start_hidden(options);
+  reserve();
+  options.announce = {address_of("/dns4/nowhere.test/udp/1/quic-v1")};
+  const auto dialer = start_host(1, options);
+  dialer->connect(through_relay(), address_scope::any, [](const status&) {});
+  EXPECT_TRUE(attempts.take() && attempts.take());
+  loop.run([&] { nat.reset(); });
+}
+
+TEST_F(relayed_peer, limits_the_direct_attempts_that_peers_can_cause) {
+  auto options = options_for(quic_loopback);
+  options.limits.max_dials = 1;
+  start_hidden(options);
+  reserve();
+  const plain_udp first, second;
+  auto announcing = options_for(tcp_loopback);
+  announcing.announce = {first.address(), second.address()};
+  const auto dialer = start_host(1, announcing);
+  dialer->connect(through_relay(), address_scope::any, [](const status&) {});
+  EXPECT_GE(first.receive().second.size(), 1200U);
+  hidden->event_loop().run([] {}); // A second attempt would have sent its first packet in the same turn.
+  first.send(second.address(), bytes(1));
+  EXPECT_EQ(second.receive().first, first.address());
 }
 
 TEST_F(relayed_peer, holds_a_reservation_only_while_it_is_unreachable) {

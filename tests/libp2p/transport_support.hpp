@@ -31,19 +31,6 @@ inline bool mirrors(host& from, const host& to, const bytes& message) {
   return must(round_trip(from, to.info().id, "/mirror", framed(message))) == message;
 }
 
-/// Waits until the host's own status satisfies `holds`, and returns it.
-inline own_status own_state_once(host& subject, const std::function<bool(const own_status&)>& holds) {
-  const mailbox<own_status> seen;
-  const auto report = [&subject, seen] { seen(subject.own_state()); };
-  const auto subscription = subject.watch_own_state(report);
-  subject.event_loop().run(report);
-  auto state = seen.take();
-  while (!holds(state))
-    state = seen.take();
-  subject.unsubscribe(subscription);
-  return state;
-}
-
 /// A blocking UDP socket on a free loopback port.
 class plain_udp {
 public:

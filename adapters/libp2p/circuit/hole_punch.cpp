@@ -7,6 +7,7 @@ namespace weir::libp2p::circuit {
 namespace {
 
 constexpr milliseconds punch_probe_interval{200};
+constexpr std::size_t max_tcp_redials = 5;
 
 } // namespace
 
@@ -52,16 +53,24 @@ void hole_punch::exchange(const stream_ptr& out) {
 
 void hole_punch::punch(const std::vector<multiaddr>& addresses) {
   timer_.start(options_.interval, [this] { start_round(); });
+  dial_repeatedly(addresses, direct_dial::punch_as_server);
+}
+
+/// A NAT may answer a SYN with a reset until its own host has sent one, so TCP is dialed again.
+void hole_punch::dial_repeatedly(const std::vector<multiaddr>& addresses, direct_dial how) {
+  repeats_ = 0;
   probe_timer_.start(
       punch_probe_interval,
-      [this, addresses] {
+      [this, addresses, how] {
+        ++repeats_;
         for (const auto& address : addresses)
-          if (transport_of(address) == transport_kind::quic)
-            options_.dial(address, direct_dial::punch_as_server);
+          if (transport_of(address) == transport_kind::quic ? how == direct_dial::punch_as_server
+                                                            : repeats_ <= max_tcp_redials)
+            options_.dial(address, how);
       },
       punch_probe_interval);
   for (const auto& address : addresses)
-    options_.dial(address, direct_dial::punch_as_server);
+    options_.dial(address, how);
 }
 
 void hole_punch::respond(const stream_ptr& in) {
@@ -70,8 +79,7 @@ void hole_punch::respond(const stream_ptr& in) {
   expect(in, false, [in](hole_punch& self, const punch_message& offer) {
     in->write_message(encode_punch({false, self.usable(self.options_.own_addresses(), true)}));
     self.expect(in, true, [addresses = self.usable(offer.addresses, true)](hole_punch& same, const punch_message&) {
-      for (const auto& address : addresses)
-        same.options_.dial(address, direct_dial::punch_as_client);
+      same.dial_repeatedly(addresses, direct_dial::punch_as_client);
     });
   });
 }

@@ -27,6 +27,7 @@ public:
     std::function<std::vector<multiaddr>()> own_addresses;
     /// Opens a DCUtR stream on the relayed connection.
     std::function<void(handler<stream_ptr>)> open_stream;
+    /// Does nothing while an earlier attempt at the address is pending.
     std::function<void(const multiaddr&, direct_dial)> dial;
     /// Called when nothing is left to try.
     std::function<void(const error&)> on_failed;
@@ -45,13 +46,14 @@ private:
   void start_round();
   void exchange(const stream_ptr& out);
   void punch(const std::vector<multiaddr>& addresses);
+  void dial_repeatedly(const std::vector<multiaddr>& addresses, direct_dial how);
   void expect(const stream_ptr& in, bool is_sync, step next);
   std::vector<multiaddr> usable(const std::vector<multiaddr>& addresses, bool for_punching) const;
   void give_up(const error& reason);
 
   options options_;
   loop::timer timer_, probe_timer_;
-  std::size_t rounds_ = 0;
+  std::size_t rounds_ = 0, repeats_ = 0;
 };
 
 } // namespace weir::libp2p::circuit

@@ -62,6 +62,15 @@ std::shared_ptr<connection> swarm::dial_direct(const peer_id& peer, const multia
     quic_.send_probe(address);
     return nullptr;
   }
+  // An attempt outlives its relayed connection, so the limit on those does not bound the attempts.
+  std::size_t pending = 0;
+  for (const auto& [link, owned] : connections_) {
+    const auto dial = dials_.find(link->peer());
+    if (!link->outbound() || link->ready() || (dial != dials_.end() && dial->second->attempts.contains(link)))
+      continue;
+    if (++pending >= options.limits.max_dials || (link->peer() == peer && link->remote_address() == address))
+      return nullptr;
+  }
   auto attempt = add_connection(address);
   // It ends before the next round, which needs the same pair of ports.
   attempt->set_connect_timeout(options.limits.hole_punch_interval * 9 / 10);
