@@ -30,10 +30,10 @@ def helia_program() -> pathlib.Path:
     return pathlib.Path(shutil.copy(SOURCE / "fetch.mjs", PLACE))
 
 
-def helia_fetches_a_public_folder(folder: pathlib.Path) -> None:
+def helia_fetches_a_public_folder(folder: pathlib.Path, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
     program = helia_program()
     write_tree(folder / "ours", {**test_tree(3, size=2000), "large.bin": random.Random(3).randbytes(3_500_000)})
-    with swarm_node(folder / "node") as node:
+    with swarm_node(folder / "node", "--swarm", listen, swarm=False) as node:
         root = node("add", folder / "ours", "--public")[0]["cid"]
         done = subprocess.run(["node", program, node.address, root, folder / "fetched"], capture_output=True, text=True,
                               timeout=DEADLINE, check=False)
@@ -41,4 +41,8 @@ def helia_fetches_a_public_folder(folder: pathlib.Path) -> None:
     check(same_trees(folder / "ours", folder / "fetched"), "Helia received other files")
 
 
-run_tests([helia_fetches_a_public_folder])
+def helia_fetches_over_websocket(folder: pathlib.Path) -> None:
+    helia_fetches_a_public_folder(folder, "/ip4/127.0.0.1/tcp/0/ws")
+
+
+run_tests([helia_fetches_a_public_folder, helia_fetches_over_websocket])

@@ -32,8 +32,16 @@ TEST(libp2p_websocket, a_server_reads_a_browser_at_any_split) {
     must(server.receive(bytes_view{in}.subspan(cut), wire, data));
     EXPECT_EQ(as_text(data), "Hello");
     EXPECT_EQ(as_text(wire), "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                             "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n\x82\005early\x8a\001x");
+                             "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n\x8a\001x\x82\005early");
   }
+}
+
+TEST(libp2p_websocket, a_server_sends_no_message_before_the_client) {
+  websocket_codec server{false};
+  bytes wire, data;
+  must(server.send(as_bytes("early"), wire));
+  must(server.receive(as_bytes(browser_upgrade), wire, data));
+  EXPECT_TRUE(as_text(wire).ends_with("\r\n\r\n"));
 }
 
 TEST(libp2p_websocket, invalid_and_oversized_input_is_refused) {

@@ -96,20 +96,22 @@ status websocket_codec::receive(bytes_view in, bytes& wire, bytes& data) {
       WEIR_CHECK(is_client_ ? on_response() : on_request(wire));
       head_ = std::string{};
       is_open_ = true;
-      WEIR_CHECK(send(std::exchange(unsent_, {}), wire));
     }
   }
   const auto problem = parser_->feed(in);
+  may_send_ = may_send_ || (is_client_ ? is_open_ : !received_.empty());
   append(data, std::exchange(received_, {}));
   if (problem != 0)
     return invalid_websocket(problem == http::ws_code::too_big ? "a message is too large" : "a frame is invalid");
   if (const auto ping = std::exchange(ping_, std::nullopt))
     WEIR_CHECK(put_frame(static_cast<std::uint8_t>(http::ws_opcode::pong), as_bytes(*ping), wire));
+  if (may_send_)
+    WEIR_CHECK(send(std::exchange(unsent_, {}), wire));
   return outcome_;
 }
 
 status websocket_codec::send(bytes_view data, bytes& wire) {
-  if (!is_open_) {
+  if (!may_send_) {
     append(unsent_, data);
     return {};
   }

@@ -25,7 +25,8 @@ public:
   /// Consumes all of `in`, and appends the content of complete messages to `data`. errc::unreachable if the peer has
   /// closed the WebSocket, and errc::protocol for invalid input.
   status receive(bytes_view in, bytes& wire, bytes& data);
-  /// Data waits in the codec until the handshake has ended.
+  /// Data waits in the codec until the handshake has ended, and a server's until the client has sent some. js-libp2p
+  /// loses a message that arrives together with the handshake's answer.
   status send(bytes_view data, bytes& wire);
 
 private:
@@ -33,7 +34,7 @@ private:
   status on_response() const;
   status put_frame(std::uint8_t opcode, bytes_view data, bytes& wire) const;
 
-  bool is_client_, is_open_ = false;
+  bool is_client_, is_open_ = false, may_send_ = false;
   std::string key_, head_;
   bytes unsent_, received_;
   std::optional<std::string> ping_; ///< the newest one that has no answer yet

@@ -1,5 +1,5 @@
-// fetch.mjs PEER CID FOLDER: Helia dials one peer over TCP, Noise and yamux, and writes a UnixFS folder that it gets
-// over bitswap. It has no listener, no router and no gateway.
+// fetch.mjs PEER CID FOLDER: Helia dials one peer over TCP or WebSocket, with Noise and yamux, and writes a UnixFS folder
+// that it gets over bitswap. It has no listener, no router and no gateway.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -10,6 +10,9 @@ Promise.withResolvers ??= () => {
   return out;
 };
 
+// The WebSocket transport needs this, and Node has it only from version 22.
+globalThis.WebSocket ??= (await import('ws')).WebSocket;
+
 const { noise } = await import('@chainsafe/libp2p-noise');
 const { yamux } = await import('@chainsafe/libp2p-yamux');
 const { withBitswap } = await import('@helia/bitswap');
@@ -17,13 +20,15 @@ const { withLibp2pLight } = await import('@helia/libp2p');
 const { unixfs } = await import('@helia/unixfs');
 const { identify } = await import('@libp2p/identify');
 const { tcp } = await import('@libp2p/tcp');
+const { webSockets } = await import('@libp2p/websockets');
 const { multiaddr } = await import('@multiformats/multiaddr');
 const { createHeliaLight } = await import('helia');
 const { CID } = await import('multiformats/cid');
 
 const [peer, root, folder] = process.argv.slice(2);
 const helia = withBitswap(withLibp2pLight(createHeliaLight(), {
-  transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()], services: { identify: identify() },
+  transports: [tcp(), webSockets()], connectionEncrypters: [noise()], streamMuxers: [yamux()],
+  services: { identify: identify() },
 }));
 await helia.start();
 await helia.libp2p.dial(multiaddr(peer));
