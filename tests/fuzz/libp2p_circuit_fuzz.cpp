@@ -12,7 +12,9 @@ void check_addresses(const std::vector<multiaddr>& addresses) {
   fuzz::require(addresses.size() <= max_peer_addresses);
   for (const auto& address : addresses) {
     const auto kind = transport_of(address);
-    fuzz::require(relay_of(address).ok() == (kind == transport_kind::circuit));
+    // A multiaddr may hold a multihash that is no peer id.
+    const bool has_relay = kind == transport_kind::circuit && peer_id::parse(address.parts().rbegin()[1].value);
+    fuzz::require(relay_of(address).ok() == has_relay);
     if (const auto endpoint = endpoint_of(address))
       fuzz::require(address_at(*endpoint, kind).value_or({}) == address);
   }

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
-"""The node against Kubo on loopback: bitswap both ways under each security protocol and transport, and Kubo's trustless gateway."""
+"""The node against Kubo on loopback: bitswap both ways under each security protocol and transport, Kubo's trustless gateway,
+and a deal proposal over QUIC."""
 import pathlib
 import subprocess
+import uuid
 
-from libp2p_test import QUIC, WEBSOCKET, Kubo, kubo, kubo_binary, make_tree
+from libp2p_test import QUIC, TIMEOUT, WEBSOCKET, Kubo, ask_response, forwarded, kubo, kubo_binary, make_tree
 
 # isort: split
-from harness import check, run_tests, same_trees
+from harness import check, devnet_node, run_tests, same_trees, weir
 from swarm import swarm_node
 
 
@@ -67,6 +69,25 @@ def a_dag_comes_from_kubos_gateway(folder: pathlib.Path) -> None:
             daemon.kill()
 
 
+def a_proposal_reaches_a_provider_that_has_only_quic(folder: pathlib.Path) -> None:
+    refusal = b"\xa2\x68Accepted\xf4\x67Message\x69not today"
+    with (kubo(folder / "kubo", listen=[QUIC]) as ipfs, devnet_node(folder) as (_, api, watch),
+          forwarded(ipfs, "/fil/storage/ask/1.1.0", ask_response(bytes.fromhex("00d00f"))),
+          forwarded(ipfs, "/fil/storage/mk/1.2.1", refusal) as proposals):
+        weir(api, "devnet", "add-provider", "f02000", "--worker", api.get("/api/v1/wallets")["items"][0]["addr"],
+             "--multiaddr", ipfs.address.rpartition("/p2p/")[0], "--peer", ipfs.id)
+        weir(api, "devnet", "advance", "25h")
+        watch.wait_for(lambda e: e["kind"] == "provider.seen" and e["subject"] == "f02000")
+        weir(api, "bucket", "create", "one", "--count", "1")
+        (folder / "file").write_bytes(b"over QUIC\n" * 500)
+        weir(api, "add", folder / "file", "--bucket", "one", "--copies", 1, "--providers", "f02000")
+        rejected = watch.wait_for(lambda e: e["kind"] == "deal.rejected")
+        deal = api.get(f"/api/v1/deals/{rejected['subject']}")
+        check("not today" in deal["problem"]["message"], f"the deal is {deal}")
+        check(uuid.UUID(deal["uuid"]).bytes in proposals.get(timeout=TIMEOUT), "the provider received another proposal")
+
+
 if __name__ == "__main__":
     run_tests([bitswap_works_both_ways_over_tls, bitswap_works_both_ways_over_noise, bitswap_works_both_ways_over_quic,
-               bitswap_works_both_ways_over_websocket, a_dag_comes_from_kubos_gateway])
+               bitswap_works_both_ways_over_websocket, a_dag_comes_from_kubos_gateway,
+               a_proposal_reaches_a_provider_that_has_only_quic])

@@ -9,8 +9,9 @@ import functools
 import json
 import os
 import pathlib
+import queue
 import random
-import socket
+import socketserver
 import subprocess
 import sys
 import threading
@@ -20,7 +21,7 @@ from collections.abc import Callable, Iterator, Sequence
 from gobuild import ROOT, built
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import Failure, check, run_tests, same_trees  # noqa: E402
+from harness import check, run_tests, same_trees  # noqa: E402
 
 PEER = os.environ.get("WEIR_LIBP2P_PEER", str(ROOT / "build/release/libp2p_peer"))
 TIMEOUT = 240
@@ -230,24 +231,41 @@ def peers_with_other_key_types_are_verified(folder: pathlib.Path) -> None:
             check(noise("resolve", ipfs.id) == ["/ipfs/bafkqaaa"], f"the {name} record has another path")
 
 
+def ask_response(miner: bytes) -> bytes:
+    """`miner` is an id address of three bytes."""
+    terms = bytes.fromhex("655072696365450002faf080655365714e6f03664578706972791a006acfc06954696d657374616d701a005b8d806c4d61"
+                          "78506965636553697a651b00000008000000006c4d696e506965636553697a651901006d566572696669656450726963"
+                          "6540")
+    return b"\xa1\x63Ask\xa2\x63Ask\xa8\x65Miner\x43" + miner + terms + b"\x69Signature\xf6"
+
+
+@contextlib.contextmanager
+def forwarded(ipfs: Kubo, protocol: str, response: bytes) -> Iterator[queue.Queue[bytes]]:
+    """Kubo forwards the protocol's streams to a socket that plays the provider. Yields the requests."""
+    requests: queue.Queue[bytes] = queue.Queue()
+
+    class Provider(socketserver.StreamRequestHandler):
+        def handle(self) -> None:
+            self.rfile.peek(1)
+            self.wfile.write(response)
+            requests.put(self.rfile.read())
+
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Provider) as server:
+        server.daemon_threads = True
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            ipfs("p2p", "listen", "--allow-custom-protocol", protocol, f"/ip4/127.0.0.1/tcp/{server.server_address[1]}")
+            yield requests
+        finally:
+            server.shutdown()
+
+
 def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path, *listen: str) -> None:
-    """Kubo forwards the protocol's streams to a socket that plays the provider."""
-    request = bytes.fromhex("a1654d696e65724300e807")
-    ask = bytes.fromhex("a8654d696e65724300e807655072696365450002faf080655365714e6f03664578706972791a006acfc06954696d657374616d"
-                        "701a005b8d806c4d6178506965636553697a651b00000008000000006c4d696e506965636553697a651901006d5665726966"
-                        "696564507269636540")
-
-    def provide(listener: socket.socket) -> None:
-        with listener.accept()[0] as client:
-            if client.recv(len(request), socket.MSG_WAITALL) != request:
-                raise Failure("the provider received another request")
-            client.sendall(b"\xa1\x63Ask\xa2\x63Ask" + ask + b"\x69Signature\xf6")
-
+    miner = bytes.fromhex("00e807")
     with (kubo(folder / "kubo", listen=listen) as ipfs, peer(folder / "weir") as ours,
-          socket.create_server(("127.0.0.1", 0)) as listener):
-        threading.Thread(target=provide, args=[listener], daemon=True).start()
-        ipfs("p2p", "listen", "--allow-custom-protocol", "/fil/storage/ask/1.1.0", f"/ip4/127.0.0.1/tcp/{listener.getsockname()[1]}")
+          forwarded(ipfs, "/fil/storage/ask/1.1.0", ask_response(miner)) as requests):
         check(ours("ask", ipfs.address) == [str(32 << 30)], "the ask has another maximum piece size")
+        check(requests.get(timeout=TIMEOUT) == b"\xa1\x65Miner\x43" + miner, "the provider received another request")
 
 
 def a_boost_ask_travels_over_quic(folder: pathlib.Path) -> None:

@@ -169,5 +169,18 @@ TEST(libp2p_transport_address, the_shape_of_an_address_names_its_transport) {
   EXPECT_EQ(code_of(host::start(identity_of(1), listening_on("/ip4/127.0.0.1/udp/0/quic"))), errc::unsupported);
 }
 
+TEST(libp2p_transport_address, a_secure_websocket_is_refused_without_a_lookup) {
+  auto options = loopback_options();
+  options.names.addresses = [](const std::string& name) {
+    ADD_FAILURE() << name << " was looked up";
+    return std::vector<std::string>{};
+  };
+  const peer_info secure{identity_of(2).id(),
+                         {address_of("/dns4/peer.test/tcp/443/wss"), address_of("/ip4/127.0.0.1/tcp/1/tls/ws")}};
+  const auto outcome = dial(*start_host(1, options), secure);
+  ASSERT_EQ(code_of(outcome), errc::unreachable);
+  EXPECT_EQ(outcome.error().message, "The peer has no address for TCP, QUIC v1 or WebSocket without TLS.");
+}
+
 } // namespace
 } // namespace weir::libp2p::test
