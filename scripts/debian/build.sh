@@ -15,13 +15,14 @@ mv "$stage/usr/lib" "$stage/lib"                                                
 gzip -9n "$stage"/usr/share/man/man*/*
 install -D -m 644 "$stage/usr/share/weir/weir.toml" "$stage/etc/weir.toml"
 cp "$stage/usr/share/doc/weir/LICENSE" "$stage/usr/share/doc/weir/copyright"
+"$here/licences.sh" "$stage/usr/share/doc/weir/licences"
 install -D -m 755 -t "$stage/DEBIAN" "$here"/{postinst,prerm,postrm}
 echo /etc/weir.toml >"$stage/DEBIAN/conffiles"
 (cd "$stage" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
 
 echo "Source: weir" >"$work/debian/control" # dpkg-shlibdeps requires the file
 libraries=$(cd "$work" && dpkg-shlibdeps -O "$stage/usr/bin/weir" | sed 's/^shlibs:Depends=//')
-version=$("$build/weir" version | cut -d' ' -f2)
+version=$("$build/weir" version | sed -n '1s/^weir //p')
 architecture=$(dpkg --print-architecture)
 cat >"$stage/DEBIAN/control" <<CONTROL
 Package: weir

@@ -12,9 +12,10 @@ dev_install() {
   echo "installed ${DESTDIR:-}$prefix/bin/weir"
 }
 
-## package: build a Debian package in build/
+## package: build a Debian package and a self-contained archive in build/
 dev_package() {
-  install_missing dpkg-dev
+  install_missing dpkg-dev patchelf
   dev_build weir
   "$root/scripts/debian/build.sh" build/release build
+  "$root/scripts/debian/archive.sh" build/release build
 }
