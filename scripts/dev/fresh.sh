@@ -1,78 +1,62 @@
-# The two commands and the Debian package, proved in a bare Debian 12: `./dev test fresh`.
+# `./dev test fresh [CODENAME...]`: the two commands, the Debian package and the archive, in a bare Debian 12 and 13.
 #
-# debootstrap makes a minimal system in a temporary folder; a clone of HEAD is
+# For each release, debootstrap makes a minimal system in a temporary folder; a clone of HEAD is
 # put in it, and `./dev run --once` and `./dev test` run there as root, with
 # nothing of this machine but its way to the package registries, and ccache's
 # folder: the same compiler makes the same objects, in a tenth of the time.
-# The package built there is then installed in a second, untouched copy of the minimal system.
+# The package and the archive built there are then tried in untouched copies of the minimal systems.
 
-fresh_home=/srv/home
-
-fresh_bind() { mount --bind "$1" "$2/$1" && fresh_mounts+=("$2/$1"); }
-
-fresh_clean() {
-  local mount
-  for mount in "${fresh_mounts[@]}"; do umount -l "$mount" 2>/dev/null || true; done
-  rm -rf --one-file-system "$fresh_top"
-}
-
-fresh_run() { # ROOT COMMAND
-  chroot "$1" /usr/bin/env -i HOME=$fresh_home PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
-    bash -ec "$2"
-}
-
-fresh_package() { # ROOT PACKAGE
-  cp "$2" "$1/tmp/weir.deb"
-  cp scripts/debian/enable-backports.sh "$1/tmp"
-  fresh_run "$1" 'bash /tmp/enable-backports.sh
+fresh_package() { # CODENAME PACKAGE
+  local system=$systems/package-$1
+  new_system "$1" "$system"
+  fresh_registry_access "$system"
+  cp "$2" "$system/tmp/weir.deb"
+  cp scripts/debian/enable-backports.sh "$system/tmp"
+  in_system "$system" 'bash /tmp/enable-backports.sh
     apt-get install -y -qq --no-install-recommends /tmp/weir.deb >/dev/null
     test "$(stat -c %U:%a /var/lib/weir)" = weir:700
     useradd --create-home visitor
     su --login visitor --command "weir demo --once"
     apt-get purge -y -qq weir >/dev/null
     test ! -e /usr/bin/weir -a -d /var/lib/weir'
+  echo "fresh: the package installed in a bare $1, and weir demo passed there as an ordinary user"
 }
 
 fresh_registry_access() { # ROOT: certificates and settings that a registry may need here
   local bundle=${NODE_EXTRA_CA_CERTS:-${SSL_CERT_FILE:-}}
-  mkdir -p "$1/usr/local/share/weir" "$1$fresh_home"
+  mkdir -p "$1/usr/local/share/weir"
   if [ -n "$bundle" ] && [ -f "$bundle" ]; then
     cp -L "$bundle" "$1/usr/local/share/weir/authorities.crt"
     echo "NODE_EXTRA_CA_CERTS=/usr/local/share/weir/authorities.crt" >>"$1/etc/environment"
   fi
   cp -L /etc/resolv.conf "$1/etc/resolv.conf" 2>/dev/null || true
   cp -L /etc/hosts "$1/etc/hosts" 2>/dev/null || true
-  [ -f "$HOME/.npmrc" ] && grep -v '^nodedir' "$HOME/.npmrc" >"$1$fresh_home/.npmrc" || true
+  [ -f "$HOME/.npmrc" ] && grep -v '^nodedir' "$HOME/.npmrc" >"$1$system_home/.npmrc" || true
 }
 
-fresh_compile_cache() { # ROOT
-  command -v ccache >/dev/null || return 0
-  local cache inside=$1$fresh_home/.cache/ccache
-  cache=$(ccache --get-config cache_dir)
-  mkdir -p "$cache" "$inside"
-  mount --bind "$cache" "$inside" && fresh_mounts+=("$inside")
+fresh_release() { # CODENAME
+  local system=$systems/source-$1 inside="set -a; . /etc/environment; set +a; cd /srv/weir" cache=() archive_releases=("$1")
+  new_system "$1" "$system"
+  fresh_registry_access "$system"
+  if command -v ccache >/dev/null; then
+    cache=("$(ccache --get-config cache_dir)" "$system_home/.cache/ccache")
+    mkdir -p "${cache[0]}"
+  fi
+  git clone -q "$root" "$system/srv/weir"
+  in_system "$system" "$inside; ./dev run --once; ./dev package" "${cache[@]}"
+  fresh_package "$1" "$system"/srv/weir/build/weir_*.deb
+  # An archive needs the glibc that it was built with, or a later one.
+  [ "$1" != bookworm ] || archive_releases+=(trixie)
+  scripts/debian/test-archive.sh "$system"/srv/weir/build/weir-*.tar.gz "${archive_releases[@]}"
+  in_system "$system" "$inside; ./dev test" "${cache[@]}"
+  echo "fresh: ./dev run --once and ./dev test passed in a bare $1"
 }
 
 dev_test_fresh() {
   [ "$(id -u)" = 0 ] || { echo "./dev test fresh needs root (debootstrap, chroot)" >&2; return 1; }
   install_missing debootstrap
-  fresh_mounts=()
-  fresh_top=$(mktemp -d "${TMPDIR:-/tmp}/weir-fresh-XXXXXX")
-  trap fresh_clean EXIT
-  local source=$fresh_top/source bare=$fresh_top/bare mount
-  debootstrap --variant=minbase bookworm "$source" >/dev/null
-  fresh_registry_access "$source"
-  cp -a "$source" "$bare"
-  for mount in /proc /dev /sys; do
-    fresh_bind $mount "$source"
-    fresh_bind $mount "$bare"
-  done
-  fresh_compile_cache "$source"
-  git clone -q "$root" "$source/srv/weir"
-  local inside="set -a; . /etc/environment; set +a; cd /srv/weir"
-  fresh_run "$source" "$inside; ./dev run --once; ./dev package"
-  fresh_package "$bare" "$source"/srv/weir/build/weir_*.deb
-  echo "fresh: the package installed in a bare Debian 12, and weir demo passed there as an ordinary user"
-  fresh_run "$source" "$inside; ./dev test"
-  echo "fresh: ./dev run --once and ./dev test passed in a bare Debian 12"
+  source scripts/debian/bare-system.sh
+  [ $# -gt 0 ] || set -- bookworm trixie
+  local codename
+  for codename in "$@"; do fresh_release "$codename"; done
 }

@@ -1,7 +1,7 @@
 ## setup: install the Debian packages that are missing
 apt_packages="g++ cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
-  clang-format-14 libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
-  libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev node-llhttp libcurl4-openssl-dev zlib1g-dev
+  libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
+  libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev libcurl4-openssl-dev zlib1g-dev
   libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev
   libminiupnpc-dev libnatpmp-dev libgnutls28-dev librust-blake3-dev"
 
@@ -43,6 +43,11 @@ install_ngtcp2() {
 dev_setup() {
   # shellcheck disable=SC2086
   install_missing $apt_packages
+  if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release; then
+    install_missing node-llhttp clang-format-14
+  else # Debian 13 has llhttp as a library. It lacks clang-format 14, which only `./dev fmt` and `./dev lint` need.
+    install_missing libllhttp-dev
+  fi
   install_libraft
   install_ngtcp2
   # A nodejs that is not Debian's conflicts with Debian's npm package.
