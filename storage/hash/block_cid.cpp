@@ -27,6 +27,11 @@ status verify_block(const cid& id, bytes_view block) {
     return {};
   }
   WEIR_TRY(auto digest, digest_of(id.hash_code(), block));
+  if (expected.size() != digest.view().size()) // BLAKE3 can have any length, so its CIDs parse.
+    return fail(errc::unsupported,
+                "The CID has a digest of " + std::to_string(expected.size()) + " bytes. For its hash function only "
+                    + std::to_string(digest.view().size()) + " bytes are supported.",
+                id.text());
   if (!std::equal(expected.begin(), expected.end(), digest.view().begin(), digest.view().end()))
     return fail(errc::corrupt, "The block does not match its CID.", id.text());
   return {};

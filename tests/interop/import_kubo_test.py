@@ -23,6 +23,7 @@ def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
     with swarm_node(folder / "node", *LISTENER, swarm=False) as node:
         with kubo(folder / "kubo") as ipfs:
             root = ipfs("add", "-r", "-Q", "--pin-name=tree", folder / "tree")
+            blake3 = ipfs("add", "-r", "-Q", "--hash=blake3", folder / "tree")
             unpinned, direct = (ipfs("add", "-Q", "--pin=false", folder / name) for name in ("unpinned", "direct"))
             ipfs("pin", "add", "--recursive=false", direct)
             ipfs("files", "write", "--create", "/note", folder / "in-files")
@@ -30,23 +31,27 @@ def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
             ipfs("files", "flush")
             node("store", "import-kubo", ipfs.folder, expect=1)
         before = contents_of(ipfs.folder)
+        node("store", "import-kubo", ipfs.folder, "--token", node.api.post("/api/v1/tokens", {"name": "user"})["token"], expect=1)
+        stored = node.api.get("/api/v1/store")
+        same(stored["loose"]["blocks"] + stored["packed"]["blocks"], 0)
         for options in ((), ("--public",)):
             [report] = node("store", "import-kubo", ipfs.folder, *options)
             same((report["keys"], report["leftOut"]), (2, 0))
             same(len(node("public", "ls")), report["pins"] if options else 0)
         check(contents_of(ipfs.folder) == before, "the repository was changed")
         same({pin["cid"]: (pin["mode"], pin["name"]) for pin in node("pin", "ls") if pin["cid"] != EMPTY_FOLDER},
-             {root: ("recursive", "tree"), direct: ("direct", ""), files: ("recursive", "Kubo's files")})
+             {root: ("recursive", "tree"), blake3: ("recursive", ""), direct: ("direct", ""), files: ("recursive", "Kubo's files")})
         keys = {key["Name"]: key["Id"] for key in Rpc(node)("key/ls", ipns_base="b58mh")[0]["Keys"]}
         same(keys["kubo-self"], ipfs.id)
         same(node("name", "publish", root, "--key", "blog")[0]["name"], name)
         same(Rpc(node).raw("cat", unpinned), b"unpinned")
         node("store", "gc")
-        node("get", root, "-o", folder / "copy")
-        check(same_trees(folder / "tree", folder / "copy"), "the copy differs")
+        for cid in (root, blake3):
+            node("get", cid, "-o", folder / cid)
+            check(same_trees(folder / "tree", folder / cid), "the copy differs")
 
         ipfs("key", "gen", "--type=rsa", "old")
-        ipfs("block", "put", "--mhtype=blake3", "--pin", folder / "blake3")
+        ipfs("block", "put", "--mhtype=blake3", "--mhlen=64", "--pin", folder / "blake3")
         same(node("store", "import-kubo", ipfs.folder, expect=1)[0]["leftOut"], 3)  # the key, the block and its pin
 
 

@@ -51,7 +51,7 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
         ipfs("pin", "rm", EMPTY_FOLDER)  # from `ipfs init`
         root = both("add", "-r", "--progress=false", tree).split()[-2]
         for options in (["--cid-version=1"], ["-w", "--trickle", "--chunker=size-65536"], ["--hash=blake2b-256"],
-                        ["--inline", "--raw-leaves"], ["--preserve-mode", "--preserve-mtime"]):
+                        ["--hash=blake3"], ["--inline", "--raw-leaves"], ["--preserve-mode", "--preserve-mtime"]):
             both("ls", "--long", both("add", "-r", "-Q", "--pin=false", *options, tree))
         same(weir("add", "-Q", "--progress", tree / "sub/deep/large"), ipfs("add", "-Q", tree / "sub/deep/large"))
         same(both("cat", root + "/a b.txt"), "hello")
@@ -98,7 +98,7 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
         check(ipfs.id in weir("swarm", "peers"), "Kubo is not listed as a peer")
         write_tree(folder, {"ours": b"added to Weir", "theirs": b"added to Kubo"})
         same(ipfs("cat", weir("add", "-Q", folder / "ours")), "added to Weir")
-        theirs = ipfs("add", "-Q", folder / "theirs")
+        theirs = ipfs("add", "-Q", folder / "theirs", "--hash=blake3")
         same(weir("pin", "add", "--progress", theirs), f"pinned {theirs} recursively")
 
 

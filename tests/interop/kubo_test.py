@@ -3,7 +3,7 @@
 
 Random trees, made here from a seed that is printed: Kubo has to give the same
 roots, export the same bytes as we write, and take our CARs in.
-Exit status 77 (skipped, with the reason) where Kubo cannot be built.
+Exit status 77 (skipped, with the reason) where Kubo cannot be built. KUBO_BINARY names another program to use.
 """
 import filecmp
 import json
@@ -28,6 +28,7 @@ OPTIONS = [
     V1[:2] + ["--chunker=buzhash", "--max-file-links=174"],
     V1 + ["--hash=sha2-512"],
     V1 + ["--hash=blake2b-256", "--hidden"],
+    V1 + ["--hash=blake3"],
     V1 + ["--inline", "--inline-limit=64"],
     V1 + ["--max-directory-links=3", "--max-hamt-fanout=8"],
     ["--cid-version=1", "--raw-leaves=false", "--chunker=size-262144", "--max-file-links=174",
@@ -58,7 +59,7 @@ def check(name, ours, theirs, options):
 
 
 def main():
-    ipfs = built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
+    ipfs = os.environ.get("KUBO_BINARY") or built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
     seed = int(sys.argv[1]) if len(sys.argv) > 1 else random.randrange(1 << 32)
     print(f"{run(ipfs, 'version').decode().strip()}, seed {seed}", flush=True)
     dice = random.Random(seed)

@@ -72,7 +72,7 @@ private:
       return too_large();
     WEIR_TRY(const auto id, cid_of(format, block_));
     if (digest_size >= 0 && digest_size != std::ssize(id.digest()))
-      return fail(errc::invalid_argument, "Hashes cannot be truncated. Remove the option `mhlen`.");
+      return fail(errc::invalid_argument, "Hashes cannot be truncated or extended. Remove the option `mhlen`.");
     WEIR_CHECK(sink_.put(id, block_));
     output += json_line(input_codec ? json::object({{"Cid", json_link(id.text())}})
                                     : json::object({{"Key", encode(id)}, {"Size", block_.size()}}));

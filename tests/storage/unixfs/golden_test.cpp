@@ -7,7 +7,6 @@
 #include "storage/unixfs/directory_builder.hpp"
 
 #include <fstream>
-#include <set>
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -16,9 +15,6 @@ namespace weir::unixfs {
 namespace {
 
 using nlohmann::json;
-
-/// Options whose cases wait for their hash function.
-const std::set<std::string> not_supported{"--hash=blake3"};
 
 const json& golden() {
   static const json cases = json::parse(std::ifstream{WEIR_TEST_DATA "/unixfs.json"});
@@ -77,6 +73,7 @@ struct options {
     else if (name == "--hash")
       how.hash = value == "sha2-512"   ? hash_code::sha2_512
                  : value == "sha3-256" ? hash_code::sha3_256
+                 : value == "blake3"   ? hash_code::blake3
                                        : hash_code::blake2b_256;
     else if (name == "--preserve-mode" || name == "--preserve-mtime")
       keep_attributes = true;
@@ -142,9 +139,6 @@ class golden_case : public testing::TestWithParam<std::size_t> {};
 
 TEST_P(golden_case, root_blocks_and_car_are_kubos) {
   const auto& expected = golden()[GetParam()];
-  for (const std::string option : expected["options"])
-    if (not_supported.count(option) > 0)
-      GTEST_SKIP() << "not supported yet: " << option;
   memory_blocks blocks;
   auto done = import_case(blocks, options{expected["options"]}, expected["entries"]);
   EXPECT_EQ(done.id.text(), expected["root"]);
