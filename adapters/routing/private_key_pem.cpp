@@ -1,6 +1,7 @@
 #include "adapters/routing/private_key_pem.hpp"
 
 #include "adapters/libp2p/core/keys.hpp"
+#include "messages/types/text.hpp"
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
@@ -27,6 +28,8 @@ int refuse_password(char* /* buffer */, int /* size */, int /* writing */, void*
 
 result<bytes> private_key_from_pem(std::string_view text) {
   using namespace pem_keys;
+  const auto decoded = decode_text(text).value_or({});
+  text = decoded;
   const bio_ptr in{text.size() > max_pem_size ? nullptr : BIO_new_mem_buf(text.data(), static_cast<int>(text.size())),
                    BIO_free};
   const key_ptr key{in ? PEM_read_bio_PrivateKey(in.get(), nullptr, refuse_password, nullptr) : nullptr, EVP_PKEY_free};

@@ -150,8 +150,7 @@ def keys(rpc: Rpc) -> None:
     for form, secret in exported.items():
         same(rpc("key/rm", "blog"), [{"Keys": [made]}])
         same(rpc("key/import", "blog", files={"": secret}, format=form), [made])
-    same(rpc("name/publish", HELLO, key="blog", resolve=True)[0]["Name"], made["Id"])
-    rpc.refused(500, "name/publish", HELLO + "/none", key="blog", resolve=True)
+    same(rpc("name/publish", HELLO + "/none", key="blog", resolve=True)[0]["Name"], made["Id"])
     rpc.refused(400, "key/import", "other", files={"": b"no key"})
     rpc.refused(400, "key/gen", "other", type="rsa")
     rpc.refused(400, "key/gen", "other", ipns_base="nonsense")
@@ -173,6 +172,7 @@ def bad_requests(rpc: Rpc) -> None:
     rpc.refused(404, "refs/local")
     rpc.refused(405, "version", method="GET")
     rpc.refused(400, "version", encoding="xml")
+    same(rpc.raw("cat", "bafkqac3imvwgy3zao5xxe3de", encoding="xml"), b"hello world")
     rpc.refused(400, "cat")
     rpc.refused(400, "cat", "nonsense")
     rpc.refused(400, "cat", HELLO, offset=-1)
@@ -188,13 +188,14 @@ def access_rules(node: SwarmNode) -> None:
     Rpc(node, Host="other.example").refused(403, "version")
     Rpc(node, Authorization="Bearer weir_wrong").refused(401, "version")
     user = Rpc(node, Authorization="Bearer " + node.api.post("/api/v1/tokens", {"name": "user"})["token"])
-    for command in ("config/show", "repo/stat", "swarm/peers"):
+    for command in ("config/show", "repo/stat", "swarm/peers", "key/ls"):
         user.refused(403, command)
+    user.refused(403, "key/export", "blog")
     secret = node.api.upload("secret", {"": b"private bytes"})["cid"]
     same(Rpc(node).raw("cat", secret), b"private bytes")
     bait = user("dag/put", files={"": json.dumps({"x": {"/": secret}}).encode()})[0]["Cid"]["/"]
     for command, path in (("cat", secret), ("cat", bait + "/x"), ("dag/export", bait), ("pin/add", secret),
-                          ("pin/add", bait), ("pin/rm", HELLO)):
+                          ("pin/add", bait), ("pin/rm", HELLO), ("files/stat", "/ipfs/" + secret), ("files/stat", f"/ipfs/{bait}/x")):
         user.refused(500, command, path)
     same(user.raw("cat", HELLO), b"hello world")
     own = user("add", files={"own": b"the user's"})[0]["Hash"]
@@ -238,6 +239,8 @@ def peers_get_what_was_added(folder: pathlib.Path) -> None:
         [found] = b("routing/findpeer", peer["ID"])
         same((found["Type"], found["Responses"][0]["ID"]), (2, peer["ID"]))
         b.refused(400, "routing/findpeer", peer["ID"], offline=True)
+        name = a("name/publish", pinned, offline=True, allow_offline=True)[0]["Name"]
+        same(a("name/resolve", name, offline=True), [{"Path": "/ipfs/" + pinned}])
         b("swarm/peering/add", peer["Addresses"][0])
         same([each["ID"] for each in b("swarm/peering/ls")[0]["Peers"]], [peer["ID"]])
 

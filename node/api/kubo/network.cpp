@@ -2,7 +2,7 @@
 #include "actors/ipfs/swarm/requests.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/base64.hpp"
-#include "node/api/kubo/block_output.hpp"
+#include "node/api/kubo/command.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
@@ -111,17 +111,6 @@ result<std::uint32_t> seconds_of(const command& c, std::uint32_t absent, std::st
   return seconds ? static_cast<std::uint32_t>(std::llround(*seconds)) : absent;
 }
 
-/// Fails unless the block at the end of the argument's path can be read.
-task<nothing> require_block(const command& c) {
-  WEIR_AWAIT(const auto ids, resolve_arguments(c));
-  auto read = [id = ids.front()](caller_blocks& blocks) -> status {
-    WEIR_CHECK(blocks.get(id));
-    return {};
-  };
-  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out)->run(c.http, read));
-  co_return nothing{};
-}
-
 task<json::value> publish(const command& c) {
   routing::publish_name_request request{c.arguments[0], c.option("key", "k").value_or("self")};
   WEIR_CO_TRY(request.lifetime_s, seconds_of(c, request.lifetime_s, "lifetime", "t"));
@@ -132,9 +121,6 @@ task<json::value> publish(const command& c) {
       co_return fail(errc::invalid_argument, "The option `sequence` must not be negative.");
     request.sequence = static_cast<std::uint64_t>(sequence);
   }
-  WEIR_CO_TRY(const bool must_resolve, c.flag("resolve"));
-  if (must_resolve)
-    WEIR_AWAIT_CHECK(require_block(c));
   WEIR_AWAIT(const auto record, call(c.http, request));
   WEIR_CO_TRY(const auto name, c.encode_key(record.name));
   co_return json::object({{"Name", name}, {"Value", record.value}});

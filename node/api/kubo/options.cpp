@@ -19,20 +19,17 @@ constexpr row every_command{
     "",
     "arg timeout offline local L cid-base upgrade-cidv0-in-output stream-channels encoding=json "
     "enc=json api api-auth repo-dir config-file config debug D help h",
-    "encoding enc"};
+    "encoding=xml enc=xml"};
 /// Of the commands that announce in Kubo. Weir announces a public root and its files at once, in the background.
-constexpr row providing{"", "fast-provide-root fast-provide-dag fast-provide-wait=false", "fast-provide-wait"};
+constexpr row providing{"", "fast-provide-root=true fast-provide-dag=true fast-provide-wait=false"};
 constexpr std::array<std::string_view, 4> providing_commands{"add", "dag/import", "pin/add", "pin/update"};
 
 constexpr auto rows = std::to_array<row>({
     {"add",
      "recursive r dereference-args dereference-symlinks stdin-name hidden H ignore ignore-rules-path empty-dirs E "
-     "quiet "
-     "q quieter Q silent progress p only-hash n wrap-with-directory w pin pin-name to-files cid-version hash "
-     "raw-leaves "
-     "chunker s trickle t max-file-links max-directory-links max-hamt-fanout inline inline-limit nocopy fscache=false "
-     "preserve-mode preserve-mtime mode mtime mtime-nsecs",
-     "fscache"},
+     "quiet q quieter Q silent progress p only-hash n wrap-with-directory w pin pin-name to-files cid-version hash "
+     "raw-leaves chunker s trickle t max-file-links max-directory-links max-hamt-fanout inline inline-limit nocopy "
+     "fscache=false preserve-mode preserve-mtime mode mtime mtime-nsecs"},
     {"block/put", "cid-codec mhtype mhlen pin allow-big-block format f"},
     {"block/rm", "force f quiet q"},
     {"cat", "offset o length l progress p"},
@@ -42,7 +39,7 @@ constexpr auto rows = std::to_array<row>({
     {"dag/put", "store-codec input-codec pin hash allow-big-block"},
     {"dag/stat", "progress p"},
     {"files/stat", "format hash size with-local=false", "with-local"},
-    {"get", "output o archive a compress C progress p", "compression-level l"},
+    {"get", "output o archive a compress C compression-level l progress p"},
     {"id", "format f peerid-base"},
     {"key/export", "output o format f"},
     {"key/gen", "type=ed25519 t=ed25519 size=-1 s=-1 ipns-base", "type t size s"},
@@ -51,10 +48,9 @@ constexpr auto rows = std::to_array<row>({
     {"key/ls", "l ipns-base"},
     {"key/rm", "l ipns-base"},
     {"ls", "headers v resolve-type size stream s long l"},
-    {"name/publish",
-     "key k resolve lifetime t ttl sequence quieter Q ipns-base v1compat=true allow-offline=true allow-delegated=true",
-     "v1compat"},
-    {"name/put", "force=false f=false allow-offline=true allow-delegated=true quiet q", "force f"},
+    {"name/publish", "key k resolve=false lifetime t ttl sequence quieter Q ipns-base v1compat=true allow-offline=true "
+                     "allow-delegated=true"},
+    {"name/put", "force=false f=false allow-offline=true allow-delegated=true quiet q"},
     {"name/resolve", "recursive r nocache n stream s dht-timeout dhtt dht-record-count=16"},
     {"pin/add", "recursive r name n progress"},
     {"pin/ls", "type t quiet q name n stream s names"},

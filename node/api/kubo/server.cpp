@@ -134,20 +134,24 @@ bool allow_origin(command& c) {
 /// Refuses the options that the command cannot apply, and reports those that it ignores.
 status apply_option_rules(command& c, std::string_view name, std::string_view more_applied, listener_state& listener) {
   constexpr std::size_t max_logged = 64;
-  WEIR_TRY(const auto ignored, check_options(name, c.http.x->request().params, more_applied));
-  const auto names = join_with(ignored, ", ");
-  if (!names.empty())
-    c.extra_fields.add("Warning", "299 weir \"Ignored options: " + names + "\"");
-  if (!names.empty() && listener.logged.size() < max_logged && listener.logged.emplace(name, names).second)
-    spdlog::warn("Kubo's RPC: `{}` ignores these options: {}", name, names);
+  // Kubo sends a stream of bytes as it is, whatever the encoding.
+  const auto applied = std::string{more_applied} + (c.sends_bytes ? " encoding enc" : "");
+  WEIR_TRY(auto ignored, check_options(name, c.http.x->request().params, applied));
   if (const auto base = c.option("ipns-base"); base && base != "b58mh" && base != "v0")
     WEIR_CHECK(parse_base("ipns-base", *base)); // before the command has changed anything
   WEIR_TRY(const bool local, c.flag("local", false, "L"));
   WEIR_TRY(const bool offline, c.flag("offline", local && more_applied.empty())); // ipfs-cluster has another `local`
   const auto& node = *c.http.node;
-  if (offline && node.routing->parts.announces_names && (name.starts_with("name/") || name.starts_with("routing/")))
-    return fail(errc::invalid_argument, "This command uses the node's routing, so it does not support `offline`.");
   c.may_fetch = !offline && (node.ipfs->host || !node.options.fetch_gateways.empty());
+  if (offline && (name.starts_with("routing/find") || name == "routing/provide"))
+    return fail(errc::invalid_argument, "This command needs the network. Leave out the option `offline`.");
+  if (offline && node.routing->parts.announces_names && (name.starts_with("name/") || name.starts_with("routing/")))
+    ignored.emplace_back("offline");
+  const auto names = join_with(ignored, ", ");
+  if (!names.empty())
+    c.extra_fields.add("Warning", "299 weir \"Ignored options: " + names + "\"");
+  if (!names.empty() && listener.logged.size() < max_logged && listener.logged.emplace(name, names).second)
+    spdlog::warn("Kubo's RPC: `{}` ignores these options: {}", name, names);
   return {};
 }
 
@@ -214,13 +218,13 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
   WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, definition->allowed));
   WEIR_TRY(c.slot, take_slot(listener, c.http.who.owner));
   WEIR_TRY(c.encode, encoder_of(c));
+  c.sends_bytes = definition->sends_bytes;
   const bool is_replaced = std::ranges::count(overrides.commands, definition->name, &command_definition::name) > 0;
   if (!definition->name.empty()) // A daemon gets all the options of the commands that are passed to it.
     WEIR_CHECK(apply_option_rules(c, definition->name, is_replaced ? overrides.options : "", *listener));
   c.http.cancelled = [x = c.http.x] { return !x->open(); };
   c.http.balanced = is_balanced(request);
   c.http.has_waited_for_log = true; // in `with_cluster_sync`
-  c.sends_bytes = definition->sends_bytes;
   WEIR_CHECK(start_timeout(c, *definition));
   std::ranges::copy(request.params.all("arg"), std::back_inserter(c.arguments));
   const auto boundary = http::multipart_boundary(request.header("Content-Type").value_or(""));

@@ -19,6 +19,10 @@ TEST(private_key_pem, converts_an_ed25519_key_both_ways_and_refuses_others) {
   ASSERT_TRUE(key);
   EXPECT_TRUE(name_of_private_key(*key));
   EXPECT_EQ(private_key_to_pem(*key).value_or(""), pem);
+  std::string as_utf16 = "\xff\xfe"; // PowerShell's `>` saves it so.
+  for (const char c : pem)
+    as_utf16.append({c, '\0'});
+  EXPECT_EQ(private_key_from_pem(as_utf16).value_or({}), *key);
   const auto x25519 = as_pem("MC4CAQAwBQYDK2VuBCIEINTuctv5E1hK1bbY8fdp+K06/nwoy/HU++CXqI9EdVhC");
   for (const auto& text : {x25519, pem.substr(0, 60), std::string{}})
     EXPECT_EQ(private_key_from_pem(text).error().code, errc::invalid_argument);
