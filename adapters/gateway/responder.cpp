@@ -5,6 +5,7 @@
 #include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/redirects.hpp"
 #include "adapters/http/ranges.hpp"
+#include "messages/types/text.hpp"
 #include "storage/export/tar_stream.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/ipld/plain_codecs.hpp"
@@ -66,15 +67,19 @@ void responder::step_source::expect(std::span<const cid> ids) {
     current->expect(ids);
 }
 
+status responder::step_source::check_not_denied(const cid& id, std::string_view path) {
+  if (!is_denied || !is_denied(id, path))
+    return {};
+  failed = denied = true;
+  return denied_content(id);
+}
+
 status responder::step_source::read(const cid& id, bytes& out) {
   if (id == cached_id) {
     out.assign(cached.view.begin(), cached.view.end());
     return {};
   }
-  if (is_denied && is_denied(id, {})) {
-    failed = denied = true;
-    return denied_content(id);
-  }
+  WEIR_CHECK(check_not_denied(id, {}));
   const bool allowed = current != nullptr && (!filter || filter(id, *current));
   auto outcome = allowed ? current->get(id, out) : status{block_not_found(id)};
   failed = !outcome;
@@ -147,7 +152,7 @@ result<std::string> responder::read_redirects() {
     WEIR_TRY(const auto data, content.read(text.size(), content.size - text.size()));
     text += as_text(data.view);
   }
-  return text;
+  return decode_text(text);
 }
 
 result<response_plan> responder::plan_redirect(const error& missing) {
@@ -171,6 +176,7 @@ result<response_plan> responder::plan_redirect(const error& missing) {
   }
   const auto path = rule->target.substr(0, rule->target.find_first_of("?#"));
   target_.path = target_.site_path + http::percent_decode(path).value_or(path);
+  WEIR_CHECK(source_.check_not_denied(target_.root, target_.path));
   path_ = path_resolver{target_.root, target_.path};
   rewrite_status_ = rule->status;
   if (rewrite_status_ != 200) // an error page has no ranges and is never "not modified"
@@ -210,6 +216,7 @@ result<response_plan> responder::plan_folder() {
   if (!index && (source_.failed || index.error().code != errc::not_found))
     return index.error();
   if (index) {
+    WEIR_CHECK(source_.check_not_denied(target_.root, target_.path + "/index.html"));
     WEIR_TRY(const auto node, unixfs::stat_any(source_, index->id));
     if (node.unixfs && node.kind == unixfs::node_kind::file)
       return plan_file(index->id, index->name);

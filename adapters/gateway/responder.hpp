@@ -50,6 +50,8 @@ private:
   class step_source : public block_source {
   public:
     void expect(std::span<const cid> ids) override;
+    /// Fails, and sets `denied`, if the denylist has the block or the path below it.
+    status check_not_denied(const cid& id, std::string_view path);
 
     block_source* current = nullptr; ///< null: only identity blocks can be read
     block_filter filter;

@@ -278,8 +278,9 @@ http::handler guarded(bool any_host, http::handler routes, bool websites, subdom
       return;
     const bool is_website = websites && !website_of(r).empty();
     const bool is_content = is_website || r.raw_path.starts_with("/ipfs/") || r.raw_path.starts_with("/ipns/");
-    const auto allowed = http::check_guard(
-        {.hosts = {}, .any_host = any_host || is_website, .origins = {}, .same_origin = !is_content}, r);
+    const bool for_any_host = any_host || is_website || (is_content && subdomains);
+    const auto allowed =
+        http::check_guard({.hosts = {}, .any_host = for_any_host, .origins = {}, .same_origin = !is_content}, r);
     if (!allowed)
       return x->respond(http::response::problem(allowed.error()));
     if (is_content && r.verb == http::method::options)

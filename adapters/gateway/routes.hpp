@@ -21,7 +21,8 @@ subdomain_handler add_routes(http::router& routes, backend node, std::size_t max
 
 /// Wraps the listener's handler. Checks Host against DNS rebinding unless `any_host` is set, answers CORS preflights,
 /// and keeps other origins away from every route but those of `add_routes`, which check for themselves.
-/// With `websites`, requests for websites pass too. With `subdomains`, a client may use the listener as its HTTP proxy.
+/// With `websites`, requests for websites pass too. With `subdomains`, a client may use the listener as its HTTP proxy,
+/// and /ipfs and /ipns pass with any Host, so the backend's `authenticate` must check Host where it needs no token.
 http::handler guarded(bool any_host, http::handler routes, bool websites = false, subdomain_handler subdomains = {});
 
 } // namespace weir::gateway

@@ -1,10 +1,16 @@
 #include "adapters/ipfs/denylist.hpp"
 
 #include "adapters/http/url.hpp"
+#include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
+#include "storage/ipld/plain_codecs.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>
+#include <condition_variable>
+#include <filesystem>
+
+#include <sys/stat.h>
 
 namespace weir::ipfs {
 
@@ -18,11 +24,36 @@ std::string denied_path(std::string_view path) {
   return join_with(split_at(path, '/'), "/");
 }
 
+/// Hints and a comment may follow a rule. Any other word is probably the rest of a path, or a second rule.
+result<std::string_view> rule_in_line(std::string_view line) {
+  const auto rule = line.substr(0, line.find_first_of(" \t"));
+  const auto rest = trim_spaces(line.substr(rule.size()));
+  const auto next = rest.substr(0, rest.find_first_of(" \t"));
+  if (!next.empty() && !next.starts_with('#') && next.find_first_of(":=") == std::string_view::npos)
+    return fail(errc::invalid_argument,
+                "Only hints such as reason:abuse, or a comment after #, may follow a rule. Write one rule on each "
+                "line, and a space in a path as %20.",
+                std::string{next});
+  return rule;
+}
+
+/// Changes when the file is written or replaced. A pipe can be read only once, so it never changes.
+std::string denylist_version(const std::string& file) {
+  struct stat info {};
+  if (::stat(file.c_str(), &info) != 0)
+    return "missing";
+  if (!S_ISREG(info.st_mode))
+    return "pipe";
+  return fmt::format("{} {} {} {}", info.st_ino, info.st_size, info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
+}
+
 } // namespace
 
-result<denylist> denylist::load(const std::string& file) {
+result<denylist> denylist::load(const std::string& file, const std::stop_token& stop) {
   denylist list;
-  WEIR_CHECK(each_text_line(file, max_line, std::bind_front(&denylist::add_line, &list)));
+  WEIR_CHECK(each_text_line(file, max_line, [&](std::string_view line, std::size_t number) {
+    return stop.stop_requested() ? status{fail(errc::cancelled)} : list.add_line(line, number);
+  }));
   WEIR_CHECK(list.finish());
   return list;
 }
@@ -36,7 +67,8 @@ status denylist::add_line(std::string_view line, std::size_t number) {
   }
   if (line.empty() || line.starts_with('#'))
     return {};
-  const auto added = add_rule(line.substr(0, line.find_first_of(" \t"))); // Hints may follow the rule.
+  const auto rule = rule_in_line(line);
+  const auto added = rule ? add_rule(*rule) : rule.error();
   if (!added && (!may_be_in_header_ || line.starts_with('/') || line.starts_with('!')))
     return header_problem_.value_or(at_line(added.error(), number, "denylist"));
   if (!added && !header_problem_)
@@ -95,9 +127,49 @@ bool denylist::contains(const cid& block, std::string_view path) const {
     return std::ranges::binary_search(by_cid_,
                                       sha2_256(as_bytes(cid::v1(format, block.multihash()).text() + "/" + names)));
   };
-  const bool is_common = block.codec() == codec::raw || block.codec() == codec::dag_pb;
+  constexpr std::array common{codec::dag_pb, codec::raw, codec::dag_cbor, codec::dag_json, codec::cbor, codec::json};
   return !by_cid_.empty()
-         && (is_listed(codec::dag_pb) || is_listed(codec::raw) || (!is_common && is_listed(block.codec())));
+         && (std::ranges::any_of(common, is_listed)
+             || (std::ranges::count(common, block.codec()) == 0 && is_listed(block.codec())));
+}
+
+status watched_denylist::open(const std::string& file) {
+  file_ = file;
+  read_version_ = polled_version_ = denylist_version(file);
+  WEIR_TRY(auto rules, denylist::load(file));
+  rules_ = std::make_shared<const denylist>(std::move(rules));
+  return {};
+}
+
+void watched_denylist::watch() {
+  watcher_ = std::jthread{[this](const std::stop_token& stop) {
+    constexpr std::chrono::milliseconds interval{500};
+    std::mutex mutex;
+    std::condition_variable_any stopped;
+    std::unique_lock lock{mutex};
+    while (!stopped.wait_for(lock, stop, interval, [&stop] { return stop.stop_requested(); }))
+      if (const auto polled = poll(stop); !polled && !stop.stop_requested())
+        spdlog::error("cannot read the changed denylist, so its earlier rules stay: {}", to_string(polled.error()));
+  }};
+}
+
+status watched_denylist::poll(const std::stop_token& stop) {
+  const auto version = denylist_version(file_);
+  if (std::exchange(polled_version_, version) != version || std::exchange(read_version_, version) == version)
+    return {};
+  if (std::error_code ignored; std::filesystem::file_size(file_, ignored) == 0) // as a failed download leaves it
+    return fail(errc::malformed, "The file is empty. To remove all rules, leave a line that begins with #.", file_);
+  WEIR_TRY(auto rules, denylist::load(file_, stop));
+  if (denylist_version(file_) != version) // It was written meanwhile, and a later call reads it again.
+    return {};
+  spdlog::info("the denylist has changed, and has {} rules", rules.size());
+  rules_ = std::make_shared<const denylist>(std::move(rules));
+  return {};
+}
+
+bool watched_denylist::contains(const cid& block, std::string_view path) const {
+  const auto rules = rules_.load();
+  return rules && rules->contains(block, path);
 }
 
 } // namespace weir::ipfs

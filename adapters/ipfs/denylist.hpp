@@ -6,7 +6,9 @@
 // rule is kept as its double hash, in 32 bytes.
 #include "storage/hash/digest.hpp"
 
+#include <atomic>
 #include <optional>
+#include <thread>
 #include <vector>
 
 namespace weir::ipfs {
@@ -15,8 +17,8 @@ class denylist {
 public:
   static constexpr std::size_t max_rules = 4'000'000, max_line = 8 << 10, max_header_lines = 1000;
 
-  /// An error names the line of an invalid or unsupported rule.
-  static result<denylist> load(const std::string& file);
+  /// An error names the line of an invalid or unsupported rule. errc::cancelled after `stop`.
+  static result<denylist> load(const std::string& file, const std::stop_token& stop = {});
 
   /// Pass each line, and then call `finish`. The errors are those of `load`.
   status add_line(std::string_view line, std::size_t number);
@@ -33,6 +35,27 @@ private:
   std::vector<sha256_digest> by_multihash_, by_cid_; ///< sorted by `finish`
   bool may_be_in_header_ = true;
   std::optional<error> header_problem_; ///< of the first line that is no rule. It stands unless "---" follows.
+};
+
+/// The list in a file that the operator edits while the node runs. It is empty without a file.
+class watched_denylist {
+public:
+  /// Reads the file. The errors are those of `denylist::load`.
+  status open(const std::string& file);
+  /// Starts a thread that calls `poll` twice a second.
+  void watch();
+  /// Reads the file again if it has changed and was the same at the previous call, so that a file that is being written
+  /// is not read. After an error, which is returned once, the earlier rules stay in force. For one thread at a time.
+  status poll(const std::stop_token& stop = {});
+
+  /// As `denylist::contains`, for any thread.
+  bool contains(const cid& block, std::string_view path = {}) const;
+
+private:
+  std::string file_;
+  std::string read_version_, polled_version_; ///< of the file, at the last read and at the last `poll`
+  std::atomic<std::shared_ptr<const denylist>> rules_;
+  std::jthread watcher_;
 };
 
 } // namespace weir::ipfs

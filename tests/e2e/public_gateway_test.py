@@ -6,13 +6,15 @@ import random
 import ipld
 from gateway_test import expect
 from harness import check, run_tests, same_trees, weir
-from ipfs_test import NOWHERE, import_dag
+from ipfs_test import import_dag
 from routed_nodes import add, providers
 from routing_test import SITE, get, wait_until
 from swarm import swarm_node
 
 LARGE = random.Random(1).randbytes(5 << 20)
-FETCHING = ("--gateway-fetch", "--gateway-public", "--fetch-timeout", 2)
+FETCHING = ("--gateway-fetch", "--gateway-public")
+# For nodes whose fetches must fail. On a busy machine the others can fail too, so the tests repeat those.
+SHORT_TIMEOUT = ("--fetch-timeout", 1)
 AS_STRANGER = {"Origin": "https://page.example"}
 
 
@@ -33,10 +35,7 @@ def the_gateway_fetches_only_when_told_and_keeps_a_cache(folder: pathlib.Path) -
             expect(get(node.process, f"/ipfs/{root}/old/x.txt", Host="gw.test"), 301,
                    Location=f"http://{root}.ipfs.gw.test/old/x.txt")
             expect(get(node.process, "/old/x.txt", Host=f"{root}.ipfs.gw.test"), 302, Location="/docs/x.txt")
-            expect(get(node.process, f"/ipfs/{NOWHERE}"), 504)
-            received = node.traffic("blocksReceived")
-            expect(get(node.process, f"/ipfs/{root}/large", **AS_STRANGER), 200, LARGE)
-            check(node.traffic("blocksReceived") == received, "the file was fetched again")
+            expect(get(node.process, f"/ipfs/{root}/large", Cache_Control="only-if-cached", **AS_STRANGER), 200, LARGE)
             stored = node.api.get("/api/v1/store")
             check(stored["loose"]["blocks"] + stored["packed"]["blocks"] == 0, f"fetched blocks were stored: {stored}")
 
@@ -49,16 +48,28 @@ def the_fetching_gateway_gives_no_private_block(folder: pathlib.Path) -> None:
         gateway_id = node.id
         import_dag(node, folder / "own.car", [own])
     with (swarm_node(folder / "friend", "--allow-peers", gateway_id) as friend, swarm_node(folder / "stranger") as stranger,
-          swarm_node(folder / "gateway", *FETCHING, "--allow-peers", friend.id) as node):
+          swarm_node(folder / "gateway", *FETCHING, *SHORT_TIMEOUT, "--allow-peers", friend.id) as node):
         import_dag(friend, folder / "friend.car", [of_friend])
         (folder / "bait").write_bytes(bait[1])
         stranger("add", folder / "bait", "--public")
         for peer in (friend, stranger):
             node("swarm", "connect", peer.address)
-        expect(get(node.process, f"/ipfs/{ipld.text(bait[0])}?format=raw", **AS_STRANGER), 200, bait[1])
+        wait_until(node.process, "the public block is fetched",
+                   lambda: get(node.process, f"/ipfs/{ipld.text(bait[0])}?format=raw", **AS_STRANGER).body == bait[1])
         for path in (f"{ipld.text(bait[0])}/own", ipld.text(own[0]), ipld.text(of_friend[0])):
             expect(get(node.process, f"/ipfs/{path}", **AS_STRANGER), 504)
         expect(get(node.process, f"/ipfs/{ipld.text(own[0])}"), 200, own[1])
+
+
+def another_host_gets_only_public_data(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "node", "--gateway-public", "--gateway-domains", "gw.test", swarm=False) as node:
+        public, private = add(node.api, folder / "site", SITE, "--public"), add(node.api, folder / "secret", {"s": b"secret"})
+        expect(get(node.process, f"/ipfs/{public}/a.css", Host="other.test"), 200, SITE["a.css"])
+        for query in ("", "?format=raw"):
+            expect(get(node.process, f"/ipfs/{private}/s{query}"), 200, b"secret")
+            expect(get(node.process, f"/ipfs/{private}/s{query}", Host="other.test"), 403)
+            expect(get(node.process, f"/ipfs/{private}/s{query}", Host="gw.test", Cookie="a=b"), 403)
+            expect(get(node.process, f"/s{query}", Host=f"{private}.ipfs.gw.test"), 404)
 
 
 def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
@@ -67,7 +78,7 @@ def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
     listeners = [word for name in ("--api", "--gateway", "--pieces") for word in (name, "127.0.0.1:0")]
     weir(None, "node", "--data", folder / "node", *listeners, "--denylist", folder / "list", expect=1, json_lines=False)
     (folder / "list").write_text(f"/ipfs/{bad}\n")
-    with (swarm_node(folder / "peer", "--fetch-timeout", 2) as peer,
+    with (swarm_node(folder / "peer", *SHORT_TIMEOUT) as peer,
           swarm_node(folder / "node", "--denylist", folder / "list", "--bootstrap", peer.address) as node):
         root = add(node.api, folder / "files", {"bad": b"bad", "good": b"good"}, "--public")
         expect(get(node.process, f"/ipfs/{root}/bad"), 410)
@@ -76,15 +87,19 @@ def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
         wait_until(node.process, "the file is announced", lambda: providers(peer.api, good) == [node.id])
         node("routing", "provide", bad, expect=1)
         check(providers(peer.api, bad) == [], "the denied file was announced")
-        peer("pin", "add", good, "--fetch", "--wait")
+        wait_until(peer.process, "the other file is fetched",
+                   lambda: peer.ended(peer.api.post("/api/v1/fetches", {"cid": good}))["state"] == "done")
         peer("pin", "add", bad, "--fetch", "--wait", "--origin", node.address, expect=1)
         node("get", root, "-o", folder / "copy")
         check(same_trees(folder / "files", folder / "copy"), "the owner cannot read its data")
+        (folder / "list").write_text(f"{good}\n")
+        wait_until(node.process, "the new list is in force", lambda: get(node.process, f"/ipfs/{root}/good").status == 410)
+        expect(get(node.process, f"/ipfs/{root}/bad"), 200, b"bad")
 
 
 def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
-    with swarm_node(folder / "peer", "--fetch-timeout", 3) as impatient, swarm_node(folder / "reader") as reader, \
-            swarm_node(folder / "node", "--devnet", "--allow-peers", impatient.id) as node:
+    with swarm_node(folder / "peer", *SHORT_TIMEOUT) as allowed, swarm_node(folder / "reader") as reader, \
+            swarm_node(folder / "node", "--devnet", "--allow-peers", allowed.id) as node:
         public = add(node.api, folder / "public", {"large": LARGE, "small": b"small"}, "--public", "--copies", "2")
         private = add(node.api, folder / "private", {"secret": b"secret"}, "--copies", "2")
         node("bucket", "close", "global")
@@ -95,10 +110,11 @@ def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
         reader("add", f"/ipfs/{public}", "--origin", node.address)
         reader("get", public, "-o", folder / "copy")
         check(same_trees(folder / "public", folder / "copy"), "other files arrived")
-        impatient("pin", "add", private, "--fetch", "--wait", "--origin", node.address, expect=1)
+        allowed("pin", "add", private, "--fetch", "--wait", "--origin", node.address, expect=1)
         check(not any(content["local"] for content in node.api.everything("/api/v1/contents")), "a content was restored")
 
 
 if __name__ == "__main__":
     run_tests([the_gateway_fetches_only_when_told_and_keeps_a_cache, the_fetching_gateway_gives_no_private_block,
-               a_denied_cid_is_neither_served_nor_announced, peers_get_offloaded_blocks_if_they_are_public])
+               another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced,
+               peers_get_offloaded_blocks_if_they_are_public])

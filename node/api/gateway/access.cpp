@@ -3,6 +3,7 @@
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/retrieval/block_search.hpp"
+#include "adapters/http/guard.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/contents/kept.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
@@ -73,6 +74,8 @@ private:
 
 void add_access_hooks(gateway::backend& backend, services& node, const access_rules& rules) {
   backend.authenticate = [&node, rules](const http::request& r) -> result<gateway::client> {
+    // Against DNS rebinding. A request with another Host can still read public data.
+    WEIR_CHECK(http::check_guard({.hosts = {}, .any_host = rules.need_token, .origins = {}, .same_origin = false}, r));
     WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
     return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
   };

@@ -122,7 +122,8 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   WEIR_TRY(const auto allowed, parse_each<libp2p::peer_id>(options.allow_peers));
   self->allowed_.insert(allowed.begin(), allowed.end());
   if (!options.denylist.empty()) {
-    WEIR_TRY(self->denied, ipfs::denylist::load(options.denylist));
+    WEIR_CHECK(self->denied.open(options.denylist));
+    self->denied.watch();
   }
   auto bootstrap = options.bootstrap;
   self->public_network = std::erase(bootstrap, "public") > 0;

@@ -74,7 +74,7 @@ struct ipfs_services final : ipfs::swarm_host {
   bool share_all = false;
   std::shared_ptr<block_store> blocks;
   std::unique_ptr<public_blocks> published;
-  ipfs::denylist denied;
+  ipfs::watched_denylist denied;
   std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null without a host or with --auto-retrieve-rate 0
   std::shared_ptr<ipfs::network_fetcher> fetcher;
   /// For --gateway-fetch, and otherwise null. It asks no peer that gets private blocks, because such a peer may give

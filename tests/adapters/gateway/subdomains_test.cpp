@@ -94,7 +94,9 @@ struct site_gateway : test::server_fixture {
       return [this](const auto& step, const auto& done) { done(step(stored)); };
     };
     node.is_public = [this](const cid& root) { return public_roots.contains(root); };
-    node.is_denied = [this](const cid& id, std::string_view path) { return id == denied || path.ends_with("banned"); };
+    node.is_denied = [this](const cid& id, std::string_view path) {
+      return id == denied || path.ends_with(denied_name);
+    };
     node.resolve_name = [](const std::string&, const auto& done) { done(fail(errc::not_found)); };
     node.websites = true;
     node.domains = {"gw.example"};
@@ -135,6 +137,7 @@ struct site_gateway : test::server_fixture {
   memory_blocks stored, network, nothing_cached;
   std::set<cid> public_roots;
   cid denied;
+  std::string denied_name = "banned";
   backend node;
 };
 
@@ -182,6 +185,20 @@ TEST_F(site_gateway, a_denied_block_or_path_is_gone_for_every_client) {
                               get("/ipfs/" + site.text() + "?format=tar")})
     EXPECT_THAT(talk(request), testing::StartsWith("HTTP/1.1 410")) << request;
   EXPECT_EQ(body_of(talk(at(site, "/good"))), "good");
+}
+
+TEST_F(site_gateway, a_denied_page_is_not_served_as_an_index_or_through_a_rewrite) {
+  const auto site = put_site({{"_redirects", "/app /index.html 200"}, {"index.html", "bad"}});
+  denied_name = "index.html";
+  start();
+  for (const auto* path : {"/index.html", "/", "/app"})
+    EXPECT_THAT(talk(at(site, path)), testing::StartsWith("HTTP/1.1 410")) << path;
+}
+
+TEST_F(site_gateway, reads_redirects_that_begin_with_a_byte_order_mark) {
+  const auto site = put_site({{"_redirects", "\xef\xbb\xbf/old /new\r\n"}});
+  start();
+  EXPECT_THAT(talk(at(site, "/old")), testing::HasSubstr("Location: /new\r\n"));
 }
 
 TEST_F(site_gateway, fetches_what_the_client_may_not_read_here) {

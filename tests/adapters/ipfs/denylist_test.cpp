@@ -2,8 +2,11 @@
 
 #include "messages/types/text.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "tests/support/temp_dir.hpp"
 
 #include <gmock/gmock.h>
+
+#include <fstream>
 
 namespace weir::ipfs {
 namespace {
@@ -19,7 +22,7 @@ result<denylist> denylist_of(const std::string& text) {
 
 TEST(denylist, names_a_block_under_every_codec_and_a_path_exactly) {
   const auto id = [](std::string_view text) { return *cid_of({}, as_bytes(text)); };
-  const auto list = denylist_of("version: 1\nname: a list\n---\n# a comment\n\n" + id("a").text() + "\n/ipfs/"
+  const auto list = denylist_of("version: 1\nname: a list\n---\n# a comment\n\n" + id("a").text() + " # why\n/ipfs/"
                                 + id("b").text() + "/* reason:none\n/ipfs/" + id("c").text() + "/x/y%20z/");
   ASSERT_TRUE(list) << to_string(list.error());
   EXPECT_TRUE(list->contains(cid::v0(id("a").digest())));
@@ -44,14 +47,47 @@ TEST(denylist, reads_both_kinds_of_double_hashes) {
   EXPECT_FALSE(list->contains(legacy, "other"));
 }
 
+TEST(denylist, a_legacy_hash_of_a_cbor_block_also_denies_its_raw_bytes) {
+  const auto block = *cid_of({.codec = codec::dag_cbor}, as_bytes("a"));
+  const auto list = denylist_of("//" + to_hex(sha2_256(as_bytes(block.text() + "/"))));
+  ASSERT_TRUE(list);
+  EXPECT_TRUE(list->contains(cid::v1(codec::raw, block.multihash())));
+}
+
 TEST(denylist, a_rule_that_would_have_no_effect_is_an_error_with_its_line) {
-  for (const std::string rule : {"nonsense", "/ipns/a.example", "!/ipfs/bafkqaaa", "/ipfs/bafkqaaa/a*", "//1234",
-                                 "//gW813G35CnLsy7gRYYHuf63hrz71U1xoLFDVeV7actx6oX"}) {
+  for (const std::string rule :
+       {"nonsense", "/ipns/a.example", "!/ipfs/bafkqaaa", "/ipfs/bafkqaaa/a*", "//1234", "/ipfs/bafkqaaa/my file",
+        "bafkqaaa bafkqaaa", "//gW813G35CnLsy7gRYYHuf63hrz71U1xoLFDVeV7actx6oX"}) {
     const auto list = denylist_of("bafkqaaa\n" + rule);
     ASSERT_FALSE(list) << rule;
     EXPECT_THAT(list.error().message, testing::StartsWith("Line 2"));
   }
   EXPECT_FALSE(denylist_of("name: a\n---\nname: b\n---"));
+}
+
+TEST(watched_denylist, follows_its_file_and_keeps_the_rules_while_that_is_invalid_or_missing) {
+  const auto first = *cid_of({}, as_bytes("a")), second = *cid_of({}, as_bytes("b"));
+  const test::temp_dir folder;
+  const auto file = folder / "list";
+  std::ofstream{file} << first.text();
+  watched_denylist list;
+  ASSERT_TRUE(list.open(file));
+
+  std::ofstream{file} << "/ipfs/" << second.text();
+  EXPECT_TRUE(list.poll());
+  EXPECT_TRUE(list.contains(first)) << "the file may still be being written";
+  EXPECT_TRUE(list.poll());
+  EXPECT_FALSE(list.contains(first));
+
+  for (const auto* invalid : {"nonsense", ""}) {
+    std::ofstream{file} << invalid;
+    for (const bool succeeds : {true, false, true})
+      EXPECT_EQ(list.poll().ok(), succeeds);
+  }
+  std::filesystem::remove(file);
+  for (const bool succeeds : {true, false, true})
+    EXPECT_EQ(list.poll().ok(), succeeds);
+  EXPECT_TRUE(list.contains(second));
 }
 
 } // namespace
