@@ -170,7 +170,7 @@ def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--peers", type=int, default=30)
-    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--size", type=int, default=100, help="MiB of the large file")
     parser.add_argument("--roots", type=int, default=100_000)
     parser.add_argument("--json", action="store_true")
