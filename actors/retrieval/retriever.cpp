@@ -162,14 +162,13 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
                                std::to_string(wanted.length), std::to_string(max_chunk))));
     return answer;
   }
-  auto data = std::make_shared<bytes>();
+  auto data = std::make_shared<chunk>(std::make_shared<const bytes>());
   auto take = [read = *r, wanted, data]() -> status {
-    data->clear();
     if (read->entry.type == directory_entry::kind::symlink || !read->entry.unixfs) {
       WEIR_TRY(auto all, bytes_of_block(*read->source, read->entry));
       auto rest = bytes_view{all}.subspan(std::min<std::size_t>(wanted.offset, all.size()));
       auto part = rest.first(std::min<std::size_t>(wanted.length, rest.size()));
-      data->assign(part.begin(), part.end());
+      *data = std::make_shared<const bytes>(part.begin(), part.end());
       return {};
     }
     if (wanted.offset >= read->entry.size)
@@ -177,15 +176,13 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
     if (!read->file) {
       WEIR_TRY(read->file, unixfs::file_reader::open(*read->source, read->entry.cid));
     }
-    return read->file->read(wanted.offset, wanted.length, [&](bytes_view part) {
-      data->insert(data->end(), part.begin(), part.end());
-      return status{};
-    });
+    WEIR_TRY(*data, read->file->read(wanted.offset, wanted.length));
+    return {};
   };
   with_blocks(*r, take, [answer, data, read = *r](const status& s) mutable {
     if (!s) // the download is over, whether or not the caller closes the read
       read->source->end_leases();
-    s ? answer.deliver(chunk{data}) : answer.deliver(to_caf(s.error()));
+    s ? answer.deliver(*data) : answer.deliver(to_caf(s.error()));
   });
   return answer;
 }

@@ -33,9 +33,13 @@ bool block_prefetcher::take(const cid& id, bytes& out) {
     if (found->at == stage::loaded) {
       const bool verified = !found->block.empty();
       if (verified)
-        out = std::move(found->block);
+        out.swap(found->block);
+      if (!found->block.empty() && spare_.size() + entries_.size() <= max_blocks)
+        spare_.push_back(std::move(found->block));
       entries_.erase(found);
       empty_ = entries_.empty();
+      if (entries_.empty())
+        spare_.clear();
       return verified;
     }
     if (!load_group(lock))
@@ -54,8 +58,12 @@ bool block_prefetcher::load_group(std::unique_lock<std::mutex>& lock) {
     }
   if (group.empty())
     return false;
-  lock.unlock();
   std::vector<bytes> blocks(ids.size());
+  for (std::size_t i = 0; i < blocks.size() && !spare_.empty(); ++i) {
+    blocks[i] = std::move(spare_.back());
+    spare_.pop_back();
+  }
+  lock.unlock();
   load_(ids, blocks);
   lock.lock();
   for (std::size_t i = 0; i < group.size(); ++i) {

@@ -18,13 +18,14 @@ class block_prefetcher {
 public:
   static constexpr std::size_t max_blocks = 48;
 
-  /// Sets each block that it has verified, and leaves the others empty.
+  /// Sets each block that it has verified, and must empty the others: the buffers may hold earlier blocks.
   using loader = std::function<void(std::span<const cid> ids, std::span<bytes> blocks)>;
 
   block_prefetcher(loader load, std::size_t group_size) : load_{std::move(load)}, group_size_{group_size} {}
 
   void expect(std::span<const cid> ids);
-  /// Removes the block from the queue. False if it was not announced or was not loaded.
+  /// Removes the block from the queue. False if it was not announced or was not loaded. Keeps the previous buffer
+  /// of `out` for another block, while any is queued.
   bool take(const cid& id, bytes& out);
 
 private:
@@ -44,6 +45,7 @@ private:
   std::mutex mutex_;
   std::condition_variable loaded_;
   std::list<entry> entries_;
+  std::vector<bytes> spare_; ///< buffers to load into; a new one would have to be zeroed first
   bool helping_ = false;
   std::future<void> helper_; ///< the last member, so that its thread ends before the others are destroyed
 };

@@ -3,11 +3,33 @@
 #include "storage/ipld/dag_pb.hpp"
 
 #include <algorithm>
+#include <mutex>
+#include <utility>
 
 namespace weir::unixfs {
 
+/// The buffer of a leaf that is no longer used. The next block is read into it, because a new buffer would have to be
+/// zeroed first. A leaf may be released on any thread.
+struct file_reader::spare_buffer {
+  static constexpr std::size_t min_size = 64 << 10;
+
+  bytes exchange(bytes replacement) {
+    const std::lock_guard lock{mutex};
+    return std::exchange(buffer, std::move(replacement));
+  }
+
+  std::mutex mutex;
+  bytes buffer;
+};
+
 /// A file node or a leaf, checked in itself.
 struct file_reader::node {
+  ~node() {
+    if (const auto spare = return_to.lock())
+      spare->exchange(std::move(content));
+  }
+
+  std::weak_ptr<spare_buffer> return_to;
   bytes content; ///< comes before the children
   std::vector<cid> children;
   std::vector<std::uint64_t> sizes; ///< of the children
@@ -43,11 +65,16 @@ const attributes& file_reader::attr() const {
 }
 
 result<std::shared_ptr<const file_reader::node>> file_reader::load(const cid& id) {
+  if (spare_ && block_.empty())
+    block_ = spare_->exchange({});
   WEIR_CHECK(source_.get(id, block_));
   auto n = std::make_shared<node>();
   if (id.codec() == codec::raw) {
     n->size = block_.size();
-    n->content = std::move(block_);
+    n->content = std::exchange(block_, {});
+    if (!spare_ && n->size >= spare_buffer::min_size)
+      spare_ = std::make_shared<spare_buffer>();
+    n->return_to = spare_;
     return std::shared_ptr<const node>{n};
   }
   if (id.codec() != codec::dag_pb)
@@ -157,6 +184,25 @@ status file_reader::read(std::uint64_t offset, std::uint64_t length, const std::
     length -= part.size();
   }
   return {};
+}
+
+result<std::shared_ptr<const bytes>> file_reader::read(std::uint64_t offset, std::uint32_t length) {
+  if (offset != position_)
+    WEIR_CHECK(seek(offset));
+  if (length > 0)
+    WEIR_CHECK(to_next_leaf());
+  if (leaf_.size() == length && leaf_owner_->content.size() == length) {
+    leaf_ = {};
+    position_ += length;
+    return std::shared_ptr<const bytes>{leaf_owner_, &leaf_owner_->content};
+  }
+  auto copy = std::make_shared<bytes>();
+  copy->reserve(std::min<std::uint64_t>(length, size() - offset));
+  WEIR_CHECK(read(offset, length, [&copy](bytes_view part) {
+    copy->insert(copy->end(), part.begin(), part.end());
+    return status{};
+  }));
+  return std::shared_ptr<const bytes>{std::move(copy)};
 }
 
 status read_file(block_source& source, const cid& root, std::uint64_t offset, std::uint64_t length,

@@ -1,6 +1,6 @@
 #pragma once
 // Reads a UnixFS file out of any source of blocks, from any offset on, leaf by
-// leaf. Memory: one leaf, and the nodes from the root down.
+// leaf. Memory: one leaf, one spare buffer, and the nodes from the root down.
 //
 // The DAG may be anyone's, so nothing in it is believed: a child must have
 // just the size that its parent says, depth is limited, and empty children are
@@ -38,9 +38,12 @@ public:
   /// `length` bytes from `offset` on, less when the file ends before. Stops at the first error of `sink`. Going on
   /// where the last one ended reads no block twice. After an error it can be called again.
   status read(std::uint64_t offset, std::uint64_t length, const std::function<status(bytes_view)>& sink);
+  /// The same bytes in one buffer. A range that is exactly one leaf shares the leaf's buffer instead of copying it.
+  result<std::shared_ptr<const bytes>> read(std::uint64_t offset, std::uint32_t length);
 
 private:
   struct node;
+  struct spare_buffer;
   struct level {
     std::shared_ptr<const node> parent;
     std::size_t next_child = 0;
@@ -60,7 +63,8 @@ private:
   std::shared_ptr<const node> leaf_owner_;
   std::uint64_t skip_ = 0; ///< bytes to pass over before the next one
   std::uint64_t position_ = 0;
-  std::size_t in_a_row_ = 0; ///< blocks that were read since the last seek
+  std::size_t in_a_row_ = 0;            ///< blocks that were read since the last seek
+  std::shared_ptr<spare_buffer> spare_; ///< null until the first large leaf
 };
 
 /// `file_reader::read`, once.

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """A node whose only copy of some data is damaged or gone."""
+import contextlib
 import random
 import shutil
 
 from cluster_fixture import Cluster, eventually
 from harness import check, run_tests, weir, write_tree
 from model_site import Site
+from s3_client import S3
 
 DATA = random.Random(1).randbytes(100_000)
 
@@ -29,6 +31,22 @@ def an_upload_replaces_a_damaged_block_that_this_process_wrote(folder):
         site.s3("PUT", "/bucket/second", DATA).expect(200)
         for name in ("first", "second"):
             check(site.s3("GET", f"/bucket/{name}").expect(200).body == DATA, f"{name} differs")
+
+
+def a_download_ends_before_a_damaged_block(folder):
+    """The block is so far in that it is prefetched into a buffer that an earlier block has used."""
+    data, damaged_at = random.Random(2).randbytes(32 << 20), 29 << 20
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        site.s3("PUT", "/bucket/large", data).expect(200)
+        check(site.flip_bit(data[damaged_at:]), "the bytes are not on the disk")
+        s3, received = S3(site.addresses["s3"], site.s3_key["accessKey"], site.s3_key["secretKey"]), bytearray()
+        with contextlib.closing(s3.connection), contextlib.suppress(ConnectionResetError):
+            s3.connection.request("GET", s3.presign("GET", "/bucket/large"))
+            response = s3.connection.getresponse()
+            while part := response.read1(1 << 20):
+                received += part
+        check(0 < len(received) <= damaged_at and data.startswith(received), f"{len(received)} bytes came, or wrong ones")
 
 
 def the_check_passes_once_a_lost_content_is_removed(folder):
@@ -84,4 +102,5 @@ def sync_and_a_folder_job_store_lost_files_again(folder):
 
 if __name__ == "__main__":
     run_tests([an_upload_replaces_a_damaged_block_that_this_process_wrote, the_check_passes_once_a_lost_content_is_removed,
-               a_content_in_a_damaged_piece_without_deals_is_lost, sync_and_a_folder_job_store_lost_files_again])
+               a_content_in_a_damaged_piece_without_deals_is_lost, sync_and_a_folder_job_store_lost_files_again,
+               a_download_ends_before_a_damaged_block])

@@ -119,24 +119,26 @@ http::headers object_headers(const s3_call& c, const collections::found_version&
   return fields;
 }
 
-/// The head goes out with the first bytes, so that an error before them has its own status.
+/// The head goes out with the first bytes, so that an error before them has its own status. The next piece is read
+/// while the previous one is being sent, so a response holds at most two.
 task<nothing> send_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
                          http::head head) {
+  bool has_room = true;
   for (object_reader reader{c, entry, offset, length}; c.x->open();) {
     WEIR_AWAIT(auto piece, reader.next());
+    if (!has_room && c.x->open())
+      WEIR_AWAIT_CHECK(response_drained(c.x));
     if (!c.x->begun() && reader.at_end()) {
       c.x->respond({head.status, std::move(head.fields), std::move(piece)});
       break;
     }
     if (!c.x->begun())
       c.x->begin(head);
-    const bool has_room = c.x->write(std::move(piece));
+    has_room = c.x->write(std::move(piece));
     if (reader.at_end()) {
       c.x->end();
       break;
     }
-    if (!has_room)
-      WEIR_AWAIT_CHECK(response_drained(c.x));
   }
   co_return nothing{};
 }

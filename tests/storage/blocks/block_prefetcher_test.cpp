@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 namespace weir {
 namespace {
 
@@ -18,8 +20,7 @@ struct prefetching : testing::Test {
   block_prefetcher prefetcher{[this](std::span<const cid> ids, std::span<bytes> blocks) {
                                 loads += static_cast<int>(ids.size());
                                 for (std::size_t i = 0; i < ids.size(); ++i)
-                                  if (ids[i] != damaged)
-                                    blocks[i] = to_bytes(ids[i].digest());
+                                  blocks[i] = ids[i] == damaged ? bytes{} : to_bytes(ids[i].digest());
                               },
                               2};
   bytes block;

@@ -198,5 +198,26 @@ TEST_F(damaged_packs, a_damaged_block_that_was_expected_is_not_given) {
   EXPECT_EQ(*store->get(id_of(5)), block(5));
 }
 
+TEST_F(damaged_packs, a_reused_buffer_never_stands_in_for_a_block_that_was_not_loaded) {
+  auto a = car("a.car", 0, 40);
+  ASSERT_TRUE(store->add_pack(a));
+  damage(a, 21);
+  ASSERT_TRUE(serves(22)) << "it is verified now, so the prefetcher skips it";
+  std::vector<cid> first;
+  for (int i = 0; i < 16; ++i)
+    first.push_back(id_of(i));
+  store->expect(first);
+  bytes buffer;
+  for (int i = 0; i < 15; ++i) { // the last one stays queued, so the prefetcher keeps the buffers
+    ASSERT_TRUE(store->get(id_of(i), buffer));
+    EXPECT_EQ(buffer, block(i));
+  }
+  store->expect(std::vector{id_of(20), id_of(21), id_of(22), id_of(99)});
+  EXPECT_EQ(*store->get(id_of(20)), block(20));
+  EXPECT_EQ(store->get(id_of(21)).error().code, errc::corrupt);
+  EXPECT_EQ(*store->get(id_of(22)), block(22));
+  EXPECT_EQ(store->get(id_of(99)).error().code, errc::not_found);
+}
+
 } // namespace
 } // namespace weir

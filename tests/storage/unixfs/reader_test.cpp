@@ -68,6 +68,44 @@ TEST(file_reader, any_range_of_any_shape) {
       }
 }
 
+TEST(file_reader, any_range_in_one_buffer) {
+  std::mt19937 random{11};
+  for (bool raw : {true, false}) {
+    memory_blocks blocks;
+    const auto data = random_bytes(2550, 1);
+    const auto file = import(blocks, data, small(dag_layout::balanced, raw));
+    const auto reader = *file_reader::open(blocks, file.id);
+    for (int i = 0; i < 500; ++i) { // half leaves, whole leaves and several
+      const auto offset = i % 2 == 0 ? random() % 52 * 50 : reader->position();
+      const auto length = static_cast<std::uint32_t>(random() % 5 * 50);
+      const auto rest = bytes_view{data}.subspan(offset);
+      EXPECT_EQ(**reader->read(offset, length), to_bytes(rest.first(std::min<std::size_t>(length, rest.size()))));
+    }
+    EXPECT_EQ(reader->read(data.size() + 1, 1).error().code, errc::invalid_range);
+  }
+}
+
+TEST(file_reader, shares_a_whole_leaf_and_reuses_its_buffer_only_after_release) {
+  constexpr std::size_t leaf = 64 << 10;
+  auto shape = unixfs_v1_2025();
+  shape.chunks = chunking::fixed(leaf);
+  memory_blocks blocks;
+  const auto data = random_bytes(8 * leaf, 3);
+  auto reader = *file_reader::open(blocks, import(blocks, data, shape).id);
+  const auto expected = [&data](std::size_t i) { return to_bytes(bytes_view{data}.subspan(i * leaf, leaf)); };
+  const auto held = *reader->read(0, leaf);
+  EXPECT_FALSE(held.owner_before(reader->leaf_owner()) || reader->leaf_owner().owner_before(held));
+  std::vector<const std::uint8_t*> buffers;
+  for (std::size_t i = 1; i < 8; ++i) {
+    const auto part = *reader->read(i * leaf, leaf);
+    EXPECT_EQ(*part, expected(i));
+    buffers.push_back(part->data());
+  }
+  EXPECT_EQ(buffers[6], buffers[4]);
+  reader.reset();
+  EXPECT_EQ(*held, expected(0));
+}
+
 /// Counts what is read, to see that a range reads no more than it must.
 class counting : public block_source {
 public:
