@@ -64,6 +64,7 @@ struct router::core {
   }
 
   result<dht_source*> add_dht(libp2p::kademlia_options settings) {
+    settings.on_record_error = [](const error& why) { spdlog::warn("routing: {}", to_string(why)); };
     auto dht = std::make_unique<dht_source>(thread, [this] {
       std::erase_if(listeners, [](const caf::weak_actor_ptr& listener) { return !listener.lock(); });
       for (const auto& listener : listeners)

@@ -1,11 +1,12 @@
 // What the DHT specification requires of a server. Loopback stands in for the internet.
 #include "adapters/libp2p/routing/dht_addresses.hpp"
-#include "adapters/libp2p/routing/dht_message.hpp"
+#include "adapters/libp2p/routing/dht_node.hpp"
 #include "adapters/libp2p/routing/ipns.hpp"
 #include "adapters/libp2p/routing/record_database.hpp"
 #include "adapters/libp2p/routing/routing_table.hpp"
 #include "tests/libp2p/support.hpp"
 
+#include <atomic>
 #include <fstream>
 
 namespace weir::libp2p::test {
@@ -218,6 +219,36 @@ TEST(dht_server, keeps_records_with_addresses_that_it_cannot_read_across_a_resta
   EXPECT_EQ(ask_server(*client, restarted, {dht_kind::get_value, name}).value, name_record(1));
 }
 
+TEST(dht_server, gives_blocking_access_to_its_records) {
+  const auto own = start_host(1);
+  const auto name = ipns::routing_key(identity_of(30).id());
+  own->event_loop().run([&] {
+    dht_node node{*own, wan_server_options()};
+    EXPECT_TRUE(node.store_provider(bytes(34), {identity_of(2).id(), {address_of("/ip4/44.0.0.1/tcp/1")}}));
+    EXPECT_EQ(node.stored_providers(bytes(34)).at(0).addresses, std::vector{address_of("/ip4/44.0.0.1/tcp/1")});
+    EXPECT_TRUE(node.store_value(name, identity_of(2).id(), name_record(2)));
+    EXPECT_EQ(code_of(node.store_value(name, identity_of(2).id(), name_record(1))), errc::conflict);
+    EXPECT_EQ(node.stored_value(name), name_record(2));
+    EXPECT_TRUE(must(node.supersedes(name, name_record(3), name_record(2))));
+  });
+}
+
+TEST(dht_server, reports_a_folder_that_it_cannot_use_and_refuses_provider_records) {
+  const scratch_folder folder;
+  std::ofstream{folder.path} << "not a folder";
+  auto options = wan_server_options();
+  options.folder = folder.path;
+  std::atomic<int> reports = 0;
+  options.on_record_error = [&reports](const error&) { ++reports; };
+  const wan_server server{1, options}, provider{2};
+  must(dial(*provider.node, server.node->info()));
+  ASSERT_TRUE(becomes_true([&] { return provider.lists(server.id()); }));
+  const auto refused = await<std::size_t>([&](auto done) { provider.dht->provide(cid::v0(bytes(32)), done); });
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().message, "No DHT peer accepted the provider record.");
+  EXPECT_EQ(reports, 1);
+}
+
 TEST(dht_lookup, sends_the_newest_name_record_to_the_peers_that_lack_it) {
   const wan_server current{1}, outdated{2}, empty{3};
   auto options = wan_server_options();
@@ -240,7 +271,8 @@ struct dht_record_database : testing::Test {
   void reopen(std::size_t max_records, std::size_t max_senders = 100) {
     records.reset();
     records.emplace(folder.path,
-                    record_database::limits{max_records * record_cost, 2, std::chrono::hours{1}, max_senders});
+                    record_database::limits{max_records * record_cost, 2, std::chrono::hours{1}, max_senders},
+                    [this](const error& why) { reported.push_back(why.message); });
   }
   void put(std::uint8_t key, std::uint8_t sender) {
     must(records->put({key}, identity_of(sender).id(), bytes(100, sender), now));
@@ -254,6 +286,7 @@ struct dht_record_database : testing::Test {
   }
 
   scratch_folder folder;
+  std::vector<std::string> reported;
   std::optional<record_database> records;
   ipns::time_point now = server_time;
 };
@@ -301,12 +334,16 @@ TEST_F(dht_record_database, starts_empty_after_damage_and_recovers_from_an_error
   reopen(100);
   put(2, 2);
   EXPECT_EQ(senders_of(1) + senders_of(2), "2");
+  ASSERT_EQ(reported.size(), 1U);
+  EXPECT_NE(reported.back().find("discarded"), std::string::npos);
 
   records.reset();
   std::filesystem::remove_all(folder.path);
   std::ofstream{folder.path} << "not a folder";
   reopen(100);
   EXPECT_EQ(code_of(records->put({1}, identity_of(1).id(), {}, now)), errc::io);
+  EXPECT_EQ(code_of(records->put({1}, identity_of(1).id(), {}, now)), errc::io);
+  EXPECT_EQ(reported.size(), 2U) << "an error is reported once a minute";
   std::filesystem::remove(folder.path);
   now += std::chrono::minutes{1};
   put(3, 3);

@@ -240,9 +240,8 @@ void dht_node::look_up_value(const bytes& key, std::optional<bytes> held, bool n
   how.on_response = [this, key, found](const peer_id& peer, const dht_message& response) {
     if (!response.value)
       return;
-    const auto is_newer = response.value == found->best
-                              ? result<bool>{false}
-                              : supersedes(key, *response.value, found->best, options.clock());
+    const auto is_newer =
+        response.value == found->best ? result<bool>{false} : supersedes(key, *response.value, found->best);
     found->answers += is_newer.ok() ? 1 : 0;
     if (is_newer.value_or(false)) {
       found->best = response.value;
@@ -277,9 +276,12 @@ void dht_node::store_at(const std::vector<peer_info>& peers, const dht_message& 
     std::size_t pending, accepted;
     handler<std::size_t> done;
   };
+  const bool is_provider_record = message.type == dht_message::kind::add_provider;
+  const auto* const refusal = is_provider_record ? "No DHT peer accepted the provider record."
+                                                 : "No DHT peer accepted the record. A peer may hold a newer one.";
   auto tally = std::make_shared<counts>(counts{peers.size(), 0, std::move(done)});
   for (const auto& peer : peers) {
-    const auto count = [node = weak_from_this(), id = peer.id, tally](const auto& response) {
+    const auto count = [node = weak_from_this(), id = peer.id, tally, refusal](const auto& response) {
       if (const auto self = node.lock(); self && !response)
         self->remove_from_regions(id);
       tally->accepted += response ? 1 : 0;
@@ -288,9 +290,9 @@ void dht_node::store_at(const std::vector<peer_info>& peers, const dht_message& 
       if (tally->accepted > 0)
         tally->done(tally->accepted);
       else
-        tally->done(fail(errc::unreachable, "No DHT peer accepted the record. A peer may hold a newer one."));
+        tally->done(fail(errc::unreachable, refusal));
     };
-    if (message.type == dht_message::kind::add_provider)
+    if (is_provider_record)
       send_provider_record(peer, message, count);
     else
       request(peer, message, count);

@@ -16,7 +16,8 @@ std::unique_ptr<record_storage> open_record_storage(const kademlia_options& opti
     return std::make_unique<record_cache>(
         record_cache::limits{options.max_record_bytes, options.max_record_bytes, per_key, options.record_lifetime});
   return std::make_unique<record_database>(options.folder / name,
-                                           record_database::limits{max_disk_bytes, per_key, options.record_lifetime});
+                                           record_database::limits{max_disk_bytes, per_key, options.record_lifetime},
+                                           options.on_record_error);
 }
 
 } // namespace
@@ -40,8 +41,8 @@ result<bool> supersedes(const bytes& key, const bytes& value, const std::optiona
          || (!ipns::is_newer(*held, offered) && as_text(value) >= as_text(*current));
 }
 
-/// For the worker only. A provider's addresses are many times the size of its record, so they are stored once, as a
-/// record of their own.
+/// Guarded by `storage_mutex_`. A provider's addresses are many times the size of its record, so they are stored once,
+/// as a record of their own.
 struct dht_records::storage {
   using time_point = record_storage::time_point;
   static constexpr std::size_t max_recent_addresses = 256;
@@ -91,16 +92,18 @@ struct dht_records::storage {
     return values->put(key, sender, value, now);
   }
 
+  std::size_t used_bytes() const { return providers->used_bytes() + values->used_bytes(); }
+
   std::unique_ptr<record_storage> providers, values;
   std::map<peer_id, bytes> recent_addresses{}; ///< spares a peer that sends many records all but one write of them
   time_point recent_until{};
 };
 
 dht_records::dht_records(loop::uv_loop& loop, const kademlia_options& options)
-    : loop_{loop}, options_{options},
-      storage_{std::make_unique<storage>(
-          storage{open_record_storage(options, "providers", options.max_provider_disk_bytes, max_providers_per_key),
-                  open_record_storage(options, "values", options.max_record_bytes, 1)})},
+    : loop_{loop}, options_{options}, storage_{std::make_unique<storage>(storage{
+                                          open_record_storage(options, "providers", options.max_provider_disk_bytes,
+                                                              max_providers_per_key),
+                                          open_record_storage(options, "values", options.max_record_bytes, 1)})},
       worker_{loop, 1} {}
 
 dht_records::~dht_records() = default;
@@ -126,11 +129,11 @@ void dht_records::run(Work work, handler<T> done) {
     loop_.wake([finish, used = used_bytes_] { finish(fail(errc::overloaded, "The DHT's records are busy."), used); });
     return;
   }
-  worker_.submit([held = storage_.get(), work = std::move(work), now = options_.clock(), finish]() -> loop::task {
+  worker_.submit([held = storage_.get(), mutex = &storage_mutex_, work = std::move(work), now = options_.clock(),
+                  finish]() -> loop::task {
+    const std::lock_guard lock{*mutex};
     result<T> outcome = work(*held, now);
-    return [finish, outcome = std::move(outcome), used = held->providers->used_bytes() + held->values->used_bytes()] {
-      finish(outcome, used);
-    };
+    return [finish, outcome = std::move(outcome), used = held->used_bytes()] { finish(outcome, used); };
   });
 }
 
@@ -150,6 +153,30 @@ void dht_records::put_value(const bytes& key, const peer_id& sender, const bytes
 
 void dht_records::get_value(const bytes& key, handler<std::optional<bytes>> done) {
   run<std::optional<bytes>>([key](storage& held, auto now) { return held.get_value(key, now); }, std::move(done));
+}
+
+template <class Work>
+auto dht_records::run_here(Work work) {
+  const std::lock_guard lock{storage_mutex_};
+  auto outcome = work(*storage_, options_.clock());
+  used_bytes_ = storage_->used_bytes();
+  return outcome;
+}
+
+status dht_records::put_provider(const bytes& key, const peer_info& provider) {
+  return run_here([&](storage& held, auto now) { return held.put_provider(key, provider, now); });
+}
+
+std::vector<peer_info> dht_records::get_providers(const bytes& key) {
+  return run_here([&](storage& held, auto now) { return held.get_providers(key, now); });
+}
+
+status dht_records::put_value(const bytes& key, const peer_id& sender, const bytes& value) {
+  return run_here([&](storage& held, auto now) { return held.put_value(key, sender, value, now); });
+}
+
+std::optional<bytes> dht_records::get_value(const bytes& key) {
+  return run_here([&](storage& held, auto now) { return held.get_value(key, now); });
 }
 
 void dht_records::close() {

@@ -5,6 +5,7 @@
 #include "adapters/libp2p/routing/kademlia.hpp"
 
 #include <map>
+#include <mutex>
 
 namespace weir::libp2p {
 
@@ -27,6 +28,11 @@ public:
   /// errc::conflict if a newer value is held.
   void put_value(const bytes& key, const peer_id& sender, const bytes& value, handler<void> done);
   void get_value(const bytes& key, handler<std::optional<bytes>> done);
+  /// These four do the same on the calling thread, so they wait for the worker and for the disk. Not after `join`.
+  status put_provider(const bytes& key, const peer_info& provider);
+  std::vector<peer_info> get_providers(const bytes& key);
+  status put_value(const bytes& key, const peer_id& sender, const bytes& value);
+  std::optional<bytes> get_value(const bytes& key);
   std::size_t used_bytes() const { return used_bytes_; }
 
   /// Fails the pending operations and all later ones.
@@ -39,9 +45,12 @@ private:
 
   template <class T, class Work>
   void run(Work work, handler<T> done);
+  template <class Work>
+  auto run_here(Work work);
 
   loop::uv_loop& loop_;
   const kademlia_options& options_;
+  std::mutex storage_mutex_;
   std::unique_ptr<storage> storage_;
   worker_pool worker_;
   std::map<std::uint64_t, loop::task> pending_; ///< each task fails its operation

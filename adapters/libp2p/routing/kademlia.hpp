@@ -37,6 +37,8 @@ struct kademlia_options {
   /// Called on the loop thread when the host has addresses on this network, and none of those that it had at the start
   /// or at the previous call. Its provider records then lead nowhere. Loopback addresses do not count.
   std::function<void()> on_moved{};
+  /// Called on a worker thread when the records in `folder` are damaged and were discarded, or cannot be used.
+  std::function<void(const error&)> on_record_error{};
 };
 
 struct kademlia_stats {

@@ -129,11 +129,18 @@ status record_database::check(const status& outcome, time_point now) {
   senders_by_size_.clear();
   bytes_ = 0;
   std::error_code ignored;
-  if (outcome.error().code == errc::corrupt)
+  const bool is_damaged = outcome.error().code == errc::corrupt;
+  if (is_damaged)
     std::filesystem::remove_all(folder_, ignored);
   else
     next_open_ = now + std::chrono::minutes{1};
-  return fail(errc::io, "The DHT's records cannot be read or written.", to_string(outcome.error()));
+  auto failure = fail(errc::io,
+                      is_damaged ? "The DHT's records were damaged and have been discarded. Peers send them again."
+                                 : "The DHT's records cannot be read or written. Repair or delete their folder.",
+                      folder_.string() + ": " + outcome.error().message);
+  if (on_error_)
+    on_error_(failure);
+  return failure;
 }
 
 result<std::vector<record_database::row>> record_database::rows_of(const bytes& key) const {

@@ -5,6 +5,7 @@
 #include "adapters/libp2p/routing/record_storage.hpp"
 #include "storage/cache/cache_map.hpp"
 
+#include <functional>
 #include <map>
 #include <set>
 
@@ -21,7 +22,9 @@ public:
     std::size_t max_senders = 65'536; ///< a further one replaces the smallest
   };
 
-  record_database(std::filesystem::path folder, const limits& chosen) : folder_{std::move(folder)}, limits_{chosen} {}
+  /// `on_error` is told each time that the database is discarded or closed after an error.
+  record_database(std::filesystem::path folder, const limits& chosen, std::function<void(const error&)> on_error = {})
+      : folder_{std::move(folder)}, limits_{chosen}, on_error_{std::move(on_error)} {}
 
   /// errc::io, errc::too_large.
   status put(const bytes& key, const peer_id& sender, const bytes& value, time_point now) override;
@@ -52,6 +55,7 @@ private:
 
   std::filesystem::path folder_;
   limits limits_;
+  std::function<void(const error&)> on_error_;
   std::unique_ptr<cache_map> database_;
   std::map<peer_id, sender_share> senders_;
   std::set<std::pair<std::size_t, peer_id>> senders_by_size_;
