@@ -29,13 +29,16 @@ def slash_a_deal(a: Archive, piece: str) -> None:
 
 
 def await_copies(a: Archive, piece: str, ending_after: int = 0) -> None:
-    """Until the piece has six active deals that end after that epoch. It must never have more."""
+    """Until the piece has six active deals that end after that epoch. It must never have more.
+
+    Other pieces do not count: while payments are paused, a new part of the catalog rightly waits without deals.
+    """
     def has_six() -> bool:
         advance(a, 10)
         deals = {number: proposal for number, proposal in market_deals(a.cluster).items()
                  if proposal["PieceCID"]["/"] == piece and proposal["EndEpoch"] > ending_after}
         check(len(deals) <= 6, f"the piece is paid for at {providers_by_piece(deals)[piece]}")
-        return len(deals) == 6 and set(deals) <= deal_ids(a, "active") and are_deals_settled(a.api)
+        return len(deals) == 6 and set(deals) <= deal_ids(a, "active") and are_deals_settled(a.api, piece)
     eventually(has_six, "six copies")
 
 

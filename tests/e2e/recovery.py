@@ -41,9 +41,10 @@ def warnings(report: Json) -> set[str]:
     return {warning["code"] for warning in report["warnings"]}
 
 
-def are_deals_settled(api: Api) -> bool:
-    """Every piece that is needed has all its copies, and no deal is pending."""
-    return (all(piece["state"] in ("placed", "retired") for piece in api.everything("/api/v1/pieces"))
+def are_deals_settled(api: Api, only: str = "") -> bool:
+    """Every piece that is needed, or `only` that piece, has all its copies, and no deal is pending."""
+    pieces = [api.get(f"/api/v1/pieces/{only}")] if only else api.everything("/api/v1/pieces")
+    return (all(piece["state"] in ("placed", "retired") for piece in pieces)
             and not any(api.get("/api/v1/deals", state=state)["items"] for state in ("intended", "proposed", "published", "activated")))
 
 
