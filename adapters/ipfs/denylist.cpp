@@ -1,16 +1,21 @@
 #include "adapters/ipfs/denylist.hpp"
 
 #include "adapters/http/url.hpp"
+#include "adapters/loop/tcp_stream.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "storage/ipld/plain_codecs.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>
-#include <condition_variable>
+#include <cstring>
 #include <filesystem>
 
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace weir::ipfs {
 
@@ -46,6 +51,69 @@ std::string denylist_version(const std::string& file) {
     return "pipe";
   return fmt::format("{} {} {} {}", info.st_ino, info.st_size, info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
 }
+
+/// Waits for the changes of one file with inotify. The file may be a symbolic link.
+class file_changes {
+public:
+  explicit file_changes(const std::string& file) {
+    std::error_code ignored;
+    file_ = std::filesystem::absolute(file, ignored);
+  }
+
+  /// Watches what the path leads to now. Sets errno if it fails.
+  bool subscribe() {
+    constexpr std::uint32_t of_folder = IN_CLOSE_WRITE | IN_MOVED_TO | IN_CREATE;
+    std::error_code missing;
+    if (auto target = std::filesystem::canonical(file_, missing); !missing)
+      target_ = std::move(target);
+    return events_.get() >= 0 && stop_.get() >= 0 && add(file_.parent_path(), of_folder)
+           && add(target_.parent_path(), of_folder)
+           && add(file_, IN_CLOSE_WRITE | IN_ATTRIB | IN_DELETE_SELF | IN_MOVE_SELF);
+  }
+
+  /// Returns false after `stop`.
+  bool wait() const {
+    for (;;) {
+      std::array<pollfd, 2> ready{{{events_.get(), POLLIN, 0}, {stop_.get(), POLLIN, 0}}};
+      if ((::poll(ready.data(), ready.size(), -1) < 0 && errno != EINTR) || ready[1].revents != 0)
+        return false;
+      if (read_events())
+        return true;
+    }
+  }
+
+  void stop() const { ::eventfd_write(stop_.get(), 1); }
+
+private:
+  bool add(const std::filesystem::path& path, std::uint32_t mask) const {
+    return ::inotify_add_watch(events_.get(), path.c_str(), mask) >= 0;
+  }
+
+  /// Returns whether one of them concerns the file.
+  bool read_events() const {
+    std::array<char, 4096> buffer{};
+    const auto size = std::max<ssize_t>(::read(events_.get(), buffer.data(), buffer.size()), 0);
+    inotify_event event{};
+    for (std::size_t at = 0; at < static_cast<std::size_t>(size); at += sizeof event + event.len) {
+      std::memcpy(&event, &buffer.at(at), sizeof event);
+      if (event.len == 0 || concerns_file(&buffer.at(at + sizeof event), event.mask))
+        return true;
+    }
+    return false;
+  }
+
+  /// A new link is complete at once, and a new file when it is closed.
+  bool concerns_file(const char* name, std::uint32_t mask) const {
+    struct stat info {};
+    if ((mask & IN_CREATE) == 0)
+      return name == file_.filename() || name == target_.filename();
+    return name == file_.filename() && ::lstat(file_.c_str(), &info) == 0
+           && (S_ISLNK(info.st_mode) || info.st_nlink > 1);
+  }
+
+  std::filesystem::path file_, target_;
+  loop::owned_fd events_{::inotify_init1(IN_CLOEXEC | IN_NONBLOCK)}, stop_{::eventfd(0, EFD_CLOEXEC)};
+};
 
 } // namespace
 
@@ -135,32 +203,40 @@ bool denylist::contains(const cid& block, std::string_view path) const {
 
 status watched_denylist::open(const std::string& file) {
   file_ = file;
-  read_version_ = polled_version_ = denylist_version(file);
+  read_version_ = denylist_version(file);
   WEIR_TRY(auto rules, denylist::load(file));
   rules_ = std::make_shared<const denylist>(std::move(rules));
   return {};
 }
 
-void watched_denylist::watch() {
-  watcher_ = std::jthread{[this](const std::stop_token& stop) {
-    constexpr std::chrono::milliseconds interval{500};
-    std::mutex mutex;
-    std::condition_variable_any stopped;
-    std::unique_lock lock{mutex};
-    while (!stopped.wait_for(lock, stop, interval, [&stop] { return stop.stop_requested(); }))
-      if (const auto polled = poll(stop); !polled && !stop.stop_requested())
-        spdlog::error("cannot read the changed denylist, so its earlier rules stay: {}", to_string(polled.error()));
+status watched_denylist::watch() {
+  if (read_version_ == "pipe")
+    return {};
+  const auto changes = std::make_shared<file_changes>(file_);
+  if (!changes->subscribe())
+    return fail(errc::io,
+                "The denylist cannot be watched for changes: " + std::generic_category().message(errno)
+                    + ". Its folder must be readable, and the limits in fs.inotify must not be used up.",
+                file_);
+  watcher_ = std::jthread{[this, changes](const std::stop_token& stop) {
+    const std::stop_callback wake{stop, [&changes] { changes->stop(); }};
+    do {
+      changes->subscribe(); // It fails while the file is missing, and the folder then reports the new one.
+      if (const auto loaded = reload(stop); !loaded && !stop.stop_requested())
+        spdlog::error("cannot read the changed denylist, so its earlier rules stay: {}", to_string(loaded.error()));
+    } while (changes->wait());
   }};
+  return {};
 }
 
-status watched_denylist::poll(const std::stop_token& stop) {
+status watched_denylist::reload(const std::stop_token& stop) {
   const auto version = denylist_version(file_);
-  if (std::exchange(polled_version_, version) != version || std::exchange(read_version_, version) == version)
+  if (std::exchange(read_version_, version) == version)
     return {};
   if (std::error_code ignored; std::filesystem::file_size(file_, ignored) == 0) // as a failed download leaves it
     return fail(errc::malformed, "The file is empty. To remove all rules, leave a line that begins with #.", file_);
   WEIR_TRY(auto rules, denylist::load(file_, stop));
-  if (denylist_version(file_) != version) // It was written meanwhile, and a later call reads it again.
+  if (denylist_version(file_) != version) // It was changed meanwhile, and the event of that reads it again.
     return {};
   spdlog::info("the denylist has changed, and has {} rules", rules.size());
   rules_ = std::make_shared<const denylist>(std::move(rules));

@@ -42,18 +42,18 @@ class watched_denylist {
 public:
   /// Reads the file. The errors are those of `denylist::load`.
   status open(const std::string& file);
-  /// Starts a thread that calls `poll` twice a second.
-  void watch();
-  /// Reads the file again if it has changed and was the same at the previous call, so that a file that is being written
-  /// is not read. After an error, which is returned once, the earlier rules stay in force. For one thread at a time.
-  status poll(const std::stop_token& stop = {});
+  /// Starts a thread that calls `reload` when the file has been written and closed, replaced or removed. errc::io.
+  status watch();
+  /// Reads the file again if it has changed. After an error, which is returned once, the earlier rules stay in force.
+  /// For one thread at a time.
+  status reload(const std::stop_token& stop = {});
 
   /// As `denylist::contains`, for any thread.
   bool contains(const cid& block, std::string_view path = {}) const;
 
 private:
   std::string file_;
-  std::string read_version_, polled_version_; ///< of the file, at the last read and at the last `poll`
+  std::string read_version_; ///< of the file, at the last read
   std::atomic<std::shared_ptr<const denylist>> rules_;
   std::jthread watcher_;
 };

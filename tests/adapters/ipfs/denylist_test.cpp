@@ -74,19 +74,17 @@ TEST(watched_denylist, follows_its_file_and_keeps_the_rules_while_that_is_invali
   ASSERT_TRUE(list.open(file));
 
   std::ofstream{file} << "/ipfs/" << second.text();
-  EXPECT_TRUE(list.poll());
-  EXPECT_TRUE(list.contains(first)) << "the file may still be being written";
-  EXPECT_TRUE(list.poll());
+  EXPECT_TRUE(list.reload());
   EXPECT_FALSE(list.contains(first));
 
   for (const auto* invalid : {"nonsense", ""}) {
     std::ofstream{file} << invalid;
-    for (const bool succeeds : {true, false, true})
-      EXPECT_EQ(list.poll().ok(), succeeds);
+    for (const bool succeeds : {false, true})
+      EXPECT_EQ(list.reload().ok(), succeeds);
   }
   std::filesystem::remove(file);
-  for (const bool succeeds : {true, false, true})
-    EXPECT_EQ(list.poll().ok(), succeeds);
+  for (const bool succeeds : {false, true})
+    EXPECT_EQ(list.reload().ok(), succeeds);
   EXPECT_TRUE(list.contains(second));
 }
 
