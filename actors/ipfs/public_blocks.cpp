@@ -1,6 +1,9 @@
 #include "actors/ipfs/public_blocks.hpp"
 
+#include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
+#include "actors/ipfs/routing/public_entries.hpp"
+#include "storage/ipld/links.hpp"
 
 namespace weir {
 
@@ -10,7 +13,7 @@ constexpr const char* roots_of_block_table = "public-blocks";      // (multihash
 constexpr const char* blocks_of_root_table = "public-root-blocks"; // (root, block) → nothing
 constexpr const char* indexed_roots_table = "public-indexed";      // root → `index_finished` or nothing
 constexpr const char* index_finished = "finished";
-constexpr std::size_t max_cached_roots = 4096;
+constexpr std::size_t max_cached_roots = 4096, max_extended_roots = 16;
 
 using public_block_key = std::tuple<std::string, std::uint64_t, cid>;
 
@@ -23,6 +26,34 @@ void put_index_rows(std::vector<records::local_mutation>& rows, const cid& root,
   rows.push_back(
       {roots_of_block_table, records::encode_key(public_block_key{multihash_of(block), block.codec(), root}), value});
   rows.push_back({blocks_of_root_table, records::encode_key(std::tuple{root, block}), value});
+}
+
+/// Includes the links of inline nodes, which no reader asks for.
+result<std::vector<cid>> links_through_inline_nodes(const cid& block, bytes_view data) {
+  std::vector<cid> links;
+  WEIR_CHECK(links_of(block, data, links));
+  for (std::size_t i = 0; i < links.size(); ++i)
+    if (const auto link = links[i]; link.hash_code() == hash_code::identity)
+      WEIR_CHECK(links_of(link, link.digest(), links));
+  return links;
+}
+
+/// The roots of public DAGs that are the block or are known to contain it.
+result<std::vector<cid>> public_dags_with(const records::record_store& records, const cid& block) {
+  std::vector<cid> roots;
+  const auto state = records.snapshot();
+  const auto add_if_public = [&](const cid& root) {
+    if (std::ranges::count(roots, root) == 0 && routing::is_public_dag(*state, root).value_or(false))
+      roots.push_back(root);
+  };
+  add_if_public(as_version_1(block));
+  WEIR_CHECK(records.local_scan(roots_of_block_table, {records::encode_prefix(multihash_of(block), block.codec()), {}},
+                                [&](std::string_view key, std::string_view) {
+                                  if (const auto parts = records::decode_key<public_block_key>(key))
+                                    add_if_public(std::get<2>(*parts));
+                                  return roots.size() < max_extended_roots;
+                                }));
+  return roots;
 }
 
 } // namespace
@@ -108,6 +139,27 @@ result<std::vector<cid>> public_index::roots() const {
     return true;
   }));
   return found;
+}
+
+status index_public_links(records::record_store& records, const cid& block, bytes_view data) {
+  WEIR_TRY(const auto links, links_through_inline_nodes(block, data));
+  if (links.empty())
+    return {};
+  WEIR_TRY(const auto roots, public_dags_with(records, block));
+  public_index index{records};
+  for (const auto& root : roots) {
+    WEIR_TRY(const bool finished, index.is_finished(root));
+    if (finished)
+      continue;
+    auto unlisted = links; // so that repeated requests cause no writes
+    std::erase_if(unlisted, [&](const cid& link) {
+      const auto row = records.local_find(blocks_of_root_table, records::encode_key(std::tuple{root, link}));
+      return row && row->has_value();
+    });
+    if (!unlisted.empty())
+      WEIR_CHECK(index.add(root, unlisted));
+  }
+  return {};
 }
 
 } // namespace weir

@@ -126,6 +126,8 @@ result<response_plan> responder::make_plan() {
   const auto& id = path_.target();
   WEIR_TRY(source_.cached, source_.get(id));
   source_.cached_id = id;
+  if (target_.on_public_block)
+    target_.on_public_block(id, source_.cached.view);
   if (request_.wanted == format::car)
     return plan_car();
   if (request_.wanted == format::raw)

@@ -11,18 +11,19 @@ namespace weir::gateway {
 /// What the request's URL stands for, and how the response may be cached.
 struct content_target {
   cid root;
-  std::string path;                       ///< below `root`
-  std::string site_path;                  ///< the start of `path` that a name resolved to
-  std::string name;                       ///< of the root; its extension gives the type of a single file
-  bool local = true;                      ///< false if the root is offloaded
-  bool from_network = false;              ///< the node does not keep the root
-  block_filter filter;                    ///< may be null
-  decltype(backend::is_denied) is_denied; ///< may be null
-  bool inline_only = false;               ///< only identity blocks may be read
-  bool is_public = false;                 ///< pages may run scripts and load resources
-  bool shared_caches = false;             ///< caches other than the client's own may store the response
-  std::optional<std::uint32_t> ttl_s;     ///< set if the URL has a mutable name
-  std::int64_t now_s = 0;                 ///< Unix time, for tar entries without their own
+  std::string path;                                   ///< below `root`
+  std::string site_path;                              ///< the start of `path` that a name resolved to
+  std::string name;                                   ///< of the root; its extension gives the type of a single file
+  bool local = true;                                  ///< false if the root is offloaded
+  bool from_network = false;                          ///< the node does not keep the root
+  block_filter filter;                                ///< may be null
+  decltype(backend::is_denied) is_denied;             ///< may be null
+  bool inline_only = false;                           ///< only identity blocks may be read
+  bool is_public = false;                             ///< pages may run scripts and load resources
+  bool shared_caches = false;                         ///< caches other than the client's own may store the response
+  std::optional<std::uint32_t> ttl_s;                 ///< set if the URL has a mutable name
+  std::int64_t now_s = 0;                             ///< Unix time, for tar entries without their own
+  decltype(backend::on_public_block) on_public_block; ///< may be null
 };
 
 /// The error of a 410.

@@ -192,6 +192,8 @@ private:
     target_.local = access.local;
     const auto& node = gateway_->node;
     target_.is_denied = node.is_denied;
+    if (target_.is_public && request_.wanted == format::raw)
+      target_.on_public_block = node.on_public_block;
     target_.now_s = node.clock().value / 1000;
     const bool cached_only = request_.cached_only;
     const std::stop_source closed;

@@ -4,10 +4,12 @@ import pathlib
 import random
 
 import ipld
+from backup_restore_test import restore_onto_an_empty_disk, take_backup
 from gateway_test import expect
-from harness import check, run_tests, same_trees, weir
-from ipfs_test import import_dag
-from routed_nodes import add, providers
+from harness import check, devnet_node, run_tests, same_trees, weir
+from ipfs_test import import_dag, small_dag
+from pin_cluster import cluster
+from routed_nodes import SWARM, add, providers
 from routing_test import SITE, get, wait_until
 from swarm import swarm_node
 
@@ -95,6 +97,15 @@ def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
         (folder / "list").write_text(f"{good}\n")
         wait_until(node.process, "the new list is in force", lambda: get(node.process, f"/ipfs/{root}/good").status == 410)
         expect(get(node.process, f"/ipfs/{root}/bad"), 200, b"bad")
+        # The list becomes a link into another folder, where a new file is then renamed over its target.
+        (folder / "lists").mkdir()
+        (folder / "lists/current").write_text(f"{bad}\n")
+        (folder / "list").unlink()
+        (folder / "list").symlink_to("lists/current")
+        wait_until(node.process, "the link is followed", lambda: get(node.process, f"/ipfs/{root}/bad").status == 410)
+        (folder / "lists/next").write_text(f"{good}\n")
+        (folder / "lists/next").rename(folder / "lists/current")
+        wait_until(node.process, "the renamed list is in force", lambda: get(node.process, f"/ipfs/{root}/good").status == 410)
 
 
 def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
@@ -114,7 +125,38 @@ def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
         check(not any(content["local"] for content in node.api.everything("/api/v1/contents")), "a content was restored")
 
 
+def offloaded_public_blocks_are_served_after_a_restore(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "reader") as reader, devnet_node(folder, *SWARM) as (node, api, watch):
+        root = add(api, folder / "public", {"a": b"a", "inner/b": b"b"}, "--public", "--copies", "2")
+        weir(api, "bucket", "close", "global")
+        watch.wait_for(lambda e: e["kind"] == "content.active")
+        weir(api, "offload", root)
+        weir(api, "queue", "set", "backup", "--target", folder / "backups")
+        backup = take_backup(api, watch, folder / "backups")
+        watch.close()
+        restore_onto_an_empty_disk(node, backup, has_index=True)[1].close()
+        reader("add", f"/ipfs/{root}", "--origin", node.addresses["swarm"][0])
+        reader("get", root, "-o", folder / "copy")
+        check(same_trees(folder / "public", folder / "copy"), "other files arrived")
+
+
+def a_member_without_a_copy_serves_all_public_blocks(folder: pathlib.Path) -> None:
+    with (swarm_node(folder / "reader", "--dht", "off") as reader,
+          cluster(folder, 2, "--gateway-public", "--replication", 1, "--ack-replicas", 1) as made):
+        dags = {name: small_dag(name) for name in ("bitswap", "gateway")}
+        holder, other = made.members
+        for blocks in dags.values():
+            holder.api.request("POST", "/api/v1/blocks/car", ipld.car([blocks[0][0]], blocks))
+            holder("cluster", "pin", "add", ipld.text(blocks[0][0]), "--replication", 1, "--member", holder.id, "--public", "--wait")
+        wait_until(other.process, "the member knows the roots", lambda: len(other("public", "ls")) == len(dags))
+        reader("pin", "add", ipld.text(dags["bitswap"][0][0]), "--fetch", "--wait", "--origin", other.address)
+        for name, data in dags["gateway"]:
+            expect(get(other.process, f"/ipfs/{ipld.text(name)}?format=raw", **AS_STRANGER), 200, data)
+        check(other.stored_blocks() == 0, "the member has a copy")
+
+
 if __name__ == "__main__":
     run_tests([the_gateway_fetches_only_when_told_and_keeps_a_cache, the_fetching_gateway_gives_no_private_block,
                another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced,
-               peers_get_offloaded_blocks_if_they_are_public])
+               peers_get_offloaded_blocks_if_they_are_public, offloaded_public_blocks_are_served_after_a_restore,
+               a_member_without_a_copy_serves_all_public_blocks])

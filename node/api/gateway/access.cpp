@@ -1,6 +1,7 @@
 #include "node/api/gateway/access.hpp"
 
 #include "actors/holdings/unpinned.hpp"
+#include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "adapters/http/guard.hpp"
@@ -89,6 +90,9 @@ void add_access_hooks(gateway::backend& backend, services& node, const access_ru
   backend.is_public = public_root_check{node};
   backend.is_public_block = [ipfs = node.ipfs, records = node.commits.records](const cid& block) {
     return ipfs->published->contains(block) || is_public_unpinned(*records, block).value_or(false);
+  };
+  backend.on_public_block = [records = node.commits.records](const cid& block, bytes_view data) {
+    std::ignore = index_public_links(*records, block, data); // The block itself can be served in any case.
   };
 }
 

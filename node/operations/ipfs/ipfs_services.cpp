@@ -2,6 +2,7 @@
 
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/peer_retrievals.hpp"
+#include "actors/ipfs/public_links.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"
@@ -92,11 +93,16 @@ result<libp2p::peer_info> peer_info_of(const ipfs::peer_address& peer) {
 
 class stored_or_retrieved_blocks : public block_source {
 public:
-  stored_or_retrieved_blocks(block_source& stored, shared_block_cache& retrieved)
-      : stored_{stored}, retrieved_{retrieved} {}
+  stored_or_retrieved_blocks(block_source& stored, shared_block_cache& retrieved, records::record_store& records)
+      : stored_{stored}, retrieved_{retrieved}, records_{records} {}
 
 private:
-  status read(const cid& id, bytes& out) override { return retrieved_.get(id, out) ? status{} : stored_.get(id, out); }
+  status read(const cid& id, bytes& out) override {
+    if (!retrieved_.get(id, out))
+      WEIR_CHECK(stored_.get(id, out));
+    std::ignore = index_public_links(records_, id, out); // The block itself can be served in any case.
+    return {};
+  }
   result<std::uint64_t> measure(const cid& id) override {
     bytes block;
     return retrieved_.get(id, block) ? result<std::uint64_t>{block.size()} : stored_.size_of(id);
@@ -104,6 +110,7 @@ private:
 
   block_source& stored_;
   shared_block_cache& retrieved_;
+  records::record_store& records_;
 };
 
 } // namespace
@@ -123,7 +130,7 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   self->allowed_.insert(allowed.begin(), allowed.end());
   if (!options.denylist.empty()) {
     WEIR_CHECK(self->denied.open(options.denylist));
-    self->denied.watch();
+    WEIR_CHECK(self->denied.watch());
   }
   auto bootstrap = options.bootstrap;
   self->public_network = std::erase(bootstrap, "public") > 0;
@@ -197,7 +204,7 @@ void ipfs_services::set_up_retrievals(const node_options& options, libp2p::bitsw
     if (const auto peer = libp2p::peer_id::parse(text); peer && bitswap)
       bitswap->recheck_wants(*peer);
   });
-  served_blocks_ = std::make_unique<stored_or_retrieved_blocks>(*blocks, retrievals->retrieved);
+  served_blocks_ = std::make_unique<stored_or_retrieved_blocks>(*blocks, retrievals->retrieved, *records_);
   serving.source = served_blocks_.get();
   serving.on_missing = [this](const libp2p::peer_id& peer, const cid& block) {
     return !is_cluster_member(peer) && published->contains(block) && retrievals->request(peer.text(), block);

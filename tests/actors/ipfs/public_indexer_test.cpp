@@ -1,5 +1,6 @@
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/public_indexer.hpp"
+#include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
@@ -54,6 +55,56 @@ TEST_F(public_indexer_service, indexes_more_large_roots_than_take_turns_at_the_s
   run();
   for (const auto& [root, last_leaf] : dags)
     EXPECT_TRUE(public_blocks{records}.contains(last_leaf));
+}
+
+/// A DAG-CBOR block that consists of one link.
+struct linking_node {
+  explicit linking_node(const cid& link)
+      : data{0xd8, 0x2a, 0x58, static_cast<std::uint8_t>(link.data().size() + 1), 0x00} {
+    data.insert(data.end(), link.data().begin(), link.data().end());
+    id = *cid_of({.codec = codec::dag_cbor}, data);
+  }
+  bytes data;
+  cid id;
+};
+
+TEST_F(public_indexer_service, a_reader_extends_the_index_only_downwards_from_a_public_dag) {
+  const auto leaf = *cid_of({}, as_bytes("leaf")), secret = *cid_of({}, as_bytes("secret"));
+  const linking_node inner{leaf}, root{inner.id}, above_secret{secret};
+  const linking_node as_file{cid::v1(codec::raw, above_secret.id.multihash())};
+  transaction_builder t;
+  t.create(public_root{root.id, owner_id{"local"}, {}, true});
+  t.create(public_root{as_file.id, owner_id{"local"}, {}, true});
+  t.create(public_root{above_secret.id, owner_id{"local"}, {}, false});
+  ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, t.take()));
+  const public_blocks published{records};
+  const auto serve = [this](const linking_node& node) {
+    EXPECT_TRUE(index_public_links(*records, node.id, node.data));
+  };
+
+  serve(inner);
+  EXPECT_FALSE(published.contains(leaf));
+  serve(root);
+  serve(inner);
+  EXPECT_TRUE(published.contains(leaf));
+  EXPECT_FALSE(public_index{*records}.is_finished(root.id).value_or(true));
+
+  serve(as_file);
+  serve(above_secret);
+  EXPECT_FALSE(published.contains(secret)) << "its parent is public only as a direct pin and as the bytes of a file";
+}
+
+TEST_F(public_indexer_service, a_reader_extends_the_index_through_an_inline_node) {
+  const auto leaf = *cid_of({}, as_bytes("leaf"));
+  const auto inner = linking_node{leaf}.data;
+  bytes multihash{hash_code::identity, static_cast<std::uint8_t>(inner.size())};
+  multihash.insert(multihash.end(), inner.begin(), inner.end());
+  const linking_node root{cid::v1(codec::dag_cbor, multihash)};
+  transaction_builder t;
+  t.create(public_root{root.id, owner_id{"local"}, {}, true});
+  ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, t.take()));
+  EXPECT_TRUE(index_public_links(*records, root.id, root.data));
+  EXPECT_TRUE(public_blocks{records}.contains(leaf));
 }
 
 } // namespace
