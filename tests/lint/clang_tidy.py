@@ -21,7 +21,7 @@ from common import ROOT, finish, new_files, relative
 CLANG, TIDY = "clang++-19", "clang-tidy-19"
 MAX_BATCH = 48  # files; a larger folder is a batch of its own
 BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
-CAPNP_SHIM = BUILD / "lint/capnp_shim.hpp"
+CAPNP_SHIM = ROOT / "cmake/capnp_with_clang.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ}  # a third of the time goes to page faults without them
 SETUP = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout + (ROOT / ".clang-tidy").read_bytes()
@@ -90,8 +90,6 @@ def findings(number, flags, folders):
 
 CACHE.mkdir(parents=True, exist_ok=True)
 (BUILD / "lint").mkdir(exist_ok=True)
-# Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang 19 does not.
-CAPNP_SHIM.write_text("#include <kj/string.h>\nnamespace kj { bool operator==(const char*, const StringPtr&); }\n")
 selected = [path for path in new_files(".cpp", ".hpp") if relative(path).startswith(tuple(sys.argv[2:]) or "")]
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     results = [pool.submit(findings, number, *batch) for number, batch in enumerate(make_batches(selected))]
