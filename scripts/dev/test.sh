@@ -17,7 +17,8 @@ dev_test_quick() {
   install_missing curl jq # the commands of the manual
   dev_build
   local status=0
-  ctest --test-dir build/release --output-on-failure -j2 "$@" || status=$?
+  # The end-to-end tests wait for their nodes about half of the time, so two for each core keep the cores busy.
+  ctest --test-dir build/release --output-on-failure -j"$((2 * $(nproc) > 8 ? 8 : 2 * $(nproc)))" "$@" || status=$?
   report_skipped build/release/Testing/Temporary/LastTest.log
   return $status
 }

@@ -1,4 +1,4 @@
-# `./dev test long`: the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+# `./dev test long`: the slow end-to-end cases, the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -31,6 +31,10 @@ dev_test_long() {
   local seed
   for seed in {1..10}; do
     WEIR_SEED=$seed WEIR_OPERATIONS=1000 build/release/actors_test --gtest_filter='ffs_random.*'
+  done
+  local file
+  for file in $(grep -lE '\bslow=\[' tests/e2e/*_test.py); do
+    python3 "$file" --slow
   done
   WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py
   WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py

@@ -115,6 +115,36 @@ def a_backup_on_a_new_disk_asks_for_the_old_words(folder: pathlib.Path) -> None:
         check(read.returncode == 1 and "wallet restore" in read.stderr, str(read))
 
 
+def a_copy_of_the_data_folder_is_restored_as_a_backup(folder: pathlib.Path) -> None:
+    """The node writes a part of its catalog after the copy was made. A recovery must follow the restored history."""
+    with archive(folder, *ARCHIVE_OPTIONS) as a:
+        cluster, node, copy = a.cluster, a.cluster.members[0], folder / "copy"
+        piece = piece_of(a.store("first")[0])
+        await_catalog(cluster, a.api, a.words, "before")
+        node.stop()
+        shutil.copytree(node.folder, copy, ignore=shutil.ignore_patterns("*.sock"))
+        node.restart()
+        slash_a_deal(a, piece)
+        await_copies(a, piece)
+        await_catalog(cluster, a.api, a.words, "undone")
+        node.kill()
+
+        shutil.rmtree(node.folder)
+        shutil.copytree(copy, node.folder)
+        report, = weir(None, "store", "restore", copy / "records", "--data", node.folder, "--chain", cluster.devnet.addresses["rpc"])
+        check(report["adoptedDeals"] == 1, str(report))
+        node.restart()
+        await_catalog(cluster, a.api, a.words, "after")
+        await_copies(a, piece)
+        lose(cluster)
+
+        recover(cluster, a.words, "--data", folder / "new")
+        start_recovered(cluster, "new")
+        names = sorted(each["name"] for each in a.api.everything("/api/v1/collections"))
+        check(names == ["after", "before"], f"the recovered collections are {names}")
+        a.check_files("first")
+
+
 def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) -> None:
     with archive(folder) as a:
         cluster, node = a.cluster, a.cluster.members[0]
@@ -148,4 +178,5 @@ def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([a_proposal_that_is_published_after_the_recovery_is_adopted, deals_after_a_long_pause_start_in_the_future,
-               a_backup_on_a_new_disk_asks_for_the_old_words, a_restored_backup_adopts_later_repairs_and_renewals])
+               a_backup_on_a_new_disk_asks_for_the_old_words, a_copy_of_the_data_folder_is_restored_as_a_backup],
+              slow=[a_restored_backup_adopts_later_repairs_and_renewals])

@@ -335,11 +335,11 @@ def same_trees(a, b):
     return listing(a) == listing(b)
 
 
-def run_tests(tests):
-    """Runs functions named on the command line, or all; prints a line each."""
-    wanted = sys.argv[1:]
+def run_tests(tests, slow=()):
+    """Runs functions named on the command line, or all of `tests`; prints a line each. `--slow` runs those of `slow`."""
+    wanted = [test.__name__ for test in slow] if sys.argv[1:] == ["--slow"] else sys.argv[1:]
     passed = failed = skipped = 0
-    for test in tests:
+    for test in [*tests, *slow] if wanted else tests:
         if wanted and test.__name__ not in wanted:
             continue
         begin = time.monotonic()
