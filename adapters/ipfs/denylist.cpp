@@ -205,6 +205,8 @@ status watched_denylist::open(const std::string& file) {
   file_ = file;
   read_version_ = denylist_version(file);
   WEIR_TRY(auto rules, denylist::load(file));
+  if (std::error_code ignored; std::filesystem::file_size(file, ignored) == 0) // as a failed download leaves it
+    spdlog::warn("the denylist {} is empty, so nothing is denied", file);
   rules_ = std::make_shared<const denylist>(std::move(rules));
   return {};
 }

@@ -80,8 +80,10 @@ def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
     listeners = [word for name in ("--api", "--gateway", "--pieces") for word in (name, "127.0.0.1:0")]
     weir(None, "node", "--data", folder / "node", *listeners, "--denylist", folder / "list", expect=1, json_lines=False)
     (folder / "list").write_text(f"/ipfs/{bad}\n")
-    with (swarm_node(folder / "peer", *SHORT_TIMEOUT) as peer,
+    (folder / "empty").touch()
+    with (swarm_node(folder / "peer", *SHORT_TIMEOUT, "--denylist", folder / "empty") as peer,
           swarm_node(folder / "node", "--denylist", folder / "list", "--bootstrap", peer.address) as node):
+        wait_until(peer.process, "the empty list is reported", lambda: "nothing is denied" in peer.process.log.read_text())
         root = add(node.api, folder / "files", {"bad": b"bad", "good": b"good"}, "--public")
         expect(get(node.process, f"/ipfs/{root}/bad"), 410)
         expect(get(node.process, f"/ipfs/{root}/good"), 200, b"good")
