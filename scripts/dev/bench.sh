@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; recovery: 100,000 entries from the catalog
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; retrieval: offloaded small files, against curl; recovery: 100,000 entries from the catalog
 dev_bench() {
   case "${1:-}" in
     http)
@@ -25,6 +25,10 @@ dev_bench() {
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/recovery_bench.py "${@:2}"
       ;;
+    retrieval)
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/retrieval_bench.py "${@:2}"
+      ;;
     growth)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/growth_bench.py "${@:2}"
@@ -44,7 +48,7 @@ dev_bench() {
       python3 tests/bench/cluster_bench.py "${@:2}"
       ;;
     s3)
-      install_missing wrk
+      install_missing wrk iproute2
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/s3_bench.py "${@:2}"
       ;;

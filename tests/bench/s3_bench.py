@@ -1,7 +1,13 @@
 #!/usr/bin/env python3
 """The S3 API beside MinIO, and a node with a million objects. Both programs sync what they acknowledge.
 
-MINIO_BINARY names a MinIO to use. Exit status 1: a floor was missed.
+single: one node and one MinIO take turns.
+cluster: three members take turns with four MinIO servers of one drive each, both with their default redundancy. The 32
+clients send all requests to the first server.
+many: each run fills a new node, which packs its full buckets meanwhile. The sustained rate is that of the whole filling,
+against the rate at which another new node has just taken --small objects.
+
+Each figure is the median of --runs runs. MINIO_BINARY names a MinIO to use. Exit status 1: a floor was missed.
 """
 import argparse
 import contextlib
@@ -10,6 +16,7 @@ import hmac
 import json
 import os
 import pathlib
+import shutil
 import socket
 import statistics
 import subprocess
@@ -21,11 +28,13 @@ from collections.abc import Callable, Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
+from cluster_fixture import Cluster  # noqa: E402
 from gobuild import built  # noqa: E402
 from harness import DEADLINE, Api, Process, check, scratch  # noqa: E402
 from node_bench import MIB, peak_memory  # noqa: E402
 from s3_client import S3, Signer  # noqa: E402
 
+OWN_ADDRESS = "10.0.0.1"
 # Sends each URL of a file once, with 4 KiB that no other object has, and exits after the last answer.
 # wrk calls `request` once before it starts, and needs requests until the end, so the surplus ones are unsigned.
 WRK_SCRIPT = """
@@ -61,24 +70,44 @@ def weir_s3(data: pathlib.Path) -> Iterator[tuple[Process, S3]]:
 
 
 @contextlib.contextmanager
-def minio_s3(data: pathlib.Path) -> Iterator[S3]:
-    binary = os.environ.get("MINIO_BINARY") or built("minio", "github.com/minio/minio", "minio")
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        address = f"127.0.0.1:{probe.getsockname()[1]}"
+def weir_cluster_s3(folder: pathlib.Path) -> Iterator[S3]:
+    with Cluster(folder, 3, "--s3", "127.0.0.1:0", chain=False) as cluster:
+        first = cluster.members[0]
+        key = first.api.post("/api/v1/s3/keys")
+        yield S3(first.addresses["s3"], key["accessKey"], key["secretKey"])
+
+
+def minio_binary() -> str:
+    return os.environ.get("MINIO_BINARY") or str(built("minio", "github.com/minio/minio", "minio"))
+
+
+@contextlib.contextmanager
+def minio_s3(data: pathlib.Path, count: int = 1) -> Iterator[S3]:
+    """Yields a client of the first of `count` servers. Several need the network of `run_in_own_network`."""
+    binary, host = minio_binary(), OWN_ADDRESS if count > 1 else "127.0.0.1"
+    with contextlib.ExitStack() as probes:
+        addresses = [f"{host}:{probes.enter_context(socket.create_server((host, 0))).getsockname()[1]}" for _ in range(count)]
     settings = {"MINIO_ROOT_USER": "minio-user", "MINIO_ROOT_PASSWORD": "minio-secret", "MINIO_BROWSER": "off",
                 "MINIO_UPDATE": "off", "MINIO_API_REQUESTS_MAX": "1000"}
-    with subprocess.Popen([binary, "server", data, "--address", address, "--quiet"], env={**os.environ, **settings},
-                          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:
-        try:
-            end = time.monotonic() + DEADLINE
+    drives = [str(data)]
+    if count > 1:
+        drives = [f"http://{address}{data}/{number}" for number, address in enumerate(addresses)]
+        settings["MINIO_CI_CD"] = "on"  # allows drives on the root file system
+    with contextlib.ExitStack() as stack:
+        servers = []
+        for address in addresses:
+            servers.append(stack.enter_context(subprocess.Popen(
+                [binary, "server", *drives, "--address", address, "--quiet"], env={**os.environ, **settings},
+                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)))
+            stack.callback(servers[-1].kill)
+        end = time.monotonic() + DEADLINE
+        for address in addresses:
             while True:
                 with contextlib.suppress(OSError), urllib.request.urlopen(f"http://{address}/minio/health/cluster"):
                     break
-                check(time.monotonic() < end and server.poll() is None, "MinIO does not start")
+                check(time.monotonic() < end and all(server.poll() is None for server in servers), "MinIO does not start")
                 time.sleep(0.1)
-            yield S3(f"http://{address}", "minio-user", "minio-secret")
-        finally:
-            server.kill()
+        yield S3(f"http://{addresses[0]}", "minio-user", "minio-secret")
 
 
 def seconds_of(work: Callable[[], object]) -> float:
@@ -120,6 +149,12 @@ def large_mib_per_second(s3: S3, method: str, path: str, file: pathlib.Path) -> 
     return file.stat().st_size / MIB / seconds_of(lambda: subprocess.run(command, check=True))
 
 
+def compared(measure: str, weir: list[float], minio: list[float], floor: float) -> dict[str, object]:
+    ours, theirs = statistics.median(weir), statistics.median(minio)
+    return {"measure": measure, "weir": round(ours), "minio": round(theirs), "ratio": round(ours / theirs, 2),
+            "floor": floor, "met": ours / theirs >= floor}
+
+
 def beside_minio(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[dict[str, object]]:
     rates: dict[tuple[str, str], list[float]] = {}
     with weir_s3(folder / "weir") as (_, weir), minio_s3(folder / "minio") as minio:
@@ -136,51 +171,90 @@ def beside_minio(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[
                     rates.setdefault((f"{method} of {options.large_mib} MiB, MiB/s", name), []).append(
                         large_mib_per_second(s3, method, f"/run{run}/large", folder / "large"))
     for measure in dict.fromkeys(measure for measure, _ in rates):
-        ours, theirs = (statistics.median(rates[measure, name]) for name in ("weir", "minio"))
-        floor = 0.8 if "4 KiB" in measure else 0.6
-        yield {"measure": measure, "weir": round(ours), "minio": round(theirs), "ratio": round(ours / theirs, 2),
-               "floor": floor, "met": ours / theirs >= floor}
+        floor = 0.8 if "4 KiB" in measure else 0.9 if measure.startswith("GET") else 0.6
+        yield compared(measure, rates[measure, "weir"], rates[measure, "minio"], floor)
 
 
-def many_objects(folder: pathlib.Path, count: int) -> Iterator[dict[str, object]]:
-    def row(measure: str, value: float, floor: float) -> dict[str, object]:
-        return {"measure": f"{count} objects: {measure}", "weir": round(value, 2), "floor": floor, "met": value <= floor}
+def beside_minio_cluster(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[dict[str, object]]:
+    ours: list[float] = []
+    theirs: list[float] = []
+    for run in range(options.runs):  # one at a time, because a member goes on copying after its acknowledgement
+        for rates, start in ((ours, weir_cluster_s3), (theirs, lambda data: minio_s3(data, 4))):
+            (data := folder / f"run{run}").mkdir()
+            with start(data) as s3:
+                call(s3, "PUT", "/small")
+                rates.append(small_objects_per_second(s3, "PUT", "small", options.small, folder))
+            shutil.rmtree(data)
+    yield compared("PUT of 4 KiB into three members and four servers, objects/s", ours, theirs, 1)
 
+
+def fill_node(folder: pathlib.Path, count: int, small: int) -> Iterator[tuple[str, float]]:
+    with weir_s3(folder / "empty") as (_, s3):
+        call(s3, "PUT", "/few")
+        empty_rate = small_objects_per_second(s3, "PUT", "few", small, folder)
+    yield "PUT on an empty node, objects/s", empty_rate
     with weir_s3(folder / "many") as (node, s3):
         api = Api(node.addresses["api"])
         call(s3, "PUT", "/many")
         rate = small_objects_per_second(s3, "PUT", "many", count, folder)
-        yield {"measure": f"{count} objects: PUT, objects/s", "weir": round(rate), "met": True}
+        yield "PUT, objects/s", rate
+        yield "sustained PUT against an empty node", rate / empty_rate
         while (summary := api.get("/api/v1/summary"))["buckets"]["ready"] or summary["byState"]["stored"]["count"]:
             check(not any(cause["kind"] == "bucket" for cause in summary["attention"]), summary["attention"])
             time.sleep(1)
-        yield row("pieces", len(list(api.everything("/api/v1/pieces"))), 99)
-        yield row("peak memory while writing, MiB", peak_memory(node.child.pid) / MIB, 512)
+        yield "pieces", len(list(api.everything("/api/v1/pieces")))
+        yield "peak memory while writing, MiB", peak_memory(node.child.pid) / MIB
         node.stop()
-        yield row("start, s", seconds_of(lambda: check(node.start().wait_ready(), node.tail())), 10)
+        yield "start, s", seconds_of(lambda: check(node.start().wait_ready(), node.tail()))
         after = Api(node.addresses["api"]).get("/api/v1/summary")
         check(after["contents"]["count"] == count and after["byState"] == summary["byState"], after)
         s3 = S3(node.addresses["s3"], s3.access_key, s3.secret)
         check(len(call(s3, "GET", "/many", list_type=2)) == min(count, 1000), "the first page")
         times = [seconds_of(lambda: s3("GET", "/many", list_type=2).expect(200)) for _ in range(5)]
-        yield row("first page of a listing, ms", 1000 * statistics.median(times), 100)
+        yield "first page of a listing, ms", 1000 * statistics.median(times)
         time.sleep(min(30, count / 30_000))  # the actors read the records in the background
-        yield row("peak memory after the start, MiB", peak_memory(node.child.pid) / MIB, 512)
+        yield "peak memory after the start, MiB", peak_memory(node.child.pid) / MIB
+
+
+def many_objects(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[dict[str, object]]:
+    at_least = {"sustained PUT against an empty node": 0.6}
+    at_most = {"pieces": 99, "peak memory while writing, MiB": 400, "start, s": 10, "first page of a listing, ms": 100,
+               "peak memory after the start, MiB": 400}
+    runs = []
+    for run in range(options.runs):
+        (data := folder / f"run{run}").mkdir()
+        runs.append(dict(fill_node(data, options.objects, options.small)))
+        shutil.rmtree(data)
+    for measure in runs[0]:
+        value = statistics.median(run[measure] for run in runs)
+        floor = (at_least | at_most).get(measure)
+        yield {"measure": f"{options.objects} objects: {measure}", "weir": round(value, 2), **({"floor": floor} if floor else {}),
+               "met": at_least.get(measure, value) <= value <= at_most.get(measure, value)}
+
+
+def run_in_own_network() -> int:
+    """Runs this program again where OWN_ADDRESS is local. In a container, MinIO accepts no loopback address as a peer's."""
+    setup = f'ip link set lo up && ip address add {OWN_ADDRESS}/32 dev lo && exec "$@"'
+    return subprocess.run(["unshare", "--map-root-user", "--net", "sh", "-c", setup, "sh", sys.executable, *sys.argv, "--in-own-network"],
+                          env={**os.environ, "MINIO_BINARY": minio_binary()}, check=False).returncode
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--json", action="store_true")
-    parser.add_argument("--runs", type=int, default=3, help="beside MinIO; 0 skips the comparison")
+    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--rows", default="single,cluster,many")
     parser.add_argument("--small", type=int, default=5000, help="objects of 4 KiB in each run")
     parser.add_argument("--large-mib", type=int, default=1024)
-    parser.add_argument("--objects", type=int, default=1_000_000, help="of the large node; 0 skips it")
+    parser.add_argument("--objects", type=int, default=1_000_000, help="of the large node")
+    parser.add_argument("--in-own-network", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
+    if "cluster" in options.rows.split(",") and not options.in_own_network:
+        return run_in_own_network()
     met = True
-    for wanted, measure in ((options.runs, lambda folder: beside_minio(folder, options)),
-                            (options.objects, lambda folder: many_objects(folder, options.objects))):
+    for name in options.rows.split(","):
         with scratch(keep_on_failure=False) as folder:
-            for row in measure(folder) if wanted else ():
+            for row in {"single": beside_minio, "cluster": beside_minio_cluster, "many": many_objects}[name](folder, options):
                 met = met and bool(row["met"])
                 print(json.dumps(row) if options.json else "  ".join(f"{k}: {v}" for k, v in row.items()), flush=True)
     return 0 if met else 1

@@ -10,20 +10,17 @@ import hashlib
 import json
 import os
 import pathlib
-import queue
 import re
 import signal
-import socket
-import socketserver
 import statistics
 import sys
-import threading
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
+from delaying_proxy import DelayingProxy  # noqa: E402
 from harness import check, scratch  # noqa: E402
 from libp2p_test import ISOLATED, Kubo, eventually, kubo  # noqa: E402
 from swarm import SwarmNode, swarm_node  # noqa: E402
@@ -31,40 +28,6 @@ from swarm import SwarmNode, swarm_node  # noqa: E402
 MIB = 1 << 20
 ROUND_TRIP = 0.1
 MAX_ANNOUNCE_SECONDS = 4 * 3600
-
-
-class DelayingProxy(socketserver.ThreadingTCPServer):
-    """Holds the bytes of each direction for half of ROUND_TRIP. It does not limit the rate."""
-    daemon_threads = True
-
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
-        self.target_port = 0
-        self.address = f"/ip4/127.0.0.1/tcp/{self.server_address[1]}"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def finish_request(self, request: socket.socket, client_address: tuple[str, int]) -> None:
-        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.target_port)) as target:
-            threading.Thread(target=self.carry, args=(request, target), daemon=True).start()
-            self.carry(target, request)
-
-    @staticmethod
-    def carry(source: socket.socket, sink: socket.socket) -> None:
-        held: queue.Queue[tuple[float, bytes]] = queue.Queue(maxsize=4096)
-
-        def receive() -> None:
-            with contextlib.suppress(OSError):
-                while data := source.recv(MIB):
-                    held.put((time.monotonic() + ROUND_TRIP / 2, data))
-            held.put((0, b""))
-
-        threading.Thread(target=receive, daemon=True).start()
-        with contextlib.suppress(OSError):
-            sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while (due := held.get())[1]:
-                time.sleep(max(due[0] - time.monotonic(), 0))
-                sink.sendall(due[1])
-            sink.shutdown(socket.SHUT_WR)
 
 
 @contextlib.contextmanager
@@ -138,7 +101,7 @@ def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..
         addresses = [server.address for server in servers]
         for number, server in enumerate(servers[1:], 1):
             server("swarm", "connect", *addresses[:number])
-        proxy = stack.enter_context(DelayingProxy())
+        proxy = stack.enter_context(DelayingProxy(ROUND_TRIP))
         near = stack.enter_context(kubo_client(folder / "near", []))
         far = stack.enter_context(kubo_client(folder / "far", [proxy.address]))
         proxy.target_port = int(re.search(r"/ip4/127.0.0.1/tcp/(\d+)", far("swarm", "addrs", "listen"))[1])
