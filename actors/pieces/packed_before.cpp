@@ -104,13 +104,11 @@ void add_piece(std::vector<piece>& all, piece p) {
 status place_packed(const records::reader& state, piece_shelf& shelf, epoch now, std::vector<content>& contents,
                     built_pieces& out) {
   joining known{state, shelf, now, out};
-  auto left = contents.begin();
+  std::vector<content> left;
   for (auto& c : contents) {
     WEIR_TRY(auto twin, known.find_twin(c));
     if (!twin) {
-      if (&*left != &c)
-        *left = std::move(c);
-      ++left;
+      left.push_back(std::move(c));
       continue;
     }
     for (auto& at : twin->places) {
@@ -123,7 +121,7 @@ status place_packed(const records::reader& state, piece_shelf& shelf, epoch now,
       add_piece(out.pieces, std::move(p));
     }
   }
-  contents.erase(left, contents.end());
+  contents = std::move(left);
   return {};
 }
 
