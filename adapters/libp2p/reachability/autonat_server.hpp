@@ -6,8 +6,8 @@
 namespace weir::libp2p {
 
 struct autonat_server_options {
-  address_scope scope = address_scope::public_only; ///< of the addresses that are dialed
-  milliseconds timeout{8'000};                      ///< for each step; go-libp2p's client waits 15 s in all
+  address_scope scope = address_scope::public_only;          ///< of the addresses that are dialed
+  milliseconds timeout{8'000};                               ///< for each step; go-libp2p's client waits 15 s in all
   std::size_t max_dials = 60, max_dials_per_subscriber = 12; ///< in each `period`
   milliseconds period{60'000};
 };

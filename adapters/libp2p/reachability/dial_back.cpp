@@ -46,7 +46,8 @@ void dial_back::test(peer_info peer, std::optional<std::uint64_t> nonce, handler
   running_->emplace(peer.id, std::move(done));
   std::erase_if(peer.addresses, has_relay_part);
   // These run on the dialer's loop, which ends before the owner's.
-  auto finish = [&loop, &dialer = *dialer_, weak = std::weak_ptr{running_}, id = peer.id](const result<outcome>& found) {
+  auto finish = [&loop, &dialer = *dialer_, weak = std::weak_ptr{running_},
+                 id = peer.id](const result<outcome>& found) {
     dialer.disconnect(id);
     loop.wake([weak, id, found] {
       if (const auto running = weak.lock())

@@ -24,7 +24,8 @@ std::vector<multiaddr> without_loopback(std::vector<multiaddr> addresses) {
 } // namespace
 
 dht_node::dht_node(host& on, kademlia_options chosen)
-    : owner{on}, options{std::move(chosen)}, table{on.info().id, options.bucket_size}, records{on.event_loop(), options},
+    : owner{on}, options{std::move(chosen)}, table{on.info().id, options.bucket_size}, records{on.event_loop(),
+                                                                                               options},
       protocol_{options.network == dht_network::lan ? "/ipfs/lan/kad/1.0.0" : "/ipfs/kad/1.0.0"},
       scope_{options.network == dht_network::lan ? address_scope::private_only : options.wan_scope},
       dial_back_{on, scope_, options.request_timeout}, refresh_timer_{on.event_loop()} {}

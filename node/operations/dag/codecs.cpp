@@ -21,12 +21,9 @@ struct multicodec {
 constexpr multicodec known_codecs[] = {{"raw", codec::raw},           {"dag-pb", codec::dag_pb},
                                        {"dag-cbor", codec::dag_cbor}, {"dag-json", codec::dag_json},
                                        {"cbor", codec::cbor},         {"json", codec::json}};
-constexpr multicodec known_hashes[] = {{"sha2-256", hash_code::sha2_256},
-                                       {"sha2-512", hash_code::sha2_512},
-                                       {"sha3-256", hash_code::sha3_256},
-                                       {"blake2b-256", hash_code::blake2b_256},
-                                       {"blake3", hash_code::blake3},
-                                       {"identity", hash_code::identity}};
+constexpr multicodec known_hashes[] = {{"sha2-256", hash_code::sha2_256}, {"sha2-512", hash_code::sha2_512},
+                                       {"sha3-256", hash_code::sha3_256}, {"blake2b-256", hash_code::blake2b_256},
+                                       {"blake3", hash_code::blake3},     {"identity", hash_code::identity}};
 
 result<std::uint64_t> code_named(std::span<const multicodec> table, std::string_view name, const std::string& what) {
   std::string names;
