@@ -38,7 +38,9 @@ def accounts(api, admin):
     nobody.refused(403, "ERR_INVALID_PASSWORD", "POST /login", {**carol, "passwordHash": "another password"})
     nobody.refused(400, "ERR_INVALID_INPUT", "POST /login", b"{")
     me = Estuary(api.base, nobody("POST /login", carol, has="token expiry")["token"])
-    check(admin("GET /admin/invites", has="code createdBy claimedBy createdAt")[0]["claimedBy"] == "carol", "invites")
+    invites = admin("GET /admin/invites", has="code createdBy claimedBy createdAt")
+    # Both may be from the same millisecond, and then either can be first.
+    check(sorted(each["claimedBy"] for each in invites) == ["", "carol"], f"invites: {invites}")
     me("PUT /user/password", {"newPasswordHash": "another password"})
     me("PUT /user/address", {"address": "f01234"})
     viewer = me("GET /viewer", has="username perms id address miners auth_expiry settings")
