@@ -15,14 +15,21 @@ if(NOT WEIR_BUILD_NODE)
   return()
 endif()
 
-# llhttp: Debian ships its C sources (node-llhttp), not a library. Its headers
-# lie in a folder of their own outside /usr/include.
+# llhttp: Debian 12 ships the C sources of version 8 (node-llhttp), with the headers outside /usr/include.
+# Debian 13 ships version 9 as a library (libllhttp-dev), which is always strict.
 find_path(LLHTTP_INCLUDE_DIR llhttp.h PATHS /usr/share/include/llhttp /usr/include/llhttp REQUIRED)
-find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp REQUIRED)
-add_library(weir_llhttp STATIC
-  ${LLHTTP_SOURCE_DIR}/api.c ${LLHTTP_SOURCE_DIR}/http.c ${LLHTTP_SOURCE_DIR}/llhttp.c)
-target_include_directories(weir_llhttp SYSTEM PUBLIC ${LLHTTP_INCLUDE_DIR})
-target_compile_definitions(weir_llhttp PUBLIC LLHTTP_STRICT_MODE=1)
+find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp)
+if(LLHTTP_SOURCE_DIR)
+  add_library(weir_llhttp STATIC
+    ${LLHTTP_SOURCE_DIR}/api.c ${LLHTTP_SOURCE_DIR}/http.c ${LLHTTP_SOURCE_DIR}/llhttp.c)
+  target_include_directories(weir_llhttp SYSTEM PUBLIC ${LLHTTP_INCLUDE_DIR})
+  target_compile_definitions(weir_llhttp PUBLIC LLHTTP_STRICT_MODE=1)
+else()
+  find_library(LLHTTP_LIBRARY llhttp REQUIRED)
+  add_library(weir_llhttp INTERFACE)
+  target_include_directories(weir_llhttp SYSTEM INTERFACE ${LLHTTP_INCLUDE_DIR})
+  target_link_libraries(weir_llhttp INTERFACE ${LLHTTP_LIBRARY})
+endif()
 
 _weir_sources(_adapter_sources .)
 list(JOIN _net_sources "|" _net_pattern)
