@@ -206,6 +206,19 @@ using session_ptr = std::shared_ptr<session>;
 kj::Promise<void> call_operation(const session& s, const instance_id& instance, const bound_method& method,
                                  any_call call);
 
+using dispatch_result = capnp::Capability::Server::DispatchCallResult;
+
+/// Makes Cap'n Proto destroy the promise of `started` when the client abandons `call` or disconnects. Other calls run
+/// to their end.
+inline dispatch_result cancellable([[maybe_unused]] any_call call, dispatch_result started) {
+#if CAPNP_VERSION < 1000000
+  call.allowCancellation();
+#else
+  started.allowCancellation = true;
+#endif
+  return started;
+}
+
 /// The base of every capability that needs a token: refuses all calls when it is no longer valid. Methods that
 /// are bound to operations (methods.cpp) need no code in a subclass.
 template <class Interface>

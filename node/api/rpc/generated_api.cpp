@@ -21,7 +21,7 @@ public:
     const auto& operations = interface_.operations;
     if (interface_id != served.getProto().getId() || method >= operations.size() || operations[method] == nullptr)
       return internalUnimplemented(served.getShortDisplayName().cStr(), interface_id, method);
-    return {call_generated(session_, *operations[method], served.getMethods()[method], call), false};
+    return cancellable(call, {call_generated(session_, *operations[method], served.getMethods()[method], call), false});
   }
 
 private:

@@ -64,7 +64,7 @@ result<kj::Own<kj::TlsContext>> make_tls(const server_options& o, kj::Timer& tim
     options.defaultKeypair = pair;
     options.timer = timer;
     options.acceptTimeout = 10 * kj::SECONDS;
-    out = kj::heap<kj::TlsContext>(options);
+    out = kj::heap<kj::TlsContext>(kj::mv(options));
   });
   if (problem != nullptr) // its words may hold parts of the key
     return fail(errc::invalid_argument, "The certificate and the key must be PEM files that belong together.",

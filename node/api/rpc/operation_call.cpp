@@ -153,7 +153,6 @@ kj::Promise<void> call_generated(const session_ptr& s, const api::operation& op,
   if (s->books()->calls >= max_generated_calls)
     return to_exception(fail(errc::overloaded, "This connection has too many calls in progress.",
                              std::to_string(s->books()->calls), std::to_string(max_generated_calls)));
-  call.allowCancellation();
   auto running = kj::heap<operation_call>(s, op, method, call);
   auto started = running->start();
   return started ? started->attach(kj::mv(running)) : to_exception(started.error());

@@ -7,6 +7,7 @@
 #include "node/operations/contents/views.hpp"
 
 #include <array>
+#include <capnp/schema.h>
 
 namespace weir::rpc {
 
@@ -44,9 +45,24 @@ struct event_watch_filter {
   }
 };
 
-class reading final : public guarded<wire::Reading> {
+/// A capability whose `download` method stops when the client abandons the call.
+template <class Interface>
+class downloading : public guarded<Interface> {
 public:
-  using guarded::guarded;
+  using guarded<Interface>::guarded;
+
+  dispatch_result dispatchCall(std::uint64_t interface_id, std::uint16_t method, any_call call) override {
+    static const auto download = capnp::Schema::from<Interface>().getMethodByName("download").getOrdinal();
+    auto result = guarded<Interface>::dispatchCall(interface_id, method, call);
+    if (interface_id == capnp::typeId<Interface>() && method == download)
+      return cancellable(call, kj::mv(result));
+    return result;
+  }
+};
+
+class reading final : public downloading<wire::Reading> {
+public:
+  using downloading::downloading;
 
 protected:
   kj::Promise<void> download(DownloadContext c) override {
@@ -57,7 +73,6 @@ protected:
       const auto source = static_cast<std::size_t>(p.getSource());
       if (source >= sources.size())
         return fail(errc::invalid_argument, "`source` must be any, local or provider.", std::to_string(source));
-      c.allowCancellation();
       return send_file(session_, open_read{found.owner, found.id, text(p.getPath()), sources.at(source), {}}, c);
     });
   }
@@ -81,9 +96,9 @@ protected:
   }
 };
 
-class instance_reading final : public guarded<wire::InstanceReading> {
+class instance_reading final : public downloading<wire::InstanceReading> {
 public:
-  using guarded::guarded;
+  using downloading::downloading;
 
 protected:
   kj::Promise<void> watchJobs(WatchJobsContext c) override {
@@ -118,7 +133,6 @@ protected:
       WEIR_TRY(const auto id, cid::parse(text(c.getParams().getCid())));
       WEIR_TRY(auto read, api::hot_read(*session_->world().newest(), instance_, id));
       read.path = text(c.getParams().getPath());
-      c.allowCancellation();
       return send_file(session_, std::move(read), c);
     });
   }
