@@ -82,7 +82,8 @@ void require_means_for_new_set(const frame& f, const eth_address& payer) {
   const auto available = forecast(row_of(f.state->accounts, payer), f.now()).available;
   if (available < lockup)
     revert_with("InsufficientLockupFunds(address,uint256,uint256)", {payer, word_of(lockup), word_of(available)});
-  const auto& a = row_of(f.state->approvals, {payer, service});
+  const address_pair parties{payer, service}; // with a temporary key, GCC 14 wrongly reports a dangling reference
+  const auto& a = row_of(f.state->approvals, parties);
   if (!a.approved)
     revert_with("OperatorNotApproved(address,address)", {payer, service});
   if (a.rate_allowance < a.rate_usage + rate)

@@ -66,7 +66,8 @@ abi_value data_set_info(const frame& f, const uint256& id) {
 }
 
 std::vector<std::uint64_t> payer_set_ids(const frame& f, const abi_reader& in, bool paged) {
-  const auto& all = row_of(f.state->sets_of_payer, in.address(0));
+  const auto payer = in.address(0); // with a temporary key, GCC 14 wrongly reports a dangling reference
+  const auto& all = row_of(f.state->sets_of_payer, payer);
   return paged ? page_of(all, number_at(in, 1), number_at(in, 2)) : all;
 }
 
