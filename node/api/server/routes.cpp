@@ -120,8 +120,7 @@ status start_operation(const operation& op, http_call c) {
 revision named_revision(const http::request& r) {
   revision newest;
   for (const std::string_view text :
-       {std::string_view{r.header("last-event-id").value_or("")}, std::string_view{r.params.get("from").value_or("")},
-        std::string_view{r.params.get("at").value_or("")}})
+       {r.header("last-event-id").value_or(""), r.params.get("from").value_or(""), r.params.get("at").value_or("")})
     if (revision named;
         std::from_chars(text.data(), text.data() + text.size(), named.value).ptr == text.data() + text.size())
       newest = std::max(newest, named);
