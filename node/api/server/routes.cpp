@@ -14,6 +14,7 @@
 #include "node/operations/schema/json.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
 namespace weir::api {
@@ -119,8 +120,9 @@ status start_operation(const operation& op, http_call c) {
 /// The newest revision that a read names. The client may have learned it from another member of the cluster.
 revision named_revision(const http::request& r) {
   revision newest;
-  for (const std::string_view text :
-       {r.header("last-event-id").value_or(""), r.params.get("from").value_or(""), r.params.get("at").value_or("")})
+  const std::array texts{r.header("last-event-id").value_or(""), r.params.get("from").value_or(""),
+                         r.params.get("at").value_or("")};
+  for (const std::string_view text : texts)
     if (revision named;
         std::from_chars(text.data(), text.data() + text.size(), named.value).ptr == text.data() + text.size())
       newest = std::max(newest, named);
