@@ -59,7 +59,7 @@ TEST_F(lotus_chain, has_a_first_tipset_unless_a_gateway_hides_it) {
   auto genesis = [&] { return ask<weir::tipset>(caf::actor_cast<genesis_chain_actor>(chain), atom::get_v); };
   EXPECT_TRUE(genesis()->cids.empty()) << "no such method";
   set("ChainGetGenesis", tipset(0));
-  EXPECT_EQ(genesis()->cids.at(0).text(), tipset(0)["Cids"][0]["/"]);
+  EXPECT_EQ(tipset(0)["Cids"][0]["/"], genesis()->cids.at(0).text());
   set_error("ChainGetGenesis", 1, "not now");
   EXPECT_EQ(genesis().error().code, errc::chain_error);
 }

@@ -17,7 +17,7 @@ TEST_F(devnet_test, the_same_seed_gives_the_same_people) {
   other.folder = dir.path() / "other";
   auto second = devnet::start(other);
   ASSERT_TRUE(second.ok());
-  EXPECT_EQ(filecoin::to_text((*second)->master()), before);
+  EXPECT_EQ(before, filecoin::to_text((*second)->master()));
 }
 
 TEST_F(devnet_test, a_folder_of_another_chain_is_refused) {

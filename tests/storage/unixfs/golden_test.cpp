@@ -141,7 +141,7 @@ TEST_P(golden_case, root_blocks_and_car_are_kubos) {
   const auto& expected = golden()[GetParam()];
   memory_blocks blocks;
   auto done = import_case(blocks, options{expected["options"]}, expected["entries"]);
-  EXPECT_EQ(done.id.text(), expected["root"]);
+  EXPECT_EQ(expected["root"], done.id.text());
 
   auto hash = *hash_stream::create(hash_code::sha2_256);
   commp_stream commp;
@@ -154,9 +154,9 @@ TEST_P(golden_case, root_blocks_and_car_are_kubos) {
   ASSERT_TRUE(written) << to_string(written.error());
   EXPECT_EQ(car.blocks(), expected["blocks"]);
   EXPECT_EQ(car.size(), expected["car_bytes"]);
-  EXPECT_EQ(to_hex(hash.finish().view()), expected["car_sha256"]);
+  EXPECT_EQ(expected["car_sha256"], to_hex(hash.finish().view()));
   auto piece = commp.finish();
-  EXPECT_EQ(piece_cid_v1(piece.root).text(), expected["piece_cid"]);
+  EXPECT_EQ(expected["piece_cid"], piece_cid_v1(piece.root).text());
   EXPECT_EQ(piece.padded_size, expected["padded_piece_size"]);
   auto planned = measure_car(done.id, blocks);
   ASSERT_TRUE(planned);
