@@ -53,6 +53,23 @@ TEST_F(remote_watchers, hear_that_their_watch_is_over_when_they_fail) {
   EXPECT_EQ(seen.told, 1);
 }
 
+TEST_F(remote_watchers, are_released_when_the_client_abandons_the_watch) {
+  remote_client c{io, socket()};
+  auto s = login(c);
+  for (const bool await_subscription : {true, false}) {
+    auto released = kj::newPromiseAndFulfiller<void>();
+    auto call = s.getReading().watchRequest();
+    call.setWatcher(kj::heap<test::recorder>().attach(
+        kj::defer([done = kj::mv(released.fulfiller)]() mutable { done->fulfill(); })));
+    {
+      auto watch = call.send();
+      if (await_subscription)
+        watch.wait(io.waitScope);
+    }
+    EXPECT_EQ(code_of(kj::mv(released.promise)), "");
+  }
+}
+
 TEST_F(remote_watchers, of_jobs_hear_it_too) {
   auto one = node.post("/ffs/instances", R"({"name":"one"})").json;
   remote_client c{io, socket()};
