@@ -118,6 +118,8 @@ int client::core::watch(curl_socket_t socket, int what, watched_socket* known) {
     }
     return 0;
   }
+  if (multi == nullptr) // libcurl 8.14 asks to watch the TLS connections that `curl_multi_cleanup` is about to close
+    return 0;
   if (known == nullptr) {
     known = new watched_socket{{}, this, socket};
     uv_poll_init_socket(loop.raw(), &known->poll, socket);
