@@ -68,8 +68,10 @@ private:
     return size;
   }
   kj::Promise<size_t> read_trusted(kj::byte* to, size_t had, size_t least, size_t most) {
-    if (!trusted_ || most - had <= left_)
+    if (!trusted_)
       return read_on(to, had, least, most);
+    if (least - had <= left_) // Cap'n Proto 1.x offers its whole buffer, however little it needs
+      return read_on(to, had, least, std::min(most, had + left_));
     // A call that makes it trusted may be here already: that has its turn first.
     return kj::evalLast([this, to, had, least, most]() -> kj::Promise<size_t> {
       if (!trusted_())
