@@ -38,7 +38,7 @@ TEST_F(remote, downloads_that_are_asked_for_at_once_are_counted) {
       ++refused;
       news.tell();
     };
-    calls.push_back(call.send().ignoreResult().catch_(ended).eagerlyEvaluate(nullptr));
+    calls.push_back(call.send().ignoreResult().eagerlyEvaluate(kj::mv(ended)));
   }
   news.until(io, [&] { return begun + refused >= asked; }); // a sink that is slow for a minute ends, too
   EXPECT_EQ(begun, allowed);

@@ -17,7 +17,7 @@ raw_client::raw_client(std::uint16_t port, int receive_buffer) : fd_{::socket(AF
 
 bool raw_client::send(std::string_view data) {
   while (!data.empty()) {
-    auto sent = ::send(fd_, data.data(), data.size(), MSG_NOSIGNAL);
+    auto sent = TEMP_FAILURE_RETRY(::send(fd_, data.data(), data.size(), MSG_NOSIGNAL));
     if (sent <= 0)
       return false;
     data.remove_prefix(static_cast<std::size_t>(sent));
@@ -27,7 +27,8 @@ bool raw_client::send(std::string_view data) {
 
 std::string raw_client::receive(std::size_t size) {
   std::string out(size, '\0');
-  auto got = ::recv(fd_, out.data(), out.size(), 0);
+  // With a timeout, `recv` is not restarted when the kernel interrupts it to close an io_uring of libuv 1.45 or later.
+  auto got = TEMP_FAILURE_RETRY(::recv(fd_, out.data(), out.size(), 0));
   out.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
   return out;
 }

@@ -2,6 +2,8 @@
 // them: behind a proxy one of them would be somebody else's request.
 #include "tests/adapters/http/server_fixture.hpp"
 
+#include <llhttp.h>
+
 using namespace weir;
 using http::exchange_ptr;
 using http::response;
@@ -141,9 +143,12 @@ TEST_F(smuggling, what_is_well_formed_is_served) {
 
 TEST_F(smuggling, trailers_do_not_become_fields) {
   serve();
-  auto answer = talk("POST /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
-                     "2\r\nab\r\n0\r\nHost: evil\r\nContent-Length: 9\r\n\r\n"
-                     + hidden);
+  const std::string start = "POST /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n";
+  auto answer = talk(start + "Host: evil\r\n\r\n" + hidden);
   EXPECT_NE(answer.find("POST /a [ab]"), std::string::npos) << answer;
   EXPECT_NE(answer.find("GET /hidden []"), std::string::npos) << answer;
+  // llhttp 8 ignores a length among the trailers, and llhttp 9 refuses it.
+  using codes = std::vector<std::string>;
+  const auto expected = LLHTTP_VERSION_MAJOR < 9 ? codes{"200", "200"} : codes{"400"};
+  EXPECT_EQ(statuses(start + "Host: evil\r\nContent-Length: 9\r\n\r\n" + hidden), expected);
 }
