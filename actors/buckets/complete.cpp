@@ -1,4 +1,5 @@
 // The transactions of the bucket processor.
+#include "actors/buckets/completion_steps.hpp"
 #include "actors/buckets/processor.hpp"
 #include "actors/buckets/twins.hpp"
 #include "actors/catalog/old_place.hpp"
@@ -29,6 +30,7 @@ result<bool> waits_in(const bucket_id& id, const records::reader& state, const c
 result<std::vector<content>> contents_of_bucket(const records::reader& state, const bucket_id& id) {
   std::vector<content> contents;
   WEIR_TRY(auto keys, state.keys<records::bucket_contents>(id));
+  contents.reserve(keys.size());
   for (auto& key : keys) {
     WEIR_TRY(auto c, state.get<content>(std::get<1>(key)));
     WEIR_TRY(bool waits, waits_in(id, state, c.value));
@@ -78,31 +80,21 @@ result<transaction_builder> mark_for_encryption(const records::reader& state, co
   return t;
 }
 
-result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,
-                                            const built_pieces& built, epoch now, unix_ms time) {
-  transaction_builder t;
-  WEIR_TRY(auto b, state.get<bucket>(id));
-  if (b.value.state == bucket_state::complete)
-    return t;
+namespace {
+
+/// What one transaction places.
+struct completion_step {
   std::vector<std::pair<placement, stored<content>>> places;
+  std::set<content_id> others; ///< contents that were packed, but do not wait in the bucket
+  bool more = false;           ///< contents wait for a later step
+};
+
+result<transaction_builder> build_completion_step(const records::reader& state, const stored<bucket>& b,
+                                                  const built_pieces& built, const completion_step& chosen, epoch now,
+                                                  unix_ms time) {
+  const auto& [places, others, more] = chosen;
+  transaction_builder t;
   std::set<cid> needed;
-  std::set<content_id> others, taken;
-  bool more = false;
-  for (auto& p : built.placements) {
-    WEIR_TRY(auto c, state.get<content>(p.content));
-    WEIR_TRY(bool waits, waits_in(id, state, c.value));
-    if (!waits) {
-      others.insert(p.content);
-      continue;
-    }
-    if (taken.size() == contents_per_step && !taken.contains(p.content)) {
-      more = true;
-      continue;
-    }
-    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
-    taken.insert(p.content);
-    places.emplace_back(p, std::move(c));
-  }
   auto complete = b.value;
   for (const auto& p : built.pieces)
     if (std::erase(complete.pieces, p.cid) > 0)
@@ -132,7 +124,8 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
     after.problem = {};
     after.failing_since = no_epoch;
     t.update(c, after);
-    t.say(event_kind::content_packed, after.id.value, after.owner, {fact("piece", p.piece), fact("bucket", id)});
+    t.say(event_kind::content_packed, after.id.value, after.owner,
+          {fact("piece", p.piece), fact("bucket", b.value.id)});
   }
   WEIR_CHECK(twins.leave());
   if (more) { // the last step announces the pieces, so that no deal is planned for a part of their contents
@@ -144,10 +137,57 @@ result<transaction_builder> complete_bucket(const records::reader& state, const 
   complete.complete_at = now;
   complete.problem = {};
   t.update(b, complete);
-  t.say(event_kind::bucket_complete, id.value, complete.owner,
+  t.say(event_kind::bucket_complete, b.value.id.value, complete.owner,
         {fact("pieces", complete.pieces.size()),
          fact("contents", b.value.pieces.empty() ? placed.size() : b.value.count)});
   return t;
+}
+
+} // namespace
+
+result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,
+                                            const built_pieces& built, epoch now, unix_ms time) {
+  WEIR_TRY(auto b, state.get<bucket>(id));
+  if (b.value.state == bucket_state::complete)
+    return transaction_builder{};
+  completion_step step;
+  std::set<content_id> taken;
+  for (auto& p : built.placements) {
+    WEIR_TRY(auto c, state.get<content>(p.content));
+    WEIR_TRY(bool waits, waits_in(id, state, c.value));
+    if (!waits) {
+      step.others.insert(p.content);
+      continue;
+    }
+    if (taken.size() == contents_per_step && !taken.contains(p.content)) {
+      step.more = true;
+      continue;
+    }
+    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
+    taken.insert(p.content);
+    step.places.emplace_back(p, std::move(c));
+  }
+  return build_completion_step(state, b, built, step, now, time);
+}
+
+result<transaction_builder> place_next_contents(const records::reader& state, const bucket_id& id,
+                                                const built_pieces& built, std::size_t& next, epoch now, unix_ms time) {
+  WEIR_TRY(const auto b, state.get<bucket>(id));
+  completion_step step{{}, {}, true};
+  for (; b.value.state != bucket_state::complete && next < built.placements.size(); ++next) {
+    const auto& p = built.placements[next];
+    if (p.parts != 1) // its parts must be placed together, and they need not be neighbours
+      continue;
+    WEIR_TRY(auto c, state.get<content>(p.content));
+    WEIR_TRY(const bool waits, waits_in(id, state, c.value));
+    if (!waits)
+      continue;
+    if (step.places.size() == contents_per_step)
+      return build_completion_step(state, b, built, step, now, time);
+    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
+    step.places.emplace_back(p, std::move(c));
+  }
+  return transaction_builder{};
 }
 
 namespace {

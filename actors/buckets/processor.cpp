@@ -1,5 +1,6 @@
 #include "actors/buckets/processor.hpp"
 
+#include "actors/buckets/completion_steps.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/support/prepare.hpp"
@@ -52,10 +53,12 @@ struct processor_state {
       return;
     }
     if (contents->empty()) {
-      complete(id, {});
+      complete(id, std::make_shared<completion>());
       return;
     }
-    auto groups = selector ? group_by_providers(*contents) : std::vector<packing_group>{};
+    auto groups = selector ? group_by_providers(*std::move(contents)) : std::vector<packing_group>{};
+    for (auto& group : groups) // only the terms are needed, and `build` reads the contents again
+      group.contents = std::vector<content>{};
     std::erase_if(groups, [](const packing_group& group) { return group.terms.warm; }); // they have no asks
     await_asks(id, std::make_shared<std::vector<packing_group>>(std::move(groups)));
   }
@@ -89,7 +92,11 @@ struct processor_state {
       return mark_and_build(id, std::make_shared<std::vector<content_id>>(*std::move(unmarked)));
     self->request(builder, packing_time, build_pieces{id, *std::move(contents)})
         .then(
-            [this, id](const built_pieces& built) { built.refused.empty() ? complete(id, built) : refuse(id, built); },
+            [this, id](built_pieces& built) {
+              if (!built.refused.empty())
+                return refuse(id, built);
+              complete(id, std::make_shared<completion>(completion{std::move(built)}));
+            },
             [this, id](const caf::error& e) { packing_failed(id, from_caf(e)); });
   }
 
@@ -122,22 +129,33 @@ struct processor_state {
     });
   }
 
-  void complete(const bucket_id& id, const built_pieces& built) {
-    auto build = [this, id, built](const records::reader& newest) {
-      return complete_bucket(newest, id, built, d.clock->now(), d.world.wall());
+  struct completion {
+    built_pieces built;
+    bool has_begun = false; ///< the first step is committed
+    std::size_t next = 0;   ///< see `place_next_contents`
+  };
+
+  void complete(const bucket_id& id, const std::shared_ptr<completion>& work) {
+    auto build = [this, id, work](const records::reader& newest) {
+      if (work->has_begun)
+        if (auto step = place_next_contents(newest, id, work->built, work->next, d.clock->now(), d.world.wall());
+            !step || !step->empty())
+          return step;
+      return complete_bucket(newest, id, work->built, d.clock->now(), d.world.wall());
     };
     commit_options options;
     options.blocked = [this, id](const error& e) { show_problem(id, e); };
     d.commits.commit(
         self, build,
-        [this, id, built](const status& s) {
+        [this, id, work](const status& s) {
           if (!s) {
             fail_bucket(id, s.error());
             return;
           }
           crash_point("bucket.complete");
+          work->has_begun = true;
           if (const auto b = d.look()->get<bucket>(id); b && b->value.state != bucket_state::complete)
-            return complete(id, built);
+            return complete(id, work);
           crash_point("piece.after_record");
           failures.erase(id);
           finish(id);

@@ -77,12 +77,11 @@ result<std::uint64_t> largest_of_other_kind(const records::reader& state, const 
 }
 
 /// Bytes that are stored already in another kind of storage get pieces of another size, which have other CIDs.
-result<built_pieces> pack_distinct(const packing_context& context, const bucket_id& id, const packing_group& group,
+result<built_pieces> pack_distinct(const packing_context& context, const build_pieces& order, piece_options options,
                                    const built_pieces& earlier) {
   constexpr int max_resizes = 2; // there are three kinds: market, warm, and warm with indexing
-  auto options = context.sizer.for_packing(group.terms, group.copies);
   for (int resizes = 0;; ++resizes) {
-    WEIR_TRY(auto made, context.packer.pack({id, group.contents}, options));
+    WEIR_TRY(auto made, context.packer.pack(order, options));
     WEIR_TRY(const auto size, largest_of_other_kind(context.state, earlier, made));
     if (size == 0 || resizes == max_resizes || options.min_piece >= options.max_piece)
       return made;
@@ -95,15 +94,19 @@ result<built_pieces> pack_distinct(const packing_context& context, const bucket_
 
 } // namespace
 
-std::vector<packing_group> group_by_providers(const std::vector<content>& contents) {
+std::vector<packing_group> group_by_providers(std::vector<content> contents) {
   // Encrypted groups come first: without a seed they fail before anything is written.
   std::map<std::pair<bool, provider_filter>, packing_group> by_filter;
   for (const auto& c : contents) {
     auto& group = by_filter[{!needs_encryption(c), c.providers}];
     group.terms = c.terms.own ? c.terms : terms_for(c.providers); // an FFS content is alone in its bucket
     group.copies = std::max(group.copies, c.copies);
-    group.contents.push_back(c);
   }
+  if (by_filter.size() == 1) // a full bucket's list takes over 100 MiB, so it is not built a second time
+    by_filter.begin()->second.contents = std::move(contents);
+  else
+    for (auto& c : contents)
+      by_filter[{!needs_encryption(c), c.providers}].contents.push_back(std::move(c));
   std::vector<packing_group> groups;
   groups.reserve(by_filter.size());
   for (auto& [filter, group] : by_filter)
@@ -127,21 +130,23 @@ result<std::vector<piece>> joinable_pieces(const records::reader& state, const b
   return found;
 }
 
-result<built_pieces> pack_bucket(const packing_context& context, const build_pieces& order) {
+result<built_pieces> pack_bucket(const packing_context& context, build_pieces order) {
   built_pieces all;
-  auto rest = order.contents;
-  WEIR_CHECK(place_packed(context.state, context.shelf, context.now, rest, all));
-  auto pack = [&](const packing_group& group) { return pack_distinct(context, order.bucket, group, all); };
   auto room = max_contents_with_joined - std::min(order.contents.size(), max_contents_with_joined);
-  for (const auto& group : group_by_providers(rest)) {
-    auto joined = group;
-    WEIR_CHECK(add_waiting_contents(context, order.bucket, all, room, joined));
-    auto made = pack(joined);
+  WEIR_CHECK(place_packed(context.state, context.shelf, context.now, order.contents, all));
+  auto groups = group_by_providers(std::move(order.contents));
+  for (auto& group : groups) {
+    const auto own_count = group.contents.size();
+    const auto own_copies = group.copies;
+    WEIR_CHECK(add_waiting_contents(context, order.bucket, all, room, group));
+    build_pieces part{order.bucket, std::move(group.contents)};
+    auto made = pack_distinct(context, part, context.sizer.for_packing(group.terms, group.copies), all);
     if (made)
       WEIR_CHECK(refuse_other_providers(context.state, all, *made));
     // A content of a waiting piece that cannot be packed must not hold up the bucket.
-    if (joined.contents.size() > group.contents.size() && (!made || !made->refused.empty())) {
-      made = pack(group);
+    if (part.contents.size() > own_count && (!made || !made->refused.empty())) {
+      part.contents.resize(own_count);
+      made = pack_distinct(context, part, context.sizer.for_packing(group.terms, own_copies), all);
       if (made)
         WEIR_CHECK(refuse_other_providers(context.state, all, *made));
     }

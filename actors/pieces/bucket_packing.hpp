@@ -16,7 +16,7 @@ struct packing_context {
 };
 
 /// The result also has placements for the contents of the waiting pieces that were joined.
-result<built_pieces> pack_bucket(const packing_context& context, const build_pieces& order);
+result<built_pieces> pack_bucket(const packing_context& context, build_pieces order);
 
 /// Contents that may share a piece, and what their providers are selected by.
 struct packing_group {
@@ -24,7 +24,7 @@ struct packing_group {
   deal_terms terms;
   std::uint32_t copies = 0; ///< the most that one of them needs
 };
-std::vector<packing_group> group_by_providers(const std::vector<content>& contents);
+std::vector<packing_group> group_by_providers(std::vector<content> contents);
 
 /// The pieces that wait for approval and that contents of this bucket can join, if they are in one group with `like`.
 result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b, const content& like);

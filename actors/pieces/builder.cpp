@@ -229,12 +229,12 @@ namespace {
 struct builder_state {
   explicit builder_state(piece_builder_actor::pointer self) : self{self} {}
 
-  result<built_pieces> build(const build_pieces& order) {
+  result<built_pieces> build(build_pieces order) {
     spdlog::info("packing {} contents of bucket {}", order.contents.size(), order.bucket.value);
     auto state = d.look();
     WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
     piece_packer packer{*shelf, *index, d};
-    return pack_bucket({*state, *shelf, packer, sizer, d.clock->now()}, order);
+    return pack_bucket({*state, *shelf, packer, sizer, d.clock->now()}, std::move(order));
   }
 
   static constexpr const char* name = "piece_builder";
@@ -256,7 +256,7 @@ piece_builder_actor::behavior_type piece_builder(self_of<piece_builder_actor, bu
   state.shelf = std::move(shelf);
   state.options = options;
   state.limits = std::move(limits);
-  return {[self](const build_pieces& order) { return reply(self->state.build(order)); }};
+  return {[self](build_pieces& order) { return reply(self->state.build(std::move(order))); }};
 }
 
 } // namespace

@@ -104,11 +104,13 @@ void add_piece(std::vector<piece>& all, piece p) {
 status place_packed(const records::reader& state, piece_shelf& shelf, epoch now, std::vector<content>& contents,
                     built_pieces& out) {
   joining known{state, shelf, now, out};
-  std::vector<content> left;
+  auto left = contents.begin();
   for (auto& c : contents) {
     WEIR_TRY(auto twin, known.find_twin(c));
     if (!twin) {
-      left.push_back(std::move(c));
+      if (&*left != &c)
+        *left = std::move(c);
+      ++left;
       continue;
     }
     for (auto& at : twin->places) {
@@ -121,7 +123,7 @@ status place_packed(const records::reader& state, piece_shelf& shelf, epoch now,
       add_piece(out.pieces, std::move(p));
     }
   }
-  contents = std::move(left);
+  contents.erase(left, contents.end());
   return {};
 }
 

@@ -2,18 +2,30 @@
 // after the other, until the bytes are what the CID says.
 #include "actors/cluster/copies/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
+#include "actors/support/self.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/unixfs/folder_node.hpp"
 
 namespace weir {
 
 namespace {
 
-constexpr std::chrono::seconds fetch_time{120};
+constexpr std::chrono::seconds fetch_time{120}, read_ahead_lifetime{30};
 
 /// A file of the user that is not what it was: he can do something about it.
 bool names_a_file(const status& s, const cid& block) {
   return !s && s.error().code == errc::corrupt && s.error().value != block.text();
+}
+
+bool is_folder_node(const cid& id, bytes_view block) {
+  if (id.codec() != codec::dag_pb)
+    return false;
+  const auto node = decode_dag_pb(block);
+  if (!node || !node->data)
+    return false;
+  const auto message = unixfs::decode(*node->data);
+  return message && unixfs::unixfs_node{{}, *message}.is_folder();
 }
 
 } // namespace
@@ -47,6 +59,11 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
     r->cache.put(block, {});
     done({});
     return;
+  }
+  // A read that names its source must reach it, and a damaged block is repaired by its retrieval.
+  if (bytes folder; r->from == read_from::local_or_provider && !damaged && fetched_folders.get(block, folder)) {
+    r->cache.put(block, std::move(folder));
+    return post([done] { done({}); });
   }
   if (!d.cluster || r->from == read_from::provider)
     return fetch_from_providers(r, block, damaged, done);
@@ -94,24 +111,45 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
     next_source(r, block, damaged, sources, problems + " " + filecoin::to_text(range.from.provider) + ": " + e.message,
                 done);
   };
-  self->request(parts.fetcher, fetch_time, range)
-      .then(
-          [this, r, block, damaged, range, failed, done](const chunk& data) {
-            if (!data || !verify_block(block, *data)) {
-              failed(fail(errc::corrupt, "The data that the provider returned does not match the block's CID."));
-              return;
-            }
-            fetched(r, block, damaged, range, *data);
-            done({});
-          },
-          [failed](const caf::error& e) { failed(from_caf(e)); });
+  read_ahead.fetch(range, [this, r, block, damaged, range, failed, done](const result<chunk>& data) {
+    if (!data)
+      return failed(data.error());
+    if (!*data || !verify_block(block, **data))
+      return failed(fail(errc::corrupt, "The data that the provider returned does not match the block's CID."));
+    fetched(r, block, damaged, range, **data);
+    done({});
+  });
 }
 
-void retriever_state::fetched(read_ptr r, const cid& block, bool damaged, const fetch_range& from, bytes data) {
+void retriever_state::post(std::function<void()> work) {
+  later.push_back(std::move(work));
+  self->send(retriever_impl{self}, atom::wake_v);
+}
+
+range_read_ahead::ports retriever_state::read_ahead_ports() {
+  return {
+      [this](const fetch_range& range, const range_read_ahead::callback& done) {
+        self->request(parts.fetcher, fetch_time, range)
+            .then([done](const chunk& data) { done(data); }, [done](const caf::error& e) { done(from_caf(e)); });
+      },
+      [this](const cid& id) {
+        const auto found = d.look()->get<piece>(id);
+        return found ? found->value.file_size() : 0;
+      },
+      [this](std::function<void()> work) { post(std::move(work)); },
+      [this](std::function<void()> expire) {
+        run_after(self, d.commits.timer, read_ahead_lifetime, std::move(expire));
+      },
+  };
+}
+
+void retriever_state::fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data) {
   if (damaged && r->what.local)
     self->send(parts.mender, atom::commit_v, block, chunk{std::make_shared<bytes>(data)});
   if (r->used.insert(from.from.provider).second)
     count(from.from.provider, from.piece, fail(errc::none));
+  if (is_folder_node(block, data))
+    fetched_folders.put(block, data);
   r->cache.put(block, std::move(data));
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
 #include "actors/encryption/reading/block_offsets_loader.hpp"
+#include "actors/retrieval/read_ahead.hpp"
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/retrieval/segment_scans.hpp"
@@ -133,7 +134,10 @@ struct retriever_state {
   void load_offsets(const search_ptr& search, std::size_t next);
   void continue_search(const search_ptr& search);
   void advance_scan(const search_ptr& search, const scan_ptr& scan);
-  void fetched(read_ptr r, const cid& block, bool damaged, const fetch_range& from, bytes data);
+  void fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data);
+  range_read_ahead::ports read_ahead_ports();
+  /// Calls `work` after the messages that wait, which keeps the stack flat.
+  void post(std::function<void()> work);
   void count(const address& from, const cid& piece, const error& e);
   result<read_ptr> find(std::uint64_t number) const;
   result<content> find_content(const open_read& wanted) const;
@@ -148,10 +152,14 @@ struct retriever_state {
   std::unique_ptr<block_index> index;
   std::unique_ptr<piece_source> pieces;
   unixfs::folder_cache folders;
+  /// Folder nodes from providers. Every read of an offloaded file passes through them, and `folders` has only large
+  /// ones.
+  block_cache fetched_folders{4 << 20};
   std::map<std::uint64_t, read_ptr> reads;
   std::vector<std::pair<open_read, ticket_promise>> waiting_reads;
   bool awaits_idle_read = false;
   retrieval_queue retrievals;
+  range_read_ahead read_ahead{read_ahead_ports()};
   segment_scans scans;
   std::unique_ptr<block_offsets_loader> offsets;
   std::deque<std::function<void()>> later; ///< one for each `wake` on its way

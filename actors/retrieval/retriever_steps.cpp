@@ -1,6 +1,5 @@
 // Runs the steps of `run_read_step`, and retrieves the blocks that they lack through the retrieval queue.
 #include "actors/retrieval/retriever_state.hpp"
-#include "actors/support/self.hpp"
 
 namespace weir {
 
@@ -56,8 +55,7 @@ void retriever_state::try_step(const std::shared_ptr<running_step>& running) {
     }
     running->read->cache.put(block, *data);
     // A cached block arrives at once. The message keeps the stack flat and lets other reads run.
-    later.emplace_back([this, running] { try_step(running); });
-    self->send(retriever_impl{self}, atom::wake_v);
+    post([this, running] { try_step(running); });
   });
 }
 

@@ -1,7 +1,9 @@
 // What readers are told when the node is busy, and folders whose blocks only
 // providers have.
+#include "actors/retrieval/read_ahead.hpp"
 #include "actors/support/service/ask.hpp"
 #include "messages/actors/block_reads.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -93,6 +95,134 @@ TEST_F(reading, a_folder_that_only_providers_have_is_listed_without_its_files) {
   for (auto& e : *entries)
     EXPECT_EQ(e.size, 1000 * std::stoul(e.name));
   EXPECT_EQ(providers->ranges, 1) << "the folder itself";
+}
+
+struct offloaded_files : reading {
+  static constexpr int count = 100; ///< too few for the cache of large folders
+
+  void SetUp() override {
+    reading::SetUp();
+    add_providers(2);
+    start();
+    const auto id = *ask<upload_id>(domain_tree.content, open_upload{owner_id{"local"}, "folder", {}, 2, false});
+    for (int i = 0; i < count; ++i)
+      put(id, name_of(i), data_of(i));
+    folder = ask<content>(domain_tree.content, atom::commit_v, id)->id;
+    ASSERT_TRUE(close_global());
+    settle();
+    ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, folder}));
+    run();
+    providers->ranges = 0;
+  }
+
+  static std::string name_of(int i) { return std::to_string(1000 + i); }
+  static bytes data_of(int i) { return bytes(4096, static_cast<std::uint8_t>(i)); }
+
+  result<bytes> read_file(int i, read_from from = read_from::local_or_provider) {
+    WEIR_TRY(const auto ticket, open({{}, folder, name_of(i), from}));
+    WEIR_TRY(const auto data, ask<chunk>(domain_tree.retriever, read_bytes{ticket.read, 0, 4096}));
+    caf::anon_send(domain_tree.retriever, close_read{ticket.read});
+    return *data;
+  }
+
+  content_id folder;
+};
+
+TEST_F(offloaded_files, neighbours_share_a_request_and_their_folder_is_fetched_once) {
+  for (int i = 0; i < count; ++i)
+    ASSERT_EQ(read_file(i).value_or({}), data_of(i)) << i;
+  EXPECT_LE(providers->ranges, 20);
+  for (auto& [id, provider] : providers->all)
+    provider.offline = true;
+  EXPECT_FALSE(read_file(count - 1)) << "a repeated read goes to a provider";
+}
+
+TEST_F(offloaded_files, wrong_bytes_that_were_read_ahead_are_fetched_from_another_provider) {
+  int next = 0;
+  for (; providers->ranges < static_cast<int>(range_read_ahead::min_run); ++next)
+    ASSERT_TRUE(read_file(next));
+  const auto used = events(event_kind::retrieval_done).back().subject;
+  for (auto& [id, provider] : providers->all)
+    provider.lies = filecoin::to_text(id) == used;
+  for (; next < count; ++next)
+    ASSERT_EQ(read_file(next).value_or({}), data_of(next)) << next;
+  EXPECT_FALSE(events(event_kind::retrieval_failed).empty());
+}
+
+/// A piece whose requests the test answers.
+struct provider_read_ahead : ::testing::Test {
+  static constexpr std::uint32_t block = 4096;
+
+  void request(std::uint64_t number) {
+    ahead.fetch({{}, {}, number * block, block}, [this, number](const result<chunk>& data) {
+      outcomes[number] = !data                                       ? data.error().code
+                         : **data == bytes_at(number * block, block) ? errc::none
+                                                                     : errc::corrupt;
+    });
+  }
+  static bytes bytes_at(std::uint64_t offset, std::uint32_t length) {
+    bytes data(length);
+    for (auto& each : data)
+      each = static_cast<std::uint8_t>(offset++ % 251);
+    return data;
+  }
+  void answer_all() {
+    for (const auto& [range, done] : std::exchange(pending, {}))
+      done(chunk{std::make_shared<const bytes>(bytes_at(range.offset, range.length))});
+  }
+  /// Afterwards the request for block 16 is the first that reads ahead.
+  void begin_run() {
+    for (std::uint64_t number = 0; number < range_read_ahead::min_run; ++number)
+      request(number);
+    answer_all();
+  }
+
+  std::uint64_t piece_size = 1 << 30;
+  std::vector<std::pair<fetch_range, range_read_ahead::callback>> pending;
+  std::vector<std::function<void()>> expiries;
+  std::map<std::uint64_t, errc> outcomes;
+  range_read_ahead ahead{{[this](const fetch_range& range, const auto& done) { pending.emplace_back(range, done); },
+                          [this](const cid&) { return piece_size; }, [](const auto& work) { work(); },
+                          [this](const auto& expire) { expiries.push_back(expire); }}};
+};
+
+TEST_F(provider_read_ahead, scattered_and_repeated_requests_fetch_nothing_extra) {
+  for (std::uint64_t i = 0; i < 50; ++i) {
+    request(i * 1000);
+    request(7);
+  }
+  ASSERT_EQ(pending.size(), 100U);
+  for (const auto& [range, done] : pending)
+    EXPECT_EQ(range.length, block);
+}
+
+TEST_F(provider_read_ahead, parallel_requests_share_a_range_that_ends_with_the_piece_and_expires) {
+  piece_size = 20 * block;
+  begin_run();
+  for (const auto number : {16U, 18U, 17U})
+    request(number);
+  ASSERT_EQ(pending.size(), 1U);
+  EXPECT_EQ(pending[0].first.length, 4 * block);
+  answer_all();
+  for (const auto number : {16U, 17U, 18U})
+    EXPECT_EQ(outcomes.at(number), errc::none);
+  expiries.at(0)();
+  request(19);
+  EXPECT_EQ(pending.size(), 1U);
+}
+
+TEST_F(provider_read_ahead, a_refused_range_is_requested_block_by_block_but_a_timeout_is_final) {
+  for (const auto code : {errc::protocol, errc::timeout}) {
+    begin_run();
+    request(16);
+    request(17);
+    ASSERT_EQ(pending.size(), 1U);
+    std::exchange(pending, {})[0].second(fail(code));
+    EXPECT_EQ(pending.size(), code == errc::timeout ? 0U : 2U);
+    answer_all();
+    for (const auto number : {16U, 17U})
+      EXPECT_EQ(outcomes.at(number), code == errc::timeout ? code : errc::none);
+  }
 }
 
 TEST_F(reading, a_long_list_holds_up_no_other_read) {
