@@ -18,6 +18,7 @@ import sys
 import tempfile
 import threading
 import time
+import traceback
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -354,5 +355,8 @@ def run_tests(tests, slow=()):
         except (Failure, OSError, subprocess.SubprocessError, KeyError, IndexError) as problem:
             failed += 1
             print(f"FAIL {test.__name__}: {type(problem).__name__}: {problem}", flush=True)
+            for frame in traceback.extract_tb(problem.__traceback__):
+                if frame.filename.endswith("_test.py"):
+                    print(f"     at {pathlib.Path(frame.filename).name}:{frame.lineno}", flush=True)
     print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
     sys.exit(1 if failed or not passed + skipped else SKIPPED if skipped else 0)

@@ -73,7 +73,7 @@ def the_same_bytes_get_both_kinds_of_copies(folder: pathlib.Path) -> None:
         for name, kinds in (("one", ("market", "warm")), ("other", ("warm", "market"))):
             for kind in kinds:
                 content = api.upload(name, {"": data_of(name, 300_000)}, storage=kind, copies=1)
-                api.post(f"/api/v1/buckets/{eventually(lambda content=content: site.content(content)['bucket'], 'the bucket')}/close")
+                site.close_bucket(content)
                 site.await_safe(content)
                 check([copy["kind"] for copy in site.copies(content)] == [kind], f"{site.content(content)}")
                 added.append(content)

@@ -7,6 +7,7 @@ import pathlib
 import random
 import shutil
 import socket
+import urllib.error
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -55,6 +56,14 @@ class Site:
 
     def add(self, name: str, **options: object) -> Json:
         return self.api.upload(name, {"": data_of(name)}, **options)
+
+    def close_bucket(self, content: Json) -> None:
+        """A bucket with warm contents also closes by itself after ten epochs, which the devnet may have made already."""
+        route = f"/api/v1/buckets/{eventually(lambda: self.content(content)['bucket'], 'the bucket')}"
+        try:
+            self.api.post(f"{route}/close")
+        except urllib.error.HTTPError as refusal:
+            check((refusal.code, self.api.get(route)["ready"]) == (409, "age"), f"{refusal}: {self.api.get(route)}")
 
     def await_safe(self, *contents: Json) -> None:
         for content in contents:
