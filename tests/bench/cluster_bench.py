@@ -63,7 +63,7 @@ def succeeds(url: str, method: str, timeout: float) -> bool:
 @contextlib.contextmanager
 def ipfs_cluster(folder: pathlib.Path) -> Iterator[list[str]]:
     """Yields the URLs of the peers' REST APIs. Only addresses differ from the default configuration."""
-    service = os.environ.get("CLUSTER_BINARY") or built(
+    service = built(
         "cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service")
     secret, urls, bootstrap = secrets.token_hex(32), [], []
     with contextlib.ExitStack() as stack:

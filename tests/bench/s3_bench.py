@@ -78,7 +78,7 @@ def weir_cluster_s3(folder: pathlib.Path) -> Iterator[S3]:
 
 
 def minio_binary() -> str:
-    return os.environ.get("MINIO_BINARY") or str(built("minio", "github.com/minio/minio", "minio"))
+    return str(built("minio", "github.com/minio/minio", "minio"))
 
 
 @contextlib.contextmanager

@@ -6,7 +6,6 @@ CLUSTER_CTL_BINARY and KUBO_BINARY name programs to use. Otherwise the versions 
 import contextlib
 import functools
 import json
-import os
 import pathlib
 import subprocess
 import sys
@@ -24,8 +23,7 @@ LISTENERS = ("--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0")
 
 @functools.cache
 def ctl_binary() -> str:
-    return os.environ.get("CLUSTER_CTL_BINARY") or str(
-        built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-ctl", "ipfs-cluster-ctl"))
+    return str(built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-ctl", "ipfs-cluster-ctl"))
 
 
 def multiaddr(url: str) -> str:

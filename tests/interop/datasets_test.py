@@ -58,7 +58,7 @@ def wait_until_healthy(server: subprocess.Popen, address: str) -> None:
 
 
 def minio_is_a_source_and_takes_the_cars(folder: pathlib.Path) -> None:
-    binary = os.environ.get("MINIO_BINARY") or built("minio", "github.com/minio/minio", "minio")
+    binary = built("minio", "github.com/minio/minio", "minio")
     with socket.create_server(("127.0.0.1", 0)) as probe:
         address = f"127.0.0.1:{probe.getsockname()[1]}"
     secrets = {"MINIO_ROOT_USER": "minio-user", "MINIO_ROOT_PASSWORD": "minio-secret", "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}

@@ -1,5 +1,6 @@
 """Programs of others, built from the Go modules beside this file at the
 versions that those pin; into build/interop, once."""
+import os
 import pathlib
 import shutil
 import subprocess
@@ -8,6 +9,9 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 CACHE = ROOT / "build/interop"
 SKIPPED = 77
+# The variables that name an installed program, which is then used instead of a built one.
+INSTALLED = {"ipfs": "KUBO_BINARY", "ipfs-cluster-service": "CLUSTER_BINARY", "ipfs-cluster-ctl": "CLUSTER_CTL_BINARY",
+             "minio": "MINIO_BINARY"}
 
 
 def skip(why):
@@ -17,6 +21,8 @@ def skip(why):
 
 def built(module, package, name):
     """Path of the program. Ends the test as skipped where there is no Go that can."""
+    if given := os.environ.get(INSTALLED.get(name, "")):
+        return pathlib.Path(given)
     go = shutil.which("go")
     if not go:
         skip("there is no Go here")

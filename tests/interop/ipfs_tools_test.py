@@ -139,8 +139,7 @@ def configure_cluster(program: str, folder: pathlib.Path, daemon: str) -> str:
 
 def ipfs_cluster_uses_weir_as_its_daemon(folder: pathlib.Path) -> None:
     """ipfs-cluster always searches the local network for a router, so it runs in a namespace with only loopback."""
-    program = os.environ.get("CLUSTER_BINARY") or str(
-        built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service"))
+    program = str(built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service"))
     isolated = ["unshare", "--map-root-user", "--net"]
     if subprocess.run([*isolated, "true"], check=False).returncode != 0:
         raise Skipped("network namespaces are not available")

@@ -59,7 +59,7 @@ def check(name, ours, theirs, options):
 
 
 def main():
-    ipfs = os.environ.get("KUBO_BINARY") or built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
+    ipfs = built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
     seed = int(sys.argv[1]) if len(sys.argv) > 1 else random.randrange(1 << 32)
     print(f"{run(ipfs, 'version').decode().strip()}, seed {seed}", flush=True)
     dice = random.Random(seed)

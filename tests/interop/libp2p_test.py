@@ -45,7 +45,7 @@ ISOLATED = {
 
 @functools.cache
 def kubo_binary() -> str:
-    return os.environ.get("KUBO_BINARY") or str(built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs"))
+    return str(built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs"))
 
 
 def eventually(what: str, holds: Callable[[], object]) -> None:
