@@ -56,10 +56,10 @@ struct processor_state {
       complete(id, std::make_shared<completion>());
       return;
     }
-    auto groups = selector ? group_by_providers(*std::move(contents)) : std::vector<packing_group>{};
+    auto groups = group_by_providers(*std::move(contents));
     for (auto& group : groups) // only the terms are needed, and `build` reads the contents again
       group.contents = std::vector<content>{};
-    std::erase_if(groups, [](const packing_group& group) { return group.terms.warm; }); // they have no asks
+    std::erase_if(groups, [this](const packing_group& group) { return !selector || group.terms.warm; }); // no asks
     await_asks(id, std::make_shared<std::vector<packing_group>>(std::move(groups)));
   }
 

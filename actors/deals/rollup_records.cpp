@@ -19,6 +19,19 @@ bool is_refused(const problem& p) {
          && p.code != errc::over_budget && p.code != errc::no_network;
 }
 
+/// A piece's state depends only on which kinds of contents it has, and a list of all could take over 100 MiB.
+struct distinct_contents {
+  void add(content c) {
+    ++count;
+    if (kinds.emplace(c.state, c.copies, c.terms.own).second)
+      one_of_each.push_back(std::move(c));
+  }
+
+  std::uint32_t count = 0;
+  std::set<std::tuple<content_state, std::uint32_t, bool>> kinds;
+  std::vector<content> one_of_each;
+};
+
 struct rolling {
   const records::reader& state;
   epoch now;
@@ -77,9 +90,10 @@ struct rolling {
            || station(content_state::packed, std::max(c.copies, 1U), parts) == content_state::active;
   }
 
-  void move_piece(const stored<piece>& before, std::span<const content> contents, const deal_tally& t) {
+  void move_piece(const stored<piece>& before, const distinct_contents& all, const deal_tally& t) {
+    const auto& contents = all.one_of_each;
     auto after = before.value;
-    after.contents = static_cast<std::uint32_t>(contents.size()); // the same bytes may have been added again
+    after.contents = all.count; // the same bytes may have been added again
     auto copies = promised_copies(contents);
     if (is_needed(contents))
       after.copies = copies;
@@ -219,8 +233,7 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
   const auto done = std::ranges::upper_bound(ids, from);
   const auto to_move = static_cast<std::size_t>(ids.end() - done);
   std::rotate(ids.begin(), done, ids.end());
-  std::vector<content> values;
-  values.reserve(ids.size());
+  distinct_contents staying;
   WEIR_TRY(auto t, r.tally_of(piece_id, {}));
   std::size_t moved = 0;
   for (std::size_t i = 0; i < ids.size(); ++i) {
@@ -231,15 +244,16 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
     WEIR_TRY(auto c, state.find<content>(ids[i]));
     if (!c)
       continue;
-    auto& value = values.emplace_back(c->value);
-    if (i >= to_move || value.state < content_state::packed || value.state == content_state::removed
-        || value.state == content_state::failed)
-      continue;
-    WEIR_TRY(bool changed, r.move_content(*c, p->value, value));
-    moved += changed;
+    auto value = c->value;
+    if (i < to_move && value.state >= content_state::packed && value.state != content_state::removed
+        && value.state != content_state::failed) {
+      WEIR_TRY(bool changed, r.move_content(*c, p->value, value));
+      moved += changed;
+    }
+    if (!r.leaving.contains(value.id))
+      staying.add(std::move(value));
   }
-  std::erase_if(values, [&](const content& c) { return r.leaving.contains(c.id); });
-  r.move_piece(*p, values, t);
+  r.move_piece(*p, staying, t);
   return std::move(r.made);
 }
 

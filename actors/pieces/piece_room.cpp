@@ -29,6 +29,13 @@ std::vector<bool> first_half(const planned_piece& whole, std::uint64_t half, pie
   return taken;
 }
 
+/// Braces would copy the piece.
+std::vector<planned_piece> undivided(planned_piece whole) {
+  std::vector<planned_piece> pieces;
+  pieces.push_back(std::move(whole));
+  return pieces;
+}
+
 } // namespace
 
 std::uint64_t piece_room::size_for(std::uint64_t padded, std::size_t count) const {
@@ -52,13 +59,13 @@ std::vector<planned_piece> divide(planned_piece whole, const piece_options& opti
     together.add(s);
   const auto size = together.size();
   if (whole.size() < 2 || size <= worth_a_piece)
-    return {std::move(whole)};
+    return undivided(std::move(whole));
   const auto taken = first_half(whole, size / 2, first);
   for (std::size_t i = 0; i < whole.size(); ++i)
     if (!taken[i])
       second.add(whole[i]);
   if (first.size() + second.size() + worth_a_piece > size)
-    return {std::move(whole)};
+    return undivided(std::move(whole));
   planned_piece halves[2];
   for (std::size_t i = 0; i < whole.size(); ++i)
     halves[taken[i] ? 0 : 1].push_back(std::move(whole[i]));
