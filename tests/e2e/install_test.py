@@ -110,6 +110,7 @@ def the_grafana_dashboard_uses_metrics_that_exist(folder):
     dashboard = json.loads((ROOT / "cmake/packaging/grafana.json").read_text())
     used = {name for panel in dashboard["panels"] for target in panel["targets"] for name in re.findall(r"weir_\w+", target["expr"])}
     with devnet_node(folder) as (_, api, _):
+        check(b'weir_contents{state="stored"} 0\n' in api.request("GET", "/metrics", raw=True), "an empty node has no weir_contents")
         api.upload("file", {"a": b"a"})
         text = api.request("GET", "/metrics", raw=True).decode()
     missing = used - set(re.findall(r"^weir_\w+", text, re.M))

@@ -335,9 +335,11 @@ void tally::flow(series which, const content& c) {
 
 std::map<std::string_view, std::uint64_t> tally::contents_by_state() const {
   std::map<std::string_view, std::uint64_t> out;
-  for (const auto& [owner, states] : owners_)
-    for (std::size_t i = 0; i < states.size(); ++i)
-      out[to_string(static_cast<content_state>(i))] += states[i].count;
+  for (std::size_t i = 0; i < content_states; ++i) {
+    auto& count = out[to_string(static_cast<content_state>(i))];
+    for (const auto& [owner, states] : owners_)
+      count += states[i].count;
+  }
   return out;
 }
 
