@@ -104,7 +104,7 @@ TEST_F(abandoned_download, of_a_content_is_cancelled) {
 }
 
 TEST_F(abandoned_download, from_hot_storage_is_cancelled) {
-  const auto cid = stage(session, data);
+  const auto cid = stage(session, data + "other"); // a push takes over the staged contents of its CID
   auto jobs = watch(session.getInstance());
   const std::string job = push(session.getInstance(), cid).wait(io.waitScope).getJob().cStr();
   jobs.seen.until(io, [&] { return jobs.seen.saw(job, wire::JobState::DONE); });

@@ -10,6 +10,7 @@ TEST_F(bucket_completion, every_content_of_a_large_bucket_is_placed_once_and_the
   constexpr std::size_t count = 2 * 2048 + 10;
   start();
   std::vector<content_id> ids;
+  ids.reserve(count);
   for (std::size_t i = 0; i < count; ++i)
     ids.push_back(upload("small", to_bytes(as_bytes(std::to_string(i)))).id);
   ASSERT_TRUE(close_global());
