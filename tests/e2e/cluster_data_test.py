@@ -90,6 +90,21 @@ def pieces_are_replicated_repaired_and_offloaded(folder):
         eventually(lambda: len(holders(uploader, content["cid"])) == 2, "two copies of the restored piece")
 
 
+def outlast_dead_downloads(cluster, member, content):
+    """A proposal can get out just before the crash, with the dead leader's URL. The next leader gives it up after one to six
+    hours, but the devnet's clock does not run for a download."""
+    steps = iter([20] * 50)
+
+    def is_active():
+        log = (cluster.folder / "devnet.log").read_text()
+        dead = [deal for deal in member.api.get("/api/v1/deals", state="proposed")["items"] if deal["uuid"] in log]
+        if dead and (epochs := next(steps, 0)):
+            cluster.control.post("/devnet/advance", {"epochs": epochs})
+        return content_of(member, content)["state"] == "active"
+    cluster.leader(cluster.members[1:])
+    eventually(is_active, "the replacement of deals with the dead leader's URL")
+
+
 def deals_survive_the_leader_at(point):
     def test(folder):
         with Cluster(folder, 0) as cluster:
@@ -106,6 +121,8 @@ def deals_survive_the_leader_at(point):
             if point == "piece.after_record":  # only the dead leader has the piece, so the content is packed again
                 again = eventually(lambda: {content_of(receiver, content).get("bucket")} - {first["id"], None, ""}, "a bucket")
                 receiver.api.post(f"/api/v1/buckets/{again.pop()}/close")
+            if point == "deal.sent":
+                outlast_dead_downloads(cluster, receiver, content)
             await_six_deals(receiver, content)
             weir(receiver.api, "get", content["cid"], "-o", folder / "copy", "--from", "provider")
             check((folder / "copy").read_bytes() == (folder / "first").read_bytes(), "a provider has other bytes")
