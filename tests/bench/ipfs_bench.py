@@ -143,10 +143,10 @@ def main() -> int:
     with scratch(keep_on_failure=False) as folder:
         figures = compare(folder, given.runs)
     missed = False
-    for key, name, unit, floor, target in [("large", "1 GiB over bitswap", "s", 1.2, 2.5),
+    for key, name, unit, floor, target in [("large", "1 GiB over bitswap", "s", 2.5, 4),
                                            ("tree", "20,000 files of 4 KiB over bitswap", "s", 1.5, 5),
                                            ("small", "gateway, 4 KiB file", "requests/s", 3, 4.5),
-                                           ("first", "gateway, first read of 1 GiB", "s", 1, 2)]:
+                                           ("first", "gateway, first read of 1 GiB", "s", 1.4, 2)]:
         ratio = statistics.median(run[1] / run[0] if unit == "s" else run[0] / run[1] for run in figures[key])
         medians = dict(zip(("weir", "kubo", "nginx"), map(statistics.median, zip(*figures[key], strict=True)), strict=False))
         missed |= ratio < floor

@@ -49,8 +49,11 @@ function request()
   if not url then return wrk.format("GET", "/") end
   return wrk.format(method, url, nil, method == "PUT" and (url .. filler):sub(1, 4096) or nil)
 end
-function response(status)
-  if status == 200 then done = done + 1 elseif status ~= 403 or lines:read(0) then os.exit(1) end
+function response(status, _, body)
+  if status == 200 then done = done + 1 elseif status ~= 403 or lines:read(0) then
+    io.stderr:write(string.format("%d after %d answers: %s\\n", status, done, body))
+    os.exit(1)
+  end
   if done == total then os.exit(42) end
 end
 """
