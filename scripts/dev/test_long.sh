@@ -24,28 +24,52 @@ build_previous_release() { # prints the program's path
   echo "$folder/build/release/weir"
 }
 
-dev_test_long() {
-  dev_build weir actors_test node_test
+long_ffs_steps() {
   # Ten rounds on new nodes: every 14th step is a restart, which reads all records, and all steps use the same five
   # CIDs, so the cost of one round grows with the square of its length.
   local seed
   for seed in {1..10}; do
-    WEIR_SEED=$seed WEIR_OPERATIONS=1000 build/release/actors_test --gtest_filter='ffs_random.*'
+    WEIR_SEED=$seed WEIR_OPERATIONS=1000 build/release/actors_test --gtest_filter='ffs_random.*' || return
   done
-  local file
+}
+
+long_slow_cases() {
+  local file status=0
   for file in $(grep -lE '\bslow=\[' tests/e2e/*_test.py); do
-    python3 "$file" --slow
+    python3 "$file" --slow || status=1
   done
-  WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py
-  WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py
-  python3 tests/e2e/kill_test.py --all --random 200 "$@"
-  python3 tests/e2e/ffs_kill_test.py --all --random 200 "$@"
-  WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'
-  python3 tests/e2e/cluster_partitions.py 1 24 3 || [ $? = 77 ]
-  python3 tests/e2e/cluster_partitions.py 2 12 5 || [ $? = 77 ]
-  local previous
-  previous=${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}
-  python3 tests/e2e/cluster_upgrade.py "$previous"
-  WEIR_MODEL_SEEDS=1-50 python3 tests/e2e/model_cluster.py
-  WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py
+  return $status
+}
+
+long_model() { WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py; }
+long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py; }
+long_kills() { python3 tests/e2e/kill_test.py --all --random 200; }
+long_ffs_kills() { python3 tests/e2e/ffs_kill_test.py --all --random 200; }
+long_cluster_simulation() { WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'; }
+long_partitions() { python3 tests/e2e/cluster_partitions.py 1 24 3 && python3 tests/e2e/cluster_partitions.py 2 12 5; }
+long_upgrade() { python3 tests/e2e/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}"; }
+long_cluster_model() { WEIR_MODEL_SEEDS=1-50 python3 tests/e2e/model_cluster.py; }
+long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
+
+# A failed part does not stop the others, because the whole run takes hours.
+dev_test_long() { # [PART...]
+  local all=(ffs_steps slow_cases model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model years)
+  local part failed=() skipped=() status started
+  [ $# -gt 0 ] || set -- "${all[@]}"
+  for part in "$@"; do
+    declare -F "long_$part" >/dev/null || { echo "usage: ./dev test long [PART...], where a part is one of: ${all[*]}" >&2; return 2; }
+  done
+  dev_build weir actors_test node_test
+  for part in "$@"; do
+    status=0 started=$SECONDS
+    "long_$part" || status=$?
+    echo "long: $part took $((SECONDS - started)) s, exit status $status"
+    case $status in
+      0) ;;
+      77) skipped+=("$part") ;;
+      *) failed+=("$part") ;;
+    esac
+  done
+  echo "long: failed: ${failed[*]:-none}; skipped: ${skipped[*]:-none}"
+  [ ${#failed[@]} -eq 0 ]
 }
