@@ -23,8 +23,8 @@ from collections.abc import Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from gobuild import built  # noqa: E402
 from harness import WEIR, Process, check, scratch  # noqa: E402
+from installed import cluster_binary  # noqa: E402
 from libp2p_test import kubo  # noqa: E402
 from pin_cluster import Cluster, Member, cluster, eventually, raw_cid  # noqa: E402
 
@@ -63,8 +63,7 @@ def succeeds(url: str, method: str, timeout: float) -> bool:
 @contextlib.contextmanager
 def ipfs_cluster(folder: pathlib.Path) -> Iterator[list[str]]:
     """Yields the URLs of the peers' REST APIs. Only addresses differ from the default configuration."""
-    service = built(
-        "cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service")
+    service = cluster_binary()
     secret, urls, bootstrap = secrets.token_hex(32), [], []
     with contextlib.ExitStack() as stack:
         for number in range(3):

@@ -20,7 +20,7 @@ from dataset_services import Answer, config, s3_listing, serving  # noqa: E402
 from datasets import running  # noqa: E402
 from gobuild import built, run  # noqa: E402
 from harness import WEIR, check, scratch  # noqa: E402
-from libp2p_test import kubo_binary  # noqa: E402
+from installed import kubo_binary  # noqa: E402
 from node_bench import MIB, peak_memory, processor_seconds  # noqa: E402
 
 FOLDER_SIZE = 1000
@@ -50,7 +50,7 @@ def prepare(folder: pathlib.Path, path: object, files: int, *options: object) ->
 
 def large_files(folder: pathlib.Path, mib: int, rounds: int) -> dict[str, float]:
     """The median of the rounds for each program, with the source in the page cache."""
-    source, out, peers = folder / "sources/large", folder / "out", built("peers", ".", "peers")
+    source, out, peers = folder / "sources/large", folder / "out", built("peers")
     source.mkdir(parents=True)
     for number in range(4):
         with (source / str(number)).open("wb") as file:

@@ -20,7 +20,8 @@ from collections.abc import Callable, Iterator
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 from harness import Api, Process, check, scratch, weir  # noqa: E402
-from libp2p_test import ISOLATED, Kubo, eventually, kubo, kubo_binary  # noqa: E402
+from installed import kubo_binary  # noqa: E402
+from libp2p_test import ISOLATED, Kubo, eventually, kubo  # noqa: E402
 from node_bench import MIB, chunks, peak_memory  # noqa: E402
 
 ISOLATED["Addresses"]["Gateway"] = ["/ip4/127.0.0.1/tcp/0"]

@@ -29,8 +29,8 @@ from collections.abc import Callable, Iterator
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 from cluster_fixture import Cluster  # noqa: E402
-from gobuild import built  # noqa: E402
 from harness import DEADLINE, Api, Process, check, scratch  # noqa: E402
+from installed import minio_binary  # noqa: E402
 from node_bench import MIB, peak_memory  # noqa: E402
 from s3_client import S3, Signer  # noqa: E402
 
@@ -78,10 +78,6 @@ def weir_cluster_s3(folder: pathlib.Path) -> Iterator[S3]:
         first = cluster.members[0]
         key = first.api.post("/api/v1/s3/keys")
         yield S3(first.addresses["s3"], key["accessKey"], key["secretKey"])
-
-
-def minio_binary() -> str:
-    return str(built("minio", "github.com/minio/minio", "minio"))
 
 
 @contextlib.contextmanager

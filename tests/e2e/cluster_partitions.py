@@ -181,7 +181,7 @@ def main():
     if subprocess.run([*unshare, "ip", "link", "add", "type", "veth"], capture_output=True).returncode != 0:
         print("skipped: this user cannot create network namespaces with veth devices")
         return SKIPPED
-    checker = gobuild.built("linearizability", ".", "linearizability")
+    checker = gobuild.built("linearizability")
     return subprocess.run([*unshare, sys.executable, pathlib.Path(__file__), *sys.argv[1:]],
                           env={**os.environ, "WEIR_HISTORY_CHECKER": str(checker)}).returncode
 

@@ -2,13 +2,13 @@
 """AutoNAT v2 and the public DHT with Kubo, in a network namespace that stands in for the internet."""
 import contextlib
 import json
-import os
 import pathlib
 import sys
 from collections.abc import Iterator
 
 from gobuild import ROOT
-from libp2p_test import ISOLATED, Kubo, eventually, kubo, kubo_binary
+from installed import kubo_binary
+from libp2p_test import ISOLATED, Kubo, eventually, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
 from harness import check, run_tests  # noqa: E402
@@ -44,6 +44,6 @@ def a_node_tests_the_address_of_kubo_and_lists_it(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    os.environ["KUBO_BINARY"] = kubo_binary()  # It may have to be built, which needs the network.
+    kubo_binary()  # It may have to be installed, which needs the network.
     enter()
     run_tests([kubo_tests_the_addresses_of_a_node, a_node_tests_the_address_of_kubo_and_lists_it])

@@ -1,16 +1,13 @@
 #!/usr/bin/env python3
-"""A stock ipfs-cluster-ctl against a Weir cluster, and a cluster that pins into Kubo daemons.
-
-CLUSTER_CTL_BINARY and KUBO_BINARY name programs to use. Otherwise the versions in cluster/ and kubo/go.mod are built.
-"""
+"""A stock ipfs-cluster-ctl against a Weir cluster, and a cluster that pins into Kubo daemons."""
 import contextlib
-import functools
 import json
 import pathlib
 import subprocess
 import sys
 
-from gobuild import ROOT, built
+from gobuild import ROOT
+from installed import cluster_ctl_binary
 from libp2p_test import Kubo, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
@@ -21,17 +18,12 @@ EMPTY_FOLDER = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn"  # a new Kubo pi
 LISTENERS = ("--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0")
 
 
-@functools.cache
-def ctl_binary() -> str:
-    return str(built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-ctl", "ipfs-cluster-ctl"))
-
-
 def multiaddr(url: str) -> str:
     return "/ip4/127.0.0.1/tcp/" + url.rpartition(":")[2]
 
 
 def ctl_text(member: Member, *arguments: object, succeeds: bool = True) -> str:
-    done = subprocess.run([ctl_binary(), "--host", multiaddr(member.process.addresses["clusterApi"]), *map(str, arguments)],
+    done = subprocess.run([cluster_ctl_binary(), "--host", multiaddr(member.process.addresses["clusterApi"]), *map(str, arguments)],
                           capture_output=True, text=True, timeout=DEADLINE, check=False)
     check((done.returncode == 0) == succeeds, f"ctl {arguments} ended with {done.returncode}: {done.stdout}{done.stderr}")
     return done.stdout + ("" if succeeds else done.stderr)

@@ -14,12 +14,13 @@ from dataset_services import config  # noqa: E402
 from datasets import fetch, running, snapshot, survey, until  # noqa: E402
 from gobuild import built, run  # noqa: E402
 from harness import check, run_tests, write_tree  # noqa: E402
+from installed import minio_binary  # noqa: E402
 from libp2p_test import kubo  # noqa: E402
 from s3_client import S3  # noqa: E402
 
 
 def go_and_kubo_read_the_cars_and_the_index(folder: pathlib.Path) -> None:
-    peers = built("peers", ".", "peers")
+    peers = built("peers")
     with kubo(folder / "kubo") as ipfs:
         port = (folder / "kubo/api").read_text().rsplit("/", 1)[1]
         with running(folder, *config(folder, f'[deal_preparation_service]\nipfs_api = "http://127.0.0.1:{port}"')) as node:
@@ -58,7 +59,7 @@ def wait_until_healthy(server: subprocess.Popen, address: str) -> None:
 
 
 def minio_is_a_source_and_takes_the_cars(folder: pathlib.Path) -> None:
-    binary = built("minio", "github.com/minio/minio", "minio")
+    binary = minio_binary()
     with socket.create_server(("127.0.0.1", 0)) as probe:
         address = f"127.0.0.1:{probe.getsockname()[1]}"
     secrets = {"MINIO_ROOT_USER": "minio-user", "MINIO_ROOT_PASSWORD": "minio-secret", "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}

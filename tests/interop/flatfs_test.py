@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A `blocks` folder that Weir wrote, opened by Kubo, and one that Kubo wrote,
 opened by Weir; CARs that go from one to the other and back.
-Exit status 77 (skipped, with the reason) where Kubo cannot be built.
+Exit status 77 (skipped, with the reason) without Kubo.
 """
 import json
 import os
@@ -11,7 +11,8 @@ import shutil
 import sys
 import tempfile
 
-from gobuild import ROOT, built, run
+from gobuild import ROOT, run
+from installed import kubo_binary
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
 from harness import Api, Process, check, devnet_node, same_trees, weir, write_tree  # noqa: E402
@@ -123,7 +124,7 @@ def said_cid(ipfs, path, env):
 
 
 def main():
-    ipfs = built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
+    ipfs = kubo_binary()
     seed = int(sys.argv[1]) if len(sys.argv) > 1 else random.randrange(1 << 32)
     print(f"seed {seed}", flush=True)
     dice = random.Random(seed)

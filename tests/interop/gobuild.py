@@ -1,33 +1,23 @@
-"""Programs of others, built from the Go modules beside this file at the
-versions that those pin; into build/interop, once."""
-import os
+"""Our own Go programs in the folders beside this file, built into build/interop.
+The programs of other projects come from installed.py."""
 import pathlib
 import shutil
 import subprocess
 import sys
 
+from installed import skip
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 CACHE = ROOT / "build/interop"
-SKIPPED = 77
-# The variables that name an installed program, which is then used instead of a built one.
-INSTALLED = {"ipfs": "KUBO_BINARY", "ipfs-cluster-service": "CLUSTER_BINARY", "ipfs-cluster-ctl": "CLUSTER_CTL_BINARY",
-             "minio": "MINIO_BINARY"}
 
 
-def skip(why):
-    print(f"skipped: {why}")
-    sys.exit(SKIPPED)
-
-
-def built(module, package, name):
+def built(name):
     """Path of the program. Ends the test as skipped where there is no Go that can."""
-    if given := os.environ.get(INSTALLED.get(name, "")):
-        return pathlib.Path(given)
     go = shutil.which("go")
     if not go:
         skip("there is no Go here")
     CACHE.mkdir(parents=True, exist_ok=True)
-    done = subprocess.run([go, "build", "-o", CACHE / name, package], cwd=ROOT / "tests/interop" / module,
+    done = subprocess.run([go, "build", "-o", CACHE / name, "."], cwd=ROOT / "tests/interop" / name,
                           capture_output=True, text=True)
     if done.returncode != 0:
         if "requires go" in done.stderr or "toolchain" in done.stderr:

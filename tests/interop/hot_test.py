@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """The hot layers against real peers: two Kubo nodes, an ipfs-cluster of two peers
-over them, and MinIO (versions: kubo/, cluster/, minio/go.mod). The tests are
+over them, and MinIO. The tests are
 `real_peers.*` of adapters_test; this starts the peers, kills one when a test
 asks for it, and ends them all. `hot_test.py ffs` runs jobs of a whole node
 through Kubo instead (ffs_through_kubo.py).
 
-Exit status 77 (skipped, with the reason) where the peers cannot be built.
+Exit status 77 (skipped, with the reason) where a peer is not installed.
+Without ipfs-cluster, the cases that do not need it still run.
 """
 import contextlib
 import json
@@ -20,7 +21,9 @@ import threading
 import time
 import urllib.request
 
-from gobuild import ROOT, built, run
+from gobuild import ROOT, run
+from installed import SKIPPED, Unavailable, cluster_binary, kubo_binary, minio_binary
+from isolation import enter_own_namespace
 import ffs_through_kubo
 
 TESTS = os.environ.get("WEIR_ADAPTERS_TEST", str(ROOT / "build/release/adapters_test"))
@@ -123,20 +126,23 @@ def jobs_through_kubo(ipfs):
 
 
 def main():
-    ipfs = built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
+    ipfs, minio = kubo_binary(), minio_binary()
+    enter_own_namespace()  # ipfs-cluster searches for a router, and Kubo and MinIO contact their makers.
     if sys.argv[1:] in ([], ["ffs"]):
         jobs_through_kubo(ipfs)
     if sys.argv[1:] == ["ffs"]:
         return
-    service = built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service")
-    minio = built("minio", "github.com/minio/minio", "minio")
+    try:
+        service = cluster_binary()
+    except Unavailable:
+        service = None
     with tempfile.TemporaryDirectory(prefix="weir-hot-") as name, contextlib.ExitStack() as ends:
         folder = pathlib.Path(name)
         nodes = [kubo(ipfs, folder / f"kubo{i}") for i in range(2)]
         secret, peers = secrets.token_hex(32), []
         for i, (process, _) in enumerate(nodes):
             ends.callback(process.kill)
-        for i, (_, api) in enumerate(nodes):
+        for i, (_, api) in enumerate(nodes if service else []):
             peers.append(cluster_peer(service, folder / f"peer{i}", secret, api, peers[0][2] if peers else None))
             ends.callback(peers[-1][0].kill)
         s3 = free_port()
@@ -145,21 +151,25 @@ def main():
         ends.callback(store.kill)
         wait_for(f"http://127.0.0.1:{s3}/minio/health/live", "MinIO")
         for _ in range(300):
-            if count_peers(peers[0][1][1]) == 2:
+            if not peers or count_peers(peers[0][1][1]) == 2:
                 break
             time.sleep(0.1)
         threading.Thread(target=restart_on_wish, args=(nodes[0][0], ipfs, folder), daemon=True).start()
         env = dict(os.environ, WEIR_TEST_KUBO=f"http://127.0.0.1:{nodes[0][1]}",
-                   WEIR_TEST_CLUSTER=f"http://127.0.0.1:{peers[0][1][1]}",
-                   WEIR_TEST_PROXY=f"http://127.0.0.1:{peers[0][1][2]}",
-                   WEIR_TEST_CLUSTER_PEER=str(peers[1][0].child.pid), WEIR_TEST_S3=f"http://127.0.0.1:{s3}",
-                   WEIR_TEST_FOLDER=str(folder))
-        words = [TESTS, "--gtest_filter=" + (sys.argv[1] if len(sys.argv) > 1 else "real_peers.*"), "--gtest_brief=1"]
+                   WEIR_TEST_S3=f"http://127.0.0.1:{s3}", WEIR_TEST_FOLDER=str(folder))
+        cases = sys.argv[1] if len(sys.argv) > 1 else "real_peers.*"
+        if peers:
+            env.update(WEIR_TEST_CLUSTER=f"http://127.0.0.1:{peers[0][1][1]}",
+                       WEIR_TEST_PROXY=f"http://127.0.0.1:{peers[0][1][2]}",
+                       WEIR_TEST_CLUSTER_PEER=str(peers[1][0].child.pid))
+        else:
+            cases += ":-*cluster*"
+        words = [TESTS, "--gtest_filter=" + cases, "--gtest_brief=1"]
         status = subprocess.run(words, env=env, check=False).returncode
         if status != 0:
             for log in sorted(folder.glob("**/log")) + [folder / "minio.log"]:
                 print(f"--- {log.relative_to(folder)}\n{log.read_text(errors='replace')[-1500:]}")
-        sys.exit(status)
+        sys.exit(status or (0 if peers else SKIPPED))
 
 
 main()

@@ -5,7 +5,8 @@ import pathlib
 import subprocess
 import uuid
 
-from libp2p_test import QUIC, TIMEOUT, WEBSOCKET, Kubo, ask_response, forwarded, kubo, kubo_binary, make_tree
+from installed import kubo_binary
+from libp2p_test import QUIC, TIMEOUT, WEBSOCKET, Kubo, ask_response, forwarded, kubo, make_tree
 
 # isort: split
 from harness import check, devnet_node, run_tests, same_trees, weir

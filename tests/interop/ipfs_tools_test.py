@@ -1,25 +1,21 @@
 #!/usr/bin/env python3
-"""Kubo's command line and ipfs-cluster-service as clients of Weir.
-
-KUBO_BINARY and CLUSTER_BINARY name programs to use. Otherwise the versions in kubo/ and cluster/go.mod are built.
-"""
-import fcntl
+"""Kubo's command line and ipfs-cluster-service as clients of Weir."""
 import json
-import os
 import pathlib
 import random
 import socket
-import struct
 import subprocess
 import sys
 import urllib.parse
 import urllib.request
 
-from gobuild import ROOT, built, run
-from libp2p_test import TIMEOUT, Kubo, eventually, kubo, kubo_binary
+from gobuild import ROOT, run
+from installed import cluster_binary, kubo_binary
+from isolation import UNSHARE, enable_loopback, require_namespaces
+from libp2p_test import TIMEOUT, Kubo, eventually, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import Skipped, check, run_tests, same_trees, write_tree  # noqa: E402
+from harness import check, run_tests, same_trees, write_tree  # noqa: E402
 from kubo_rpc_test import EMPTY_FOLDER, LISTENER, Rpc, multipart, same  # noqa: E402
 from swarm import SwarmNode, swarm_node  # noqa: E402
 
@@ -139,19 +135,11 @@ def configure_cluster(program: str, folder: pathlib.Path, daemon: str) -> str:
 
 def ipfs_cluster_uses_weir_as_its_daemon(folder: pathlib.Path) -> None:
     """ipfs-cluster always searches the local network for a router, so it runs in a namespace with only loopback."""
-    program = str(built("cluster", "github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-service", "ipfs-cluster-service"))
-    isolated = ["unshare", "--map-root-user", "--net"]
-    if subprocess.run([*isolated, "true"], check=False).returncode != 0:
-        raise Skipped("network namespaces are not available")
-    done = subprocess.run([*isolated, sys.executable, __file__, "--cluster", program, folder], check=False,
-                          env=dict(os.environ, KUBO_BINARY=kubo_binary()))
+    program = cluster_binary()
+    kubo_binary()  # It may have to be installed, which needs the network.
+    require_namespaces()
+    done = subprocess.run([*UNSHARE, sys.executable, __file__, "--cluster", program, folder], check=False)
     check(done.returncode == 0, "the cluster test failed")
-
-
-def enable_loopback() -> None:
-    set_flags, up = 0x8914, 1  # SIOCSIFFLAGS, IFF_UP
-    with socket.socket() as control:
-        fcntl.ioctl(control, set_flags, struct.pack("16sH22x", b"lo", up))
 
 
 def drive_cluster(program: str, folder: pathlib.Path) -> None:

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Kubo (the version that kubo/go.mod pins) against `weir cid` and `weir car create`.
+"""Kubo against `weir cid` and `weir car create`.
 
 Random trees, made here from a seed that is printed: Kubo has to give the same
 roots, export the same bytes as we write, and take our CARs in.
-Exit status 77 (skipped, with the reason) where Kubo cannot be built. KUBO_BINARY names another program to use.
+Exit status 77 (skipped, with the reason) without Kubo.
 """
 import filecmp
 import json
@@ -14,7 +14,8 @@ import shutil
 import sys
 import tempfile
 
-from gobuild import ROOT, built, run
+from gobuild import ROOT, run
+from installed import kubo_binary
 
 WEIR = os.environ.get("WEIR_BINARY", str(ROOT / "build/release/weir"))
 
@@ -59,7 +60,7 @@ def check(name, ours, theirs, options):
 
 
 def main():
-    ipfs = built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs")
+    ipfs = kubo_binary()
     seed = int(sys.argv[1]) if len(sys.argv) > 1 else random.randrange(1 << 32)
     print(f"{run(ipfs, 'version').decode().strip()}, seed {seed}", flush=True)
     dice = random.Random(seed)

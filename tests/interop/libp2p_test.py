@@ -1,11 +1,7 @@
 #!/usr/bin/env python3
-"""weir::ipfs against Kubo on loopback: bitswap, the DHT, IPNS, all key types, and a Boost protocol over go-libp2p.
-
-KUBO_BINARY names a Kubo to use. Otherwise the version in kubo/go.mod is built, and the tests are skipped without Go.
-"""
+"""weir::ipfs against Kubo on loopback: bitswap, the DHT, IPNS, all key types, and a Boost protocol over go-libp2p."""
 import base64
 import contextlib
-import functools
 import json
 import os
 import pathlib
@@ -18,7 +14,8 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from gobuild import ROOT, built
+from gobuild import ROOT
+from installed import kubo_binary
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
 from harness import check, run_tests, same_trees  # noqa: E402
@@ -41,11 +38,6 @@ ISOLATED = {
     "Provide": {"DHT": {"SweepEnabled": False}},
     "Routing": {"Type": "dhtserver", "DelegatedRouters": [], "LoopbackAddressesOnLanDHT": True},
 }
-
-
-@functools.cache
-def kubo_binary() -> str:
-    return str(built("kubo", "github.com/ipfs/kubo/cmd/ipfs", "ipfs"))
 
 
 def eventually(what: str, holds: Callable[[], object]) -> None:

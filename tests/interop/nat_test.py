@@ -14,10 +14,11 @@ import subprocess
 import sys
 from collections.abc import Iterator, Sequence
 
-from libp2p_test import Kubo, eventually, kubo, kubo_binary, make_tree, peer
+from installed import kubo_binary
+from libp2p_test import Kubo, eventually, kubo, make_tree, peer
 
 # isort: split
-from harness import SKIPPED, Skipped, check, run_tests, same_trees
+from harness import SKIPPED, check, run_tests, same_trees
 from swarm import swarm_node
 
 TCP, QUIC = "/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1"
@@ -175,14 +176,9 @@ def enter_own_namespace() -> None:
             [*unshare, "nft", "add", "table", "ip", "probe"], capture_output=True, check=False).returncode != 0:
         print("SKIP: the tests need iproute2, nftables and the right to create network namespaces")
         sys.exit(SKIPPED)
-    # Kubo is built here, where the Go modules can be reached.
-    try:
-        binary = kubo_binary()
-    except Skipped as reason:
-        print(f"SKIP: {reason}")
-        sys.exit(SKIPPED)
+    kubo_binary()  # It may have to be installed, which needs the network.
     os.execvpe("unshare", [*unshare, sys.executable, *sys.argv],
-               dict(os.environ, KUBO_BINARY=binary, WEIR_NAT_TEST_OUTER=os.readlink("/proc/self/ns/net")))
+               dict(os.environ, WEIR_NAT_TEST_OUTER=os.readlink("/proc/self/ns/net")))
 
 
 if __name__ == "__main__":

@@ -2,18 +2,18 @@
 import subprocess
 import sys
 
-from harness import ROOT, SKIPPED
+from harness import ROOT
+from installed import skip
 
 
 def python_with(requirement):
-    """The interpreter of an environment that has `requirement`. Exits as skipped if it cannot be installed."""
+    """The interpreter of an environment that has `requirement`. Skips the test if it cannot be installed."""
     place = ROOT / "build/interop" / requirement.replace("==", "-")
     python, installed = place / "bin/python", place / "installed"
     if not installed.exists():
         for command in ([sys.executable, "-m", "venv", place], [python, "-m", "pip", "install", "-q", requirement]):
             done = subprocess.run(command, capture_output=True, text=True, check=False)
             if done.returncode != 0:
-                print(f"skipped: cannot install {requirement}: {(done.stderr or done.stdout).strip()[-200:]}")
-                sys.exit(SKIPPED)
+                skip(f"cannot install {requirement}: {(done.stderr or done.stdout).strip()[-200:]}")
         installed.touch()
     return python

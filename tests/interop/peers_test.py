@@ -149,7 +149,7 @@ def proofs(peers, folder, dice):
 
 
 def main():
-    peers = built("peers", ".", "peers")
+    peers = built("peers")
     seed = int(sys.argv[1]) if len(sys.argv) > 1 else random.randrange(1 << 32)
     print(f"seed {seed}", flush=True)
     dice = random.Random(seed)

@@ -17,7 +17,7 @@ from harness import check, devnet_node, run_tests, test_tree, weir
 
 
 def takes_a_deal(folder, *options):
-    binary = built("provider", ".", "provider")
+    binary = built("provider")
     key = folder / "key"
     worker = subprocess.run([binary, "-key", key], check=True, capture_output=True, text=True).stdout.strip()
     with devnet_node(folder) as (node, api, watch):

@@ -4,18 +4,16 @@
 No response may be a 5xx or differ from the document. The test runs in its own network namespace, because generated
 webhooks name arbitrary hosts. WEIR_EXAMPLES sets the number of generated requests per operation.
 """
-import fcntl
 import itertools
 import json
 import os
 import pathlib
-import socket
-import struct
 import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import SKIPPED, Api, check, devnet_node, run_tests, test_tree
+from harness import Api, check, devnet_node, run_tests, test_tree
+from isolation import enter_own_namespace
 from packages import python_with
 
 PYTHON = python_with("schemathesis==4.32.5")
@@ -35,18 +33,6 @@ checks.not_a_server_error.expected-statuses = ["2xx", "4xx", "501"]
 [parameters]
 """
 RUNS = itertools.count()
-
-
-def enter_network_namespace():
-    if "WEIR_IN_NAMESPACE" not in os.environ:
-        unshare = ["unshare", "--map-root-user", "--net"]
-        if subprocess.run([*unshare, "true"], check=False).returncode != 0:
-            print("skipped: cannot create a network namespace")
-            sys.exit(SKIPPED)
-        os.execvpe("unshare", [*unshare, sys.executable, *sys.argv], dict(os.environ, WEIR_IN_NAMESPACE="1"))
-    siocsifflags, iff_up = 0x8914, 1
-    with socket.socket() as control:
-        fcntl.ioctl(control, siocsifflags, struct.pack("16sH22x", b"lo", iff_up))
 
 
 def schemathesis(folder, node, listener, parameters, *options):
@@ -99,5 +85,5 @@ def ids_of_existing_objects(folder):
         schemathesis(folder, node, "gateway", common, "--include-tag", "gateway")
 
 
-enter_network_namespace()
+enter_own_namespace()
 run_tests([generated_ids, ids_of_existing_objects])

@@ -3,13 +3,14 @@
 # run, best of the rounds: a large file to CAR and piece CID by the clock, commP
 # alone by processor time, and folders of small files by both.
 # Usage: vs_kubo.sh BUILD_FOLDER [MIB] [ROUNDS] [FOLDERS of 1,000 files]. Exit status
-# 1 when a goal is missed, 77 without a Go that can build them. KUBO and
-# STREAM_COMMP name binaries that exist.
+# 1 when a goal is missed, 77 without Kubo (see tests/interop/installed.py) or
+# without a Go that can build commp/. KUBO and STREAM_COMMP name binaries that exist.
 set -euo pipefail
 build=$(readlink -f "${1:?a build folder}")
 size=${2:-1024} rounds=${3:-2} folders=${4:-100}
 here=$(dirname "$(readlink -f "$0")") peers=$(dirname "$build")/interop
-weir=$build/weir kubo=${KUBO:-$peers/ipfs} commp=${STREAM_COMMP:-$peers/stream-commp}
+weir=$build/weir commp=${STREAM_COMMP:-$peers/stream-commp}
+kubo=${KUBO:-$(python3 "$here/../../interop/installed.py")}
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
@@ -24,7 +25,6 @@ make_peer() { # BINARY MODULE_FOLDER PACKAGE
     || { echo "skipped: $3 does not build here"; tail -3 "$dir/log"; exit 77; }
   rm -r "$dir/module"
 }
-make_peer "$kubo" "$here/../../interop/kubo" github.com/ipfs/kubo/cmd/ipfs
 make_peer "$commp" "$here/commp" .
 
 timed() { # NAME COMMAND...: adds a line of its wall and processor seconds to NAME.times; its output is in NAME
