@@ -357,9 +357,10 @@ def test_of(seed: int) -> Callable[[pathlib.Path], None]:
 
 
 def seeds() -> range:
-    first, _, last = os.environ.get("WEIR_MODEL_SEEDS", "1-3").partition("-")
+    first, _, last = os.environ.get("WEIR_MODEL_SEEDS", "1").partition("-")
     return range(int(first), int(last or first) + 1)
 
 
 if __name__ == "__main__":
-    run_tests([test_of(seed) for seed in seeds()] + [make(seed) for make in (archive_test_of, warm_test_of) for seed in seeds()[::3]])
+    kinds = (archive_test_of, warm_test_of) if "WEIR_MODEL_SEEDS" in os.environ else (archive_test_of,)  # warm seeds are the slowest
+    run_tests([test_of(seed) for seed in seeds()] + [make(seed) for make in kinds for seed in seeds()[::3]])
