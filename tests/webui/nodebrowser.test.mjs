@@ -192,6 +192,17 @@ test('a user who follows a link to a page of the operator is told so', { timeout
   await context.close()
 })
 
+test('the pages of a user say what is unprotected, and offer nothing of the operator', { timeout: deadline }, async () => {
+  const { page, context, go } = await visit('user')
+  await page.waitForSelector('.answer .more:has-text("2 contents are only on this node.")')
+  for (const [hash, title, absent] of [['datasets', 'data set', 'New data set'], ['providers/f01000', 'f01000', 'selection'], ['node', 'uptime', 'Wallets']]) {
+    await go(hash)
+    await page.waitForSelector(`.answer:has-text("${title}")`)
+    assert.doesNotMatch(await page.locator('main').innerText(), new RegExp(absent))
+  }
+  await context.close()
+})
+
 test('earlier versions and deleted files are seen, downloaded and restored', { timeout: deadline }, async () => {
   const { page, context, faults, go, rows, press, choose, saved, archived } = await visit('user')
   await go('collections/photos')

@@ -39,7 +39,7 @@ function BucketFacts({ b }: { b: Bucket }) {
         ['Max contents', count(b.maxCount)],
         ['Schedule', b.every ? `Every ${duration(seconds)}` : 'None'],
         ...(b.encryption === 'on' || b.encryption === 'off' ? [['Encryption', b.encryption === 'on' ? 'On' : 'Off'] as Row] : []),
-        ['Closes by', <EpochTime epoch={b.dueAt} />],
+        ...(b.readyAt < 0 ? [['Closes by', <EpochTime epoch={b.dueAt} />] as Row] : []),
         ['Created', <When ms={b.created} />],
         ...(b.readyAt < 0 ? [] : [['Closed', <EpochTime epoch={b.readyAt} />] as Row]),
         ...(b.completeAt < 0 ? [] : [['Packed', <EpochTime epoch={b.completeAt} />] as Row]),

@@ -160,7 +160,7 @@ export function NodePage() {
         <div>
           <FlowSection title="Throughput" mode="rate" />
           <Queues info={info} />
-          <Wallets />
+          {session.value?.admin && <Wallets />}
         </div>
         <div>
           <StoreFacts info={info} />

@@ -41,6 +41,7 @@ function Sentence({ s }: { s: Summary }) {
     has(lost.count, '1 content is lost.', 'contents are lost.'),
     has(underReplicated.count, '1 content is under-replicated.', 'contents are under-replicated.'),
     has(s.unrepaired, '1 content will not be repaired automatically.', 'contents will not be repaired automatically.'),
+    has(s.health.unprotected.count, '1 content is only on this node.', 'contents are only on this node.'),
     has(s.health.inProgress.count, '1 content is being replicated.', 'contents are being replicated.'),
     has(s.needs, '1 item needs attention.', 'items need attention.'),
   ]
@@ -193,7 +194,7 @@ function useLines(): number {
 }
 
 /// Steps in between, which come with each that is told; the page of the events has them.
-const steps = new Set(['bucket.filled', 'job.progress'])
+const steps = new Set(['bucket.filled', 'job.progress', 'allocation.changed', 'allocation.removed', 'replica.stored', 'replica.released'])
 const isNews = (e: WeirEvent) => !steps.has(e.kind)
 
 function LastEvents() {

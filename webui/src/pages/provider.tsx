@@ -97,11 +97,13 @@ export function ProviderPage({ id }: { id: string }) {
       <ProblemLine problem={p.problem} />
       <div class="halves">
         <div>
-          <section aria-label="Selections">
-            <h2>Recent selections</h2>
-            <p>{selections.length === 0 ? 'This provider has not been part of a selection yet.' : `This provider was chosen in ${chosen.length} of ${plural(selections.length, 'recent selection')}.`}</p>
-            {refused.length > 0 && <Rejections rows={refused} subject />}
-          </section>
+          {(session.value?.admin || selections.length > 0) && (
+            <section aria-label="Selections">
+              <h2>Recent selections</h2>
+              <p>{selections.length === 0 ? 'This provider has not been part of a selection yet.' : `This provider was chosen in ${chosen.length} of ${plural(selections.length, 'recent selection')}.`}</p>
+              {refused.length > 0 && <Rejections rows={refused} subject />}
+            </section>
+          )}
           <History subject={id} />
         </div>
         <div>

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { Dataset, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
 import { at, send, wordsOf } from '../../api/http'
+import { session } from '../../live/session'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Confirm } from '../../parts/confirm'
 import { ask, closeDialog, Dialog } from '../../parts/dialog'
@@ -75,7 +76,7 @@ function List() {
   return (
     <>
       <Answer big={bytes(items.reduce((sum, set) => sum + set.bytes, 0))} sentence={`in ${plural(items.length, 'data set')}`}>
-        <button type="button" class="primary" onClick={() => ask(<NewDataset />)}>New data set</button>
+        {session.value?.admin && <button type="button" class="primary" onClick={() => ask(<NewDataset />)}>New data set</button>}
       </Answer>
       {items.length === 0 ? (
         <Empty title="No data sets yet." command="weir prep start --name NAME --path DIR">
@@ -119,7 +120,7 @@ function Actions({ set }: { set: Dataset }) {
       {set.index && <a class="button" href={link('datasets', set.id, 'files')}>Browse files</a>}
       {set.state === 'active' && <button type="button" onClick={act('PATCH', path, { state: 'paused' })}>Pause</button>}
       {(set.state === 'paused' || set.state === 'failed') && <button type="button" onClick={act('PATCH', path, { state: 'active' })}>Resume</button>}
-      {set.state !== 'active' && <button type="button" onClick={act('POST', `${path}/rescan`)}>Rescan</button>}
+      {set.state !== 'active' && session.value?.admin && <button type="button" onClick={act('POST', `${path}/rescan`)}>Rescan</button>}
       <button type="button" onClick={remove}>Remove…</button>
     </>
   )
