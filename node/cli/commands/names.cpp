@@ -90,6 +90,19 @@ void prefer_own(context& c, std::vector<name_match>& found) {
     std::erase_if(found, foreign);
 }
 
+/// A file of one collection can have the name of another, or of a path in it. Every other verb then means the latter.
+status check_no_other_meaning(context& c, const std::string& text, const std::string& id) {
+  const query name{{"name", text}, {"wholeName", "1"}, {"own", "1"}, {"owner", c.given().get("owner")}};
+  const auto meant = c.node().get("/resolve" + query_text(name)).value_or({});
+  if (meant["kind"].text != "collection" && meant["kind"].text != "dataset")
+    return {};
+  return fail(errc::invalid_argument,
+              "This names a collection or a data set, or a path in one, but it is also the path of a file in a "
+              "collection. Use `weir collection rm`, or remove that file for good by its id: "
+                  + id + ".",
+              text);
+}
+
 result<std::string> look_up(context& c, const lookup_rule& rule, const std::string& text) {
   WEIR_TRY(auto found, find_matches(c, rule, text));
   if (!found)
@@ -121,6 +134,8 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
                 : rule.ids == "addr" ? filecoin::parse_address(text).error().code
                                      : errc::not_found,
                 "No " + noun + " has this name or id, or an id with this prefix of at least 4 characters.", text);
+  if (ids.size() == 1 && by_name && c.which().name == "rm")
+    WEIR_CHECK(check_no_other_meaning(c, text, *ids.begin()));
   if (ids.size() == 1 && (by_name || !destructive || ids.contains(text)))
     return *ids.begin();
   if (!destructive && cids.size() == 1 && !cids.contains(""))

@@ -1,12 +1,15 @@
 #include "node/operations/resolve/name_lookup.hpp"
 
+#include "actors/collections/version_reads.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/dataset_cleanup.hpp"
 #include "messages/types/times.hpp"
+#include "node/operations/contents/content_paths.hpp"
 #include "node/operations/resolve/candidate_search.hpp"
 #include "node/operations/resolve/name_syntax.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::api {
 
@@ -89,11 +92,44 @@ private:
     return !found.empty();
   }
 
+  /// Whether the collection has, or keeps a version of, a file or a folder at PATH. A data set's paths are not known.
+  result<bool> has_path(const name_candidate& group) const {
+    if (parts_.path.empty() || group.kind != "collection")
+      return parts_.path.empty();
+    const collection_id id{group.id};
+    WEIR_TRY(const auto file, collections::find_version(state_, id, parts_.path, {}));
+    WEIR_TRY(const auto below, collections::path_cursor(state_, id, parts_.path + '/').next({}));
+    return file || !below.empty();
+  }
+
+  /// The content of a file in a collection is named after its path, which the user did not choose as a name. Removes
+  /// such contents from `found` if they would hide a data set, a collection or a path in one. Returns the collection
+  /// and the data set that a name with a slash may still hide.
+  result<name_candidates> drop_hiding_files(const candidate_search& among, const std::string& name,
+                                            name_candidates& found) const {
+    if (found.empty() || found.front().kind != "content")
+      return name_candidates{};
+    const bool has_slash = name.find('/') != std::string::npos;
+    WEIR_TRY(auto groups, has_slash ? among.by_name(parts_.head) : found);
+    std::erase_if(groups, [](const name_candidate& each) { return each.kind == "content" || each.kind == "pin"; });
+    WEIR_TRY(const bool hides, has_slash && !groups.empty() ? has_path(groups.front()) : !groups.empty());
+    if (hides && q_.prefer != "content") {
+      for (auto& each : std::exchange(found, {})) {
+        WEIR_TRY(const bool stays, each.kind == "content" ? is_standalone(state_, content_id{each.id}) : true);
+        if (stays)
+          found.push_back(std::move(each));
+      }
+    }
+    return has_slash ? groups : name_candidates{};
+  }
+
   result<std::optional<resolved_name>> search(const candidate_search& among) const {
     for (const auto& reading : readings()) {
       WEIR_TRY(auto found, among.by_name(reading.name));
+      WEIR_TRY(const auto hidden, drop_hiding_files(among, reading.name, found));
       if (keep_allowed(found)) {
         WEIR_TRY(auto chosen, choose(std::move(found), reading));
+        chosen.others.insert(chosen.others.end(), hidden.begin(), hidden.end());
         return std::optional{std::move(chosen)};
       }
     }
