@@ -141,6 +141,40 @@ def names_keep_their_meaning_and_their_owner(folder: pathlib.Path) -> None:
         check(weir(api, "status", "photos")[0]["kind"] == "collection", "a user's content hides the operator's collection")
 
 
+def a_file_does_not_hide_another_collection(folder: pathlib.Path) -> None:
+    write_tree(folder, {"home/docs/tax": b"old", "home/docs/other": b"other", "home/backup": b"script", "new/tax": b"only copy"})
+    with devnet_node(folder) as (_, api, _watch):
+        for source, name in (("home", "home"), ("new", "docs"), ("new", "backup")):
+            weir(api, "sync", folder / source, name, "--versions")
+        for name in ("docs/tax", "docs/", "backup", "backup@2999-01-01"):
+            shown = weir(api, "status", name)[0]
+            check(shown.get("kind") == "collection" and shown["summary"]["size"] == 9, f"{name} is a file of home: {shown}")
+        for name in ("docs/tax", "backup"):
+            refused(api, "invalid-argument", "rm", name, words=["weir collection rm"])
+        check(text(api, "cat", "backup/tax", "home/backup", "home/docs/tax") == "only copyscriptold", "cat")
+        done = run_weir("status", "docs/other", "--api", api.base)
+        check(done.returncode == 0 and "using the content" in done.stderr, f"a path that only home has: {done}")
+        weir(api, "rm", "docs/other")
+
+
+def a_time_that_is_not_kept_gets_a_warning(folder: pathlib.Path) -> None:
+    write_tree(folder / "source", {"a": b"first", "b": b"stays"})
+    with devnet_node(folder) as (_, api, _watch):
+        weir(api, "collection", "new", "files", "--keep-within", "30d")
+        weir(api, "sync", folder / "source", "files")
+        then = max(version["modified"] for version in weir(api, "ls", "files", "--versions"))
+        write_tree(folder / "source", {"a": b"second"})
+        weir(api, "sync", folder / "source", "files")
+        done = run_weir("get", f"files@{then}", "-o", folder / "whole", "--api", api.base)
+        check(snapshot(folder / "whole") == {"a": b"first", "b": b"stays"} and "warning" not in done.stderr, f"{done}")
+        weir(api, "collection", "change", "files", "--keep-within", "0s", "--keep-last", "1")
+        weir(api, "collection", "prune", "files")
+        for words in (("get", "-o", folder / "partial"), ("status",)):
+            done = run_weir(*words, f"files@{then}", "--api", api.base)
+            check("may be missing" in done.stderr, f"no warning: {done}")
+        check(snapshot(folder / "partial") == {"b": b"stays"}, "the old version was not removed")
+
+
 def a_data_set_takes_every_verb(folder: pathlib.Path) -> None:
     with running(folder, "--devnet") as node:
         api, source = node.api, node.sources / "survey"
@@ -185,4 +219,5 @@ def an_ffs_cid_takes_the_reading_verbs(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_collection_takes_every_verb, verify_lists_every_difference, names_keep_their_meaning_and_their_owner,
+               a_file_does_not_hide_another_collection, a_time_that_is_not_kept_gets_a_warning,
                a_node_without_its_seed_verifies_nothing, a_data_set_takes_every_verb, an_ffs_cid_takes_the_reading_verbs])

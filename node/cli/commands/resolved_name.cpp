@@ -1,9 +1,13 @@
 #include "node/cli/commands/resolved_name.hpp"
 
+#include "actors/collections/expiry_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "messages/types/cid_text.hpp"
 #include "node/cli/commands/names.hpp"
 #include "node/cli/commands/shared.hpp"
+
+#include <algorithm>
+#include <chrono>
 
 namespace weir::cli {
 
@@ -21,12 +25,35 @@ result<resolved_name> resolve_in_client(context& c, const std::string& text, con
   return resolved_name{"content", id, id, id, path, {}, {}, found == bare};
 }
 
-void warn_of_missing_versions(context& c, const resolved_name& name, std::uint64_t outdated) {
-  if (outdated > 0)
-    c.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
-           + ", so older ones are used.");
-  if (const auto found = c.node().get(name.route()); found && (*found)["versioning"].text != "on")
+/// Whether the rules of a collection allow the removal of a version that was current at `time`.
+bool may_have_pruned(const json::value& collection, unix_ms time) {
+  const auto count = [&](const char* name) { return static_cast<std::uint32_t>(collection[name].u64().value_or(0)); };
+  const retention_rule rule{count("keepLast"),
+                            count("keepHourly"),
+                            count("keepDaily"),
+                            count("keepWeekly"),
+                            count("keepMonthly"),
+                            count("keepYearly"),
+                            collection["keepWithin"].u64().value_or(0)};
+  const auto removes_versions = [](const json::value& lifecycle) {
+    return lifecycle["noncurrentDays"].u64().value_or(0) > 0 || lifecycle["newerNoncurrent"].u64().value_or(0) > 0;
+  };
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+  if (time.value >= now)
+    return false;
+  // The version that was current for the shortest time is the first to go.
+  return (!rule.keeps_all() && collections::retention_end(rule, time, unix_ms{time.value + 1}).value <= now)
+         || std::ranges::any_of(collection["lifecycle"].items, removes_versions);
+}
+
+/// A path whose versions were all removed leaves no trace, so only the rules can tell that files may be missing.
+void warn_of_missing_versions(context& c, const resolved_name& name) {
+  const auto found = c.node().get(name.route());
+  if (found && (*found)["versioning"].text != "on")
     c.note("warning: the collection does not keep versions, so files that were changed or deleted since are missing.");
+  else if (found && may_have_pruned(*found, unix_ms{name.answer["time"].i64().value_or(0)}))
+    c.note("warning: the collection's rules do not keep every version of that time, so files that were changed or "
+           "deleted since may be missing.");
 }
 
 } // namespace
@@ -61,6 +88,8 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
   if (!rules.quiet)
     for (const auto& other : a["others"].items)
       c.note(fill("note: using the {kind} '{name}'.", a) + fill(" For the {kind} of that name, give {id}.", other));
+  if (!rules.quiet && found.kind == "collection" && !found.time.empty())
+    warn_of_missing_versions(c, found);
   return found;
 }
 
@@ -87,8 +116,9 @@ status each_collection_entry(context& c, const resolved_name& name, bool recursi
     else
       found = file.error();
   }
-  if (!name.time.empty())
-    warn_of_missing_versions(c, name, outdated);
+  if (outdated > 0)
+    c.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
+           + ", so older ones are used.");
   return found;
 }
 
