@@ -43,6 +43,7 @@ def only_valid_signatures_get_in(folder):
         check(s3.send("GET", url).body == b"secret", "a presigned URL does not work")
         s3.send("GET", url.replace("Expires=600", "Expires=601")).expect(403, "SignatureDoesNotMatch")
         s3.send("GET", s3.presign("GET", "/bucket/k", 60, 61)).expect(403, "AccessDenied")
+        s3.send("GET", s3.presign("GET", "/bucket/k", 0)).expect(403, "AccessDenied")
         s3.send("PUT", s3.presign("PUT", "/bucket/up"), b"", {"x-amz-copy-source": "bucket/k"}).expect(403, "AccessDenied")
         s3.send("PUT", s3.presign("PUT", "/bucket/up"), b"up").expect(200)
 

@@ -234,7 +234,7 @@ result<claimed_signature> parse_signature(http::request& r, refusal& refuse_as) 
 result<signature_chain> verify_signature(const http::request& r, const claimed_signature& claimed,
                                          std::string_view secret, std::int64_t now, std::string_view host_bucket,
                                          refusal& refuse_as) {
-  if (now < claimed.valid_from || now > claimed.valid_until)
+  if (now < claimed.valid_from || now >= claimed.valid_until) // `now` is rounded down
     return claimed.presigned ? fail(errc::forbidden, "The presigned URL has expired or is not valid yet.")
                              : refuse_as(errors::request_time_too_skewed,
                                          "The request's time differs from the node's by more than 15 minutes.");
