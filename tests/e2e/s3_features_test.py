@@ -177,7 +177,33 @@ def every_bucket_stays_private(folder):
         check(s3("GET", "/site/k").body == b"x", "setting the ACL changed the object")
 
 
+def an_acl_document_is_accepted_only_if_it_changes_nothing(folder):
+    with node_with_bucket(folder) as (_, _, _, s3):
+        s3("PUT", "/bucket/k", b"x").expect(200)
+        for path in ("/bucket", "/bucket/k"):
+            current = s3("GET", path, acl="").body
+            s3("PUT", path, current, acl="").expect(200)
+            s3("PUT", path, current, {"content-md5": encoded(bytes(16))}, acl="").expect(400, "BadDigest")
+            grant = current[current.index(b"<Grant>"):current.index(b"</AccessControlList>")]
+            everyone = (b"<Grant><Grantee><URI>http://acs.amazonaws.com/groups/global/AllUsers</URI></Grantee>"
+                        b"<Permission>FULL_CONTROL</Permission></Grant>")
+            for old, new in [(grant, grant + everyone), (grant, b""), (grant, grant.replace(b"<ID>", b"<ID>other")),
+                             (b"FULL_CONTROL", b"READ"), (b"<Owner><ID>", b"<Owner><ID>other")]:
+                for headers in ({}, {"x-amz-acl": "private"}):
+                    s3("PUT", path, current.replace(old, new), headers, acl="").expect(501, "NotImplemented")
+
+
+def every_response_has_its_own_request_id(folder):
+    with node_with_bucket(folder) as (_, _, _, s3):
+        errors = [s3("GET", "/bucket/k", headers={"origin": "https://app.example"}).expect(404), s3.send("GET", "/bucket").expect(403)]
+        responses = [*errors, s3("PUT", "/bucket/k", b"x"), s3("GET", "/bucket/k"), s3("HEAD", "/bucket/k"), s3("GET", "/bucket")]
+        ids = [response.headers["x-amz-request-id"] for response in responses]
+        check(all(ids) and len(set(ids)) == len(ids), str(ids))
+        check([error.texts("RequestId")[0] for error in errors] == ids[:2], str(errors))
+
+
 if __name__ == "__main__":
     run_tests([a_form_stores_only_what_its_policy_allows, cors_rules_decide_which_pages_may_call,
                a_multipart_object_has_the_checksum_that_its_upload_named, an_offloaded_object_is_restored,
-               settings_that_weir_lacks_are_not_configured, a_write_can_depend_on_the_current_etag, every_bucket_stays_private])
+               settings_that_weir_lacks_are_not_configured, a_write_can_depend_on_the_current_etag, every_bucket_stays_private,
+               an_acl_document_is_accepted_only_if_it_changes_nothing, every_response_has_its_own_request_id])

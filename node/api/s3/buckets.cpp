@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include <pugixml.hpp>
+
 namespace weir::api::s3 {
 
 namespace {
@@ -19,6 +21,17 @@ bool is_bucket_name(std::string_view name) {
   return name.size() >= 3 && name.size() <= 63 && is_alphanumeric(name.front()) && is_alphanumeric(name.back())
          && std::ranges::all_of(name, [&](char c) { return is_alphanumeric(c) || c == '.' || c == '-'; }) && !has("..")
          && !has(".-") && !has("-.") && !like_address;
+}
+
+/// Whether the document says what `get_acl` answers: the owner has full control, and there is no other grant.
+bool is_private_acl(const pugi::xml_node& policy, const std::string& owner) {
+  const auto grants = policy.child("AccessControlList").children("Grant");
+  auto is_owners_grant = [&owner](const pugi::xml_node& grant) {
+    return grant.child("Grantee").child_value("ID") == owner
+           && std::string_view{grant.child_value("Permission")} == "FULL_CONTROL";
+  };
+  return (!policy.child("Owner") || policy.child("Owner").child_value("ID") == owner) && grants.begin() != grants.end()
+         && std::all_of(grants.begin(), grants.end(), is_owners_grant);
 }
 
 enum class list_version : std::uint8_t { v1, v2, versions };
@@ -160,14 +173,24 @@ task<nothing> get_acl(const s3_call& c) {
   return c.respond(out.text("Permission", "FULL_CONTROL"));
 }
 
-/// Succeeds only for a canned ACL that changes nothing. `check_key_and_headers` has refused the others.
+/// Succeeds only for an ACL that changes nothing. `check_key_and_headers` has refused the other canned ACLs.
 task<nothing> put_acl(const s3_call& c) {
-  WEIR_CHECK(c.find_bucket());
+  WEIR_CO_TRY(const auto found, c.find_bucket());
   if (!c.key.empty())
-    WEIR_CHECK(find_object(c));
-  if (c.request().header("x-amz-acl").value_or("").empty())
-    return fail(errc::unsupported, "Every bucket and object is private. The only ACL is `x-amz-acl: private`.");
-  return c.respond(200);
+    WEIR_CO_CHECK(find_object(c));
+  bool is_private = !c.request().header("x-amz-acl").value_or("").empty();
+  if (c.request().has_body) {
+    pugi::xml_document body;
+    WEIR_AWAIT_RESULT(const auto read, c.read_xml("AccessControlPolicy", true, body));
+    if (!read && c.refuse_as.code_for(read.error(), {}).name != errors::malformed_xml.name)
+      co_return read.error();
+    if (read)
+      is_private = is_private_acl(body.document_element(), found.owner.value);
+  }
+  if (!is_private)
+    co_return fail(errc::unsupported, "Every bucket and object is private. The only ACL is `x-amz-acl: private`, or a "
+                                      "document that grants FULL_CONTROL to the owner alone.");
+  co_return c.respond(200);
 }
 
 /// ListObjects and ListObjectsV2.

@@ -86,11 +86,12 @@ void s3_call::refuse(const error& e) const {
                                                                            : "NoSuchKey");
   xml_writer document{"Error"};
   document.text("Code", code.name).text("Message", e.message.empty() ? info(e.code).title : e.message);
-  document.text("Resource", http::percent_encode(request().path, true));
+  document.text("Resource", http::percent_encode(request().path, true)).text("RequestId", response_id);
   respond(document, {}, code.status);
 }
 
 http::headers s3_call::with_response_fields(http::headers fields) const {
+  fields.add("x-amz-request-id", response_id);
   for (const auto& field : response_fields)
     fields.add(field.name, field.value);
   return fields;
