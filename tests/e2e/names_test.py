@@ -64,15 +64,17 @@ def a_collection_takes_every_verb(folder: pathlib.Path) -> None:
 
 def a_node_without_its_seed_verifies_nothing(folder: pathlib.Path) -> None:
     source = folder / "source"
-    write_tree(source, PICTURES)
     with devnet_node(folder, "--encrypt") as (_, api, _watch):
-        weir(api, "sync", source, "photos")
-        weir(api, "bucket", "close", "global")
-        weir(api, "status", "photos", "--wait")
+        for piece in (PICTURES, {"later": b"in another piece"}):
+            write_tree(source, piece)
+            weir(api, "sync", source, "photos")
+            weir(api, "bucket", "close", "global")
+            weir(api, "status", "photos", "--wait")
         weir(api, "verify", "photos", source)
     (folder / "node/keys").rename(folder / "lost-keys")
     with devnet_node(folder) as (_, api, _watch):
-        check((found := differences(api, "photos", source)) == {"2026/a.jpg": "unreadable"}, f"{found}")
+        found = differences(api, "photos", source)
+        check(found == {"2026/a.jpg": "unreadable", "later": "unreadable"}, f"not one file of each piece: {found}")
 
 
 def verify_lists_every_difference(folder: pathlib.Path) -> None:

@@ -12,12 +12,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace weir::cli {
 
 namespace verify_command {
 
-constexpr std::size_t parallel_comparisons = 8;
+constexpr std::size_t parallel_comparisons = 8, ids_per_request = 100;
 
 struct difference {
   std::string path;
@@ -59,32 +60,81 @@ public:
     return fatal_;
   }
 
-  /// Reads the start of one file from a provider. Data stays safe by its verdict on a node that lacks its seed.
-  void probe_providers(const resolved_name& name) {
-    if (!sample_ || !differences_.empty() || name.kind == "ffs")
-      return;
-    if (const auto read = read_sample(name); !read) {
-      add({*sample_, "unreadable", read.error().message});
-      --good_;
+  /// Reads the start of some files from a provider. Data stays safe by its verdict on a node that lacks its seed, and
+  /// until the next retrieval check when the providers have lost it.
+  status probe_providers(const resolved_name& name) {
+    if (compared_.empty() || !differences_.empty() || name.kind == "ffs")
+      return {};
+    WEIR_TRY(auto samples, name.kind == "collection" ? one_file_of_each_piece(name) : std::set<std::string>{});
+    if (samples.empty())
+      samples.insert(*compared_.begin());
+    crew workers{c_.node(), parallel_comparisons};
+    for (const auto& path : samples) {
+      const auto tree = open_sample(name, path);
+      if (tree)
+        workers.add([this, &path, tree = *tree](client& node) { record_probe(path, read_start(node, *tree)); });
+      else if (tree.error().code != errc::not_found) // a file inside a linked folder is no entry of the collection
+        record_probe(path, tree.error());
     }
+    workers.finish();
+    return {};
   }
 
   const std::vector<difference>& differences() const { return differences_; }
   std::uint64_t good_files() const { return good_; }
 
 private:
-  status read_sample(resolved_name name) const {
+  /// Returns the first compared path of each piece.
+  result<std::set<std::string>> one_file_of_each_piece(const resolved_name& name) const {
+    std::map<std::string, std::string> paths; // by the id of the content
+    const auto take = [&](const json::value& entry) {
+      const auto& full = entry["path"].text;
+      auto path = full.substr(std::min(full.size(), name.path.empty() ? 0 : name.path.size() + 1));
+      if (compared_.contains(path))
+        paths.emplace(entry["content"].text, std::move(path));
+    };
+    WEIR_CHECK(each_collection_entry(c_, name, true, take));
+    std::map<std::string, std::string> first_paths; // by the pieces of the content
+    for (auto next = paths.begin(); next != paths.end();) {
+      query batch;
+      for (; next != paths.end() && batch.size() < ids_per_request; ++next)
+        batch.emplace_back("id", next->first);
+      WEIR_CHECK(c_.node().each("/contents", batch, [&](const json::value& content) {
+        if (const auto path = paths.find(content["id"].text); path != paths.end()) {
+          auto& first = first_paths[content["pieces"].dump()];
+          first = first.empty() ? path->second : std::min(first, path->second);
+        }
+        return true;
+      }));
+    }
+    std::set<std::string> samples;
+    for (const auto& [pieces, path] : first_paths)
+      samples.insert(path);
+    return samples;
+  }
+
+  result<std::shared_ptr<stored_tree>> open_sample(resolved_name name, const std::string& path) const {
     const bool is_dataset = name.kind == "dataset";
     if (is_dataset)
       name.path = dataset_path_of(name);
-    if (!sample_->empty())
-      name.path += (name.path.empty() ? "" : "/") + (is_dataset ? datasets::escape_name(*sample_) : *sample_);
-    const auto tree = open_named_tree(c_, name, "provider");
-    if (!tree) // a file inside a linked folder is no entry of the collection
-      return tree.error().code == errc::not_found ? status{} : status{tree.error()};
-    WEIR_TRY(const auto file, (*tree)->top(c_.node()));
+    if (!path.empty())
+      name.path += (name.path.empty() ? "" : "/") + (is_dataset ? datasets::escape_name(path) : path);
+    WEIR_TRY(auto tree, open_named_tree(c_, name, "provider"));
+    return std::shared_ptr{std::move(tree)};
+  }
+
+  static status read_start(client& node, stored_tree& tree) {
+    WEIR_TRY(const auto file, tree.top(node));
     const byte_sink discard = [](bytes_view) { return status{}; };
-    return entry_reader{**tree}.read(c_.node(), file, discard, {0, 1});
+    return entry_reader{tree}.read(node, file, discard, {0, 1});
+  }
+
+  void record_probe(const std::string& path, const status& read) {
+    if (read)
+      return;
+    add({path, "unreadable", read.error().message});
+    const std::lock_guard lock{mutex_};
+    --good_;
   }
 
   status list_local(const std::string& top) {
@@ -152,8 +202,8 @@ private:
       add({entry.path, "unsafe", verdict});
     const std::lock_guard lock{mutex_};
     good_ += equal && *equal && verdict == "safe" ? 1 : 0;
-    if (file.size > 0 && (!sample_ || entry.path < *sample_))
-      sample_ = entry.path;
+    if (file.size > 0)
+      compared_.insert(entry.path);
     bar_.update(done_ += file.size);
     if (fatal_)
       fatal_ = reachable;
@@ -175,7 +225,7 @@ private:
   std::mutex mutex_; ///< of the members below
   progress bar_;
   std::vector<difference> differences_;
-  std::optional<std::string> sample_; ///< the first of the compared files that has bytes
+  std::set<std::string> compared_; ///< the paths of the compared files that have bytes
   std::uint64_t good_ = 0, done_ = 0;
   status fatal_;
 };
@@ -221,7 +271,7 @@ result<int> run(context& c) {
     return fail(errc::precondition, "The folder has no file to compare. Check that its disk is mounted.",
                 c.argument(1));
   if (c.given().get("from") != "provider")
-    compared.probe_providers(name);
+    WEIR_CHECK(compared.probe_providers(name));
   return report(c, compared);
 }
 
