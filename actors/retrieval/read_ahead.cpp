@@ -6,6 +6,7 @@
 namespace weir {
 
 void range_read_ahead::fetch(const fetch_range& range, const callback& done) {
+  ++requests_;
   const auto worth_fetching = advance_run(range);
   const auto found = std::ranges::find_if(windows_, [&](const auto& w) {
     return w->range.from.provider == range.from.provider && w->range.piece == range.piece
@@ -13,6 +14,7 @@ void range_read_ahead::fetch(const fetch_range& range, const callback& done) {
   });
   if (found != windows_.end()) {
     const auto& w = *found;
+    w->last_request = requests_;
     if (!w->requested_offsets.insert(range.offset).second)
       return ports_.fetch(range, done);
     if (w->data) // an answer at once would nest the calls for all blocks of a long read
@@ -24,14 +26,29 @@ void range_read_ahead::fetch(const fetch_range& range, const callback& done) {
   if (worth_fetching <= range.length)
     return ports_.fetch(range, done);
   const auto piece_size = ports_.piece_size(range.piece);
-  const bool is_busy = windows_.size() == max_windows && !windows_.back()->data;
-  if (is_busy || piece_size <= range.offset + range.length)
+  if (piece_size <= range.offset + range.length || !make_room(range))
     return ports_.fetch(range, done);
-  if (windows_.size() == max_windows)
-    windows_.pop_back();
   const auto w = windows_.emplace_front(std::make_shared<window>(window{range, {}, {range.offset}, {{range, done}}}));
+  w->last_request = requests_;
   w->range.length = static_cast<std::uint32_t>(std::min(worth_fetching, piece_size - range.offset));
   ports_.fetch(w->range, [this, w](const result<chunk>& data) { arrived(w, data); });
+}
+
+/// A window that another run is using stays. Otherwise more runs than windows would evict each other's, and every
+/// request would download a whole window.
+bool range_read_ahead::make_room(const fetch_range& range) {
+  if (windows_.size() < max_windows)
+    return true;
+  const auto evicted = std::find_if(windows_.rbegin(), windows_.rend(), [&](const auto& w) {
+    const bool is_passed = w->range.from.provider == range.from.provider && w->range.piece == range.piece
+                           && w->range.offset <= range.offset
+                           && range.offset <= w->range.offset + w->range.length + max_gap;
+    return w->data && (is_passed || requests_ - w->last_request >= min_idle_requests);
+  });
+  if (evicted == windows_.rend())
+    return false;
+  windows_.erase(std::next(evicted).base());
+  return true;
 }
 
 std::uint64_t range_read_ahead::advance_run(const fetch_range& range) {

@@ -24,6 +24,7 @@ public:
   static constexpr std::size_t min_run = 16; ///< requests in a row before it reads ahead
   static constexpr std::uint64_t max_block = 64 << 10, max_gap = 256 << 10, max_window = 4 << 20;
   static constexpr std::size_t max_runs = 16, max_windows = 8;
+  static constexpr std::uint64_t min_idle_requests = 256; ///< before a window gives way to another run
 
   explicit range_read_ahead(ports p) : ports_{std::move(p)} {}
 
@@ -43,16 +44,20 @@ private:
     chunk data{}; ///< null until it has arrived
     std::set<std::uint64_t> requested_offsets{};
     std::vector<std::pair<fetch_range, callback>> waiting{};
+    std::uint64_t last_request = 0; ///< the value of `requests_` when it was last used
   };
 
   /// Notes the request, and returns how many bytes are worth fetching from its offset on.
   std::uint64_t advance_run(const fetch_range& range);
+  /// Returns whether a window may be added for the range, after evicting one if necessary.
+  bool make_room(const fetch_range& range);
   void arrived(const std::shared_ptr<window>& w, const result<chunk>& data);
   static void answer_from(const window& w, const fetch_range& range, const callback& done);
 
   ports ports_;
   std::list<run> runs_;                        ///< most recently used first
   std::list<std::shared_ptr<window>> windows_; ///< newest first
+  std::uint64_t requests_ = 0;
 };
 
 } // namespace weir

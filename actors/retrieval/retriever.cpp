@@ -1,6 +1,7 @@
 #include "actors/retrieval/retriever.hpp"
 
 #include "actors/content/unverified.hpp"
+#include "actors/retrieval/readable_content.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -30,7 +31,7 @@ result<bytes> bytes_of_block(block_source& source, const directory_entry& entry)
 
 } // namespace
 
-result<content> retriever_state::find_content(const open_read& wanted) const {
+result<content> find_readable_content(const records::reader& state, const open_read& wanted) {
   auto none = fail(errc::not_found, "There is no such content.", wanted.content.value);
   if (!wanted.root.empty()) {
     content whatever;
@@ -38,7 +39,7 @@ result<content> retriever_state::find_content(const open_read& wanted) const {
     whatever.cid = wanted.root;
     return whatever;
   }
-  WEIR_TRY(auto found, d.look()->find<content>(wanted.content));
+  WEIR_TRY(auto found, state.find<content>(wanted.content));
   if (!found || found->value.state == content_state::removed)
     return none;
   if (!wanted.owner.value.empty() && found->value.owner != wanted.owner)
@@ -112,7 +113,7 @@ void retriever_state::await_idle_read() {
 }
 
 bool retriever_state::open(const open_read& wanted, ticket_promise answer, bool may_wait) {
-  auto c = find_content(wanted);
+  auto c = find_readable_content(*d.look(), wanted);
   if (auto room = c ? make_room(c->owner) : status{c.error()}; !room) {
     if (c && may_wait)
       return false;
@@ -121,7 +122,8 @@ bool retriever_state::open(const open_read& wanted, ticket_promise answer, bool 
   }
   auto r = make_read(*c, wanted.from);
   r->source->lease(c->cid);
-  if (auto still = find_content(wanted); !still) { // a removal before the lease may be deleting the blocks
+  // A removal before the lease may be deleting the blocks.
+  if (auto still = find_readable_content(*d.look(), wanted); !still) {
     answer.deliver(to_caf(still.error()));
     return true;
   }

@@ -82,7 +82,7 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
 }
 
 void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
-  auto ranges = ranges_of(*d.look(), *index, block, r->avoid);
+  auto ranges = ranges_of(*d.look(), *index, block, r->avoid, &piece_sources);
   if (!ranges) {
     done(ranges.error());
     return;

@@ -5,6 +5,7 @@
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/retrieval/segment_scans.hpp"
+#include "actors/retrieval/sources.hpp"
 #include "messages/actors/attributes.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/ipld/links.hpp"
@@ -140,7 +141,6 @@ struct retriever_state {
   void post(std::function<void()> work);
   void count(const address& from, const cid& piece, const error& e);
   result<read_ptr> find(std::uint64_t number) const;
-  result<content> find_content(const open_read& wanted) const;
   status make_room(const owner_id& who);
   read_ptr make_read(const content& c, read_from from);
 
@@ -158,6 +158,7 @@ struct retriever_state {
   std::map<std::uint64_t, read_ptr> reads;
   std::vector<std::pair<open_read, ticket_promise>> waiting_reads;
   bool awaits_idle_read = false;
+  piece_sources_cache piece_sources;
   retrieval_queue retrievals;
   range_read_ahead read_ahead{read_ahead_ports()};
   segment_scans scans;

@@ -6,6 +6,7 @@
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir {
 
@@ -39,12 +40,21 @@ result<std::vector<provider_endpoint>> sources_of(const records::reader& state, 
   return sources;
 }
 
+result<std::vector<provider_endpoint>> piece_sources_cache::get(const records::reader& state, const cid& piece) {
+  if (std::exchange(revision_, state.at()) != state.at() || sources_.size() == max_pieces)
+    sources_.clear();
+  if (const auto found = sources_.find(piece); found != sources_.end())
+    return found->second;
+  WEIR_TRY(auto sources, sources_of(state, piece));
+  return sources_[piece] = std::move(sources);
+}
+
 result<std::vector<fetch_range>> ranges_of(const records::reader& state, const block_index& index, const cid& block,
-                                           const std::set<address>& avoid) {
+                                           const std::set<address>& avoid, piece_sources_cache* cache) {
   std::vector<fetch_range> ranges;
   WEIR_TRY(auto places, index.find(block));
   for (auto& place : places) {
-    WEIR_TRY(auto sources, sources_of(state, place.piece));
+    WEIR_TRY(auto sources, cache != nullptr ? cache->get(state, place.piece) : sources_of(state, place.piece));
     for (auto& s : sources)
       if (!avoid.contains(s.provider) && place.length <= max_block_size)
         ranges.push_back({s, place.piece, place.offset, static_cast<std::uint32_t>(place.length)});

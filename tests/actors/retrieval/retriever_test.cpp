@@ -196,6 +196,22 @@ TEST_F(provider_read_ahead, scattered_and_repeated_requests_fetch_nothing_extra)
     EXPECT_EQ(range.length, block);
 }
 
+TEST_F(provider_read_ahead, more_runs_than_windows_do_not_evict_each_other) {
+  constexpr std::uint64_t runs = range_read_ahead::max_windows + 4, blocks = 200;
+  std::uint64_t requests = 0, fetched = 0;
+  for (std::uint64_t number = 0; number < blocks; ++number)
+    for (std::uint64_t run = 0; run < runs; ++run) {
+      request(run * 10'000 + number);
+      requests += pending.size();
+      for (const auto& [range, done] : pending)
+        fetched += range.length;
+      ASSERT_LE(fetched, 5 * runs * blocks * block);
+      answer_all();
+    }
+  EXPECT_LT(requests, runs * blocks / 2);
+  EXPECT_EQ(std::ranges::count(outcomes, errc::none, [](const auto& each) { return each.second; }), runs * blocks);
+}
+
 TEST_F(provider_read_ahead, parallel_requests_share_a_range_that_ends_with_the_piece_and_expires) {
   piece_size = 20 * block;
   begin_run();
