@@ -404,6 +404,9 @@ interface FilesApi @0xf985f6f531a8f8e6 {
   archive @5 (request :FilesArchiveRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download folders or a selection of files as a tar archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the connection is cut.
   # `files.archive`. For any caller. An FFS token needs the scope `read`.
+  batch @6 (request :FilesBatchRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download many small files at once. The response has a record for each file, in any order: its zero-based position in the request and its size as unsigned LEB128 varints, then its bytes. It leaves out what is not a readable file of at most 64 KiB, and the remaining files after 1 MiB or after eight failed reads. Request those with `files.download`, which gives the reason for a failure.
+  # `files.batch`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface InvitationsApi @0xb8bc51d72a1818b2 {
@@ -2557,6 +2560,10 @@ struct FilesArchiveRequest @0xb958f44a79039761 {
   path @3 :Text; # Only this folder or file. Needs exactly one content, collection or data set.
   name @4 :List(Text); # Only these files and folders, relative to `path`.
   asOf @5 :OptionalInt64; # Read the collections as they were at this time. In milliseconds since 1970.
+}
+
+struct FilesBatchRequest @0xdfdb9bfc846a9d9b {
+  file @0 :List(Text); # Required. `ID` or `ID/PATH`, where ID is a content id or a CID that the caller keeps.
 }
 
 struct FilesCountRequest @0xcfa86d9f29dcbe26 {

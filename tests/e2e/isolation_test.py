@@ -20,6 +20,7 @@ CODECS = (RAW, DAG_PB, DAG_CBOR, DAG_JSON, CBOR, JSON)
 LINKING = (DAG_PB, DAG_CBOR, DAG_JSON)
 READS = {
     "data": "api GET /api/v1/contents/{cid}/data/{path}", "car": "api GET /api/v1/contents/{cid}/car?path={path}",
+    "batch": "api GET /api/v1/file-batch?file={cid}/{path}",
     "node": "api GET /api/v1/dag/{cid}/{path}", "block": "api GET /api/v1/blocks/{cid}",
     "gateway": "gateway GET /ipfs/{cid}/{path}", "gateway raw": "gateway GET /ipfs/{cid}/{path}?format=raw",
     "gateway car": "gateway GET /ipfs/{cid}/{path}?format=car", "gateway tar": "gateway GET /ipfs/{cid}/{path}?format=tar",

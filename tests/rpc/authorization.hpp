@@ -141,6 +141,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/contents/{id}/restore", "suo"},
     {"GET /api/v1/contents/{id}/dag", "ruo"},
     {"GET /api/v1/contents/{id}/car", "ruo"},
+    {"GET /api/v1/file-batch", "ruo"},
     {"GET /api/v1/contents/{id}/explain", "ruo"},
     {"GET /api/v1/contents/{id}/proof", "ruo"},
     {"GET /api/v1/contents/{id}/files", "ruo"},

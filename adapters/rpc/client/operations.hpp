@@ -849,6 +849,10 @@ public:
   /// Download folders or a selection of files as a tar archive.
   template <class Fill = no_parameters>
   auto files_archive(Fill fill = {}) { return call(api().getFiles().archiveRequest(), fill); }
+
+  /// Download many small files at once.
+  template <class Fill = no_parameters>
+  auto files_batch(Fill fill = {}) { return call(api().getFiles().batchRequest(), fill); }
 };
 
 } // namespace weir::client

@@ -44,7 +44,7 @@ void file_request::describe(schema::builder& f) {
       .one_of("local provider");
 }
 
-task<opened_path> open_path(context c, file_request q) {
+task<kept_dag> find_dag(context c, file_request q) {
   kept_dag dag;
   if (const auto root = cid::parse(q.id)) {
     WEIR_AWAIT(dag, find_kept(c, *root));
@@ -59,6 +59,11 @@ task<opened_path> open_path(context c, file_request q) {
   dag.read.from = q.from.empty()      ? read_from::local_or_provider
                   : q.from == "local" ? read_from::local
                                       : read_from::provider;
+  co_return dag;
+}
+
+task<opened_path> open_path(context c, file_request q) {
+  WEIR_AWAIT(auto dag, find_dag(c, std::move(q)));
   WEIR_AWAIT(auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, dag.read));
   co_return opened_path{std::move(dag), std::move(ticket)};
 }

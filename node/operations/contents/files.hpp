@@ -42,8 +42,10 @@ struct opened_path {
   read_ticket ticket;
 };
 
-/// Opens the path in a content that is named by its id, or in anything that the caller keeps by its CID. The caller
-/// closes the ticket.
+/// Finds a content by its id, or anything that the caller keeps by its CID. The result has the path and the source.
+task<kept_dag> find_dag(context c, file_request q);
+
+/// Opens the path in what `find_dag` finds. The caller closes the ticket.
 task<opened_path> open_path(context c, file_request q);
 
 /// A directory entry. JSON cannot hold a name that is not UTF-8, so its exact bytes follow percent-encoded.
