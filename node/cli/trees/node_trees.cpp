@@ -4,6 +4,7 @@
 #include "node/cli/commands/content_tree.hpp"
 #include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/tree_reads.hpp"
+#include "node/support/file_batch_limits.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
@@ -21,6 +22,8 @@ class node_tree : public stored_tree {
 public:
   status read(client& node, const tree_entry& file, std::uint64_t offset, std::uint64_t,
               const byte_sink& sink) override {
+    if (file.prefetched)
+      return sink(bytes_view{*file.prefetched}.subspan(offset));
     return node.download_from(file.source, offset, sink);
   }
   status check_reachable(client& node) override {
@@ -35,9 +38,17 @@ tree_entry unusable_entry(std::string path, error why) {
   return entry;
 }
 
+/// A batch can be answered from the node's cache, so a read that names its source does not use one.
+std::string batch_name_of(const std::string& id, const std::string& path, const std::string& from) {
+  if (!from.empty())
+    return {};
+  return path.empty() ? id : id + "/" + path;
+}
+
 class dag_tree : public node_tree {
 public:
-  dag_tree(const std::string& id, std::string path, const std::string& from) : dag_{id, from}, path_{std::move(path)} {}
+  dag_tree(const std::string& id, std::string path, const std::string& from)
+      : dag_{id, from}, id_{id}, path_{std::move(path)}, from_{from} {}
 
   result<tree_entry> top(client& node) override {
     WEIR_TRY(const auto found, dag_.at(node, path_));
@@ -59,6 +70,7 @@ private:
     tree_entry entry{path, type, found.size, attributes, dag_.data_route(inside(path))};
     entry.cid = found.cid;
     entry.is_unixfs = found.unixfs;
+    entry.batch_name = batch_name_of(id_, inside(path), from_);
     return entry;
   }
 
@@ -90,7 +102,7 @@ private:
   }
 
   content_tree dag_;
-  std::string path_;
+  std::string id_, path_, from_;
   request_retries retries_;
 };
 
@@ -137,7 +149,13 @@ public:
   }
 
   status walk(client& node, const visitor& visit) override {
+    std::vector<const tree_entry*> small_files;
     for (const auto& [path, item] : entries_) {
+      if (!path.empty() && item.entry.type == entry_type::file && item.linked.empty()
+          && item.entry.size <= file_batch_limits::max_file_size) {
+        small_files.push_back(&item.entry);
+        continue;
+      }
       const auto entry = complete(node, item);
       if (!entry && !concerns_one_path(entry.error()))
         return entry.error();
@@ -146,6 +164,11 @@ public:
       if (entry && entry->type == entry_type::folder && !item.linked.empty())
         WEIR_CHECK(walk_linked(node, item, visit));
     }
+    // A piece has its contents in the order of their ids, which is that of `source`. In that order the node reads
+    // ahead, and does not need a request to a provider for each offloaded file.
+    std::ranges::stable_sort(small_files, {}, &tree_entry::source);
+    for (const auto* file : small_files)
+      WEIR_CHECK(visit(*file));
     for (const auto& entry : unusable_)
       WEIR_CHECK(visit(entry));
     return {};
@@ -178,6 +201,7 @@ private:
                      attributes_of(item), content_tree{id, from_}.data_route({})};
     entry.cid = item["cid"].text;
     entry.verdict = item["verdict"].text;
+    entry.batch_name = batch_name_of(id, {}, from_);
     if (etag.size() == md5_digits && etag.find('-') == std::string::npos)
       entry.md5 = etag;
     else // it was uploaded in parts, unless it is linked

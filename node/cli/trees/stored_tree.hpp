@@ -20,6 +20,8 @@ struct tree_entry {
   bool is_unixfs = true;               ///< false: the bytes are those of one IPLD block
   bool has_default_cid = false;        ///< `cid` is the one that an upload of the bytes gets by default
   status problem{};                    ///< why the entry cannot be used; only `path` is then set
+  std::string batch_name{};            ///< what `file_batch` asks for; empty if the file needs a request of its own
+  std::optional<bytes> prefetched{};   ///< the whole file, which `read` then does not ask for
 };
 
 /// Every call takes the client of the calling thread. `read` may run on several threads.

@@ -4,6 +4,7 @@
 #include "node/cli/crew.hpp"
 #include "node/cli/tools/keep_attributes.hpp"
 #include "node/cli/tools/target_check.hpp"
+#include "node/cli/trees/file_batch.hpp"
 
 #include <algorithm>
 
@@ -196,6 +197,16 @@ void tree_download::prepare_folder(const fs::path& at, const unixfs::attributes&
     remove_unfinished_files(at);
 }
 
+void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
+  const auto shared = std::make_shared<const std::vector<tree_entry>>(std::move(files));
+  for (std::size_t first = 0; first < std::min(parallel_downloads, shared->size()); ++first)
+    workers.add([this, shared, first, out](client& node) {
+      for (auto i = first; i < shared->size(); i += parallel_downloads)
+        if (const auto& file = (*shared)[i]; record(node, file, {}))
+          (void)record(node, file, save(node, file, out / file.path, false, {}));
+    });
+}
+
 status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   std::vector<tree_entry> links, folders{top};
   if (std::error_code missing; fs::exists(out, missing)) {
@@ -206,6 +217,14 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   WEIR_CHECK(make_real_folder(out));
   prepare_folder(out, folders.front().attributes);
   crew workers{c_.node(), parallel_downloads};
+  file_batch batch;
+  const auto take_file = [&](const tree_entry& file) {
+    if (std::error_code missing; !batch.accepts(file) || (continues_ && fs::exists(out / file.path, missing)))
+      return queue_files(workers, {file}, out);
+    if (!batch.has_room_for(file))
+      queue_files(workers, batch.fetch(c_.node()), out);
+    batch.add(file);
+  };
   const auto take = [&](const tree_entry& entry) -> status {
     if (!entry.problem)
       return entry.problem;
@@ -215,10 +234,7 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     if (is_folder)
       prepare_folder(out / entry.path, entry.attributes);
     if (entry.type == entry_type::file)
-      workers.add([this, entry, to = out / entry.path](client& node) {
-        if (record(node, entry, {}))
-          (void)record(node, entry, save(node, entry, to, false, {}));
-      });
+      take_file(entry);
     else if (!is_folder || !entry.attributes.empty())
       (is_folder ? folders : links).push_back(entry);
     return {};
@@ -227,6 +243,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     WEIR_CHECK(record(c_.node(), entry, take(entry)));
     return true;
   });
+  if (record(c_.node(), top, {})) // no error has ended the download
+    queue_files(workers, batch.fetch(c_.node()), out);
   workers.finish();
   if (!listed || !fatal_)
     return listed ? fatal_ : listed;

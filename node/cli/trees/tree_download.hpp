@@ -12,6 +12,8 @@
 
 namespace weir::cli {
 
+class crew;
+
 inline const option continue_option{"continue", "", "skip the files that are already there, and write the others"};
 
 class tree_download {
@@ -38,6 +40,8 @@ private:
   status make_folders(const std::filesystem::path& out, const std::string& path);
   void prepare_folder(const std::filesystem::path& at, const unixfs::attributes& attributes) const;
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
+  /// Queues files of the folder `out`, spread over the workers.
+  void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
   result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
   /// Returns the error that ends the download, if there is one by now.
   status record(client& node, const tree_entry& entry, const status& outcome);

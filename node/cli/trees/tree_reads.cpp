@@ -1,5 +1,7 @@
 #include "node/cli/trees/tree_reads.hpp"
 
+#include "messages/support/retry.hpp"
+#include "storage/hash/block_cid.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/support/steady_file.hpp"
 #include "storage/unixfs/file_importer.hpp"
@@ -13,8 +15,7 @@ namespace weir::cli {
 
 namespace {
 
-constexpr std::array retry_pauses{std::chrono::milliseconds{250}, std::chrono::milliseconds{1000},
-                                  std::chrono::milliseconds{4000}};
+constexpr retry_policy read_retries{.first = std::chrono::milliseconds{800}, .attempts = 4};
 constexpr unsigned max_exhausted_requests = 8;
 constexpr std::uint64_t hashed_at_once = 16 << 20;
 
@@ -27,19 +28,28 @@ class discarded_blocks : public block_sink {
   status write(const cid&, bytes_view) override { return {}; }
 };
 
-/// Checks the bytes of a whole file. The node does not hash a block again that it has verified since its start.
+/// Checks the bytes of a whole file. The node does not hash a block again that it has verified in the last minute.
 class file_checksum {
 public:
-  explicit file_checksum(const tree_entry& file) : file_{file} {}
+  explicit file_checksum(const tree_entry& file) : file_{file} {
+    if (!file.md5.empty() || file.has_default_cid || file.size.value_or(UINT64_MAX) > max_block_size)
+      return;
+    if (const auto id = cid::parse(file.cid); id && id->codec() == codec::raw)
+      raw_cid_ = *id;
+  }
 
   status add(bytes_view data) {
     if (!file_.md5.empty())
       md5_.update(data);
+    if (raw_cid_)
+      raw_block_.insert(raw_block_.end(), data.begin(), data.end());
     return file_.has_default_cid ? importer_.write(data) : status{};
   }
 
   status finish() {
     bool matches = file_.md5.empty() || to_hex(md5_.current()) == file_.md5;
+    if (raw_cid_)
+      matches = verify_block(*raw_cid_, raw_block_).ok();
     if (file_.has_default_cid) {
       WEIR_TRY(const auto made, importer_.finish());
       matches = made.id.text() == file_.cid;
@@ -52,6 +62,8 @@ public:
 private:
   const tree_entry& file_;
   md5_stream md5_;
+  std::optional<cid> raw_cid_; ///< of a file that is one raw block and has no other checksum
+  bytes raw_block_;
   discarded_blocks blocks_;
   unixfs::file_importer importer_{blocks_};
 };
@@ -70,7 +82,7 @@ status read_local_part(steady_file& file, std::uint64_t size, bytes& buffer) {
 
 status request_retries::run(const std::function<status()>& attempt, const std::uint64_t& progress) {
   status first;
-  for (std::size_t failures = 0;; ++failures) {
+  for (retry_schedule schedule{read_retries};;) {
     const auto before = progress;
     auto outcome = attempt();
     if (outcome)
@@ -78,14 +90,15 @@ status request_retries::run(const std::function<status()>& attempt, const std::u
     if (outcome || !is_transient(outcome.error().code))
       return outcome;
     if (progress != before)
-      failures = 0;
-    if (failures == 0) // a later error may only say that a provider is avoided after this one
+      schedule.reset();
+    if (schedule.failures() == 0) // a later error may only say that a provider is avoided after this one
       first = outcome;
-    if (failures == retry_pauses.size() || exhausted_ >= max_exhausted_requests) {
+    const auto delay = schedule.next();
+    if (!delay || exhausted_ >= max_exhausted_requests) {
       ++exhausted_;
       return first;
     }
-    std::this_thread::sleep_for(retry_pauses.at(failures));
+    std::this_thread::sleep_for(*delay);
   }
 }
 
