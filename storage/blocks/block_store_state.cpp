@@ -1,6 +1,7 @@
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/reference_file.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/support/checksum.hpp"
 
 namespace weir {
 
@@ -51,9 +52,12 @@ error block_store::state::damaged_loose(const cid& id) {
 }
 
 status block_store::state::check_once(const cid& id, bytes_view block, std::uint64_t place) {
-  if (verified.contains(id, place))
+  // A copy can be damaged at any time, so the hash is skipped only for the bytes that passed it.
+  const auto fingerprint = ~(std::uint64_t{block.size()} << 32 | crc32c(block));
+  if (verified.contains(id, place) && verified.contains(id, fingerprint))
     return {};
   WEIR_CHECK(verify_block(id, block));
+  verified.insert(id, fingerprint);
   verified.insert(id, place);
   return {};
 }
@@ -65,13 +69,11 @@ status block_store::state::read_unchecked(const cid& id, bytes& out) const {
   return places.empty() ? fetch(id.multihash(), out) : pack_set::read(places[0], out);
 }
 
-std::optional<std::uint64_t> block_store::state::read_if_unchecked(const cid& id, bytes& out) const {
+std::optional<std::uint64_t> block_store::state::read_first_copy(const cid& id, bytes& out) const {
   auto places = packed->places(id.multihash());
   if (!places || (!places->empty() && places->front().in->manifest.references)) // these are checked each time
     return std::nullopt;
   const auto copy = places->empty() ? 0 : number_of(places->front().place);
-  if (verified.contains(id, copy))
-    return std::nullopt;
   auto got = places->empty() ? fetch(id.multihash(), out) : pack_set::read(places->front(), out);
   return got ? std::optional{copy} : std::nullopt;
 }

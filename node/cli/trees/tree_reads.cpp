@@ -28,7 +28,7 @@ class discarded_blocks : public block_sink {
   status write(const cid&, bytes_view) override { return {}; }
 };
 
-/// Checks the bytes of a whole file. The node does not hash a block again that it has verified in the last minute.
+/// Checks the bytes of a whole file, which may have changed on their way from the node.
 class file_checksum {
 public:
   explicit file_checksum(const tree_entry& file) : file_{file} {

@@ -30,10 +30,11 @@ TEST(block_store, a_damaged_block_is_named_put_aside_and_replaced) {
   EXPECT_TRUE(store->put(id, block));
   EXPECT_EQ(*store->get(id), block);
 
-  // Checked once per process; `check` looks again.
+  // Damage right after a good read is found too.
   overwrite(file_of(path, id), damaged);
-  EXPECT_TRUE(store->get(id));
-  EXPECT_EQ(store->check(id).error().code, errc::corrupt);
+  read = store->get(id);
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().code, errc::corrupt);
   EXPECT_EQ(told.size(), 2u);
 }
 
