@@ -140,7 +140,7 @@ void block_store::state::verify_ahead(std::span<const cid> ids, std::span<bytes>
   std::vector<named_block> found;
   std::vector<std::pair<bytes*, std::uint64_t>> copies;
   for (std::size_t i = 0; i < ids.size(); ++i)
-    if (const auto copy = read_first_copy(ids[i], blocks[i])) {
+    if (const auto copy = read_if_unchecked(ids[i], blocks[i])) {
       found.push_back({&ids[i], blocks[i]});
       copies.emplace_back(&blocks[i], *copy);
     } else {

@@ -69,7 +69,7 @@ status block_store::state::read_unchecked(const cid& id, bytes& out) const {
   return places.empty() ? fetch(id.multihash(), out) : pack_set::read(places[0], out);
 }
 
-std::optional<std::uint64_t> block_store::state::read_first_copy(const cid& id, bytes& out) const {
+std::optional<std::uint64_t> block_store::state::read_if_unchecked(const cid& id, bytes& out) const {
   auto places = packed->places(id.multihash());
   if (!places || (!places->empty() && places->front().in->manifest.references)) // these are checked each time
     return std::nullopt;

@@ -48,7 +48,7 @@ struct block_store::state {
   /// The copy that is found first, as it is.
   status read_unchecked(const cid& id, bytes& out) const;
   /// The copy that a read would give, unless it is in a user's file; its number in `verified`.
-  std::optional<std::uint64_t> read_first_copy(const cid& id, bytes& out) const;
+  std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
   /// Reads and verifies the blocks. Leaves missing and damaged ones, and those in users' files, empty.
   void verify_ahead(std::span<const cid> ids, std::span<bytes> blocks);
   status read_loose(const cid& id, bytes& out);
