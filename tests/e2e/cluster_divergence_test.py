@@ -39,7 +39,7 @@ def a_salvaged_member_copies_the_records(folder):
         a, _, c = cluster.members
         for name in ("before", "in-the-damaged-entry", "after"):
             write(a, name)
-        cluster.sync()
+            cluster.sync()  # or c may append two in one write, and damage in the last write counts as an interrupted one
         c.kill()
         journal = max((c.folder / "records/journal").iterdir())
         journal.write_bytes(journal.read_bytes().replace(b"in-the-damaged-entry", b"?" * 20))
