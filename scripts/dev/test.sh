@@ -10,8 +10,8 @@ dev_test() {
 }
 
 dev_test_quick() {
-  # The dashboard's tests want a browser; any Chromium that is there will do.
-  command -v chromium chromium-browser google-chrome >/dev/null || install_missing chromium fonts-dejavu-core
+  # The dashboard's tests open a window for each case, which costs the headless shell far less than the full browser.
+  [ -n "${CHROMIUM:-}" ] || install_missing chromium-headless-shell fonts-dejavu-core
   install_missing clang-19 # lists the functions of the installed headers
   install_missing age # decrypts what Weir encrypts, and the reverse
   install_missing curl jq # the commands of the manual

@@ -9,7 +9,7 @@ import { buildAll } from '../../webui/build.mjs'
 import { patience } from './soon.mjs'
 
 export const here = dirname(fileURLToPath(import.meta.url))
-const browserPaths = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
+const browserPaths = [process.env.CHROMIUM, '/usr/bin/chromium-headless-shell', '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
 
 export const browserPath = browserPaths.find((p) => p && existsSync(p))
 

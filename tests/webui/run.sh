@@ -10,8 +10,8 @@ build=${1:-$root/build/release}
 [ -d "$root/webui/node_modules" ] || (cd "$root/webui" && npm ci --silent --no-audit --no-fund)
 node --test words.test.mjs
 
-if ! { [ -n "${CHROMIUM:-}" ] || command -v chromium chromium-browser google-chrome >/dev/null; }; then
-  echo "skipped: there is no Chromium here (apt-get install chromium fonts-dejavu-core)"
+if ! { [ -n "${CHROMIUM:-}" ] || command -v chromium-headless-shell chromium chromium-browser google-chrome >/dev/null; }; then
+  echo "skipped: there is no Chromium here (apt-get install chromium-headless-shell fonts-dejavu-core)"
   exit 77
 fi
 { [ -d node_modules/playwright-core ] && [ -d node_modules/axe-core ]; } || npm ci --silent --no-audit --no-fund
