@@ -73,3 +73,10 @@ if(TARGET weir)
   set_tests_properties(e2e_kill_test e2e_ffs_kill_test
     PROPERTIES LABELS quick TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
 endif()
+# CTest starts the tests with the highest cost first, and has no timings of its own in a new build folder.
+foreach(name webui_browser actors_test storage_test adapters_test rpc_test e2e_model_test e2e_warm_test e2e_released_test
+    e2e_faults_test e2e_install_test e2e_recover_faults_test e2e_guides_test e2e_encryption_test e2e_replication_test)
+  if(TEST ${name})
+    set_tests_properties(${name} PROPERTIES COST 1000)
+  endif()
+endforeach()

@@ -8,6 +8,7 @@ folder), node.json (what is in that folder, and what the release answered about 
 three members and their devnet). header_functions.py writes functions.txt. A recording is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
+import functools
 import json
 import os
 import random
@@ -45,6 +46,7 @@ def tenant_bytes(name):
     return random.Random(name).randbytes(2000)
 
 
+@functools.cache
 def flags_of(command):
     """The flags in a command's help, or None if there is no such command."""
     done = run_weir(*command.split(), "--help")
