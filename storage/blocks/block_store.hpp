@@ -4,8 +4,8 @@
 // if they are small, in packs that grow (0020-small-blocks.md). No block is
 // both. Safe to use from several threads.
 //
-// What is read is checked against its CID the first time that this process
-// reads it. A damaged block is moved into quarantine, told to the listener,
+// What is read is checked against its CID, or against the checksum of bytes
+// that just passed. A damaged block is moved into quarantine, told to the listener,
 // and answered with errc::corrupt; from then on it is errc::not_found until it
 // is put again.
 //
@@ -128,7 +128,7 @@ public:
   /// Several blocks, hashed together, and now, even those that were checked
   /// before. Block i goes into out[i]. Damage and errors as with `get`.
   status get_hashed(std::span<const cid* const> ids, std::span<bytes> out);
-  /// Checks together those that were not checked yet: without a SHA unit that is several times as fast.
+  /// Reads them ahead and hashes them together: without a SHA unit that is several times as fast.
   void expect(std::span<const cid> ids) override;
 
   bool has(const cid& id) const;
