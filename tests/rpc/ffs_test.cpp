@@ -198,7 +198,9 @@ TEST_F(remote_ffs, a_watch_resumes_after_a_restart_of_the_node) {
   remote_client c{io, socket()};
   auto s = login(c, one.token);
   auto w = watch(s.getInstance(), last);
-  w.seen.until(io, [&] { return w.seen.saw(after, wire::JobState::DONE); });
+  w.seen.until(io,
+               [&] { return w.seen.saw(after, wire::JobState::DONE) || w.seen.saw(after, wire::JobState::FAILED); });
+  EXPECT_TRUE(w.seen.saw(after, wire::JobState::DONE)) << "the stop does not fail a running job";
   EXPECT_FALSE(w.seen.saw(before, wire::JobState::DONE)) << "that was dealt with";
 }
 

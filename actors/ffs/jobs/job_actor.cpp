@@ -24,12 +24,23 @@ bool is_over_with(const content& c, const cid_entry& e) {
 
 } // namespace
 
+/// Once the node is stopping, every request fails, and that says nothing about the job. So the job records nothing more
+/// and takes no further step. The next start resumes it, as after a crash.
+void job_state_of::commit(build_transaction build, commit_done done) {
+  if (*d.stopping)
+    return;
+  d.commits.commit(self, std::move(build), [this, done = std::move(done)](const status& s) {
+    if (!*d.stopping)
+      done(s);
+  });
+}
+
 /// A line of the log; goes on whether or not it could be written.
 void job_state_of::note(job_note words, next then) {
   auto build = [this, words](const records::reader& newest) {
     return note_job(newest, what.instance, what.id, words, at());
   };
-  d.commits.commit(self, build, [then](const status&) { then(); });
+  commit(build, [then](const status&) { then(); });
 }
 
 void job_state_of::start() {
@@ -51,7 +62,7 @@ void job_state_of::enter_hot() {
   auto build = [this](const records::reader& newest) {
     return begin_hot(newest, what.instance, what.id, parts.layers, at());
   };
-  d.commits.commit(self, build, [this](const status& s) {
+  commit(build, [this](const status& s) {
     if (is_over())
       return; // cancelled at this moment: an exit is under way
     if (s)
@@ -148,7 +159,7 @@ void job_state_of::release() {
   auto build = [this](const records::reader& newest) {
     return settle_job(newest, what.instance, what.id, how, parts.layers.mine, at());
   };
-  d.commits.commit(self, build, [this](const status& s) {
+  commit(build, [this](const status& s) {
     crash_point("ffs.let_go");
     auto j = d.look()->find<job>({what.instance, what.id});
     bool settled = j && *j && (*j)->value.step == job_step::finish;
@@ -185,7 +196,7 @@ void job_state_of::drop_local() {
   auto build = [this, id = (*found)->id](const records::reader& newest) {
     return let_go(newest, id, cold_wish(), d.clock->now());
   };
-  d.commits.commit(self, build, [this](const status& s) { s ? drop_staged() : fail(s.error()); });
+  commit(build, [this](const status& s) { s ? drop_staged() : fail(s.error()); });
 }
 
 /// What was staged is held by the layers now, or by nobody; of a CID that nobody wants everything goes.
@@ -206,7 +217,7 @@ void job_state_of::end(job_state state, err_cause why) {
   how.how = state;
   how.err = std::move(why);
   auto build = [this](const records::reader& newest) { return end_job(newest, what.instance, what.id, how, at()); };
-  d.commits.commit(self, build, [this](const status& s) {
+  commit(build, [this](const status& s) {
     crash_point("ffs.ended");
     if (!s)
       spdlog::error("job {}: cannot record its result: {}", what.id.value, to_string(s.error()));

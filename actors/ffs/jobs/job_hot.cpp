@@ -210,7 +210,7 @@ void job_state_of::put_retrieval(bool pending, const err_cause& why, const token
           {records::fact("cid", what.cid), records::fact("pending", pending)});
     return t;
   };
-  d.commits.commit(self, build, [then](const status&) { then(); });
+  commit(build, [then](const status&) { then(); });
 }
 
 /// Only now the size of what a layer outside found is known.
@@ -218,7 +218,7 @@ void job_state_of::hot_done(const hot_info& info) {
   auto build = [this, size = info.size](const records::reader& newest) {
     return count_hot(newest, d.records(), what, size);
   };
-  d.commits.commit(self, build, [this, info](const status& s) { s ? keep_it(info) : too_much(s.error()); });
+  commit(build, [this, info](const status& s) { s ? keep_it(info) : too_much(s.error()); });
 }
 
 void job_state_of::too_much(const error& e) {
@@ -234,7 +234,7 @@ void job_state_of::keep_it(const hot_info& info) {
   auto build = [this, words](const records::reader& newest) {
     return reach_hot(newest, what.instance, what.id, how, words, at());
   };
-  d.commits.commit(self, build, [this](const status&) { cold(); });
+  commit(build, [this](const status&) { cold(); });
 }
 
 } // namespace weir::ffs

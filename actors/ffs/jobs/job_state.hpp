@@ -20,6 +20,7 @@ struct job_state_of {
   void fail(const error& e) { end(job_state::failed, cause_of(e)); }
 
   // job_actor.cpp: the flow
+  void commit(build_transaction build, commit_done done);
   void note(job_note what, next then);
   void start();
   void enter_hot();
