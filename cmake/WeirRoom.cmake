@@ -127,7 +127,12 @@ function(weir_test name)
   weir_precompile(${name} REUSE_FROM weir_test_pch)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>) # compiling tests takes longer than running them
   target_link_libraries(${name} PRIVATE ${A_LIBS} weir_test_base GTest::gtest_main)
-  add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
+  set(slow_cases "${PROJECT_SOURCE_DIR}/tests/slow_cases.txt")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${slow_cases}")
+  file(STRINGS "${slow_cases}" slow REGEX "^${name} ")
+  list(TRANSFORM slow REPLACE "^${name} " "")
+  list(JOIN slow ":" slow)
+  add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
   set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
 endfunction()
 

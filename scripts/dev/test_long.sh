@@ -1,4 +1,4 @@
-# `./dev test long`: the slow end-to-end cases, the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+# `./dev test long`: the slow cases, the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -34,7 +34,11 @@ long_ffs_steps() {
 }
 
 long_slow_cases() {
-  local file status=0
+  local file program name status=0
+  while read -r program name; do
+    # GoogleTest also succeeds when the filter matches nothing.
+    "build/release/$program" --gtest_filter="$name" </dev/null 2>&1 | awk '{ print } /^\[  PASSED  \] 1 test/ { passed = 1 } END { exit !passed }' || status=1
+  done < <(grep -v '^#' tests/slow_cases.txt)
   for file in $(grep -lE '\bslow=\[' tests/e2e/*_test.py); do
     python3 "$file" --slow || status=1
   done
@@ -59,7 +63,7 @@ dev_test_long() { # [PART...]
   for part in "$@"; do
     declare -F "long_$part" >/dev/null || { echo "usage: ./dev test long [PART...], where a part is one of: ${all[*]}" >&2; return 2; }
   done
-  dev_build weir actors_test node_test
+  dev_build weir actors_test node_test storage_test
   for part in "$@"; do
     status=0 started=$SECONDS
     "long_$part" || status=$?
