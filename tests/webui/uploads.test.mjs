@@ -88,6 +88,21 @@ test('nothing is kept of what was cancelled, also while its upload is being open
   assert.equal(mock.puts, 2)
 })
 
+test('the summary stays for eight seconds after the last upload, however long ago the first one ended', async () => {
+  await show(scenes.empty(), '/')
+  await page.clock.install({ time: 0 })
+  await page.clock.pauseAt(3600e3)
+  await drop(['first.txt'])
+  await soon(() => text('.uploads h2'), '1 content added')
+  await page.clock.runFor(7000)
+  await drop(['second.txt'])
+  await soon(() => text('.uploads h2'), '2 contents added')
+  await page.clock.runFor(7000)
+  assert.equal(await page.locator('.uploads h2').count(), 1)
+  await page.clock.runFor(1100)
+  await soon(() => page.locator('.uploads h2').count(), 0)
+})
+
 test('all that waits can be cancelled at once', async () => {
   const world = await show(scenes.empty(), '/')
   const opened = gate('post_uploads')

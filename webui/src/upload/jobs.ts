@@ -123,10 +123,12 @@ export function again(all: Job[]): void {
 }
 
 const goneAfter = 8000
+let clearTimer: ReturnType<typeof setTimeout> | undefined
 
 /// The panel goes by itself when all went well and nothing is left to read.
 function clearLater(): void {
-  setTimeout(() => jobs.peek().every((j) => j.state === 'done') && clearEnded(), goneAfter)
+  clearTimeout(clearTimer)
+  clearTimer = setTimeout(() => jobs.peek().every((j) => j.state === 'done') && clearEnded(), goneAfter)
 }
 
 export function clearEnded(): void {
