@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """`weir auth-server`, and nodes that check their users' tokens there."""
-import time
 
 from accounts_test import PASSWORD, As, create, key_of, login, refused
 from estuary_client import Estuary
-from harness import DEADLINE, Api, Process, check, devnet_node, run_tests
+from harness import Api, Process, check, devnet_node, run_tests
 
 
 def nodes_follow_the_server_and_fail_closed(folder):
@@ -12,11 +11,7 @@ def nodes_follow_the_server_and_fail_closed(folder):
 
     def refusal(token):
         """Repeats a request until the node's cache has expired."""
-        end = time.monotonic() + DEADLINE
-        while (status := Estuary(api.base, token).send("GET /api/v1/contents")[0]) == 200:
-            check(time.monotonic() < end, "the token is still accepted")
-            node.wait_exit(0.2)
-        return status
+        return Estuary(api.base, token).status_after_expiry("GET /api/v1/contents", node)
 
     try:
         check(server.wait_ready() and list(server.addresses) == ["api"], server.tail())

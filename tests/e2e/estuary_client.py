@@ -1,6 +1,7 @@
 """A small client of the Estuary V1 API, and the table of its routes."""
 import http.client
 import json
+import time
 import urllib.parse
 
 from harness import DEADLINE, check
@@ -106,6 +107,22 @@ class Estuary:
         finally:
             connection.close()
         return response.status, json.loads(data) if "json" in self.headers.get("Content-Type", "") else data
+
+    def status_after_expiry(self, route, node):
+        """Repeats a request until it is refused. The node cuts off the one that is open when its credential expires."""
+        end, was_cut = time.monotonic() + DEADLINE, False
+        while time.monotonic() < end:
+            try:
+                status = self.send(route)[0]
+            except (ConnectionError, http.client.IncompleteRead):
+                check(not was_cut, f"{route} was cut off twice")
+                was_cut = True
+                continue
+            if status != 200:
+                return status
+            check(not was_cut, f"{route} was cut off while its credential was valid")
+            node.wait_exit(0.1)
+        return check(False, f"{route} is still accepted")
 
     def __call__(self, route, body=None, headers=None, status=200, has=""):
         """Checks the status, and that the answer, or each item of a list that is not empty, has these members."""

@@ -2,7 +2,6 @@
 """The Estuary V1 API: every route with its status and shape, and who may call it."""
 import base64
 import random
-import time
 import urllib.parse
 import urllib.request
 
@@ -325,7 +324,7 @@ def every_route_answers_and_users_see_only_their_own(folder):
 
 
 def every_route_checks_its_caller_and_its_input(folder):
-    with devnet_node(folder) as (_, api, _):
+    with devnet_node(folder) as (node, api, _):
         admin, alice = user(api, "root", admin=True), user(api, "alice")
         keys = {level: Estuary(api.base, api.post("/api/v1/users/alice/keys", {"level": level})["token"])
                 for level in ("read", "upload")}
@@ -346,9 +345,8 @@ def every_route_checks_its_caller_and_its_input(folder):
         alice.refused(404, "ERR_CONTENT_NOT_FOUND", f"GET /content/ensure-replication/{FOO}")
         alice.refused(400, "ERR_INVALID_QUERY_PARAM_VALUE", "GET /content/list?limit=x")
         alice.refused(401, "ERR_NOT_AUTHORIZED", "POST /autoretrieve/heartbeat")
-        brief, end = Estuary(api.base, alice("POST /user/api-keys?expiry=1s")["token"]), time.monotonic() + DEADLINE
-        while brief.send("GET /viewer")[0] == 200:
-            check(time.monotonic() < end, "the key does not expire")
+        brief = Estuary(api.base, alice("POST /user/api-keys?expiry=1s")["token"])
+        brief.status_after_expiry("GET /viewer", node)
         brief.refused(401, "ERR_TOKEN_EXPIRED", "GET /viewer")
         alice.refused(404, "Not Found", "GET /user/unknown")
         alice.refused(405, "Method Not Allowed", "PUT /viewer")

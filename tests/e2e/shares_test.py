@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Share links."""
-import time
 
 from accounts_test import create, refused
 from estuary_client import Estuary
-from harness import DEADLINE, check, devnet_node, run_tests, weir
+from harness import check, devnet_node, run_tests, weir
 
 
 def a_link_serves_one_file_until_it_ends(folder):
@@ -28,10 +27,7 @@ def a_link_serves_one_file_until_it_ends(folder):
         check(not bob.get("/api/v1/shares")["items"], "another user's links are listed")
         weir(api, "collection", "unshare", revoked["id"], "--token", alice.token)
         anyone("GET " + revoked["url"], status=404)
-        end = time.monotonic() + DEADLINE
-        while anyone.send("GET " + brief["url"])[0] != 404:
-            check(time.monotonic() < end, "the link does not expire")
-            node.wait_exit(0.1)
+        check(anyone.status_after_expiry("GET " + brief["url"], node) == 404, "the status of an expired link")
         check(len(weir(api, "collection", "shares")) == 1, "the links that are left")
         for disabled, status in ((True, 404), (False, 200)):
             api.request("PATCH", "/api/v1/users/alice", {"disabled": disabled})
