@@ -15,6 +15,9 @@ dev_test_quick() {
   install_missing clang-19 # lists the functions of the installed headers
   install_missing age # decrypts what Weir encrypts, and the reverse
   install_missing curl jq # the commands of the manual
+  install_missing groff-base # renders the man pages
+  install_missing python3-venv # holds the Python client of Cap'n Proto
+  install_missing iproute2 # sets up network namespaces
   dev_build
   local status=0
   # The end-to-end tests wait for their nodes about half of the time, so two for each core keep the cores busy.
