@@ -1,5 +1,5 @@
 #pragma once
-// Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang 19 does not. The fuzzers' build and
+// Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang does not. The fuzzers' build and
 // clang-tidy include this file before any other.
 #include <kj/string.h>
 

@@ -1,7 +1,7 @@
 ## lint [all]: the rules in tests/lint, including clang-tidy, ruff and shellcheck; "all" adds the slow_… rules
 dev_lint() {
   dev_setup
-  install_missing clang-tidy-19 clang-19 shellcheck python3-venv
+  install_missing clang-tidy-22 clang-22 shellcheck python3-venv
   configure release
   cmake --build --preset release --target weir_wire >/dev/null # clang-tidy needs the generated schema header
   local failed=0 rule

@@ -18,8 +18,8 @@ import sys
 
 from common import ROOT, finish, new_files, relative
 
-CLANG, TIDY = "clang++-19", "clang-tidy-19"
-MAX_BATCH = 48  # files; a larger folder is a batch of its own
+CLANG, TIDY = "clang++-22", "clang-tidy-22"  # earlier versions also check system headers, which doubles the time
+MAX_BATCH = 100  # files; a larger folder is a batch of its own
 BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
 CAPNP_SHIM = ROOT / "cmake/capnp_with_clang.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
@@ -91,6 +91,7 @@ def findings(number, flags, folders):
 CACHE.mkdir(parents=True, exist_ok=True)
 (BUILD / "lint").mkdir(exist_ok=True)
 selected = [path for path in new_files(".cpp", ".hpp") if relative(path).startswith(tuple(sys.argv[2:]) or "")]
+largest_first = sorted(make_batches(selected), key=lambda batch: -sum(map(len, batch[1])))
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-    results = [pool.submit(findings, number, *batch) for number, batch in enumerate(make_batches(selected))]
+    results = [pool.submit(findings, number, *batch) for number, batch in enumerate(largest_first)]
 finish("clang-tidy", [result.result() for result in results if result.result()])

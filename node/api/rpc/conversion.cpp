@@ -27,6 +27,7 @@ located_field locate(const schema::type& in, std::string_view path) {
 
 /// The type inside optionals, lists and patches.
 const schema::type& innermost(const schema::type& of) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): types are static
   return of.item != nullptr ? innermost(*of.item) : of;
 }
 

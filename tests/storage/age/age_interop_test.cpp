@@ -18,6 +18,7 @@ protected:
   }
 
   bool run(const std::string& arguments) const {
+    // NOLINTNEXTLINE(bugprone-command-processor): the arguments contain redirections
     return std::system(("cd '" + folder.path().string() + "' && age " + arguments).c_str()) == 0;
   }
 
