@@ -9,9 +9,13 @@ dev_test() {
   "dev_test_$kind" "$@"
 }
 
-dev_test_quick() {
-  # The dashboard's tests open a window for each case, which costs the headless shell far less than the full browser.
+# The dashboard's tests open a window for each case, which costs the headless shell far less than the full browser.
+install_browser() {
   [ -n "${CHROMIUM:-}" ] || install_missing chromium-headless-shell fonts-dejavu-core
+}
+
+dev_test_quick() {
+  install_browser
   install_missing clang-19 # lists the functions of the installed headers
   install_missing age # decrypts what Weir encrypts, and the reverse
   install_missing curl jq # the commands of the manual
@@ -20,8 +24,8 @@ dev_test_quick() {
   install_missing iproute2 # sets up network namespaces
   dev_build
   local status=0
-  # The end-to-end tests wait for their nodes about half of the time, so two for each core keep the cores busy.
-  ctest --test-dir build/release --output-on-failure -j"$((2 * $(nproc) > 8 ? 8 : 2 * $(nproc)))" "$@" || status=$?
+  # The end-to-end tests wait for their nodes more than half of the time, so three for each core keep the cores busy.
+  ctest --test-dir build/release --output-on-failure -j"$((3 * $(nproc) > 8 ? 8 : 3 * $(nproc)))" "$@" || status=$?
   report_skipped build/release/Testing/Temporary/LastTest.log
   return $status
 }

@@ -34,17 +34,19 @@ long_ffs_steps() {
 }
 
 long_slow_cases() {
-  local file program name status=0
+  local program name status=0
   while read -r program name; do
-    # GoogleTest also succeeds when the filter matches nothing.
-    "build/release/$program" --gtest_filter="$name" </dev/null 2>&1 | awk '{ print } /^\[  PASSED  \] 1 test/ { passed = 1 } END { exit !passed }' || status=1
+    case $program in
+      e2e_*) python3 "tests/e2e/${program#e2e_}.py" "$name" ;;
+      webui_browser) ;; # its cases build on one another, so the part `dashboard` runs them all
+      # GoogleTest also succeeds when the filter matches nothing.
+      *) "build/release/$program" --gtest_filter="$name" | awk '{ print } /^\[  PASSED  \] 1 test/ { passed = 1 } END { exit !passed }' ;;
+    esac </dev/null || status=1
   done < <(grep -v '^#' tests/slow_cases.txt)
-  for file in $(grep -lE '\bslow=\[' tests/e2e/*_test.py); do
-    python3 "$file" --slow || status=1
-  done
   return $status
 }
 
+long_dashboard() { tests/webui/run.sh; }
 long_model() { WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py; }
 long_kills() { python3 tests/e2e/kill_test.py --all --random 200; }
@@ -57,13 +59,14 @@ long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model years)
+  local all=(ffs_steps slow_cases dashboard model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model years)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do
     declare -F "long_$part" >/dev/null || { echo "usage: ./dev test long [PART...], where a part is one of: ${all[*]}" >&2; return 2; }
   done
-  dev_build weir actors_test node_test storage_test
+  install_browser
+  dev_build
   for part in "$@"; do
     status=0 started=$SECONDS
     "long_$part" || status=$?

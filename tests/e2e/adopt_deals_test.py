@@ -178,5 +178,5 @@ def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([a_proposal_that_is_published_after_the_recovery_is_adopted, deals_after_a_long_pause_start_in_the_future,
-               a_backup_on_a_new_disk_asks_for_the_old_words, a_copy_of_the_data_folder_is_restored_as_a_backup],
-              slow=[a_restored_backup_adopts_later_repairs_and_renewals])
+               a_backup_on_a_new_disk_asks_for_the_old_words, a_copy_of_the_data_folder_is_restored_as_a_backup,
+               a_restored_backup_adopts_later_repairs_and_renewals])

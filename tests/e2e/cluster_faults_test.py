@@ -107,4 +107,5 @@ def a_member_behind_the_compacted_journal_copies_the_records(folder):
 
 
 run_tests([a_leader_with_a_full_disk_is_replaced_and_catches_up, revisions_keep_their_order_when_the_clocks_differ,
-           a_removed_member_is_a_stranger], slow=[a_member_behind_the_compacted_journal_copies_the_records])
+           a_removed_member_is_a_stranger,
+           a_member_behind_the_compacted_journal_copies_the_records])

@@ -10,7 +10,11 @@ KINDS = {"string": str, "integer": int, "boolean": bool, "array": list, "object"
 @functools.lru_cache
 def document(base):
     with urllib.request.urlopen(base + "/api/v1/openapi.json") as reply:
-        text = reply.read().decode()
+        return parse(reply.read().decode())
+
+
+@functools.lru_cache
+def parse(text):
     whole = json.loads(text)
     strange = set(re.findall(r'#/components/schemas/([^"]*)', text)) - set(whole["components"]["schemas"])
     assert not strange, f"shapes that there are not: {strange}"

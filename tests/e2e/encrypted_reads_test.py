@@ -201,5 +201,5 @@ def a_member_serves_a_piece_that_it_did_not_build(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([offloaded_data_is_read_and_restored_despite_a_lying_provider, a_small_read_fetches_little,
                a_changed_pack_sends_nothing_and_a_lost_list_is_rebuilt, the_store_check_finds_and_repairs_a_damaged_pack,
-               the_block_offsets_come_from_the_piece, a_member_serves_a_piece_that_it_did_not_build],
-              slow=[an_offloaded_piece_is_repaired_and_renewed_from_a_provider])
+               the_block_offsets_come_from_the_piece, a_member_serves_a_piece_that_it_did_not_build,
+               an_offloaded_piece_is_repaired_and_renewed_from_a_provider])

@@ -296,5 +296,5 @@ run_tests([paths_that_cannot_be_added, an_unreadable_file_is_named, links_loops_
            a_provider_that_refuses, a_provider_that_finds_another_commp, a_provider_that_vanishes,
            a_provider_that_answers_garbage, a_provider_that_answers_ten_gigabytes,
            a_download_that_breaks_off_is_resumed, retrieval_goes_round_providers_that_lie,
-           retrieval_goes_round_garbage_and_ten_gigabytes, lies_of_all_providers_are_an_error],
-          slow=[a_provider_that_hangs])
+           retrieval_goes_round_garbage_and_ten_gigabytes, lies_of_all_providers_are_an_error,
+           a_provider_that_hangs])

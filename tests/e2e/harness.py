@@ -6,6 +6,7 @@ node's own stream or the exit of a process, with a deadline that only a
 failure reaches.
 """
 import contextlib
+import gc
 import json
 import os
 import pathlib
@@ -30,6 +31,8 @@ WEIR = pathlib.Path(os.environ.get("WEIR_BINARY", ROOT / "build/release/weir"))
 DEADLINE = float(os.environ.get("WEIR_E2E_DEADLINE", "120"))
 CRASHED = 137
 SKIPPED = 77  # exit status that CTest reports as skipped
+
+gc.set_threshold(200_000)  # the default spends a tenth of the time on parsed JSON, which has no cycles
 
 
 class Failure(Exception):
@@ -336,12 +339,12 @@ def same_trees(a, b):
     return listing(a) == listing(b)
 
 
-def run_tests(tests, slow=()):
-    """Runs functions named on the command line, or all of `tests`; prints a line each. `--slow` runs those of `slow`."""
-    wanted = [test.__name__ for test in slow] if sys.argv[1:] == ["--slow"] else sys.argv[1:]
+def run_tests(tests):
+    """Runs functions named on the command line, or all of `tests` but those in WEIR_SLOW_CASES; prints a line each."""
+    wanted, slow = sys.argv[1:], os.environ.get("WEIR_SLOW_CASES", "").split(":")
     passed = failed = skipped = 0
-    for test in [*tests, *slow] if wanted else tests:
-        if wanted and test.__name__ not in wanted:
+    for test in tests:
+        if test.__name__ not in wanted if wanted else test.__name__ in slow:
             continue
         begin = time.monotonic()
         try:

@@ -122,5 +122,5 @@ def the_grafana_dashboard_uses_metrics_that_exist(folder):
 if __name__ == "__main__":
     run_tests([the_unit_completions_and_man_pages_belong_to_the_installed_program, the_sample_configuration_shows_the_real_defaults,
                the_grafana_dashboard_uses_metrics_that_exist, the_libraries_link_through_find_package,
-               released_functions_are_still_declared, the_ipfs_example_fetches_from_a_peer],
-              slow=[the_libraries_link_through_fetch_content])
+               released_functions_are_still_declared, the_ipfs_example_fetches_from_a_peer,
+               the_libraries_link_through_fetch_content])

@@ -137,4 +137,5 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
 
 
 if __name__ == "__main__":
-    run_tests([versions_and_locks_survive_the_loss_of_the_node], slow=[twelve_months_come_back_from_providers])
+    run_tests([versions_and_locks_survive_the_loss_of_the_node,
+               twelve_months_come_back_from_providers])

@@ -242,5 +242,5 @@ if __name__ == "__main__":
     run_tests([wrong_input_is_refused_and_a_recovery_can_be_repeated, bad_providers_give_another_provider_or_an_error,
                a_missing_part_leaves_the_rest,
                data_without_a_deal_is_lost_and_a_copy_of_a_part_is_only_data, one_deal_is_enough_and_a_fork_is_reported,
-               missing_files_are_reported_and_a_removed_key_stays_removed, new_words_recover_what_an_older_seed_encrypted],
-              slow=[pieces_without_a_catalog_are_renewed_only_after_confirmation])
+               missing_files_are_reported_and_a_removed_key_stays_removed, new_words_recover_what_an_older_seed_encrypted,
+               pieces_without_a_catalog_are_renewed_only_after_confirmation])

@@ -357,5 +357,5 @@ if __name__ == "__main__":
     run_tests([a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
                a_lost_answer_and_a_late_addition_leave_two_copies, funds_that_run_out_are_reported_and_a_deposit_heals,
                the_nearest_choice_decides_and_budgets_hold, a_replication_gets_warm_copies_and_its_removal_ends_them,
-               a_new_leader_sends_the_same_permission, a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown],
-              slow=[the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed, no_crash_adds_a_piece_twice_or_leaves_rent])
+               a_new_leader_sends_the_same_permission, a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown,
+               the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed, no_crash_adds_a_piece_twice_or_leaves_rent])

@@ -30,3 +30,6 @@ foreach(source ${fuzzers})
   endif()
   target_link_libraries(fuzz_${name} PRIVATE weir_storage)
 endforeach()
+if(TEST fuzz_hamt)
+  set_tests_properties(fuzz_hamt PROPERTIES COST 1000 TIMEOUT 600) # the only long replay, so it starts early
+endif()

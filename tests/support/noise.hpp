@@ -11,8 +11,8 @@ namespace weir::test {
 
 inline bytes noise(std::size_t size, std::uint64_t seed) {
   bytes out(size);
-  for (auto& byte : out)
-    byte = static_cast<std::uint8_t>((seed = seed * 6364136223846793005 + 1442695040888963407) >> 56);
+  for (auto *byte = out.data(), *end = byte + size; byte != end; ++byte) // iterators are calls in unoptimized tests
+    *byte = static_cast<std::uint8_t>((seed = seed * 6364136223846793005 + 1442695040888963407) >> 56);
   return out;
 }
 

@@ -1,7 +1,7 @@
 // The page of one content. In a real Chromium
 // over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import { config } from './mock/ffs.mjs'
 import * as scenes from './scenes.mjs'
 import { choose, goTo, onStage, page, press, reads, says, show, soon, text, until } from './stage.mjs'

@@ -1,7 +1,7 @@
 // Events: the page of all of them, and those of one thing on its own page. In a
 // real Chromium over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { goTo, onStage, page, press, reads, says, show, soon, text } from './stage.mjs'
 

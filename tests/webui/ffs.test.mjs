@@ -1,7 +1,7 @@
 // The pages of FFS in a real Chromium over the mock of the API: what an
 // operator or a tenant in front of them would notice.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import { config } from './mock/ffs.mjs'
 import * as make from './mock/names.mjs'
 import * as scenes from './scenes.mjs'

@@ -18,7 +18,8 @@ export async function launch() {
     executablePath: browserPath,
     headless: true,
     timeout: patience,
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-dev-shm-usage'],
+    // A page lives for a second or two, which is too short for optimized scripts to repay their compilation.
+    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-dev-shm-usage', '--js-flags=--no-opt'],
   })
 }
 

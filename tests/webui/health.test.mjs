@@ -1,6 +1,6 @@
 // Replication health, alerts, deal checks and cost guards. Runs in Chromium against the mock API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { choose, goTo, mock, onStage, page, press, reads, says, show, soon, text, until } from './stage.mjs'
 

@@ -1,7 +1,7 @@
 // What goes wrong only at a bad moment: a second click, a page that is left
 // before its answer came. In a real Chromium over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { choose, goTo, mock, onStage, page, says, show, soon, text, until } from './stage.mjs'
 

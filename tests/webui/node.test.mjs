@@ -2,7 +2,8 @@
 // file to six active deals, seen without a reload. WEIR names the binary.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { after, before, test } from 'node:test'
+import { after, before } from 'node:test'
+import { test } from './cases.mjs'
 import { launch, open, shotPath } from './harness.mjs'
 import { deadline, RealNode, stage } from './realnode.mjs'
 import { soon } from './soon.mjs'
@@ -224,7 +225,7 @@ test('a node that is killed while files are added has each of them once in the e
 test('another data folder at the same address is noticed', { timeout: 3 * deadline }, async () => {
   const { page, faults } = await open(browser, `${url}/#/files`)
   page.setDefaultTimeout(deadline)
-  await page.waitForSelector('.grid .body .tr:has-text("killed-59")')
+  await page.waitForSelector('.grid .body .tr .six')
   await node.stop()
   const other = Object.assign(new RealNode(), { url })
   await other.start()

@@ -2,7 +2,8 @@
 // receiver comes and goes, schedulers of the configuration, alerts.
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
-import { after, before, test } from 'node:test'
+import { after, before } from 'node:test'
+import { test } from './cases.mjs'
 import { launch, open, shotPath } from './harness.mjs'
 import { deadline, RealNode, stage } from './realnode.mjs'
 import { soon } from './soon.mjs'

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { after, before } from 'node:test'
+import { test } from './cases.mjs'
 import { launch, open, shotPath } from './harness.mjs'
 import { deadline, RealNode } from './realnode.mjs'
 

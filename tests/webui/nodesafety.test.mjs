@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { after, before } from 'node:test'
+import { test } from './cases.mjs'
 import { launch, open } from './harness.mjs'
 import { deadline, RealNode, stage } from './realnode.mjs'
 

@@ -1,7 +1,7 @@
 // What an operator of instances looks after: webhooks, schedulers, ends of
 // tokens, alerts. In a real Chromium over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import { config } from './mock/ffs.mjs'
 import * as make from './mock/names.mjs'
 import * as scenes from './scenes.mjs'

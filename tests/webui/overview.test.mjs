@@ -1,7 +1,7 @@
 // The overview: is my data safe, what moves, what needs somebody. In a
 // real Chromium over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { mock, onStage, page, reads, says, show, soon, text, tidy } from './stage.mjs'
 

@@ -1,7 +1,7 @@
 // Pins, and what the node runs short of. In a real Chromium over the mock of
 // the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { choose, goTo, mock, onStage, page, press, reads, says, show, soon, text, tidy, until } from './stage.mjs'
 

@@ -15,7 +15,7 @@ if ! { [ -n "${CHROMIUM:-}" ] || command -v chromium-headless-shell chromium chr
   exit 77
 fi
 { [ -d node_modules/playwright-core ] && [ -d node_modules/axe-core ]; } || npm ci --silent --no-audit --no-fund
-node --test shell.test.mjs overview.test.mjs files.test.mjs uploads.test.mjs content.test.mjs pins.test.mjs ffs.test.mjs limits.test.mjs operator.test.mjs events.test.mjs moments.test.mjs health.test.mjs session.test.mjs
+node --test pages.mjs
 if [ -x "$build/weir" ]; then
   WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs nodesafety.test.mjs nodewarm.test.mjs nodeipfs.test.mjs nodecluster.test.mjs nodecollections.test.mjs nodedatasets.test.mjs nodebrowser.test.mjs
 else

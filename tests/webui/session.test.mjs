@@ -1,6 +1,6 @@
 // Signing in and out, and the owners in the operator's lists. Runs in Chromium against the mock API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { context, enterToken, goTo, mock, onStage, page, press, reads, says, show, until } from './stage.mjs'
 

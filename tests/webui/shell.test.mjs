@@ -1,7 +1,7 @@
 // What all pages have: the keyboard, the stream and its loss, the past, the
 // token, narrow screens. In a real Chromium over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { context, enterToken, forgive, goTo, mock, onStage, page, press, reads, says, show, soon, text, tidy, until } from './stage.mjs'
 

@@ -14,8 +14,12 @@ export let page
 export let context
 let faults
 
+let hooksRegistered = false
+
 /// Once in each file of tests.
 export function onStage() {
+  if (hooksRegistered) return
+  hooksRegistered = true
   before(async () => (browser = await launch()))
   after(() => browser.close())
   afterEach(async () => {

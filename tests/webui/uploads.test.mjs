@@ -1,7 +1,7 @@
 // What is being added, when something comes in between. In a real Chromium
 // over the mock of the API.
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
 import { context, goTo, mock, onStage, page, press, says, show, soon, text, until } from './stage.mjs'
 
