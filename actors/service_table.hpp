@@ -1,5 +1,5 @@
-// The table of services. To add one, give it an id in actors/support/service/service_ids.hpp, include its header here
-// and add one row:
+// The table of services. To add one, give it an id in the service_ids.hpp of its domain, include its header here and
+// add one row:
 //
 //   WEIR_SERVICE(id, runs, make)
 //
@@ -8,6 +8,20 @@
 //
 // There is no include guard. This file provides the includes when WEIR_SERVICE is undefined, and the rows otherwise.
 #ifndef WEIR_SERVICE
+
+// The ids
+#include "actors/accounts/service_ids.hpp"
+#include "actors/cluster/service_ids.hpp"
+#include "actors/collections/service_ids.hpp"
+#include "actors/credentials/service_ids.hpp"
+#include "actors/datasets/records/service_ids.hpp"
+#include "actors/encryption/service_ids.hpp"
+#include "actors/ffs_settings/service_ids.hpp"
+#include "actors/ipfs/records/service_ids.hpp"
+#include "actors/providers/service_ids.hpp"
+#include "actors/queue/service_ids.hpp"
+#include "actors/recovery/catalog/service_ids.hpp"
+#include "actors/warm/records/service_ids.hpp"
 
 // Accounts and credentials
 #include "actors/credentials/credential_service.hpp"

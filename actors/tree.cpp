@@ -15,6 +15,8 @@
 #include "actors/service_table.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
+#include "actors/tree_setup.hpp"
+#include "actors/tree_table.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

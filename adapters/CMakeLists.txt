@@ -34,7 +34,7 @@ endif()
 _weir_sources(_adapter_sources .)
 list(JOIN _net_sources "|" _net_pattern)
 list(FILTER _adapter_sources EXCLUDE REGEX "/adapters/(\\./)?(rpc/|libp2p/|${_net_pattern})")
-weir_batch(_adapter_sources weir_adapters 10 ${_adapter_sources})
+weir_batch(_adapter_sources weir_adapters 32 ${_adapter_sources})
 add_library(weir_adapters STATIC ${_adapter_sources})
 target_link_libraries(weir_adapters PUBLIC weir_messages weir_storage weir_ipfs weir_net CAF::core PkgConfig::UV PkgConfig::RAFT CURL::libcurl weir_llhttp
   nlohmann_json::nlohmann_json spdlog::spdlog)

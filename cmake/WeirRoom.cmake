@@ -11,10 +11,20 @@ function(_weir_sources out)
   set(${out} ${found} PARENT_SCOPE)
 endfunction()
 
-# Several sources are compiled as one, about SIZE of them: what they share, the templates of CAF and gtest first of all, is
-# compiled once for all of them, which halves the first build. Sources of one folder stay together, and so do small
-# folders: so names of anonymous namespaces differ within a folder. A source with options of its own is compiled alone.
-# So is each one in the preset `dev`.
+# Folders, with their subfolders, whose code runs rarely or waits for the network. A release build compiles them at -Og,
+# which unlike -O0 can use the precompiled header of -O1. GCC's -Wmaybe-uninitialized is unreliable at that level.
+set(WEIR_COLD_FOLDERS
+  "actors/(ffs_settings|providers|queue|recovery/rebuild|replication|users|wallet|warm)"
+  "adapters/(chain|market|port_mapping|warm|webhooks)"
+  "node/(config|runtime/(recovery|startup))"
+  "node/api/(accounts|estuary|pinning|reference|s3/settings|singularity)"
+  "node/cli/(cluster|commands|datasets|kubo|named|program|recovery|setup)"
+  "node/operations/(accounts|datasets|deals|ffs|node|queue|replication|routing|store|wallets)")
+list(JOIN WEIR_COLD_FOLDERS "|" WEIR_COLD_FOLDERS)
+
+# Up to SIZE sources are compiled as one, so that the templates that they share are instantiated once. A batch has whole
+# neighbouring folders, or an equal part of a larger one, and so the names in their anonymous namespaces must differ.
+# A source with options of its own is compiled alone, and so is each one in the preset `dev`.
 option(WEIR_BATCH "compile several sources as one" ON)
 function(weir_batch out name size)
   if(NOT WEIR_BATCH)
@@ -22,7 +32,8 @@ function(weir_batch out name size)
     return()
   endif()
   set(compiled)
-  set(folders)
+  set(hot_folders)
+  set(cold_folders)
   foreach(source ${ARGN})
     cmake_path(ABSOLUTE_PATH source NORMALIZE)
     _weir_has_options(own "${source}")
@@ -32,22 +43,32 @@ function(weir_batch out name size)
     endif()
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(RELATIVE_PATH folder BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    set(kind hot)
+    if(folder MATCHES "^(${WEIR_COLD_FOLDERS})(/|$)")
+      set(kind cold)
+    endif()
     string(MAKE_C_IDENTIFIER "${folder}" folder)
-    list(APPEND folders ${folder})
+    list(APPEND ${kind}_folders ${folder})
     list(APPEND in_${folder} "${source}")
   endforeach()
-  list(REMOVE_DUPLICATES folders)
-  set(small)
-  foreach(folder ${folders})
-    list(LENGTH in_${folder} count)
-    math(EXPR twice "${count} * 2")
-    if(twice LESS size)
-      list(APPEND small ${in_${folder}})
-    else()
-      _weir_write_batches(compiled ${name} ${folder} ${size} ${in_${folder}})
-    endif()
+  foreach(kind hot cold)
+    list(REMOVE_DUPLICATES ${kind}_folders)
+    list(SORT ${kind}_folders)
+    set(group)
+    foreach(folder ${${kind}_folders})
+      set(joined ${group} ${in_${folder}})
+      list(LENGTH joined count)
+      if(count GREATER size)
+        _weir_write_batches(compiled ${name} "${title}" ${kind} ${size} ${group})
+        set(group)
+      endif()
+      if(NOT group)
+        set(title ${folder})
+      endif()
+      list(APPEND group ${in_${folder}})
+    endforeach()
+    _weir_write_batches(compiled ${name} "${title}" ${kind} ${size} ${group})
   endforeach()
-  _weir_write_batches(compiled ${name} small_folders ${size} ${small})
   set(${out} ${compiled} PARENT_SCOPE)
 endfunction()
 
@@ -61,12 +82,8 @@ function(_weir_has_options out source)
   endforeach()
 endfunction()
 
-# Folders whose code runs rarely or waits for the network. A release build compiles their batches at -Og, which unlike
-# -O0 can use the precompiled header of -O1. GCC's -Wmaybe-uninitialized is unreliable at that level.
-set(WEIR_COLD_FOLDERS adapters_chain node_cli_commands node_config)
-
 # Equal parts of `size` sources each, or up to a third more where that spares one.
-function(_weir_write_batches out name title size)
+function(_weir_write_batches out name title kind size)
   list(LENGTH ARGN count)
   if(count EQUAL 0)
     return()
@@ -89,7 +106,7 @@ function(_weir_write_batches out name title size)
     # A type with a member of an anonymous namespace is taken for one of a header.
     set_source_files_properties("${file}" PROPERTIES COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-    if(PROJECT_IS_TOP_LEVEL AND title IN_LIST WEIR_COLD_FOLDERS)
+    if(PROJECT_IS_TOP_LEVEL AND kind STREQUAL "cold")
       set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS
         $<$<CONFIG:Release>:-Og> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
     endif()

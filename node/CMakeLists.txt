@@ -4,7 +4,7 @@ add_library(weir_node STATIC)
 set_source_files_properties(support/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS WEIR_VERSION="${PROJECT_VERSION}")
 _weir_sources(_node_sources support config cli operations api runtime)
-weir_batch(_node_sources weir_node 10 ${_node_sources})
+weir_batch(_node_sources weir_node 30 ${_node_sources})
 target_sources(weir_node PRIVATE ${_node_sources})
 target_link_libraries(weir_node PUBLIC weir_actors weir_adapters weir_storage weir_messages weir_webui spdlog::spdlog)
 target_link_libraries(weir_node PRIVATE tomlplusplus::tomlplusplus weir_wire CapnProto::kj-tls)

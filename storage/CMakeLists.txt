@@ -17,7 +17,7 @@ else()
 endif()
 file(GLOB _kernels CONFIGURE_DEPENDS commp/kernel_*.cpp)
 set_source_files_properties(${_kernels} commp/fr32.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON) # other flags, another header
-weir_library(weir_storage BATCH 12 FOLDERS . LIBS weir_types leveldb::leveldb OpenSSL::Crypto PkgConfig::WEIR_B2 PkgConfig::WEIR_SECP256K1 nettle pthread)
+weir_library(weir_storage BATCH 32 FOLDERS . LIBS weir_types leveldb::leveldb OpenSSL::Crypto PkgConfig::WEIR_B2 PkgConfig::WEIR_SECP256K1 nettle pthread)
 get_target_property(_kind weir_storage TYPE)
 if(NOT _kind STREQUAL "INTERFACE_LIBRARY")
   target_compile_options(weir_storage PRIVATE $<$<CONFIG:Release>:-O2>)
@@ -46,3 +46,23 @@ ${_words}};
 " @ONLY)
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp" PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 target_sources(weir_storage PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp")
+# The crash points of all domains become one list, so that adding one rebuilds only this file.
+file(GLOB _crash_files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/storage/*/crash_points.txt"
+  "${PROJECT_SOURCE_DIR}/actors/*/crash_points.txt" "${PROJECT_SOURCE_DIR}/node/*/crash_points.txt")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${_crash_files})
+set(_crash_names)
+foreach(path ${_crash_files})
+  file(READ "${path}" text)
+  string(REGEX MATCHALL "\n[a-z_.]+" names "${text}")
+  list(TRANSFORM names REPLACE "\n(.+)" "\"\\1\",\n")
+  string(APPEND _crash_names ${names})
+endforeach()
+file(CONFIGURE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/crash_names.cpp" CONTENT "#include \"storage/support/crash_point.hpp\"
+std::span<const std::string_view> weir::crash_point_names() {
+static constexpr std::string_view names[] = {
+${_crash_names}};
+return names;
+}
+" @ONLY)
+set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/crash_names.cpp" PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+target_sources(weir_storage PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/crash_names.cpp")

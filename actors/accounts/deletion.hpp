@@ -1,4 +1,5 @@
 #pragma once
+#include "actors/accounts/service_ids.hpp"
 #include "actors/support/service/directory.hpp"
 
 namespace weir::accounts {

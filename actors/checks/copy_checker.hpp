@@ -14,14 +14,11 @@
 // Survives a restart: the results, in the deal records.
 #include "actors/checks/options.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "actors/support/types.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
-
-/// Checks every piece of the content now. Errors: precondition (too few operators passed; the message has each
-/// provider's reason), overloaded (1,000 requests are waiting).
-using copy_checker_actor = caf::typed_actor<caf::replies_to<atom::status, content_id>::with<nothing>>;
 
 /// How long a caller waits for that answer.
 inline constexpr std::chrono::minutes release_check_timeout{14};

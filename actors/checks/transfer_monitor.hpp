@@ -15,11 +15,10 @@
 #include "actors/checks/options.hpp"
 #include "actors/checks/transfer_meter.hpp"
 #include "actors/deals/records/plan.hpp"
+#include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 
 namespace weir {
-
-using transfer_monitor_actor = caf::typed_actor<follows_log, caf::reacts_to<tick>>;
 
 transfer_monitor_actor spawn_transfer_monitor(caf::actor_system& system, domain d,
                                               std::shared_ptr<transfer_meter> meter, transfer_options options,

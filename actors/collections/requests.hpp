@@ -3,8 +3,8 @@
 // of one of the caller's. Another owner's collection is errc::not_found.
 #include "actors/collections/multipart_store.hpp"
 #include "actors/collections/policy_requests.hpp"
+#include "actors/collections/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
-#include "actors/support/service/service_ids.hpp"
 
 namespace weir::collections {
 

@@ -16,13 +16,11 @@
 // is dropped at the start, and every file is looked for.
 #include "actors/deals/records/plan.hpp"
 #include "actors/pieces/restorer.hpp"
+#include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"
 
 namespace weir {
-
-using dropper_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, content_id>,
-                                       caf::reacts_to<atom::wake, cid>, caf::reacts_to<atom::flush>>;
 
 /// `restorer` is null in a node without a network.
 dropper_actor spawn_dropper(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,

@@ -14,13 +14,10 @@
 #include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
-
-/// `wake`: this block was found damaged, in this file of a user's or in the store. `commit`: this is its good copy.
-using mender_actor =
-    caf::typed_actor<caf::reacts_to<atom::wake, cid, std::string>, caf::reacts_to<atom::commit, cid, chunk>>;
 
 /// Contents that the block is of, as far as records and ledger know; at most `limit`.
 result<std::vector<content_id>> contents_with(const records::reader& state, const block_index& index,

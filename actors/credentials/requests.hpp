@@ -2,9 +2,9 @@
 // The requests of the credentials service, and their responses. A secret is in the response that creates it, and
 // nowhere else.
 #include "actors/accounts/users.hpp"
+#include "actors/credentials/service_ids.hpp"
 #include "actors/credentials/tables.hpp"
 #include "actors/support/schema/records.hpp"
-#include "actors/support/service/service_ids.hpp"
 #include "messages/types/collections.hpp"
 
 namespace weir::credentials {

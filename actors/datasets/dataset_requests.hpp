@@ -1,6 +1,7 @@
 #pragma once
 // The requests of the service `datasets`, and how its records are shown.
 #include "actors/datasets/records/dataset_options.hpp"
+#include "actors/datasets/records/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
 #include "messages/actors/datasets.hpp"

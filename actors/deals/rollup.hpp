@@ -6,12 +6,11 @@
 //      content.proposed … content.active, piece.placed, piece.degraded
 // Survives a restart: nothing of its own; at its start it looks at every piece
 // that somebody still needs.
+#include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"
 
 namespace weir {
-
-using rollup_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, cid>>;
 
 /// One transaction for one piece and those of its contents that moved, at most
 /// `limit` of them, beginning after the content `after`. It sets `after` to where the next call continues, or clears

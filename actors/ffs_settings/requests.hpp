@@ -1,6 +1,7 @@
 #pragma once
 // The requests of the service `ffs_settings`, which owns FFS instances with their default configs, default addresses
 // and webhooks. A request without an instance id is for the instance of its origin.
+#include "actors/ffs_settings/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
 #include "storage/records/reader.hpp"

@@ -11,15 +11,11 @@
 // change only when everything is here.
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "messages/actors/content.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
-
-/// `wake`: the file is damaged or gone, whatever was known of it.
-using restorer_actor =
-    caf::typed_actor<caf::replies_to<atom::start, cid>::with<nothing>, caf::replies_to<restore_content>::with<content>,
-                     caf::reacts_to<atom::wake, cid>>;
 
 restorer_actor spawn_restorer(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
                               fetcher_actor fetcher);

@@ -2,6 +2,7 @@
 // The service `provider_settings`: what the operator decides about storage providers, pieces and retrieval servers.
 // Asks and deal results are written by the selector and the deal actors.
 #include "actors/accounts/tables.hpp"
+#include "actors/providers/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
 

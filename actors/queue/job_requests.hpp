@@ -2,6 +2,7 @@
 // The requests of the service `jobs`, and how it shows a job. Every member answers them, because they only write
 // records.
 #include "actors/queue/job_records.hpp"
+#include "actors/queue/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
 

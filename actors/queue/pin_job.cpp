@@ -3,6 +3,7 @@
 #include "actors/content/content.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/requests.hpp"
+#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "storage/records/transaction_batch.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 // The requests of the service `replications`.
 
+#include "actors/datasets/records/service_ids.hpp"
 #include "actors/replication/replication_view.hpp"
 #include "actors/support/service/directory.hpp"
 

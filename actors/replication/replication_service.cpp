@@ -2,6 +2,7 @@
 
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/ranking.hpp"
+#include "actors/datasets/records/service_ids.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/replication/auction_follower.hpp"
 #include "actors/replication/metric_collector.hpp"

@@ -1,5 +1,6 @@
 // One deal with a named provider, and the tracking of any client address.
 #include "actors/datasets/first_of.hpp"
+#include "actors/datasets/records/service_ids.hpp"
 #include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_service.hpp"
 #include "messages/types/text.hpp"

@@ -1,5 +1,6 @@
 #pragma once
 // The requests of the accounts service about users, logins and invitations, and their responses.
+#include "actors/accounts/service_ids.hpp"
 #include "actors/credentials/requests.hpp"
 #include "actors/users/budgets.hpp"
 

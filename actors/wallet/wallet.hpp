@@ -11,16 +11,11 @@
 // bytes, and so is one that a reorganisation takes back; a key whose record
 // was lost in a crash gets its record again.
 #include "actors/support/subscription.hpp"
+#include "actors/wallet/options.hpp"
 #include "messages/actors/wallets.hpp"
 #include "storage/filecoin/keystore.hpp"
 
 namespace weir {
-
-struct wallet_options {
-  token_amount gas_reserve{100'000'000'000'000'000ull}; ///< attoFIL that stay in the wallet for gas (0.1 FIL)
-  token_amount least_refill{};                     ///< an escrow message adds at least this much, if there is enough
-  token_amount max_fee{70'000'000'000'000'000ull}; ///< attoFIL of gas for one message (0.07 FIL, as in Lotus)
-};
 
 using wallet_impl = wallet_actor::extend<
     follows_log, caf::replies_to<create_address>::with<wallet_address>,

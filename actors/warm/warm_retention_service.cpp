@@ -1,6 +1,7 @@
 // The service that ends the deals of warm copies which are no longer needed. An item is a piece.
 #include "actors/encryption/archive_records.hpp"
 #include "actors/recovery/catalog/part_chain.hpp"
+#include "actors/warm/records/service_ids.hpp"
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "storage/support/crash_point.hpp"

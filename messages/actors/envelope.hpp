@@ -3,6 +3,7 @@
 // the process. Its own ones can also serialise and print the value: sixty
 // functions a type, most of the compile time of a file that sends messages.
 // CAF's version is pinned in CMakeLists.txt; another one needs another look.
+#include <caf/actor_system.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/detail/tuple_vals.hpp>
 #include <caf/detail/type_erased_value_impl.hpp>
@@ -79,6 +80,12 @@ private:
 } // namespace caf::detail
 
 namespace caf {
+
+/// CAF describes each message of a typed actor as text, which only actors in other processes read.
+template <class... Inputs, class... Outputs>
+requires true struct typed_mpi_access<typed_mpi<detail::type_list<Inputs...>, output_tuple<Outputs...>>> {
+  std::string operator()(const uniform_type_info_map&) const { return {}; }
+};
 
 template <weir::stays_in_process T>
 class mailbox_element_vals<T> final : public weir::mailed {

@@ -1,6 +1,6 @@
 #pragma once
 // The operator's settings as the domain's options.
-#include "actors/tree.hpp"
+#include "actors/tree_setup.hpp"
 #include "node/config/options.hpp"
 
 namespace weir {

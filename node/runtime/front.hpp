@@ -7,6 +7,7 @@
 #include "node/config/options.hpp"
 #include "node/operations/core/services.hpp"
 #include "node/operations/core/token_uses.hpp"
+#include "storage/blocks/block_store.hpp"
 
 #include <map>
 #include <memory>

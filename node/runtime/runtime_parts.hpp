@@ -2,7 +2,7 @@
 // What a running node consists of (internal to node/runtime; see runtime.hpp).
 #include "actors/records/watch_hub.hpp"
 #include "actors/support/scheduler.hpp"
-#include "actors/tree.hpp"
+#include "actors/tree_setup.hpp"
 #include "node/runtime/cluster/cluster_runtime.hpp"
 #include "node/runtime/front.hpp"
 #include "node/runtime/hot_layers.hpp"

@@ -1,6 +1,6 @@
 ## build [TARGET...]: build the release configuration (shared by run and test)
 use_ccache() {
-  export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1
+  export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 # a miss does not preprocess the source first
   export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
 }
 
@@ -10,10 +10,10 @@ configure() { # PRESET
   rm -f "build-$1.log"
 }
 
-# As many compilers as keep the cores busy and fit into memory: each takes up to 1.5 GB.
+# As many compilers as keep the cores busy and fit into memory: each takes up to 1.8 GB.
 compilers() {
   local busy=$(($(nproc) + 1)) fit
-  fit=$(awk '/^MemAvailable/ {print int($2 / 1500000)}' /proc/meminfo)
+  fit=$(awk '/^MemAvailable/ {print int($2 / 1800000)}' /proc/meminfo)
   [ "$fit" -lt "$busy" ] && busy=$fit
   [ "$busy" -lt 1 ] && busy=1
   echo "$busy"

@@ -1,5 +1,6 @@
 #include "storage/support/crash_point.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
@@ -15,7 +16,12 @@ constinit std::atomic<bool> crash_armed{false};
 
 namespace {
 
-constexpr std::size_t no_point = std::size(detail::crash_names);
+constexpr std::size_t no_point = -1;
+
+std::size_t crash_index(std::string_view name) {
+  const auto names = crash_point_names();
+  return static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+}
 
 struct crash_plan {
   std::size_t point = no_point;
@@ -50,7 +56,7 @@ std::uint64_t next_random(std::atomic<std::uint64_t>& state) {
 
 void read_point(std::string_view text) {
   auto colon = text.find(':');
-  plan.point = detail::crash_index(text.substr(0, colon));
+  plan.point = crash_index(text.substr(0, colon));
   plan.hits_left = colon == text.npos ? 1 : number(text.substr(colon + 1), 1);
 }
 
@@ -74,7 +80,14 @@ void arm_crash_points() {
   detail::crash_armed = plan.point != no_point || plan.permille != 0;
 }
 
+std::size_t crash_name::index() const {
+  return crash_index(name_);
+}
+
 void detail::crash_hit(std::size_t index) {
+  const auto crash_names = crash_point_names();
+  if (index >= crash_names.size())
+    return;
   if (index == plan.point && plan.hits_left.fetch_sub(1) == 1)
     die(crash_names[index]);
   if (plan.permille != 0 && next_random(plan.random) % 1000 < plan.permille)

@@ -1,18 +1,12 @@
 #!/usr/bin/env python3
-"""Every crash point of the table is passed somewhere, and not only in tests.
-
-(That every passed name is in the table, the compiler checks.)
-"""
+"""The crash points that the files crash_points.txt declare are those that the program passes, outside its tests."""
 import re
 
-from common import ROOT, finish, relative, tracked
+from common import finish, relative, tracked
 
-TABLE = "storage/support/crash_point.hpp"
-listed = re.search(r"crash_names\[\] = \{(.*?)\};", (ROOT / TABLE).read_text(), re.S).group(1)
-names = re.findall(r'"([^"]+)"', "\n".join(line.split("//")[0] for line in listed.splitlines()))
-passed = set()
-for path in tracked(".hpp", ".cpp"):
-    name = relative(path)
-    if not name.startswith("tests/") and name != TABLE:
-        passed.update(re.findall(r'"([a-z0-9_.-]+)"', path.read_text()))
-finish("crash_points", [f"{TABLE}: nobody passes '{name}'" for name in names if name not in passed])
+declared = {name: relative(path) for path in tracked(".txt") if path.name == "crash_points.txt"
+            for name in re.findall(r"^[a-z_.]+", path.read_text(), re.M)}
+passed = {name: relative(path) for path in tracked(".hpp", ".cpp") if not relative(path).startswith("tests/")
+          for name in re.findall(r'crash_point\(\s*"([^"]*)"', path.read_text())}
+finish("crash_points", [f"{path}: no source passes '{name}'" for name, path in declared.items() if name not in passed]
+       + [f"{path}: no crash_points.txt declares '{name}'" for name, path in passed.items() if name not in declared])

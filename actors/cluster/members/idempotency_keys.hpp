@@ -2,6 +2,7 @@
 // The service that keeps idempotency keys in a cluster, where a retry may reach another member. A member claims the key
 // in a shared record before it runs the request, and puts the response there before it answers. Keys belong to the
 // caller's owner, and the leader deletes them after a day.
+#include "actors/cluster/service_ids.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir::cluster {

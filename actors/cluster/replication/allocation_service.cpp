@@ -4,6 +4,7 @@
 #include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
+#include "actors/cluster/service_ids.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -4,6 +4,7 @@
 // a master that has failed, and removes expired pins.
 //
 // When the members' state has changed, it reads all objects in slices, so its memory does not grow with their number.
+#include "actors/cluster/service_ids.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir::cluster {

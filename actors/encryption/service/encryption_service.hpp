@@ -1,8 +1,8 @@
 #pragma once
 // The service `encryption`: the node's stored setting, which seed's words the operator has seen, and moving contents
 // from plain into encrypted pieces.
+#include "actors/encryption/service_ids.hpp"
 #include "actors/support/service/service.hpp"
-#include "actors/support/service/service_ids.hpp"
 #include "messages/actors/pieces.hpp"
 
 namespace weir {

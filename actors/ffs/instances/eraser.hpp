@@ -9,14 +9,13 @@
 //
 // One file of the journal at a time; commits go on meanwhile.
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 
 #include <caf/typed_actor.hpp>
 
 #include <string>
 
 namespace weir::ffs {
-
-using eraser_actor = caf::typed_actor<caf::replies_to<atom::remove, std::string>::with<nothing>>;
 
 eraser_actor spawn_eraser(caf::actor_system& system, domain d);
 

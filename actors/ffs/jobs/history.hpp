@@ -11,6 +11,7 @@
 // Survives a restart: what is too much is seen in the records.
 #include "actors/ffs/options.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 
 #include <caf/typed_actor.hpp>
 
@@ -20,8 +21,6 @@
 #include <vector>
 
 namespace weir::ffs {
-
-using history_actor = caf::typed_actor<caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
 
 history_actor spawn_history(caf::actor_system& system, domain d, history_options options = {});
 

@@ -1,5 +1,6 @@
 #pragma once
 // The requests of the `pins` service, and the views that it answers with.
+#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"

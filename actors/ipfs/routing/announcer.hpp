@@ -6,6 +6,7 @@
 //
 // A sweep goes through the roots in the order of their DHT positions, so that neighbours share a lookup. It starts
 // where the last one stopped, also after a restart, and wraps around.
+#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/support/service/service.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The requests of the `names` service, and the views that it answers with.
+#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/support/schema/type.hpp"
-#include "actors/support/service/service_ids.hpp"
 #include "messages/actors/routing.hpp"
 
 namespace weir::routing {

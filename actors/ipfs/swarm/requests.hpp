@@ -1,7 +1,7 @@
 #pragma once
 // The requests of the `swarm` service, and the views that it answers with.
+#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
-#include "actors/support/service/service_ids.hpp"
 #include "messages/actors/caf.hpp"
 
 #include <chrono>

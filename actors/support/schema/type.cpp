@@ -9,6 +9,10 @@
 
 namespace weir::schema {
 
+std::shared_ptr<void> share(void* object, void (*destroy)(void*)) {
+  return {object, destroy};
+}
+
 namespace {
 
 /// Record fields that no interface shows: secrets, message bytes, and what other records show better.

@@ -21,6 +21,13 @@ namespace weir::schema {
 
 struct type;
 
+/// A shared pointer whose control block is compiled once for all types.
+std::shared_ptr<void> share(void* object, void (*destroy)(void*));
+template <class T>
+void destroy_as(void* object) {
+  delete static_cast<T*>(object);
+}
+
 /// What an integer counts, and so which texts are accepted for it.
 enum class unit : std::uint8_t {
   none,
@@ -193,7 +200,7 @@ struct boxed {
 
   template <class T>
   static boxed make(T content) {
-    return {&type_of<T>(), std::make_shared<const T>(std::move(content))};
+    return {&type_of<T>(), share(new T(std::move(content)), &destroy_as<T>)};
   }
   /// Null unless it holds a T.
   template <class T>
@@ -207,7 +214,7 @@ template <class T>
 struct type_maker {
   static type make() {
     type made{.is = type::kind::object};
-    made.create = []() -> std::shared_ptr<void> { return {new T{}, &destroy}; };
+    made.create = [] { return share(new T{}, &destroy_as<T>); };
     T example{};
     builder fields{made, &example};
     if constexpr (requires { example.describe(fields); })
@@ -216,7 +223,6 @@ struct type_maker {
       describe(fields, example);
     return made;
   }
-  static void destroy(void* object) { delete static_cast<T*>(object); }
 };
 
 template <class T>

@@ -13,15 +13,19 @@ namespace weir {
 template <class Handle, class... Message>
 using answer_to = caf::detail::tl_head_t<typename caf::response_type<typename Handle::signatures, Message...>::type>;
 
-/// Ends a task with the answer to a request. It is compiled once for each type of answer.
+/// Returns the value of an answer, or nothing if the answer has another type.
+using answer_reader = detail::erased_result (*)(caf::type_erased_tuple& answer);
+
 template <class Answer>
-caf::behavior answer_handler(const task_promise<Answer>& done) {
-  return {[done](Answer& answer) { done(std::move(answer)); }, [done](const caf::error& e) { done(from_caf(e)); }};
+detail::erased_result read_answer(caf::type_erased_tuple& answer) {
+  if (!answer.match_element<Answer>(0))
+    return {};
+  return detail::task_outcome<Answer>{answer.move_if_unshared<Answer>(0)};
 }
 
-/// Sends a request whose answer goes to `handler`. A timeout of zero is none.
-void send_request(caf::scheduled_actor* self, caf::abstract_actor* to, std::chrono::milliseconds timeout,
-                  caf::message message, caf::behavior handler);
+/// Sends a request, and ends with its answer. A timeout of zero is none.
+detail::erased_task send_request(caf::scheduled_actor* self, caf::abstract_actor* to, std::chrono::milliseconds timeout,
+                                 caf::message message, answer_reader read);
 
 /// Sends a request. errc::unsupported when `to` is null, because this node's role does not run that actor.
 template <class Handle, class... Message>
@@ -29,10 +33,9 @@ task<answer_to<Handle, Message...>> ask_actor(caf::scheduled_actor* self, std::c
                                               const Handle& to, Message... message) {
   if (!to)
     return not_in_this_role<Handle>();
-  const task_promise<answer_to<Handle, Message...>> done;
-  send_request(self, caf::actor_cast<caf::abstract_actor*>(to), timeout, caf::make_message(std::move(message)...),
-               answer_handler(done));
-  return done.get_task();
+  using answer = answer_to<Handle, Message...>;
+  return task<answer>{send_request(self, caf::actor_cast<caf::abstract_actor*>(to), timeout,
+                                   caf::make_message(std::move(message)...), &read_answer<answer>)};
 }
 
 /// The timeout for an actor that always answers in time by itself.

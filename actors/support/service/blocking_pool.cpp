@@ -156,6 +156,19 @@ blocking_pool::~blocking_pool() {
     lane.changed.notify_all();
 }
 
+detail::erased_task blocking_pool::run_erased(caf::scheduled_actor* self, blocking_job job,
+                                              detail::erased_callback work) {
+  const detail::erased_promise done;
+  const auto outcome = std::make_shared<detail::erased_result>();
+  submit(
+      self, std::move(job),
+      [outcome, work = std::make_shared<detail::erased_callback>(std::move(work))] { (*work)(*outcome); },
+      [outcome, done](const error& failure) {
+        done.settle(outcome->is_set() ? std::move(*outcome) : detail::erased_result{failure});
+      });
+  return done.get_erased_task();
+}
+
 void blocking_pool::submit(caf::scheduled_actor* self, blocking_job job, std::function<void()> work,
                            std::function<void(const error&)> done) {
   const auto index = static_cast<std::size_t>(job.lane);

@@ -36,18 +36,13 @@ public:
   template <class Work>
   auto run(caf::scheduled_actor* self, blocking_job job, Work work) {
     using value = task_value<std::invoke_result_t<Work&>>;
-    const task_promise<value> done;
-    auto outcome = std::make_shared<std::optional<result<value>>>();
-    submit(
-        self, std::move(job),
-        [outcome, work = std::move(work)]() mutable {
-          if constexpr (std::is_same_v<std::invoke_result_t<Work&>, status>)
-            outcome->emplace(to_result(work()));
-          else
-            outcome->emplace(work());
-        },
-        [outcome, done](const error& failure) { *outcome ? done(std::move(**outcome)) : done(failure); });
-    return done.get_task();
+    const auto call = [](void* function, detail::erased_result& outcome) {
+      if constexpr (std::is_same_v<std::invoke_result_t<Work&>, status>)
+        outcome = detail::task_outcome<value>(to_result((*static_cast<Work*>(function))()));
+      else
+        outcome = detail::task_outcome<value>((*static_cast<Work*>(function))());
+    };
+    return task<value>{run_erased(self, std::move(job), {new Work(std::move(work)), call})};
   }
 
   /// Refuses the jobs that wait and all later ones with errc::shutting_down, and waits for those that run.
@@ -61,6 +56,7 @@ public:
 
 private:
   struct state;
+  detail::erased_task run_erased(caf::scheduled_actor* self, blocking_job job, detail::erased_callback work);
   /// `done` gets the reason why the work has not run, or not to its end.
   void submit(caf::scheduled_actor* self, blocking_job job, std::function<void()> work,
               std::function<void(const error&)> done);

@@ -22,12 +22,19 @@ std::size_t service_directory::index_of(const service_id& id) const {
   return static_cast<std::size_t>(found - services_.begin());
 }
 
-task<service_response> service_directory::send(caf::scheduled_actor* self, const service_id& to,
-                                               std::chrono::milliseconds timeout, service_request request) const {
+detail::erased_task service_directory::send(caf::scheduled_actor* self, const service_id& to,
+                                            std::chrono::milliseconds timeout, request_origin&& origin,
+                                            std::any&& request) const {
   const auto index = index_of(to);
   if (index == services_.size())
-    return fail(errc::unsupported, "This node's role or settings do not support the request.", std::string{to.name});
-  return ask_actor(self, timeout, services_[index].second, std::move(request));
+    return detail::erased_task{detail::erased_result{
+        fail(errc::unsupported, "This node's role or settings do not support the request.", std::string{to.name})}};
+  const auto unpack = [](caf::type_erased_tuple& answer) {
+    return answer.match_element<service_response>(0) ? std::move(*answer.get_as<service_response>(0).body)
+                                                     : detail::erased_result{};
+  };
+  return send_request(self, caf::actor_cast<caf::abstract_actor*>(services_[index].second), timeout,
+                      caf::make_message(service_request{std::move(origin), std::move(request)}), unpack);
 }
 
 void service_directory::update_status(const service_id& id, const std::function<void(service_status&)>& change) {

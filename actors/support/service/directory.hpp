@@ -10,7 +10,7 @@
 // Sender and handler are checked against these at compile time. In between, all requests travel in one kind of CAF
 // message, so that the frame of the services is compiled once.
 #include "actors/support/service/access.hpp"
-#include "actors/support/service/service_ids.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "actors/support/service/task.hpp"
 
 #include <any>
@@ -31,7 +31,7 @@ struct service_request {
 };
 
 struct service_response {
-  std::any body;
+  std::shared_ptr<detail::erased_result> body; ///< the request's `response`
 };
 
 } // namespace weir
@@ -89,7 +89,7 @@ public:
     std::chrono::milliseconds timeout = service_timeout;
     if constexpr (requires { Request::timeout; })
       timeout = Request::timeout;
-    return send(self, to, timeout, {std::move(origin), std::move(request)}).map(&unpack<response>);
+    return task<response>{send(self, to, timeout, std::move(origin), std::move(request))};
   }
 
   /// A service reports here, so that it can be listed while it is stuck.
@@ -97,12 +97,8 @@ public:
   std::vector<service_status> statuses() const;
 
 private:
-  template <class Response>
-  static Response unpack(service_response answer) {
-    return std::any_cast<Response>(std::move(answer.body));
-  }
-  task<service_response> send(caf::scheduled_actor* self, const service_id& to, std::chrono::milliseconds timeout,
-                              service_request request) const;
+  detail::erased_task send(caf::scheduled_actor* self, const service_id& to, std::chrono::milliseconds timeout,
+                           request_origin&& origin, std::any&& request) const;
   std::size_t index_of(const service_id& id) const;
 
   std::vector<std::pair<service_id, service_actor>> services_;

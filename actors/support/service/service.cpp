@@ -87,11 +87,15 @@ struct service::frame {
     open.emplace(number, std::move(promise));
     const auto kept = std::make_shared<std::pair<request_context, std::any>>(
         request_context{std::move(request.origin), logic}, std::move(request.body));
-    handler->second(kept->first, kept->second).then([this, number, kept](result<service_response> outcome) {
-      if (auto entry = open.extract(number))
-        outcome ? entry.mapped().deliver(*std::move(outcome)) : entry.mapped().deliver(to_caf(outcome.error()));
+    auto reply = [this, number, kept](detail::erased_result& outcome) {
+      auto entry = open.extract(number);
+      if (entry && outcome.has_failed())
+        entry.mapped().deliver(to_caf(outcome.take_error()));
+      else if (entry)
+        entry.mapped().deliver(service_response{std::make_shared<detail::erased_result>(std::move(outcome))});
       publish();
-    });
+    };
+    handler->second(kept->first, kept->second).on_end(detail::erased_callback::of(std::move(reply)));
     publish();
   }
 

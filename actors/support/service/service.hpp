@@ -105,17 +105,13 @@ protected:
 private:
   friend request_context;
   struct frame;
-  using handler_function = std::function<task<service_response>(const request_context&, const std::any&)>;
+  using handler_function = std::function<detail::erased_task(const request_context&, const std::any&)>;
 
   template <class Request, class Handler>
   void serve_with(Handler handler) {
-    add_handler(typeid(Request), [handler](const request_context& c, const std::any& body) {
-      return handler(c, std::any_cast<const Request&>(body)).map(&pack<typename Request::response>);
+    add_handler(typeid(Request), [handler](const request_context& c, const std::any& body) -> detail::erased_task {
+      return handler(c, *std::any_cast<Request>(&body));
     });
-  }
-  template <class Response>
-  static service_response pack(Response response) {
-    return {std::move(response)};
   }
   void add_handler(std::type_index request, handler_function handler);
   task<nothing> commit_for(const caller& who, build_transaction build, commit_options options) const;

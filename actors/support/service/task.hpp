@@ -14,46 +14,36 @@
 // - Temporaries end at the first wait. So a coroutine takes its parameters by value, except for the context, the
 //   request of a handler and named variables of a caller that waits for it. A lambda must not be a coroutine.
 // - Only the macros below may wait. GCC 12 destroys a temporary twice in an expression that has `co_await`.
+#include "actors/support/service/erased_task.hpp"
 #include "messages/actors/caf.hpp"
-#include "messages/types/result.hpp"
 
-#include <coroutine>
 #include <functional>
-#include <memory>
 #include <optional>
 
 namespace weir {
 
-template <class T>
-class task;
-
 namespace detail {
 
+/// Converts implicitly from everything that can end a task<T>.
 template <class T>
-struct task_state {
-  task_state() = default;
-  task_state(const task_state&) = delete;
-  task_state& operator=(const task_state&) = delete;
-  ~task_state() {
-    if (waiting)
-      waiting.destroy();
-  }
+class task_outcome : public erased_result {
+public:
+  task_outcome(const T& value) : task_outcome{T(value)} {}
+  task_outcome(T&& value) : erased_result{erase(static_cast<T&&>(value))} {}
+  task_outcome(const error& failure) : erased_result{failure} {}
+  task_outcome(error&& failure) : erased_result{std::move(failure)} {}
+  task_outcome(result<T> outcome)
+      : erased_result{outcome ? erase(*std::move(outcome)) : erased_result{std::move(outcome).error()}} {}
 
-  void settle(result<T>&& value) {
-    if (std::exchange(settled, true))
-      return;
-    if (callback)
-      return std::exchange(callback, {})(std::move(value));
-    destination->emplace(std::move(value));
-    if (waiting)
-      std::exchange(waiting, {}).resume();
+private:
+  static erased_result erase(T&& value) {
+    if constexpr (std::is_same_v<T, nothing>) {
+      static constinit nothing shared;
+      return {&shared, nullptr};
+    } else {
+      return {new T(static_cast<T&&>(value)), &delete_as<T>};
+    }
   }
-
-  bool settled = false;
-  std::optional<result<T>> outcome;
-  std::optional<result<T>>* destination = &outcome; ///< inside the frame of `waiting`, if there is one
-  std::coroutine_handle<> waiting;
-  std::function<void(result<T>)> callback;
 };
 
 /// The value type of a task that gets an R: T for result<T>, `nothing` for a status, and otherwise R.
@@ -65,9 +55,6 @@ template <class T>
 struct task_value<result<T>> {
   using type = std::conditional_t<std::is_void_v<T>, nothing, T>;
 };
-
-/// errc::internal for the exception that is being handled, which is logged.
-error error_of_exception();
 
 } // namespace detail
 
@@ -83,98 +70,60 @@ status to_status(const result<T>& outcome) {
   return outcome ? status{} : outcome.error();
 }
 
-/// Ends a task from a callback, on the task's actor. Copies end the same task, and only the first call counts.
 template <class T>
-class task_promise {
-public:
-  /// Call it once.
-  task<T> get_task() const { return task<T>{state_}; }
-
-  void operator()(result<T> outcome) const {
-    const auto state = state_; // the continuation may destroy this promise
-    state->settle(std::move(outcome));
-  }
-
-private:
-  std::shared_ptr<detail::task_state<T>> state_ = std::make_shared<detail::task_state<T>>();
-};
-
-template <class T>
-class [[nodiscard]] task {
+class [[nodiscard]] task : public detail::erased_task {
 public:
   using value_type = T;
 
   // A task that has already ended, so that a plain function can return a value and use WEIR_TRY.
-  task(result<T> outcome) : outcome_{std::move(outcome)} {}
-  task(T value) : outcome_{std::move(value)} {}
-  task(error failure) : outcome_{std::move(failure)} {}
-
-  task(task&&) noexcept = default;
-  task& operator=(task&&) noexcept = default;
-  task(const task&) = delete;
-  task& operator=(const task&) = delete;
-  ~task() = default;
+  task(result<T> outcome) : erased_task{detail::task_outcome<T>{std::move(outcome)}} {}
+  task(const T& value) : erased_task{detail::task_outcome<T>{value}} {}
+  task(T&& value) : erased_task{detail::task_outcome<T>{static_cast<T&&>(value)}} {}
+  task(const error& failure) : erased_task{detail::erased_result{failure}} {}
+  task(error&& failure) : erased_task{detail::erased_result{std::move(failure)}} {}
+  /// For the frame. The value of `erased` must be a T.
+  explicit task(erased_task&& erased) : erased_task{std::move(erased)} {}
 
   /// Calls `next` with the result<T>, at once if the task has ended.
-  void then(std::function<void(result<T>)> next) && {
-    if (has_ended())
-      next(take());
-    else
-      std::exchange(state_, {})->callback = std::move(next);
+  template <class Next>
+  void then(Next next) && {
+    on_end({new Next(std::move(next)),
+            [](void* function, detail::erased_result& ended) { (*static_cast<Next*>(function))(ended.take<T>()); }});
   }
 
   /// A task of what `convert` makes of the value, which may be a result. An error passes through.
   template <class Convert>
   auto map(Convert convert) && {
-    const task_promise<task_value<std::invoke_result_t<Convert, T>>> converted;
-    std::move(*this).then([converted, convert = std::move(convert)](result<T> outcome) {
-      outcome ? converted(convert(*std::move(outcome))) : converted(std::move(outcome).error());
-    });
-    return converted.get_task();
+    using value = task_value<decltype(convert(std::declval<T>()))>;
+    return task<value>{converted({new Convert(std::move(convert)), [](void* function, detail::erased_result& ended) {
+                                    ended = detail::task_outcome<value>(
+                                        (*static_cast<Convert*>(function))(ended.take_value<T>()));
+                                  }})};
   }
 
   // The rest is for the compiler and the macros.
 
-  struct promise_type {
-    task_promise<T> promise;
-    std::optional<result<T>> outcome;
-
-    promise_type() = default; // not an aggregate, which would be filled from the coroutine's arguments
-    task get_return_object() { return promise.get_task(); }
-    std::suspend_never initial_suspend() noexcept { return {}; }
-    void return_value(result<T> value) { outcome.emplace(std::move(value)); }
-    void unhandled_exception() { outcome.emplace(detail::error_of_exception()); }
-    /// The caller continues after the coroutine's variables have been destroyed.
-    std::suspend_never final_suspend() noexcept {
-      if (outcome)
-        promise(*std::move(outcome));
-      return {};
-    }
+  struct promise_type : detail::coroutine_promise {
+    // NOLINTNEXTLINE(modernize-use-equals-default): an aggregate would be filled from the coroutine's arguments
+    promise_type() {}
+    task get_return_object() { return task{promise.get_erased_task()}; }
+    void return_value(detail::task_outcome<T> value) { outcome = std::move(value); }
   };
-
-  struct awaiter {
-    task* of;
-    bool await_ready() const { return of->has_ended(); }
-    /// The frame gives up its reference, so that the promise alone keeps it alive.
-    void await_suspend(std::coroutine_handle<> frame) const {
-      const auto state = std::move(of->state_);
-      state->destination = &of->outcome_;
-      state->waiting = frame;
-    }
-    void await_resume() const {}
-  };
-  awaiter operator co_await() & { return {this}; }
 
   /// The result of a task that has ended.
-  result<T> take() { return std::move(outcome_ ? outcome_ : state_->outcome).value(); }
+  result<T> take() { return outcome().template take<T>(); }
+  /// The value of a task that has succeeded.
+  T&& take_value() { return outcome().template take_value<T>(); }
+};
 
-private:
-  friend task_promise<T>;
-  explicit task(std::shared_ptr<detail::task_state<T>> state) : state_{std::move(state)} {}
-  bool has_ended() const { return outcome_ || state_->settled; }
+/// Ends a task from a callback, on the task's actor. Copies end the same task, and only the first call counts.
+template <class T>
+class task_promise : public detail::erased_promise {
+public:
+  /// Call it once.
+  task<T> get_task() const { return task<T>{get_erased_task()}; }
 
-  std::optional<result<T>> outcome_;
-  std::shared_ptr<detail::task_state<T>> state_;
+  void operator()(detail::task_outcome<T> outcome) const { settle(std::move(outcome)); }
 };
 
 } // namespace weir
@@ -191,13 +140,16 @@ private:
 #define WEIR_AWAIT(declaration, ...)                                                                                   \
   auto WEIR_TASK_ = (__VA_ARGS__);                                                                                     \
   co_await WEIR_TASK_;                                                                                                 \
-  WEIR_CO_TRY(declaration, WEIR_TASK_.take())
+  if (WEIR_TASK_.has_failed())                                                                                         \
+    co_return WEIR_TASK_.outcome().take_error();                                                                       \
+  declaration = WEIR_TASK_.take_value()
 /// The same for a task whose value is not needed. It is one statement.
 #define WEIR_AWAIT_CHECK(...)                                                                                          \
   do {                                                                                                                 \
     auto weir_task_ = (__VA_ARGS__);                                                                                   \
     co_await weir_task_;                                                                                               \
-    WEIR_CO_CHECK(weir_task_.take());                                                                                  \
+    if (weir_task_.has_failed())                                                                                       \
+      co_return weir_task_.outcome().take_error();                                                                     \
   } while (false)
 /// WEIR_TRY and WEIR_CHECK for coroutines.
 #define WEIR_CO_TRY(declaration, ...)                                                                                  \

@@ -1,6 +1,6 @@
 #pragma once
 // The requests of the service that owns the account of Warm Storage.
-#include "actors/support/service/service_ids.hpp"
+#include "actors/warm/records/service_ids.hpp"
 #include "actors/warm/records/tables.hpp"
 #include "messages/actors/deals.hpp"
 

@@ -88,6 +88,14 @@ const operation* find_operation(const operations& among, std::string_view name) 
   return found == among.end() ? nullptr : &*found;
 }
 
+task<schema::boxed> box_response(weir::detail::erased_task&& response, const schema::type* type) {
+  const auto box = [type](weir::detail::erased_result& ended) {
+    ended = weir::detail::task_outcome<schema::boxed>{type != nullptr ? schema::boxed{type, ended.share_value()}
+                                                                      : schema::boxed{}};
+  };
+  return task<schema::boxed>{response.converted(weir::detail::erased_callback::of(box))};
+}
+
 operation make_operation(std::string_view name, std::string_view route, access allowed, std::string_view summary,
                          const operation_details& details, const schema::type& request, const schema::type* response,
                          operation_function run) {

@@ -83,13 +83,8 @@ const schema::type* response_type() {
     return &schema::type_of<Response>();
 }
 
-template <class Response>
-schema::boxed box_response(Response response) {
-  if constexpr (std::is_same_v<Response, nothing>)
-    return {};
-  else
-    return schema::boxed::make(std::move(response));
-}
+/// `type` is that of the task's value, or null to leave the value out.
+task<schema::boxed> box_response(weir::detail::erased_task&& response, const schema::type* type);
 
 /// `Context` is `context`, or what the only transport that serves the operation derives from it.
 template <auto Handler>
@@ -100,8 +95,8 @@ struct handler_traits<Handler> {
   using request = Request;
   using response = Response;
   static task<schema::boxed> run(const context& c, const schema::boxed& input) {
-    WEIR_TRY(auto value, Handler(static_cast<const Context&>(c), *input.get<Request>()));
-    return box_response(std::move(value));
+    return box_response(task<Response>{Handler(static_cast<const Context&>(c), *input.get<Request>())},
+                        response_type<Response>());
   }
 };
 
@@ -110,7 +105,7 @@ struct handler_traits<Handler> {
   using request = Request;
   using response = Response;
   static task<schema::boxed> run(const context& c, const schema::boxed& input) {
-    return Handler(static_cast<const Context&>(c), *input.get<Request>()).map(&box_response<Response>);
+    return box_response(Handler(static_cast<const Context&>(c), *input.get<Request>()), response_type<Response>());
   }
 };
 

@@ -1,6 +1,7 @@
 // The operations on the preparation of data sets.
 #include "node/operations/datasets/preparations.hpp"
 
+#include "actors/datasets/records/service_ids.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/datasets/dataset_details.hpp"

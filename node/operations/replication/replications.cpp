@@ -1,6 +1,7 @@
 // The operations on replications.
 #include "node/operations/replication/replications.hpp"
 
+#include "actors/datasets/records/service_ids.hpp"
 #include "messages/types/units.hpp"
 
 #include <algorithm>

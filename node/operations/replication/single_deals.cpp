@@ -1,5 +1,6 @@
 // The operations on single deals and tracked clients.
 #include "actors/datasets/records/dataset_records.hpp"
+#include "actors/datasets/records/service_ids.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/replication/replications.hpp"

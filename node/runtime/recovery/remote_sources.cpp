@@ -1,7 +1,7 @@
 #include "node/runtime/recovery/remote_sources.hpp"
 
 #include "actors/support/scheduler.hpp"
-#include "actors/tree.hpp"
+#include "actors/tree_setup.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/datasets/market_services.hpp"
 #include "adapters/market/market_listing.hpp"

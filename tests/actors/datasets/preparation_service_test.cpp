@@ -1,4 +1,5 @@
 // The service `datasets`.
+#include "actors/datasets/records/service_ids.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {

@@ -1,3 +1,4 @@
+#include "actors/ipfs/records/service_ids.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

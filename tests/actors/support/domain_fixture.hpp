@@ -5,7 +5,7 @@
 // what is on disk.
 #include "actors/records/record_store.hpp"
 #include "actors/records/watch_hub.hpp"
-#include "actors/tree.hpp"
+#include "actors/tree_setup.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "tests/actors/support/fake_chain.hpp"
 #include "tests/actors/support/fake_providers.hpp"

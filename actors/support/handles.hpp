@@ -1,0 +1,33 @@
+#pragma once
+// The interfaces of the actors that only other actors of the tree talk to. They are apart from the actors' own headers,
+// so that a file can hold a handle without depending on the actor.
+#include "actors/support/subscription.hpp"
+#include "messages/actors/content.hpp"
+
+namespace weir {
+
+using alert_log_actor = caf::typed_actor<follows_log>;
+/// Checks every piece of the content now. Errors: precondition (too few operators passed; the message has each
+/// provider's reason), overloaded (1,000 requests are waiting).
+using copy_checker_actor = caf::typed_actor<caf::replies_to<atom::status, content_id>::with<nothing>>;
+using transfer_monitor_actor = caf::typed_actor<follows_log, caf::reacts_to<tick>>;
+using dropper_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, content_id>,
+                                       caf::reacts_to<atom::wake, cid>, caf::reacts_to<atom::flush>>;
+/// `wake`: this block was found damaged, in this file of a user's or in the store. `commit`: this is its good copy.
+using mender_actor =
+    caf::typed_actor<caf::reacts_to<atom::wake, cid, std::string>, caf::reacts_to<atom::commit, cid, chunk>>;
+using rollup_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, cid>>;
+/// `wake`: the file is damaged or gone, whatever was known of it.
+using restorer_actor =
+    caf::typed_actor<caf::replies_to<atom::start, cid>::with<nothing>, caf::replies_to<restore_content>::with<content>,
+                     caf::reacts_to<atom::wake, cid>>;
+
+namespace ffs {
+
+using eraser_actor = caf::typed_actor<caf::replies_to<atom::remove, std::string>::with<nothing>>;
+using history_actor = caf::typed_actor<caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
+using job_alarm_actor = caf::typed_actor<caf::reacts_to<tick>>;
+
+} // namespace ffs
+
+} // namespace weir

@@ -1,0 +1,84 @@
+#pragma once
+// What the node passes in to start the tree of actors.
+#include "actors/accounts/options.hpp"
+#include "actors/buckets/rules.hpp"
+#include "actors/checks/options.hpp"
+#include "actors/content/options.hpp"
+#include "actors/deals/records/plan.hpp"
+#include "actors/ffs/options.hpp"
+#include "actors/ipfs/routing/routing_parts.hpp"
+#include "actors/pieces/options.hpp"
+#include "actors/providers/selection/select.hpp"
+#include "actors/queue/job_queue.hpp"
+#include "actors/tree.hpp"
+#include "actors/wallet/options.hpp"
+#include "messages/actors/dag_fetcher.hpp"
+#include "messages/actors/ffs_layers.hpp"
+#include "messages/actors/webhooks.hpp"
+#include "messages/types/retention_rule.hpp"
+#include "storage/filecoin/keystore.hpp"
+
+#include <filesystem>
+#include <map>
+
+#include <caf/actor.hpp>
+
+namespace weir {
+
+class block_store;
+struct dataset_backends;
+namespace ipfs {
+class peer_retrievals;
+class swarm_host;
+} // namespace ipfs
+
+/// What the operator sets; the defaults are those of a real network.
+struct tree_options {
+  bool api = true;  ///< role: takes uploads and gives bytes out
+  bool core = true; ///< role: buckets, pieces, deals
+  content_options contents;
+  bucket_policy buckets;
+  piece_options pieces;
+  deal_policy deals;
+  copy_check_options checks;
+  transfer_options transfers;
+  selection_limits limits;
+  wallet_options wallet;
+  accounts::account_options accounts;
+  ffs::ffs_options ffs;
+  std::size_t prep_workers = 2;
+  version_options versions;
+  queue::configured_jobs jobs;
+  archive_options archive;
+};
+
+/// What the node opened. `chain`, `carrier`, `fetcher` are null in a node
+/// without a network: it stores, makes no deals and says so, and the node
+/// itself sends ticks to `tree.ticker`.
+struct tree_parts {
+  std::shared_ptr<records::record_store> records;
+  record_store_actor store;
+  watch_hub_actor hub;
+  std::shared_ptr<block_store> blocks;
+  std::shared_ptr<filecoin::keystore> keys;
+  std::filesystem::path pieces; ///< folder of piece files
+  /// Where a provider downloads the piece: under the operator's public URL.
+  std::function<std::string(const cid&)> piece_url;
+  chain_actor chain;
+  deal_carrier_actor carrier;
+  fetcher_actor fetcher;
+  ffs::webhook_poster_actor poster;                       ///< null: webhooks are kept and not delivered
+  std::map<std::string, ffs::hot_layer_actor> hot_layers; ///< outside of the node, by the operator's names
+  outside_world world;
+  bool detach = true; ///< false: everything inline, for deterministic tests
+  std::shared_ptr<dag_fetcher> ipfs_network;
+  std::shared_ptr<ipfs::swarm_host> swarm; ///< set together with `ipfs_network`
+  routing::routing_parts routing;
+  std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
+  std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
+  std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null: peers get only local blocks
+};
+
+tree spawn_tree(caf::actor_system& system, tree_parts parts, tree_options options = {});
+
+} // namespace weir
