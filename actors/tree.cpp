@@ -13,6 +13,7 @@
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
+#include "actors/support/held_releases.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
 #include "actors/tree_setup.hpp"
@@ -39,6 +40,7 @@ public:
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
+    actors.held = std::make_shared<held_releases>();
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
     if (clustered())
@@ -227,7 +229,8 @@ private:
             .cluster = parts.cluster,
             .pool = actors.pool,
             .directory = actors.directory,
-            .archive = actors.archive};
+            .archive = actors.archive,
+            .held = actors.held};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {

@@ -44,6 +44,7 @@ struct tree {
   std::shared_ptr<blocking_pool> pool; ///< stop it after the supervisor has ended
   std::shared_ptr<service_directory> directory;
   std::shared_ptr<archive_context> archive;
+  std::shared_ptr<held_releases> held;
 
 #define WEIR_ACTOR(name, interface, ...) interface name;
 #define WEIR_ACTOR_PER_SCHEDULER(name, interface, ...) std::vector<interface> name;

@@ -19,6 +19,7 @@ namespace weir {
 
 struct archive_context;
 class blocking_pool;
+class held_releases;
 class service_directory;
 
 struct outside_world {
@@ -57,8 +58,12 @@ struct domain {
   std::shared_ptr<service_directory> directory = {};
   /// See actors/encryption/archive_context.hpp. Set in every tree.
   std::shared_ptr<archive_context> archive = {};
+  std::shared_ptr<held_releases> held = {}; ///< null shows nothing
 
   snapshot look() const { return commits.records->snapshot(); }
+  /// Whether the node has seen the chain's head since it started, and that head is at most a day old. Only then do its
+  /// records of deals count as evidence.
+  bool is_chain_current() const { return clock->now() != no_epoch; }
   records::record_store& records() const { return *commits.records; }
 };
 

@@ -173,6 +173,8 @@ constexpr std::array kinds{
                "The funds of warm storage run out within 30 days, or a data set has pieces without a record."},
     event_info{warm_set_changed, "warm.set",
                "A data set of warm storage was created, proven, closed or terminated, or its pieces changed."},
+    event_info{invariant_violated, "invariant.violated",
+               "A transaction was refused, because it would have broken a rule that protects stored data."},
 };
 
 } // namespace listed
@@ -185,7 +187,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::warm_set_changed, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::invariant_violated, "a kind without an entry");
 
 } // namespace
 

@@ -164,6 +164,7 @@ enum class event_kind : std::uint16_t {
   warm_account_changed,
   warm_problem,
   warm_set_changed,
+  invariant_violated,
 };
 
 struct event_info {

@@ -68,6 +68,7 @@ struct provider_filter {
   }
   friend bool operator==(const provider_filter& a, const provider_filter& b) { return a.compared() == b.compared(); }
   friend bool operator<(const provider_filter& a, const provider_filter& b) { return a.compared() < b.compared(); }
+  friend auto operator<=>(const provider_filter& a, const provider_filter& b) { return a.compared() <=> b.compared(); }
 };
 
 struct content {

@@ -17,7 +17,8 @@ using records::fact;
 constexpr event_kind alert_kinds[] = {
     event_kind::wallet_low,       event_kind::deal_failed,    event_kind::deal_slashed,
     event_kind::content_degraded, event_kind::job_failed,     event_kind::job_stuck,
-    event_kind::content_lost,     event_kind::deal_unhealthy, event_kind::deal_unresolved};
+    event_kind::content_lost,     event_kind::deal_unhealthy, event_kind::deal_unresolved,
+    event_kind::invariant_violated};
 
 /// Events of these things can concern an instance.
 constexpr std::string_view groups[] = {"content", "deal", "wallet", "config", "job", "retrieval", "token", "instance"};

@@ -1,0 +1,27 @@
+#pragma once
+// The proof that the release gate (actors/content/release_gate.hpp) has allowed a copy to be given up. Every function
+// that gives up a copy takes one, and only the gate can construct it.
+#include <cstdint>
+
+namespace weir {
+
+enum class release_reason : std::uint8_t {
+  unwanted,  ///< the owner removed or overwrote it, or chose not to renew it
+  expired,   ///< a retention rule has ended it
+  replaced,  ///< the node has made a replacement that is at least as safe
+  redundant, ///< enough other copies were verified
+  forced,    ///< an explicit option of a command
+};
+
+class release_permit {
+public:
+  release_reason reason() const { return reason_; }
+
+private:
+  friend class release_gate;
+  explicit release_permit(release_reason reason) : reason_{reason} {}
+
+  release_reason reason_;
+};
+
+} // namespace weir
