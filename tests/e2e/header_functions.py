@@ -4,7 +4,7 @@
 usage: header_functions.py INCLUDE_FOLDER > tests/data/released/NAME/functions.txt
 
 A line has a function's name, its result, its parameters and its qualifiers, separated by tabs. A parameter that has a
-default value ends in "=".
+default value ends in "=". A friend is listed in its namespace, where argument-dependent lookup finds it.
 """
 import json
 import pathlib
@@ -18,7 +18,9 @@ CLANG = "clang++-19"
 # Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang 19 does not.
 PRELUDE = "#include <kj/string.h>\nnamespace kj { bool operator==(const char*, const StringPtr&); }\n"
 FUNCTIONS = ("FunctionDecl", "CXXMethodDecl", "CXXConstructorDecl", "CXXConversionDecl")
-WRAPPERS = ("FunctionTemplateDecl", "ClassTemplateDecl", "FriendDecl")
+TEMPLATES = ("FunctionTemplateDecl", "ClassTemplateDecl")
+# The compiler rewrites each of these operators to the other one.
+REWRITTEN = {"operator!=": "operator==", **{f"operator{sign}": "operator<=>" for sign in ("<", ">", "<=", ">=")}}
 # The generated code of the schema has a test of its own.
 SKIPPED_SCOPES = ("weir::wire",)
 # The ordinal file fixes these calls, and the syntax tree of their schema would take gigabytes.
@@ -60,25 +62,46 @@ def function_of(node: dict[str, Any], scope: str) -> Function:
                        for inner in node.get("inner", ()) if inner["kind"] == "ParmVarDecl")
     is_const = re.search(r"\) const( &+)?( noexcept)?( -> .*)?$", signature)
     qualifiers = "static" if node.get("storageClass") == "static" else "const" if is_const else ""
-    return Function(f"{scope}::{node['name']}", plain_type(signature.partition("(")[0]), parameters, qualifiers)
+    # Whether `auto` has been deduced yet depends on what the other headers use.
+    result = "ordering" if node["name"] == "operator<=>" else plain_type(signature.partition("(")[0])
+    return Function(f"{scope}::{node['name']}", result, parameters, qualifiers)
 
 
-def declared_in(node: dict[str, Any], scope: str) -> Iterator[Function]:
+def is_callable(node: dict[str, Any]) -> bool:
+    """A defaulted function is deleted if a member lacks the operation. A defaulted <=> implicitly declares ==."""
+    is_deleted = node.get("explicitlyDeleted") or node.get("explicitlyDefaulted") == "deleted"
+    return not is_deleted and (not node.get("isImplicit") or node["name"] == "operator==")
+
+
+def friends_in(node: dict[str, Any], namespace: str) -> Iterator[Function]:
+    first = next((inner for inner in node.get("inner", ()) if inner["kind"] in ("FunctionDecl", "FunctionTemplateDecl")), None)
+    if first and first["kind"] == "FunctionTemplateDecl":
+        yield from friends_in(first, namespace)
+    elif first and is_callable(first):
+        yield function_of(first, namespace)
+
+
+def declared_in(node: dict[str, Any], scope: str, namespace: str = "") -> Iterator[Function]:
     kind, name = node.get("kind"), node.get("name", "")
-    if node.get("isImplicit") or scope in SKIPPED_SCOPES:
+    if scope in SKIPPED_SCOPES:
         return
-    if kind in FUNCTIONS and not node.get("explicitlyDeleted") and "parentDeclContextId" not in node:
-        yield function_of(node, scope)
-    elif kind in WRAPPERS:  # the declarations after the first one are instantiations
+    if kind in FUNCTIONS:
+        if is_callable(node) and "parentDeclContextId" not in node:  # that marks a definition outside of its class
+            yield function_of(node, scope)
+    elif kind in TEMPLATES:  # the declarations after the first one are instantiations
         first = next((inner for inner in node.get("inner", ()) if inner["kind"] in (*FUNCTIONS, "CXXRecordDecl")), {})
-        yield from declared_in(first, scope)
-    elif kind in ("NamespaceDecl", "CXXRecordDecl") and name not in ("", "detail"):
+        yield from declared_in(first, scope, namespace)
+    elif kind in ("NamespaceDecl", "CXXRecordDecl") and name not in ("", "detail") and not node.get("isImplicit"):
+        scope = f"{scope}::{name}".removeprefix("::")
+        namespace = scope if kind == "NamespaceDecl" else namespace
         is_private = node.get("tagUsed") == "class"
         for inner in node.get("inner", ()):
             if inner["kind"] == "AccessSpecDecl":
                 is_private = inner["access"] == "private"
+            elif inner["kind"] == "FriendDecl":  # access does not apply to it
+                yield from friends_in(inner, namespace)
             elif not is_private:
-                yield from declared_in(inner, f"{scope}::{name}".removeprefix("::"))
+                yield from declared_in(inner, scope, namespace)
 
 
 def functions_of(include: pathlib.Path) -> set[Function]:
@@ -101,7 +124,14 @@ def lost_functions(released: list[Function], current: set[Function]) -> list[str
     by_name: dict[str, list[Function]] = {}
     for function in current:
         by_name.setdefault(function.name, []).append(function)
-    return [old.line() for old in released if not any(new.serves_callers_of(old) for new in by_name.get(old.name, ()))]
+
+    def is_served(old: Function) -> bool:
+        scope, _, name = old.name.rpartition("::")
+        rewritten = by_name.get(f"{scope}::{REWRITTEN[name]}", ()) if name in REWRITTEN else ()
+        return (any(new.serves_callers_of(old) for new in by_name.get(old.name, ()))
+                or any(new._replace(result=old.result).serves_callers_of(old) for new in rewritten))
+
+    return [old.line() for old in released if not is_served(old)]
 
 
 if __name__ == "__main__":

@@ -52,6 +52,10 @@ def released_functions_are_still_declared(folder):
     # The comparison itself has to notice a lost overload.
     overload = next(f for f in released if f.name == "weir::car_file::open")
     check(lost_functions(released, current - {overload}) == [overload.line()], "a lost overload is not noticed")
+    # And a hidden friend, which one release defaults and a later one writes out.
+    ordering = Function("weir::operator<=>", "ordering", ("provider_filter", "provider_filter"), "")
+    released = [Function.parse(line) for line in (ROOT / "tests/data/released/4f9c1f47/functions.txt").read_text().splitlines()]
+    check(lost_functions(released, current - {ordering}) == [ordering.line()], "a lost operator is not noticed")
 
 
 def the_ipfs_example_fetches_from_a_peer(folder):
