@@ -1,10 +1,13 @@
 // The devnet's control endpoints: what `weir devnet …` calls.
+#include "adapters/devnet/chain/execute.hpp"
 #include "adapters/devnet/core.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/external.hpp"
 #include "storage/ethereum/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/multiaddr.hpp"
+
+#include <algorithm>
 
 namespace weir::devnet {
 
@@ -164,11 +167,34 @@ core::done<T> answer_to(const http::exchange_ptr& x, std::function<json::value(c
   return [x, show](result<T> r) { r ? reply(*x, show(*r)) : x->respond(http::response::problem(r.error())); };
 }
 
+/// Advances to `target`, and makes tipsets only while something is pending or where something is due.
+void skip_to(core& c, epoch target, const core::done<epoch>& answer) {
+  const auto head = c.node->chain().head()->height();
+  if (head >= target)
+    return answer(head);
+  auto next = c.clock->pending() ? head + 1 : target;
+  auto stop_at = [&](epoch due) { next = due > head ? std::min(next, due) : next; };
+  stop_at(next_due(c.node->chain().state()));
+  for (const auto& p : c.providers)
+    stop_at(p->activity().due);
+  if (next > head + 1) // the clock makes the last epoch, and waits for providers and clients
+    if (const auto skipped = c.node->advance(next - 1); !skipped)
+      return answer(skipped.error());
+  c.clock->advance(
+      1, [&c, target, answer](const result<epoch>& made) { made ? skip_to(c, target, answer) : answer(made); });
+}
+
 void do_advance(core& c, const http::exchange_ptr& x, const json::value& j) {
   auto epochs = whole(j, "epochs", max_advance);
-  if (!epochs)
-    return reply(*x, status{epochs.error()});
-  c.clock->advance(*epochs, answer_to<epoch>(x, [](const epoch& e) { return json::object({{"head", e.value}}); }));
+  const auto skip = flag_field(j, "skip", false);
+  if (!epochs || !skip)
+    return reply(*x, status{epochs ? skip.error() : epochs.error()});
+  auto answer = answer_to<epoch>(x, [](const epoch& e) { return json::object({{"head", e.value}}); });
+  if (!*skip)
+    return c.clock->advance(*epochs, answer);
+  c.clock->advance(0, [&c, epochs = *epochs, answer](const result<epoch>& head) {
+    head ? skip_to(c, *head + epochs, answer) : answer(head);
+  });
 }
 
 void send_as_owner(core& c, const http::exchange_ptr& x, result<warm_network::owner_messages> messages) {
