@@ -55,11 +55,18 @@ long_cluster_simulation() { WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gt
 long_partitions() { python3 tests/e2e/cluster_partitions.py 1 24 3 && python3 tests/e2e/cluster_partitions.py 2 12 5; }
 long_upgrade() { python3 tests/e2e/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}"; }
 long_cluster_model() { WEIR_MODEL_SEEDS=1-50 python3 tests/e2e/model_cluster.py; }
+
+run_model_years() { # MEMBERS SEEDS: five years for each seed, one seed on each core
+  seq "$2" | WEIR_MODEL_MEMBERS=$1 WEIR_MODEL_YEARS=5 xargs -P "$(nproc)" -I {} env WEIR_MODEL_SEEDS={} python3 tests/e2e/model_years_test.py
+}
+long_model_years() { run_model_years 1 100; }
+long_cluster_model_years() { run_model_years 3 20; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model years)
+  local all=(ffs_steps slow_cases dashboard model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
+    cluster_model_years years)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do

@@ -62,10 +62,10 @@ class Site:
         deals = Api(self.cluster.devnet.addresses["rpc"]).post("", request)["result"]
         return {int(number): deal["Proposal"] for number, deal in deals.items() if deal["State"]["SlashEpoch"] < 0}
 
-    def data_files(self) -> list[pathlib.Path]:
-        """The files of `node` that hold users' bytes."""
+    def data_files(self, member: Member | None = None) -> list[pathlib.Path]:
+        """The files of a member, by default `node`, that hold users' bytes."""
         patterns = ("blocks/??/*.data", "blocks/.packs/*.car", "pieces/*.piece", "pieces/*.plain")
-        return [path for pattern in patterns for path in self.node.folder.glob(pattern)]
+        return [path for pattern in patterns for path in (member or self.node).folder.glob(pattern)]
 
     def flip_bit(self, data: bytes) -> int:
         """Damages every copy of these bytes on the disk of `node`, and returns their number."""

@@ -356,8 +356,8 @@ def test_of(seed: int) -> Callable[[pathlib.Path], None]:
     return test
 
 
-def seeds() -> range:
-    first, _, last = os.environ.get("WEIR_MODEL_SEEDS", "1").partition("-")
+def seeds(default: str = "1") -> range:
+    first, _, last = os.environ.get("WEIR_MODEL_SEEDS", default).partition("-")
     return range(int(first), int(last or first) + 1)
 
 

@@ -21,6 +21,7 @@ class Item:
     ref: Any = None  # how its way finds it
     offloaded: bool = False
     may_be_local: bool = False  # its piece was lost with the disk, and a repair fetches it again
+    terms: dict[str, Any] = dataclasses.field(default_factory=dict)  # such as `copies`, for the ways that take them
 
 
 class Way:
@@ -61,7 +62,7 @@ class Way:
 
 class Add(Way):
     def store(self, site: Site, item: Item) -> str:
-        upload = site.as_user("POST", "/api/v1/uploads", {"name": item.name})["id"]
+        upload = site.as_user("POST", "/api/v1/uploads", {"name": item.name, **item.terms})["id"]
         site.as_user("PUT", f"/api/v1/uploads/{upload}/files/", item.data)
         return site.as_user("POST", f"/api/v1/uploads/{upload}/commit", {})["id"]
 
