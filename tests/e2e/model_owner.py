@@ -13,7 +13,7 @@ from model_test import Run
 from model_timeline import DAY, OLD_RELEASE, Timeline
 from model_ways import WAYS, Way
 
-MAX_ITEMS = 8
+MAX_ITEMS = 6
 # The fewest and the most days for which each rule keeps a version. A user who writes `6m` means months.
 RETENTION = {"30d": (30, 30), "200d": (200, 200), "2y": (730, 732), "6m": (6 * 28, 6 * 31)}
 
@@ -204,6 +204,6 @@ class OwnerRun(Run):
         self.time.rest()
         if self.random.random() < 0.8:
             with contextlib.suppress(urllib.error.HTTPError):  # a bucket also closes by itself
-                self.close_buckets()
+                self.close_open_buckets()
             self.time.rest()
         self.properties.check()

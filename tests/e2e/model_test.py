@@ -78,9 +78,12 @@ class Run:
     def close_buckets(self) -> None:
         api = self.site.api
         eventually(lambda: all(c["use"] != "promise" for c in api.everything("/api/v1/contents", state="stored")), "buckets")
-        for bucket in api.everything("/api/v1/buckets", state="open"):
+        self.close_open_buckets()
+
+    def close_open_buckets(self) -> None:
+        for bucket in self.site.api.everything("/api/v1/buckets", state="open"):
             if bucket["count"]:
-                api.post(f"/api/v1/buckets/{bucket['id']}/close")
+                self.site.api.post(f"/api/v1/buckets/{bucket['id']}/close")
 
     def settle(self) -> None:
         self.close_buckets()

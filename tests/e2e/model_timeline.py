@@ -103,26 +103,28 @@ class Timeline:
         return [event for transaction in page["items"] for event in transaction["events"]] + later, revision
 
     def follow_deals(self) -> bool:
-        """Returns whether the node has committed anything since the last call."""
-        before = self.revision
-        events, self.revision = self.events("kind=deal", before)
+        """Returns whether a deal has changed since the last call."""
+        events, self.revision = self.events("kind=deal", self.revision)
+        events = [event for event in events if event["kind"].startswith("deal.") and event["kind"] not in UNCHANGED_DEAL]
         for event in events:
             if event["kind"] in PENDING_DEAL:
                 self.pending[event["subject"]] = event["fields"]["provider"][1:].startswith("410")
-            elif event["kind"].startswith("deal.") and event["kind"] not in UNCHANGED_DEAL:
+            else:
                 self.pending.pop(event["subject"], None)
-        return self.revision != before
+        return bool(events)
 
     def rest(self) -> None:
-        """Moves the chain in small steps until the node has nothing in progress, or its deals have been stuck for hours."""
+        """Moves the chain in small steps until the node has nothing in progress, or no deal has changed for hours."""
         stuck_for, self.now = 0, self.site.devnet.get("/devnet/status")["head"]
         while stuck_for < 6 * HOUR:
             self.await_idle()
-            has_changed = self.follow_deals()
-            if not self.has_chain or not (has_changed or self.pending or self.site.devnet.get("/devnet/status")["pool"]):
+            before = self.revision
+            if self.follow_deals():
+                stuck_for = 0
+            is_quiet = self.revision == before
+            if not self.has_chain or (is_quiet and not self.pending and not self.site.devnet.get("/devnet/status")["pool"]):
                 return
-            stuck_for = 0 if has_changed else stuck_for
-            awaits_proofs = self.pending and all(self.pending.values()) and not has_changed
+            awaits_proofs = is_quiet and self.pending and all(self.pending.values())
             step = PROVING_PERIOD if awaits_proofs else max(stuck_for, 8 if self.pending else 1)
             self.advance(step)
             stuck_for += step

@@ -108,8 +108,8 @@ class YearsRun(OwnerRun):
         """Some months on, or near the next end of a copy."""
         now = self.time.now
         dates = [end + days * DAY for end in self.ends()[:1] for days in (-24, -10, -10, -1, 3, 60)]
-        dates = [date for date in dates if now + DAY < date < now + 300 * DAY]
-        date = self.random.choice(dates) if dates and self.random.random() < 0.8 else now + self.random.randint(2, 250) * DAY
+        dates = [date for date in dates if now + DAY < date < now + 350 * DAY]
+        date = self.random.choice(dates) if dates and self.random.random() < 0.8 else now + self.random.randint(2, 330) * DAY
         self.note(f"until day {date // DAY}")
         return date
 
@@ -117,7 +117,7 @@ class YearsRun(OwnerRun):
         """The node sees the days on which a renewal or an alert is due, or a copy ends. The chain skips the others."""
         while self.time.now < date:
             due = [end - before for end in self.ends() for before in (RENEWAL - HOUR, NOTICE, -HOUR)]
-            stop = min(date, self.time.now + 120 * DAY, *(day for day in due if day > self.time.now))
+            stop = min(date, self.time.now + 200 * DAY, *(day for day in due if day > self.time.now))
             self.expire_versions(stop)
             self.time.advance(stop - self.time.now)
             self.time.rest()
