@@ -43,7 +43,7 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("weir::wire");
 
-const protocol :UInt32 = 8;
+const protocol :UInt32 = 9;
 # What About.protocol says for this file.
 
 const fromNow :UInt64 = 0xffffffffffffffff;
@@ -196,6 +196,8 @@ struct Explanation {
   nextAt @3 :Int64;               # epoch at the latest; -1: not known
   rejections @4 :List(Rejection);
   verdict @5 :Text;               # as in Content
+  asOf @6 :Int64;
+  keptUntil @7 :Int64;
 }
 
 # ------------------------------------------------------------------- watching
@@ -400,9 +402,10 @@ interface InstanceStoring {
 
   push @0 (cid :Text, config :CidConfig, override :Bool, noExec :Bool, importDeals :List(UInt64)) -> (job :Text);
   # Enqueue: the config and its job are committed when this answers. Without a
-  # config: the instance's default. A config is taken whole: begin with that of
-  # getDefaultConfig to change a part of it. `override` when the CID has another
-  # config already; `noExec` only stores the wish ("" is the job then). An older
+  # config: the instance's default. A config is taken whole, except as
+  # ColdConfig.reset says: begin with that of getDefaultConfig to change a part
+  # of it. `override` when the CID has another config already;
+  # `noExec` only stores the wish ("" is the job then). An older
   # job of the CID that waits becomes cancelled. `importDeals`: numbers of active
   # deals on the chain that hold the CID, whoever made them; they are adopted
   # first. Errors: invalid-argument (a rule of the config; an imported deal of
@@ -631,6 +634,11 @@ struct ColdConfig {
   sealTimeout @17 :Int64;             # the same from there until its sector has started
   encryption @18 :Encryption;         # of the pieces that are packed from now on
   storage @19 :Storage;               # of the copies that are made from now on
+  reset @20 :List(Text);
+  # In a request, a field from `storage` on that has its default keeps the value
+  # that is in force, because an older client cannot set it. To set such a field
+  # to its default, name it here. `encryption` is kept likewise for a client
+  # whose schema ends before `storage`.
 }
 
 struct CidConfig {
@@ -971,6 +979,8 @@ struct Content {
   encryption @26 :Encryption; # on: it goes into encrypted pieces
   storage @27 :Storage;
   ipfsIndexing @28 :Bool;
+  asOf @29 :Int64; # time of the newest head that the node has seen; 0: unknown
+  keptUntil @30 :Int64; # when providers would no longer have it if the node did nothing more; 0: none has it
 }
 
 enum BucketState {

@@ -26,6 +26,19 @@ struct administered : test::client_library {
   std::string id, token;
 };
 
+TEST_F(administered, a_config_keeps_the_kind_of_storage_unless_it_names_one) {
+  auto s = tenant();
+  auto own = s->instance();
+  const auto kind_after = [&own](std::optional<storage_choice> kind) {
+    client::cid_config config;
+    config.cold.storage = kind;
+    return own.set_default_config(config).value_or({}).cold.storage;
+  };
+  EXPECT_TRUE(kind_after(storage_choice::market) == storage_choice::market);
+  EXPECT_TRUE(kind_after(std::nullopt) == storage_choice::market);
+  EXPECT_TRUE(kind_after(storage_choice::inherit) == storage_choice::inherit);
+}
+
 TEST_F(administered, webhooks_are_made_changed_and_removed) {
   auto s = tenant();
   auto own = s->instance();

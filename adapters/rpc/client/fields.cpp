@@ -41,6 +41,8 @@ cold_config read_cold(wire::ColdConfig::Reader from) {
   to.seal_timeout = from.getSealTimeout();
   if (from.getEncryption() != wire::Encryption::INHERIT)
     to.encrypt = from.getEncryption() == wire::Encryption::ON;
+  if (from.getStorage() <= wire::Storage::WARM) // a kind of a later release is kept by leaving it out
+    to.storage = static_cast<storage_choice>(from.getStorage());
   return to;
 }
 
@@ -73,6 +75,9 @@ void fill_cold(wire::ColdConfig::Builder to, const cold_config& from) {
   to.setSealTimeout(from.seal_timeout);
   if (from.encrypt)
     to.setEncryption(*from.encrypt ? wire::Encryption::ON : wire::Encryption::OFF);
+  to.setStorage(static_cast<wire::Storage>(from.storage.value_or(storage_choice::inherit)));
+  if (from.storage == storage_choice::inherit)
+    to.initReset(1).set(0, "storage");
 }
 
 } // namespace

@@ -12,6 +12,7 @@
 // Amounts are attoFIL in decimal text, addresses text, times Unix ms, durations epochs.
 // The meaning of each member and the errors of each call: messages/rpc/weir.capnp.
 #include "adapters/rpc/client/client.hpp"
+#include "messages/types/storage_kind.hpp"
 
 #include <optional>
 
@@ -35,6 +36,8 @@ struct cold_config {
   bool verified_deal = false, share_piece = false;
   std::int64_t deal_timeout = 0, accept_timeout = 0, publish_timeout = 0, seal_timeout = 0;
   std::optional<bool> encrypt{}; ///< empty: as the node is set
+  /// `inherit` is the node's setting. Empty keeps the value that is in force.
+  std::optional<storage_choice> storage{};
 };
 struct cid_config {
   hot_config hot;

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "messages/rpc/weir.capnp.h"
+#include "node/operations/schema/patch.hpp"
+
 namespace weir::rpc {
 
 namespace {
@@ -37,6 +40,34 @@ bool is_absent(capnp::DynamicStruct::Reader from, capnp::StructSchema::Field wir
   return f.of->is == type_kind::patch && !f.is_required && !from.has(wire);
 }
 
+/// How many members of a struct of settings every sender of this message knows. Settings are sent whole, and the wire
+/// does not tell a member that the sender lacks from one that has its default.
+std::size_t known_member_count(capnp::DynamicStruct::Reader from) {
+  // `encryption` fills a gap in the first release's 64 bytes, so only a larger struct proves that it is known. No size
+  // proves that for `storage`: a released C++ client has it in its schema, and never sets it.
+  constexpr std::size_t first_cold_config_bytes = 64;
+  const auto id = from.getSchema().getProto().getId();
+  if (id == capnp::typeId<wire::ColdConfig>())
+    return from.as<capnp::AnyStruct>().getDataSection().size() > first_cold_config_bytes ? 19 : 18;
+  if (id == capnp::typeId<wire::HotConfig>())
+    return 4;
+  if (id == capnp::typeId<wire::CidConfig>() || id == capnp::typeId<wire::Quota>())
+    return 3;
+  return from.getSchema().getFields().size();
+}
+
+/// The member of a struct of settings that names the later members whose default the sender means.
+constexpr const char* reset_member = "reset";
+
+bool is_named_in_reset(capnp::DynamicStruct::Reader from, capnp::StructSchema::Field member) {
+  KJ_IF_MAYBE (names, from.getSchema().findFieldByName(reset_member)) {
+    for (const auto name : from.get(*names).as<capnp::DynamicList>())
+      if (name.as<capnp::Text>() == member.getProto().getName())
+        return true;
+  }
+  return false;
+}
+
 status check_filter_size(const schema::field& f, capnp::DynamicList::Reader list) {
   WEIR_CHECK(schema::check_count(f, list.size()));
   if (f.max_items == schema::field{}.max_items || !list.getSchema().getElementType().isText())
@@ -68,7 +99,7 @@ struct_mapping::struct_mapping(capnp::StructSchema schema, const schema::type& o
       m.nested = std::make_shared<const struct_mapping>(item.asStruct(), innermost(*m.field->of), names);
     if (m.field != nullptr || m.nested)
       members_.push_back(std::move(m));
-    else if (!m.wire_type.isInterface())
+    else if (!m.wire_type.isInterface() && name != reset_member)
       unmapped_.push_back(schema.getShortDisplayName().cStr() + ("." + name));
   }
 }
@@ -157,6 +188,8 @@ status struct_mapping::read_value(capnp::DynamicValue::Reader from, const member
       WEIR_CHECK(read_value(item, m, *of.item, of.append(into)));
     return {};
   default:
+    if (of.is == type_kind::patch)
+      static_cast<schema::patch_members*>(into)->members = m.nested->unknown_members(from.as<capnp::DynamicStruct>());
     const auto read = m.nested->read_fields(from.as<capnp::DynamicStruct>(),
                                             of.is == type_kind::patch ? of.append(into) : into, nullptr);
     // Settings have one error code, whatever their type.
@@ -178,6 +211,25 @@ status struct_mapping::read_fields(capnp::DynamicStruct::Reader from, void* obje
     }
   }
   return {};
+}
+
+json::value struct_mapping::unknown_members(capnp::DynamicStruct::Reader from) const {
+  json::value found;
+  const auto known = known_member_count(from);
+  for (const auto& m : members_) {
+    if (m.field == nullptr)
+      continue;
+    if (m.wire.getIndex() >= known && !from.has(m.wire, capnp::HasMode::NON_DEFAULT)
+        && !is_named_in_reset(from, m.wire)) {
+      found.members.emplace_back(m.field->name, json::value{});
+    } else if (m.wire_type.isStruct()) {
+      if (auto inner = m.nested->unknown_members(from.get(m.wire).as<capnp::DynamicStruct>()); !inner.is_null())
+        found.members.emplace_back(m.field->name, std::move(inner));
+    }
+  }
+  if (!found.members.empty())
+    found.type = json::value::kind::object;
+  return found;
 }
 
 status struct_mapping::read(capnp::DynamicStruct::Reader from, schema::request_input& into) const {

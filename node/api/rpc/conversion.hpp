@@ -3,6 +3,7 @@
 // A struct member without such a field maps to the whole object, so `(page :Page)` and `(content :Content)` need no
 // wrappers on our side. In a request, an empty text and a zero in an optional field mean that it is absent.
 #include "actors/support/schema/records.hpp"
+#include "adapters/json/value.hpp"
 #include "node/operations/schema/input.hpp"
 
 #include <capnp/dynamic.h>
@@ -40,6 +41,8 @@ private:
                           const void* value);
   static status read_value(capnp::DynamicValue::Reader from, const member& m, const schema::type& of, void* into);
   status read_fields(capnp::DynamicStruct::Reader from, void* object, schema::request_input* request) const;
+  /// The members that the sender may not know, as `schema::patch` names them. Null if there are none.
+  json::value unknown_members(capnp::DynamicStruct::Reader from) const;
 
   std::vector<member> members_;
   std::vector<std::string> unmapped_;

@@ -45,7 +45,7 @@ result<page<cid_with_deals>> list(const context& c, const list_request& q) {
     if (ffs::is_disowned(e) || (!q.prefix.empty() && !e.cid.text().starts_with(q.prefix)))
       return {};
     WEIR_TRY(auto deals, q.brief ? std::vector<deal_brief>{} : lookup.of_content(e.cold.content));
-    WEIR_TRY(auto safety, assess(*r, e));
+    WEIR_TRY(auto safety, assess(*r, e, evidence_for(c, q.at)));
     found.items.push_back({std::move(e), std::move(deals), std::move(safety)});
     return {};
   };
@@ -74,7 +74,7 @@ result<cid_with_proposals> get(const context& c, const cid_request& q) {
   WEIR_TRY(const auto deals, deal_lookup{*r}.of_content(entry.cold.content));
   WEIR_TRY(auto selected, r->find<content_selection>(entry.cold.content));
   WEIR_TRY(const auto cold, r->find<content>(entry.cold.content));
-  WEIR_TRY(auto safety, assess(*r, entry));
+  WEIR_TRY(auto safety, assess(*r, entry, evidence_for(c)));
   return cid_with_proposals{std::move(entry),
                             {deals.begin(), deals.end()},
                             selected ? std::move(selected->value.made) : std::vector<selection>{},
@@ -103,14 +103,33 @@ struct push_request : cid_request {
   }
 };
 
+/// The source of the fields that a Cap'n Proto client does not know. A CID in cold storage keeps its own values. Any
+/// other gets the instance's, unless its config has a choice of its own.
+result<ffs::cid_config> config_in_force(const records::reader& state, const ffs::instance& of, const weir::cid& id) {
+  WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({of.id, id}));
+  if (!entry)
+    return of.defaults;
+  const auto& own = entry->value.config;
+  if (own.cold.enabled && !entry->value.cold.content.value.empty())
+    return own;
+  auto config = of.defaults;
+  config.cold.encryption = first_choice(own.cold.encryption, config.cold.encryption);
+  config.cold.storage = first_choice(own.cold.storage, config.cold.storage);
+  return config;
+}
+
 task<job_reference> push(const context& c, const push_request& q) {
   ffs::push_config request{c.instance, q.cid, q.config.whole, q.overrides, q.no_exec, q.imports};
-  if (!q.config.members.is_null()) {
-    WEIR_TRY(const auto instance, ffs::find(*c.newest(), c.instance));
-    WEIR_TRY(request.config, patched_config(instance.defaults, q.config));
-  }
   if (q.cid.codec() == codec::dag_pb) { // only these CIDs have a second version
     WEIR_TRY(request.cid, ffs::known_as(*c.newest(), c.instance, q.cid));
+  }
+  if (!q.config.members.is_null()) {
+    const auto state = c.newest();
+    WEIR_TRY(auto instance, ffs::find(*state, c.instance));
+    if (q.config.whole) {
+      WEIR_TRY(instance.defaults, config_in_force(*state, instance, request.cid));
+    }
+    WEIR_TRY(request.config, patched_config(instance.defaults, q.config));
   }
   return c.node->instances->ask(c, std::move(request)).map(job_reference_of);
 }

@@ -11,7 +11,7 @@
 namespace weir::api {
 
 result<ffs::cid_config> patched_config(const ffs::cid_config& base, config_patch change) {
-  if (!change.members.is_null()) {
+  if (!change.whole && !change.members.is_null()) {
     WEIR_TRY(change.members, json::from_powergate_shape(change.members));
   }
   return schema::patched(base, change);

@@ -66,7 +66,7 @@ void read_binary(records::wire_reader& in, const type& of, void* value, omitted_
 
 std::string_view find_json_member(const json::value& object, omitted_fields names) {
   for (const auto& [name, value] : object.members) {
-    const auto found = std::ranges::find(names, name);
+    const auto found = value.is_null() ? names.end() : std::ranges::find(names, name);
     if (const auto used = found != names.end() ? *found : find_json_member(value, names); !used.empty())
       return used;
   }

@@ -144,6 +144,23 @@ status read_members(const type& of, void* object, const json::value& from, std::
   return {};
 }
 
+status copy_members(const type& of, void* to, const void* from, const json::value& names) {
+  for (const auto& [name, inner] : names.members) {
+    const auto* f = of.find(name);
+    if (f == nullptr) // the request was forwarded by a member that runs a later release
+      continue;
+    if (inner.is_object()) {
+      WEIR_CHECK(copy_members(*f->of, f->member(to), f->member(from), inner));
+      continue;
+    }
+    json::writer w;
+    write_json(w, *f->of, f->member(from));
+    WEIR_TRY(const auto value, json::parse(w.take()));
+    WEIR_CHECK(read_json(*f, to, value));
+  }
+  return {};
+}
+
 WEIR_DEFINE_SCHEMA_TYPE(json::value, type{})
 
 } // namespace weir::schema

@@ -22,11 +22,17 @@ status read_json(const field& f, void* object, const json::value& from, std::str
 /// Sets the members that `from` names and refuses those that the type does not have.
 status read_members(const type& of, void* object, const json::value& from, std::string_view parent = {});
 
+/// Copies the fields for which `names` has a null, at any depth.
+status copy_members(const type& of, void* to, const void* from, const json::value& names);
+
 /// Returns `base` with the patch applied.
 template <class T>
 result<T> patched(T base, const patch<T>& change) {
-  if (change.whole)
-    return *change.whole;
+  if (change.whole) {
+    T changed = *change.whole;
+    WEIR_CHECK(copy_members(type_of<T>(), &changed, &base, change.members));
+    return changed;
+  }
   WEIR_CHECK(read_members(type_of<T>(), &base, change.members));
   return base;
 }

@@ -12,7 +12,8 @@ struct patch_members {
   json::value members;
 };
 
-/// A change to a T. JSON names only the members that change, whereas Cap'n Proto sends the whole value.
+/// A change to a T. JSON names only the members that change, whereas Cap'n Proto sends the whole value. With `whole`,
+/// `members` has a null for each field that the client does not know, and that keeps its value.
 template <class T>
 struct patch : patch_members {
   std::optional<T> whole;
