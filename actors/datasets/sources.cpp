@@ -2,6 +2,7 @@
 
 #include "messages/types/text.hpp"
 #include "storage/datasets/remote_source.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -43,6 +44,7 @@ result<std::string> allowed_source(const dataset_backends& backends, const std::
       is_in_folder(source, data) || is_in_folder(data, source))
     return fail(errc::invalid_argument, "The source must neither contain the node's data folder nor be inside it.",
                 given);
+  WEIR_CHECK(check_outside_data_folders(source));
   return source.string();
 }
 

@@ -4,6 +4,7 @@
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "storage/hash/md5.hpp"
+#include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
 
 #include <caf/send.hpp>
@@ -18,6 +19,7 @@ namespace {
 
 /// A file is unchanged if its size and this header are. Whole seconds would miss a quick second write.
 constexpr std::string_view modified_header = "x-amz-meta-mtime";
+constexpr std::uint64_t max_noted_folders = 10;
 
 std::string modification_time(const struct stat& s) {
   return std::to_string(s.st_mtim.tv_sec) + "." + std::to_string(1'000'000'000 + s.st_mtim.tv_nsec).substr(1);
@@ -28,6 +30,7 @@ public:
   folder_import(job_run& run, collection_id into) : run_{run}, into_{std::move(into)} {}
 
   status start() {
+    WEIR_CHECK(check_outside_data_folders(run_.job.settings.source));
     at_ = {run_.job.settings.source, std::filesystem::directory_options::skip_permission_denied, walk_error_};
     return next_file();
   }
@@ -36,8 +39,12 @@ private:
   status next_file() {
     while (!walk_error_ && at_ != end(at_) && !run_.is_stopping()) {
       path_ = at_->path();
-      if (std::error_code ignored; at_->is_directory(ignored) && equivalent(path_, run_.services.data, ignored))
-        at_.disable_recursion_pending(); // storing it would change it again
+      if (std::error_code ignored;
+          !at_->is_symlink(ignored) && at_->is_directory(ignored) && is_data_folder(path_.string())) {
+        at_.disable_recursion_pending();
+        if (++data_folders_ <= max_noted_folders)
+          left_out_ += " " + data_folder_note(path_.string());
+      }
       at_.increment(walk_error_);
       const auto opened = open_if_changed();
       if (opened.value_or(false))
@@ -47,7 +54,7 @@ private:
     }
     if (walk_error_)
       return os_error(walk_error_.value(), "Cannot read the folder", run_.job.settings.source);
-    auto summary = "Stored " + std::to_string(stored_) + " files.";
+    auto summary = "Stored " + std::to_string(stored_) + " files." + left_out_;
     if (unfinished_ > 0)
       summary += " " + std::to_string(unfinished_) + " are still being written, such as " + last_unfinished_ + ".";
     if (skipped_ > 0)
@@ -153,8 +160,8 @@ private:
   collection_id into_;
   std::filesystem::recursive_directory_iterator at_;
   std::error_code walk_error_;
-  std::uint64_t stored_ = 0, skipped_ = 0, unfinished_ = 0;
-  std::string problem_, last_unfinished_;
+  std::uint64_t stored_ = 0, skipped_ = 0, unfinished_ = 0, data_folders_ = 0;
+  std::string problem_, last_unfinished_, left_out_;
 
   // The current file.
   std::filesystem::path path_;

@@ -1,6 +1,7 @@
 #include "actors/queue/folder_watcher.hpp"
 
 #include "messages/support/log.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <array>
 #include <csignal>
@@ -42,8 +43,8 @@ std::chrono::milliseconds time_to_settle(const std::filesystem::path& file) {
   return left.count() <= 0 || is_closed_by_writers(file) ? milliseconds{} : left;
 }
 
-folder_watcher::folder_watcher(std::filesystem::path root, std::filesystem::path ignored, std::function<void()> changed)
-    : root_{std::move(root)}, ignored_{std::move(ignored)}, changed_{std::move(changed)},
+folder_watcher::folder_watcher(std::filesystem::path root, std::function<void()> changed)
+    : root_{std::move(root)}, changed_{std::move(changed)},
       notifications_{::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)}, stop_{::eventfd(0, EFD_CLOEXEC)} {
   if (notifications_ && stop_)
     thread_ = std::thread{[this] { run(); }};
@@ -87,15 +88,17 @@ std::optional<folder_watcher::clock::time_point> folder_watcher::watch_tree() {
     else if (errno == ENOSPC)
       complete = false;
   };
-  watch_folder(root_);
   std::optional<clock::time_point> settled;
-  std::filesystem::recursive_directory_iterator at{root_, std::filesystem::directory_options::skip_permission_denied,
-                                                   failure};
+  std::filesystem::recursive_directory_iterator at;
+  if (check_outside_data_folders(root_)) { // else the record of each refused run would start the next one
+    watch_folder(root_);
+    at = {root_, std::filesystem::directory_options::skip_permission_denied, failure};
+  }
   for (; !failure && at != end(at); at.increment(failure)) {
     if (at->is_symlink(ignored) || !at->is_directory(ignored)) {
       if (const auto left = time_to_settle(at->path()); left.count() > 0)
         settled = std::min(settled.value_or(clock::time_point::max()), clock::now() + left);
-    } else if (equivalent(at->path(), ignored_, ignored)) {
+    } else if (is_data_folder(at->path().string())) {
       at.disable_recursion_pending();
     } else {
       watch_folder(at->path());

@@ -22,8 +22,8 @@ class folder_watcher {
 public:
   /// Calls `changed` on its thread: once when it watches the whole tree, whenever changes have been followed by half a
   /// second of quiet or have gone on for a minute, and when a file that stays open has settled. The folder may be
-  /// missing or be replaced. Nothing below `ignored` is watched.
-  folder_watcher(std::filesystem::path root, std::filesystem::path ignored, std::function<void()> changed);
+  /// missing or be replaced. The data folder of a node is not watched.
+  folder_watcher(std::filesystem::path root, std::function<void()> changed);
   folder_watcher(const folder_watcher&) = delete;
   folder_watcher& operator=(const folder_watcher&) = delete;
   ~folder_watcher();
@@ -43,7 +43,7 @@ private:
   bool wait_for_change(std::optional<clock::time_point> settled) const;
   void run();
 
-  std::filesystem::path root_, ignored_;
+  std::filesystem::path root_;
   std::function<void()> changed_;
   file_descriptor notifications_, stop_;
   std::set<int> folders_;                          ///< the watches of the tree

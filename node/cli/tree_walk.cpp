@@ -2,6 +2,7 @@
 
 #include "adapters/json/writer.hpp"
 #include "node/cli/context.hpp"
+#include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/steady_file.hpp"
 
@@ -42,6 +43,7 @@ struct visitors {
   const file_visitor& visit;
   const flaw_visitor& flaw;
   const entry_filter& skip;
+  const data_folder_visitor& data_folder;
 };
 
 result<std::vector<std::string>> names_in(const std::string& folder, const std::string& inside, const visitors& who) {
@@ -55,7 +57,15 @@ result<std::vector<std::string>> names_in(const std::string& folder, const std::
     const bool is_folder = entry->d_type == DT_UNKNOWN && ::lstat((folder + "/" + name).c_str(), &about) == 0
                                ? S_ISDIR(about.st_mode)
                                : entry->d_type == DT_DIR;
-    if (name == "." || name == ".." || (who.skip && who.skip(inside.empty() ? name : inside + "/" + name, is_folder)))
+    if (name == "." || name == "..")
+      continue;
+    const auto path = inside.empty() ? name : inside + "/" + name;
+    if (is_folder && is_data_folder(name, ::dirfd(open.get()))) {
+      if (who.data_folder)
+        who.data_folder(path);
+      continue;
+    }
+    if (who.skip && who.skip(path, is_folder))
       continue;
     if (is_utf8(name))
       names.push_back(std::move(name));
@@ -129,9 +139,10 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
 
 } // namespace
 
-status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw,
-                 const entry_filter& skip) {
-  return visit_one(path, "", 0, {visit, flaw, skip});
+status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw, const entry_filter& skip,
+                 const data_folder_visitor& data_folder) {
+  WEIR_CHECK(check_outside_data_folders(path));
+  return visit_one(path, "", 0, {visit, flaw, skip, data_folder});
 }
 
 std::string one_line(const std::string& name) {

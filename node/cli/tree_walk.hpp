@@ -28,11 +28,14 @@ using flaw_visitor = std::function<void(const error&)>;
 /// Receives the path of an entry inside the content, and whether it is a folder. Returns true to leave it out.
 using entry_filter = std::function<bool(const std::string&, bool)>;
 
-/// Depth first. errc::not_found, errc::io (unreadable), errc::invalid_path
-/// (a name that cannot be stored), errc::unsupported (a device, a socket).
-/// With `flaw` the walk goes on behind these, and what may not be read is one, too.
+/// Receives the path inside the content of a node's data folder, which is always left out.
+using data_folder_visitor = std::function<void(const std::string&)>;
+
+/// Depth first. errc::invalid_argument (`path` is in a data folder), errc::not_found, errc::io (unreadable),
+/// errc::invalid_path (a name that cannot be stored), errc::unsupported (a device, a socket). With `flaw` the walk goes
+/// on behind these, and what may not be read is one, too.
 status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw = {},
-                 const entry_filter& skip = {});
+                 const entry_filter& skip = {}, const data_folder_visitor& data_folder = {});
 
 /// A file may have control characters in its name, the name of a content is
 /// for people: "new\nline" with a backslash.

@@ -109,7 +109,7 @@ status scanner::find_pending(skip_report& skipped, const interruption& check) {
   while (pending_.empty()) {
     WEIR_CHECK(check());
     auto found = walk_ ? walk_->next() : remote_walk_->next(check);
-    if (!found && options_.skip_unreadable && is_skippable(found.error())) {
+    if (!found && (options_.skip_unreadable || (walk_ && walk_->is_at_data_folder())) && is_skippable(found.error())) {
       skipped.add(walk_ ? walk_->path() : remote_walk_->path(), found.error());
       continue;
     }

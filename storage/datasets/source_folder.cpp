@@ -1,6 +1,7 @@
 #include "storage/datasets/source_folder.hpp"
 
 #include "storage/ipld/utf8.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -123,6 +124,9 @@ result<list_entry> folder_walk::examine(int folder, const char* name) {
   list_entry entry{.path = path_};
   entry.mode = preserved_.mode && !S_ISLNK(info.st_mode) ? info.st_mode : 0;
   if (S_ISDIR(info.st_mode)) {
+    at_data_folder_ = is_data_folder(name, folder);
+    if (at_data_folder_)
+      return fail(errc::unsupported, "The path is the data folder of a node, which is never stored.", full_path());
     entry.kind = entry_kind::folder;
     entry.mtime = preserved_.mtime ? nanoseconds_of(info.st_mtim) : 0;
     WEIR_CHECK(enter(folder, name));
@@ -147,6 +151,7 @@ result<list_entry> folder_walk::examine(int folder, const char* name) {
 }
 
 result<std::optional<list_entry>> folder_walk::next() {
+  at_data_folder_ = false;
   while (!levels_.empty()) {
     auto& here = levels_.back();
     if (here.next == here.starts.size()) {

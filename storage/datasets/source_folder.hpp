@@ -33,6 +33,8 @@ public:
   result<std::optional<list_entry>> next();
   /// Of the entry that was returned or failed last.
   const std::string& path() const { return path_; }
+  /// Whether that entry failed because it is the data folder of a node, which every scan leaves out.
+  bool is_at_data_folder() const { return at_data_folder_; }
 
 private:
   struct level {
@@ -50,6 +52,7 @@ private:
   std::string root_, from_, path_;
   std::vector<level> levels_;
   preserved_attributes preserved_;
+  bool at_data_folder_ = false;
 };
 
 /// Opens the files of a plan.

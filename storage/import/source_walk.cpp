@@ -1,6 +1,7 @@
 #include "storage/import/source_walk.hpp"
 
 #include "storage/import/named_source.hpp"
+#include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ void each_listed(int above, const char* name, std::size_t depth_left, bool hidde
     const bool is_hidden = hidden || entry->d_name[0] == '.';
     if (kind_of(here, *entry) != source_walk::kind::folder)
       visit(here, entry->d_name, is_hidden);
-    else if (depth_left > 0)
+    else if (depth_left > 0 && !is_data_folder(entry->d_name, here))
       each_listed(here, entry->d_name, depth_left - 1, is_hidden, visit);
   }
 }
@@ -82,7 +83,7 @@ result<bool> source_walk::enter() {
   struct stat info;
   if (!list || ::fstat(::dirfd(list.get()), &info) < 0)
     return os_error(errno, "The folder could not be listed", path_);
-  if (depth() > 0 && options_->not_this == std::pair{info.st_dev, info.st_ino})
+  if (depth() > 0 && (options_->not_this == std::pair{info.st_dev, info.st_ino} || is_data_folder(path_)))
     return false;
   listing names;
   for (errno = 0; const auto* entry = ::readdir(list.get()); errno = 0)

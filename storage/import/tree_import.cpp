@@ -3,6 +3,7 @@
 #include "storage/import/file_intake.hpp"
 #include "storage/import/file_prefetcher.hpp"
 #include "storage/import/named_source.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <cerrno>
 #include <climits>
@@ -102,8 +103,11 @@ private:
 
   status add_folder(const struct stat& info) {
     WEIR_TRY(bool entered, walk_.enter());
-    if (!entered)
+    if (!entered) {
+      if (options_.on_data_folder && is_data_folder(walk_.path()))
+        options_.on_data_folder(walk_.path());
       return {};
+    }
     here_.close();
     WEIR_CHECK(tree_.add_directory(inside(), attributes_of(info, options_)));
     WEIR_CHECK(add_all_here());

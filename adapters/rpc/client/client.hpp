@@ -98,7 +98,7 @@ public:
 
   result<client::about> about();
   result<content> find(const std::string& id);
-  /// Durable in the node when it returns; a folder with all that is in it.
+  /// Durable in the node when it returns; a folder with all that is in it, except the data folder of a node.
   result<content> store_file(const std::filesystem::path& file, const upload_wish& wish = {});
   /// One file from `read`, which fills at most what it is given; 0 is the end.
   result<content> store(const std::function<result<std::size_t>(std::span<std::uint8_t>)>& read,

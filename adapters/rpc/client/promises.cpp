@@ -1,6 +1,7 @@
 #include "adapters/rpc/client/promises.hpp"
 
 #include "adapters/rpc/errors.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <cstdio>
 #include <fstream>
@@ -66,12 +67,17 @@ byte_source source_of(const std::filesystem::path& file) {
 /// What one upload consists of: paths in the content, and where their bytes are.
 std::vector<std::pair<std::string, std::filesystem::path>> files_of(const std::filesystem::path& file) {
   std::vector<std::pair<std::string, std::filesystem::path>> out;
+  if (const auto allowed = check_outside_data_folders(file); !allowed)
+    kj::throwFatalException(rpc::to_exception(allowed.error()));
   if (!std::filesystem::is_directory(file)) {
     out.emplace_back("", file);
     return out;
   }
-  for (const auto& entry : std::filesystem::recursive_directory_iterator{file})
-    out.emplace_back(entry.path().lexically_relative(file).generic_string(), entry.path());
+  for (std::filesystem::recursive_directory_iterator at{file}; at != end(at); ++at)
+    if (!at->is_symlink() && at->is_directory() && is_data_folder(at->path().string()))
+      at.disable_recursion_pending();
+    else
+      out.emplace_back(at->path().lexically_relative(file).generic_string(), at->path());
   return out;
 }
 

@@ -1,7 +1,10 @@
 #include "node/cli/commands/path_filter.hpp"
 
 #include "node/cli/commands/shared.hpp"
+#include "storage/support/data_folder_guard.hpp"
 #include "storage/support/text_file.hpp"
+
+#include <algorithm>
 
 namespace weir::cli {
 
@@ -64,7 +67,18 @@ bool path_filter::skip(const std::string& inside, bool is_folder) {
   return excluded;
 }
 
+void path_filter::add_data_folder(const std::string& inside) {
+  if (!skip(inside, true))
+    data_folders_.push_back(inside + "/");
+}
+
+bool path_filter::is_in_data_folder(std::string_view inside) const {
+  return std::ranges::any_of(data_folders_, [inside](const std::string& folder) { return inside.starts_with(folder); });
+}
+
 void path_filter::report(context& c) const {
+  for (const auto& folder : data_folders_)
+    c.note(data_folder_note(printable(folder)));
   if (excluded_.count > 0 && !c.given().has("quiet"))
     c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
   if (secret_.count > 0 && !c.given().has("encrypt"))

@@ -28,12 +28,17 @@ public:
 
   /// Returns true if the path is excluded.
   bool skip(const std::string& inside, bool is_folder);
+  /// Remembers a node's data folder that the walk has left out.
+  void add_data_folder(const std::string& inside);
+  /// Whether the path is in one of those that the rules do not exclude anyway.
+  bool is_in_data_folder(std::string_view inside) const;
   /// Notes what was excluded, and warns about the remaining paths that may hold secrets.
   void report(context& c) const;
 
 private:
   const ignore_rules& rules_;
   noted_paths excluded_, secret_;
+  std::vector<std::string> data_folders_;
 };
 
 } // namespace weir::cli

@@ -6,6 +6,7 @@
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/sync/sync_sender.hpp"
 #include "node/cli/trees/tree_reads.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -167,6 +168,7 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
 result<int> run(context& c) {
   if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored))
     return fail(errc::invalid_argument, "The first argument must be a folder.", printable(c.argument(0)));
+  WEIR_CHECK(check_outside_data_folders(c.argument(0))); // before the collection is created
   WEIR_TRY(const auto excluded, exclude_rules(c));
   WEIR_TRY(const auto target, prepare_target(c));
   WEIR_TRY(auto plan, make_plan(c, target, excluded));

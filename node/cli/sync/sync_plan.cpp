@@ -1,6 +1,7 @@
 #include "node/cli/sync/sync_plan.hpp"
 
 #include "node/cli/commands/path_filter.hpp"
+#include "node/cli/commands/shared.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "storage/hash/md5.hpp"
 
@@ -46,11 +47,12 @@ public:
       return status{};
     };
     WEIR_CHECK(walk_tree(
-        top, visit, [this](const error& e) { plan_.failures.push_back(e); }, skip));
+        top, visit, [this](const error& e) { plan_.failures.push_back(e); }, skip,
+        std::bind_front(&path_filter::add_data_folder, &filter)));
     for (const auto& path : folders)
       consider_parent({found_file::kind::empty_folder, std::string{top}.append("/").append(path), path, 0, {}});
     filter.report(c_);
-    list_extra_paths();
+    list_extra_paths(filter);
     if (c_.given().has("delete") && !c_.given().has("allow-empty") && plan_.failures.empty() && !plan_.is_source_empty)
       report_emptied_folders(folders);
     return std::move(plan_);
@@ -195,14 +197,24 @@ private:
     return displaces;
   }
 
-  void list_extra_paths() {
+  /// What the collection has at the path of a data folder is kept like an excluded path: the walk has not seen it gone.
+  void list_extra_paths(const path_filter& filter) {
+    noted_paths of_nodes;
     for (const auto& [path, file] : remote_) {
       auto inside = std::string_view{path}.substr(target_.folder.size());
+      if (filter.is_in_data_folder(inside)) {
+        of_nodes.add(path);
+        continue;
+      }
       const bool is_folder = inside.ends_with('/');
       inside.remove_suffix(is_folder ? 1 : 0);
       if (!file.is_matched && !inside.empty() && !excludes_path(excluded_, inside, is_folder))
         plan_.extra_paths.push_back(path);
     }
+    if (of_nodes.count > 0)
+      c_.note("warning: the collection has " + counted(of_nodes.count, "path") + " from a data folder, such as "
+              + printable(of_nodes.first.front())
+              + ". They may hold the node's keys, and --delete keeps them. Remove them with `weir rm`.");
   }
 
   /// A folder that has lost all its files looks like the mount point of a disk that is not mounted.

@@ -10,6 +10,7 @@
 #include "storage/import/named_source.hpp"
 #include "storage/import/piece_set.hpp"
 #include "storage/pieces/piece_cid.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <unistd.h>
 
@@ -113,6 +114,9 @@ result<int> create(context& c) {
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool pieces = g.has("piece-size") || out.back() == '/' || fs::is_directory(out, hidden);
   options.on_passed_over = [&c](const std::string& path) { c.note(path + " is the output and is left out."); };
+  options.on_data_folder = [&c](const std::string& path) { c.note(data_folder_note(path)); };
+  if (c.argument(0) != "-")
+    WEIR_CHECK(check_outside_data_folders(c.argument(0)));
   say_left_out(c, c.argument(0), options);
   progress bar{c.err(), error_is_terminal() && !c.json()};
   return c.done(pieces ? into_pieces(c, std::move(options), bar) : into_file(c, std::move(options), bar));

@@ -2,6 +2,7 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/tools/import_options.hpp"
 #include "node/cli/tools/tools.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <unistd.h>
 
@@ -14,7 +15,8 @@ class no_blocks : public block_sink {
 };
 
 result<int> cid_of_paths(context& c) {
-  WEIR_TRY(const auto options, import_options_of(c.given()));
+  WEIR_TRY(auto options, import_options_of(c.given()));
+  options.on_data_folder = [&c](const std::string& path) { c.note(data_folder_note(path)); };
   for (const auto& path : c.given().arguments) {
     no_blocks nowhere;
     say_left_out(c, path, options);

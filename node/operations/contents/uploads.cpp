@@ -6,6 +6,7 @@
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/contents/reference_paths.hpp"
 #include "storage/filecoin/provider_filter.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <filesystem>
 
@@ -125,6 +126,7 @@ struct reference_progress {
 /// Returns the file's whole path. It may block, because the folder can be on a network file system.
 result<std::string> check_reference(const std::string& root, const reference_request& q) {
   WEIR_TRY(std::string file, allowed_reference(root, q.file));
+  WEIR_CHECK(check_outside_data_folders(file));
   if (std::error_code ignored; q.size && *q.size != std::filesystem::file_size(file, ignored))
     return fail(errc::changed, "The node sees a file of another size at this path. Is it the same machine?", file);
   return file;
