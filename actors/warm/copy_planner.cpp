@@ -146,7 +146,7 @@ private:
             + (request_.own.value.empty() ? "OWNER" : owner.value) + "`.");
   }
 
-  /// A repair is always allowed, because it does not raise the rent for long.
+  /// A repair is always allowed. New copies leave room for the repairs of other pieces, so that those fit.
   status keep_to_budgets() {
     WEIR_TRY(const auto shares, budgets::piece_shares::load(state_, request_.what.cid, request_.own, false));
     auto owners = shares.divide(plan_.intents[0].warm.rent, 1);
@@ -160,6 +160,8 @@ private:
     if (limits.empty())
       return {};
     WEIR_TRY(auto used, rent_in_use(state_, facts_.prices.per_set_month, limits.size() > limits.count({})));
+    for (const auto& [owner, rent] : request_.kept_free)
+      used[owner] = used[owner] + rent;
     for (std::uint32_t i = 0; i < plan_.intents.size(); ++i) {
       const auto& copy = plan_.intents[i].warm;
       auto charges = shares.divide(copy.rent, request_.lasting + i + 1);

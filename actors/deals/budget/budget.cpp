@@ -26,12 +26,15 @@ result<token_amount> budget_spent(const records::reader& state, const deal_budge
   return sum;
 }
 
+std::string upkeep_text(const token_amount& upkeep) {
+  return upkeep.zero() ? "" : " Repairs and renewals go first and need " + upkeep.fil() + ".";
+}
+
 error budget_exceeded(const deal_budget& budget, const token_amount& spent, const token_amount& needed,
                       const token_amount& upkeep) {
   return fail(errc::over_budget,
               "The missing deals cost " + needed.fil() + ", and " + spent.fil() + " of the budget of "
-                  + budget_text(budget) + " is spent."
-                  + (upkeep.zero() ? "" : " Repairs and renewals go first and need " + upkeep.fil() + ".")
+                  + budget_text(budget) + " is spent." + upkeep_text(upkeep)
                   + " Raise --budget, or wait until earlier deals leave its period.",
               (spent + upkeep + needed).decimal(), budget.limit.decimal());
 }

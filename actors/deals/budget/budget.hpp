@@ -17,6 +17,9 @@ std::string budget_text(const deal_budget& budget);
 /// The price of the deals that count in the period that ends at `now`.
 result<token_amount> budget_spent(const records::reader& state, const deal_budget& budget, epoch now);
 
+/// A sentence, after a space, about what is kept free for repairs and renewals. Empty if that is nothing.
+std::string upkeep_text(const token_amount& upkeep);
+
 /// errc::over_budget for deals that cost `needed`, with what is spent and how to proceed. `upkeep` is kept free for
 /// repairs and renewals.
 error budget_exceeded(const deal_budget& budget, const token_amount& spent, const token_amount& needed,

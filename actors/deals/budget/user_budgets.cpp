@@ -71,13 +71,14 @@ result<token_amount> user_spent(const records::reader& state, const user_budget&
   return sum;
 }
 
-error user_budget_exceeded(const user_budget& budget, const token_amount& spent, const token_amount& needed) {
+error user_budget_exceeded(const user_budget& budget, const token_amount& spent, const token_amount& needed,
+                           const token_amount& upkeep) {
   return fail(errc::over_budget,
               "The missing deals cost " + needed.fil() + ", and " + spent.fil() + " of the user's budget of "
-                  + budget_text({budget.limit, budget.period})
-                  + " is spent. The operator can raise it with `weir user set " + budget.owner.value
+                  + budget_text({budget.limit, budget.period}) + " is spent." + upkeep_text(upkeep)
+                  + " The operator can raise it with `weir user set " + budget.owner.value
                   + " --budget`. Otherwise the deals wait until earlier ones leave its period.",
-              (spent + needed).decimal(), budget.limit.decimal());
+              (spent + upkeep + needed).decimal(), budget.limit.decimal());
 }
 
 } // namespace weir::budgets

@@ -15,7 +15,8 @@ status set_user_budget(const records::reader& state, const user_budget& wanted, 
 /// The user's charges in the period that ends at `now`.
 result<token_amount> user_spent(const records::reader& state, const user_budget& budget, epoch now);
 
-/// errc::over_budget for deals of which the user's share is `needed`.
-error user_budget_exceeded(const user_budget& budget, const token_amount& spent, const token_amount& needed);
+/// errc::over_budget for deals of which the user's share is `needed`. `upkeep` is kept free for repairs and renewals.
+error user_budget_exceeded(const user_budget& budget, const token_amount& spent, const token_amount& needed,
+                           const token_amount& upkeep = {});
 
 } // namespace weir::budgets

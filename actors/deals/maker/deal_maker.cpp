@@ -47,10 +47,10 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
 
 std::vector<event_kind> maker_state::kinds() {
   using enum event_kind;
-  return {piece_built,     piece_approved, content_wanted,   provider_seen,       provider_changed,
-          chain_back,      message_landed, wallet_created,   replication_changed, deal_activated,
-          metrics_updated, user_changed,   deal_published,   deal_rejected,       deal_failed,
-          deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed};
+  return {piece_built,     piece_approved, content_wanted,   provider_seen,        provider_changed,
+          chain_back,      message_landed, wallet_created,   replication_changed,  deal_activated,
+          metrics_updated, user_changed,   deal_published,   deal_rejected,        deal_failed,
+          deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed, deal_expired};
 }
 
 void maker_state::hear(const event& e) {

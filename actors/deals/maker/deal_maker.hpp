@@ -11,10 +11,11 @@
 // bytes are sent again only if it does not know them.
 #include "actors/checks/transfer_meter.hpp"
 #include "actors/deals/records/plan.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
-#include "actors/pieces/restorer.hpp"
 #include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/replication.hpp"
 

@@ -2,6 +2,7 @@
 #include "actors/deals/budget/budget.hpp"
 #include "actors/deals/budget/user_budgets.hpp"
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/holdings/quota.hpp"
 #include "messages/support/log.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
@@ -13,7 +14,10 @@ namespace weir {
 namespace {
 
 constexpr std::chrono::minutes split_timeout{24 * 60};
-constexpr epoch_delta upkeep_lifetime = 120;
+/// A spending quota never refills, so it keeps free only the renewals that are this near.
+constexpr epoch_delta quota_horizon = 90 * epochs_per_day;
+
+using budget_kind = budgets::budget_scope::kind;
 
 /// The name of the node's own sum among those of users.
 const owner_id node_account{};
@@ -39,6 +43,15 @@ token_amount price_of_intents(const maker_state::plan_in_hand& p) {
   return sum;
 }
 
+/// The first deals of a piece count as renewals if it takes over from a piece whose deals end.
+status count_continued_copies(const records::reader& state, maker_state::plan_in_hand& p) {
+  if (p.upkeep == 0) {
+    WEIR_TRY(const bool continues, budgets::continues_old_piece(state, p.key.piece));
+    p.upkeep = continues ? p.plan.wanted : 0;
+  }
+  return {};
+}
+
 } // namespace
 
 token_amount maker_state::reserved_for(const owner_id& account) const {
@@ -49,18 +62,15 @@ token_amount maker_state::reserved_for(const owner_id& account) const {
   return sum;
 }
 
-/// What new data must leave free. Copies that wait for something other than the node's budget hold nothing back.
-result<token_amount> maker_state::upkeep_reserve(const promise_key& except) {
-  const auto now = d.clock->now();
-  if (upkeep_read_at == no_epoch || now - upkeep_read_at >= upkeep_lifetime) {
-    WEIR_TRY(upkeep, budgets::expected_upkeep(*d.look(), policy, now));
-    upkeep_read_at = now;
-  }
-  token_amount sum;
-  for (const auto& [of, cost] : upkeep)
-    if (const promise_key key{of.first, of.second}; key != except && !stalled_upkeep.contains(key))
-      sum = sum + cost;
-  return sum;
+result<token_amount> maker_state::kept_free(const plan_in_hand& p, const budgets::budget_scope& scope) {
+  return upkeep.kept_free(*d.look(), policy, d.clock->now(), scope, p.key);
+}
+
+void maker_state::note_obstacle(const plan_in_hand& p, budgets::upkeep_reserve::obstacle why) {
+  if (budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present)) > 0)
+    upkeep.set_obstacle(p.key, why);
+  else
+    upkeep.clear_obstacle(p.key);
 }
 
 status maker_state::keep_to_node_budget(plan_in_hand& p) {
@@ -68,26 +78,29 @@ status maker_state::keep_to_node_budget(plan_in_hand& p) {
     return {};
   const auto state = d.look();
   const auto now = d.clock->now();
-  if (p.upkeep == 0) {
-    WEIR_TRY(const bool continues, budgets::continues_old_piece(*state, p.key.piece));
-    p.upkeep = continues ? p.plan.wanted : 0;
+  WEIR_CHECK(count_continued_copies(*state, p));
+  token_amount for_upkeep;
+  if (p.upkeep < p.intents.size()) {
+    WEIR_TRY(for_upkeep, kept_free(p, {budget_kind::window, {}, policy.budget.period}));
   }
-  WEIR_TRY(const auto kept_free, p.upkeep < p.intents.size() ? upkeep_reserve(p.key) : token_amount{});
   const auto pending = reserved_for(node_account);
-  WEIR_TRY(auto spent, totals.get(node_account.value, policy.budget.limit - pending - kept_free - price_of_intents(p),
+  WEIR_TRY(auto spent, totals.get(node_account.value, policy.budget.limit - pending - for_upkeep - price_of_intents(p),
                                   now, [&] { return budget_spent(*state, policy.budget, now); }));
   spent = spent + pending;
   for (std::size_t i = 0; i < p.intents.size(); ++i) {
     const auto price = funds_of(p.intents[i]);
-    const auto others = i < p.upkeep ? token_amount{} : kept_free;
+    const auto others = i < p.upkeep ? token_amount{} : for_upkeep;
     if (!price.zero() && spent + others + price > policy.budget.limit) {
-      p.over_budget = budget_exceeded(policy.budget, spent, keep_first_intents(p, i, "the node's"), others);
+      const auto needed = keep_first_intents(p, i, "the node's");
+      p.over_budget = budget_exceeded(policy.budget, spent, needed, others);
+      if (i < p.upkeep)
+        upkeep.set_refused(p.key, node_account, needed);
       break;
     }
     spent = spent + price;
   }
   if (p.upkeep > p.intents.size())
-    upkeep_read_at = no_epoch;
+    upkeep.invalidate();
   return {};
 }
 
@@ -102,24 +115,30 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
   WEIR_TRY(const auto shares,
            budgets::piece_shares::load(*state, p.key.piece, p.key.own, p.what.state == piece_state::built));
   const auto payers = shares.divide(price_of_intents(p), 1);
-  budgets::owner_amounts spent;
+  WEIR_CHECK(count_continued_copies(*state, p));
+  budgets::owner_amounts spent, for_upkeep;
   for (const auto& [owner, share] : payers) {
     const auto limit = limits.find(owner);
     if (limit == limits.end())
       continue;
+    if (p.upkeep < p.intents.size()) {
+      WEIR_TRY(for_upkeep[owner], kept_free(p, {budget_kind::window, owner.value, limit->second.period}));
+    }
     const auto pending = reserved_for(owner);
-    WEIR_TRY(const auto sum, totals.get(owner.value, limit->second.limit - pending - price_of_intents(p), now,
-                                        [&] { return budgets::user_spent(*state, limit->second, now); }));
+    WEIR_TRY(const auto sum,
+             totals.get(owner.value, limit->second.limit - pending - for_upkeep[owner] - price_of_intents(p), now,
+                        [&] { return budgets::user_spent(*state, limit->second, now); }));
     spent[owner] = sum + pending;
   }
-  const auto over_budget = [&](const budgets::owner_amounts& charges) {
-    budgets::owner_set found;
-    for (const auto& [owner, amount] : charges)
-      if (spent.contains(owner) && !amount.zero() && spent[owner] + amount > limits.at(owner).limit)
-        found.insert(owner);
-    return found;
-  };
   for (std::uint32_t i = 0; i < p.intents.size(); ++i) {
+    const auto others = [&](const owner_id& owner) { return i < p.upkeep ? token_amount{} : for_upkeep[owner]; };
+    const auto over_budget = [&](const budgets::owner_amounts& charges) {
+      budgets::owner_set found;
+      for (const auto& [owner, amount] : charges)
+        if (spent.contains(owner) && !amount.zero() && spent[owner] + others(owner) + amount > limits.at(owner).limit)
+          found.insert(owner);
+      return found;
+    };
     const auto& intent = p.intents[i];
     const auto copy = p.plan.lasting + i + 1;
     auto exhausted = over_budget(shares.divide(funds_of(intent), copy));
@@ -135,11 +154,15 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
         const auto& owner = *blocking.begin();
         // The problem of a piece is shown to every owner who has its data, also to one who adds it later.
         p.over_budget = !p.key.own.value.empty()
-                            ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed)
+                            ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed, others(owner))
                             : fail(errc::over_budget,
-                                   "The budget of a user who has data in this piece is spent. `weir user show me` "
-                                   "shows yours, and the operator can raise it with `weir user set NAME --budget`.");
-        stalled_upkeep.insert(p.key);
+                                   "The budget of a user who has data in this piece is spent, or is kept free for "
+                                   "repairs and renewals. `weir user show me` shows yours, and the operator can raise "
+                                   "it with `weir user set NAME --budget`.");
+        if (i < p.upkeep) {
+          upkeep.set_obstacle(p.key, budgets::upkeep_reserve::obstacle::own_limit);
+          upkeep.set_refused(p.key, owner, needed);
+        }
         break;
       }
     }
@@ -152,11 +175,37 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
   return budgets::owner_set{};
 }
 
+/// The quota of an FFS instance covers all deals of a plan, or none.
+status maker_state::keep_to_spending_quota(const plan_in_hand& p, const token_amount& funds) {
+  const auto state = d.look();
+  const auto check = [&](const token_amount& amount) {
+    transaction_builder unused;
+    return quotas::take_spend(*state, p.key.own, amount, unused);
+  };
+  WEIR_CHECK(check(funds));
+  if (p.upkeep > 0 || p.key.own.value.empty() || funds.zero())
+    return {};
+  WEIR_TRY(const auto c, state->find<content>(p.key.own));
+  const auto id = c ? ffs::instance_of(c->value.owner) : instance_id{};
+  if (id.value.empty())
+    return {};
+  WEIR_TRY(const auto tenant, state->find<ffs::instance>(id));
+  if (!tenant || tenant->value.limits.spend.zero())
+    return {};
+  WEIR_TRY(const auto for_upkeep, kept_free(p, {budget_kind::lifetime, c->value.owner.value, quota_horizon}));
+  if (for_upkeep.zero() || check(funds + for_upkeep))
+    return {};
+  return fail(errc::insufficient_funds,
+              "The missing deals cost " + funds.fil() + ", which the instance's spending quota of "
+                  + tenant->value.limits.spend.fil() + " does not cover." + upkeep_text(for_upkeep)
+                  + " The operator can raise it with `weir ffs limit`.");
+}
+
 /// Drops the intents that a budget does not cover, and reserves the price of the others.
 void maker_state::keep_to_budgets(const plan_ptr& p) {
   if (p->terms.warm) // its piece could not be split
     return plan_warm(p);
-  stalled_upkeep.erase(p->key);
+  upkeep.clear_obstacle(p->key);
   p->upkeep = budgets::upkeep_deals(p->plan, deals_for(p->key.own, p->present));
   if (auto kept = keep_to_node_budget(*p); !kept)
     return give_up(p->key, kept.error());
@@ -200,7 +249,7 @@ void maker_state::count_spending(const plan_in_hand& p) {
   if (p.replicated)
     totals.add(p.terms.round, token_amount{p.intents.size()});
   if (p.upkeep > 0)
-    upkeep_read_at = no_epoch;
+    upkeep.invalidate();
 }
 
 void maker_state::note_budget_event(const event& e) {
@@ -219,7 +268,7 @@ void maker_state::note_budget_event(const event& e) {
   }
   totals.mark_inexact();
   if (e.kind != event_kind::deal_rejected)
-    upkeep_read_at = no_epoch;
+    upkeep.invalidate();
 }
 
 } // namespace weir

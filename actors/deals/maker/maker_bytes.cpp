@@ -31,7 +31,7 @@ void maker_state::doubt_file(const deal& x) {
 
 void maker_state::nothing_wanted(plan_ptr p) {
   waiting.erase(p->key);
-  stalled_upkeep.erase(p->key);
+  upkeep.clear_obstacle(p->key);
   if (!p->key.own.value.empty() || !p->what.problem.any()) {
     planned(p->key);
     return;

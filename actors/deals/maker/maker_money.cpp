@@ -40,6 +40,8 @@ void maker_state::take_turn(plan_ptr p) {
 void maker_state::planned(const promise_key& key) {
   reserved.erase(key);
   payers.leave(key);
+  if (!restoring.contains(key.piece))
+    release_room(key);
   // A CAR that found no room after all ends the round, which the next event or tick starts again.
   if (const auto turn = woken.extract(key); turn && !awaiting_room[turn.mapped()].contains(key))
     wake_for_room(turn.mapped());

@@ -2,7 +2,6 @@
 #include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
-#include "actors/holdings/quota.hpp"
 #include "actors/providers/selection/select.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "messages/actors/wallets.hpp"
@@ -70,6 +69,7 @@ void maker_state::look(const promise_key& key) {
   if (!in_hand || !*in_hand) {
     waiting.erase(key);
     waiting_replicas.erase(key);
+    upkeep.clear_obstacle(key);
     in_hand ? planned(key) : give_up(key, in_hand.error());
     return;
   }
@@ -132,7 +132,7 @@ void maker_state::ask_selector(plan_ptr p) {
 
 void maker_state::use_selection(const plan_ptr& p) {
   if (p->answer.chosen.empty())
-    stalled_upkeep.insert(p->key);
+    note_obstacle(*p, budgets::upkeep_reserve::obstacle::providers);
   if (p->answer.chosen.empty() && p->replicated)
     wait_with(p->key, lack_of_providers(p->answer, p->plan.wanted, p->copies));
   else if (p->answer.chosen.empty())
@@ -192,8 +192,7 @@ void maker_state::fund_intents(plan_ptr p) {
     funds = funds + funds_of(intent);
     ids.push_back(intent.uuid);
   }
-  transaction_builder looked; // nothing goes into escrow for what the quota refuses
-  if (auto may = quotas::take_spend(*d.look(), p->key.own, funds, looked); !may)
+  if (auto may = keep_to_spending_quota(*p, funds); !may) // nothing goes into escrow for what the quota refuses
     return give_up(p->key, may.error());
   p->terms.verified ? ask_datacap(p, funds, ids) : fill_escrow(p, funds, ids);
 }
@@ -278,6 +277,7 @@ void maker_state::committed_plan(plan_ptr p, const error& why) {
 void maker_state::put_off(const promise_key& key, const error& e) {
   spdlog::warn("piece {}: deal making is postponed: {}", key.piece.text(), to_string(e));
   try_again_at(key, d.clock->now() + retry_soon);
+  release_room(key);
   if (e.code == errc::shutting_down || (e.code == errc::cancelled && waiting_replicas.contains(key)))
     return;
   auto why = e;

@@ -56,6 +56,7 @@ status maker_state::apply_replication(plan_in_hand& p) {
   if (r == nullptr || p.plan.wanted == 0)
     return {};
 
+  p.upkeep = budgets::upkeep_deals(p.plan, own);
   for (const auto& other : p.present)
     if (other.content != p.key.own && is_good(other.state))
       p.plan.exclude.push_back(other.provider);
@@ -74,6 +75,8 @@ status maker_state::apply_replication(plan_in_hand& p) {
   const auto regardless = choose(request, pool.matching, parts.limits, now);
   for (const auto& limited : pool.limited(*r, p.what.padded_size, now))
     p.plan.exclude.push_back(limited);
+  if (const auto queues = awaiting_room.find(id); p.upkeep == 0 && queues != awaiting_room.end())
+    std::ranges::copy(queues->second.awaited_by_upkeep(), std::back_inserter(p.plan.exclude));
   request.wanted = p.plan.wanted;
   request.exclude = p.plan.exclude;
   const auto available = choose(request, pool.matching, parts.limits, now).chosen.size();
@@ -95,19 +98,31 @@ status maker_state::apply_replication(plan_in_hand& p) {
   return {};
 }
 
-/// Renewals are always allowed, because they replace deals.
+/// Renewals are always allowed, because they replace deals. New copies leave room for the repairs of other CARs.
 status maker_state::keep_to_deal_limit(const records::reader& state, plan_in_hand& p) {
   if (pool.limits.max_deals == 0)
     return {};
   const token_amount limit{pool.limits.max_deals};
-  WEIR_TRY(
-      const auto live,
-      totals.get(p.terms.round, limit - token_amount{p.plan.wanted}, d.clock->now(), [&]() -> result<token_amount> {
-        WEIR_TRY(const auto count, datasets::count_live_deals(state, p.replicated->value));
-        return token_amount{count};
-      }));
+  const auto repairs = [&]() -> result<token_amount> {
+    if (p.upkeep >= p.plan.wanted)
+      return token_amount{};
+    return kept_free(p, {budgets::budget_scope::kind::live_deals, p.terms.round, 0});
+  };
+  const auto count = [&]() -> result<token_amount> {
+    upkeep.invalidate(); // this may find a lost copy before its event arrives
+    WEIR_TRY(const auto deals, datasets::count_live_deals(state, p.replicated->value));
+    return token_amount{deals};
+  };
+  WEIR_TRY(auto for_repairs, repairs());
+  WEIR_TRY(const auto live,
+           totals.get(p.terms.round, limit - for_repairs - token_amount{p.plan.wanted}, d.clock->now(), count));
+  WEIR_TRY(for_repairs, repairs());
+  const auto fits = [&](std::uint32_t deals) {
+    return live + token_amount{deals - p.plan.renew.size()} + (deals > p.upkeep ? for_repairs : token_amount{})
+           <= limit;
+  };
   auto allowed = p.plan.wanted;
-  while (allowed > p.plan.renew.size() && live + token_amount{allowed - p.plan.renew.size()} > limit)
+  while (allowed > p.plan.renew.size() && !fits(allowed))
     --allowed;
   if (allowed > 0)
     p.plan.wanted = allowed;
@@ -160,9 +175,11 @@ void maker_state::pad_car(const plan_ptr& p) {
 void maker_state::wait_for_room(const plan_ptr& p) {
   blocked_replicas.insert(p->key);
   if (!p->full.empty())
-    awaiting_room[p->replicated->value.id].add(p->key, p->what.padded_size, p->full);
+    awaiting_room[p->replicated->value.id].add(p->key, p->what.padded_size, p->full, p->upkeep > 0);
+  else if (p->blocked.code == errc::precondition) // the limit on deals
+    note_obstacle(*p, budgets::upkeep_reserve::obstacle::own_limit);
   else
-    stalled_upkeep.insert(p->key);
+    note_obstacle(*p, budgets::upkeep_reserve::obstacle::providers);
   wait_with(p->key, p->blocked, p->retry_at);
 }
 
@@ -191,6 +208,11 @@ void maker_state::wake_for_room() {
   for (const auto& [id, queues] : awaiting_room)
     wake_for_room(id);
   work();
+}
+
+void maker_state::release_room(const promise_key& key) {
+  for (auto& [id, queues] : awaiting_room)
+    queues.release(key);
 }
 
 error maker_state::why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const {

@@ -26,13 +26,7 @@ namespace weir {
 
 using deal_maker_impl = deal_maker_actor::extend<follows_log>;
 
-/// What is planned by itself: what a piece promises to its contents together
-/// (without `own`), or what it promises to one that has terms of its own.
-struct promise_key {
-  cid piece;
-  content_id own;
-  friend auto operator<=>(const promise_key&, const promise_key&) = default;
-};
+using budgets::promise_key;
 
 struct maker_state {
   explicit maker_state(deal_maker_impl::pointer self) : self{self} {}
@@ -93,6 +87,7 @@ struct maker_state {
 
   // warm copies: maker_warm.cpp
   void plan_warm(const plan_ptr& p);
+  result<budgets::owner_amounts> rent_kept_free(const plan_in_hand& p);
 
   // the bytes: maker_bytes.cpp
   void doubt_file(const deal& x);
@@ -114,7 +109,9 @@ struct maker_state {
   void keep_to_budgets(const plan_ptr& p);
   status keep_to_node_budget(plan_in_hand& p);
   result<budgets::owner_set> keep_to_user_budgets(plan_in_hand& p);
-  result<token_amount> upkeep_reserve(const promise_key& except);
+  status keep_to_spending_quota(const plan_in_hand& p, const token_amount& funds);
+  result<token_amount> kept_free(const plan_in_hand& p, const budgets::budget_scope& scope);
+  void note_obstacle(const plan_in_hand& p, budgets::upkeep_reserve::obstacle why);
   token_amount reserved_for(const owner_id& account) const;
   void split_piece(const plan_ptr& p, const budgets::owner_set& exhausted);
   void count_spending(const plan_in_hand& p);
@@ -130,6 +127,7 @@ struct maker_state {
   void wait_for_room(const plan_ptr& p);
   void wake_for_room(const std::string& replication_id);
   void wake_for_room();
+  void release_room(const promise_key& key);
   error why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const;
   bool plan_replica(const plan_ptr& p, bool ready);
   static bool is_hosted_here(const plan_in_hand& p);
@@ -187,9 +185,7 @@ struct maker_state {
   /// The budgets taken by plans whose intents are not committed yet.
   std::map<promise_key, budgets::owner_amounts> reserved;
   budgets::running_totals totals;
-  budgets::upkeep_costs upkeep;
-  epoch upkeep_read_at = no_epoch;
-  std::set<promise_key> stalled_upkeep; ///< wait for providers or for a user's budget
+  budgets::upkeep_reserve upkeep;
   std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
   std::set<promise_key> waiting_replicas; ///< lack deals, and are planned again when a replication changes

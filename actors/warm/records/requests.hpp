@@ -1,10 +1,15 @@
 #pragma once
 // The requests of the service that owns the account of Warm Storage.
-#include "actors/warm/records/service_ids.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "actors/warm/records/tables.hpp"
 #include "messages/actors/deals.hpp"
 
+#include <map>
 #include <set>
+
+namespace weir::service_ids {
+inline constexpr service_id warm_accounts{"warm_account", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::warm {
 
@@ -26,6 +31,8 @@ struct plan_copies {
   selection_request wanted;
   std::uint32_t lasting = 0; ///< copies that count
   std::uint32_t repairs = 0; ///< how many of the wanted copies replace others
+  /// The rent that new copies must leave free for the replacements of other pieces. The node has the empty owner.
+  std::map<owner_id, token_amount> kept_free{};
 };
 
 /// Returns the account. Unless `from_chain` is set, a node that does not use Warm Storage asks nothing of the chain,
