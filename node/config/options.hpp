@@ -110,6 +110,9 @@ struct node_options {
   std::string preparation_api, replication_api;   ///< listeners that those sections turn on; empty: off
 
   archive_options archive;
+
+  std::string heartbeat;                        ///< URL of a push monitor, which is a secret; empty: none
+  std::uint64_t heartbeat_interval_ms = 60'000; ///< between two requests
 };
 
 struct setting {

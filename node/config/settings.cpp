@@ -5,6 +5,7 @@
 #include "messages/types/units.hpp"
 #include "node/config/auth_settings.hpp"
 #include "node/config/cluster_settings.hpp"
+#include "node/config/heartbeat_settings.hpp"
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/config/reachability_settings.hpp"
@@ -277,7 +278,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"keep-yearly", "N", "new collections keep the state at the end of the last N years", "",
      [](node_options& o, text t) { return into_keep_count(o.versions.keep.yearly, t); }},
     {"keep-within", "DURATION", "new collections keep every version for this long after it was replaced", "",
-     [](node_options& o, text t) { return into_keep_within(o.versions.keep.within_s, t); }},
+     [](node_options& o, text t) { return into_keep_within(o.versions, t); }},
     {"no-catalog", "", "stop storing the catalog; the node keeps this setting", "the stored setting",
      [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, false); }},
     {"catalog", "", "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
@@ -294,7 +295,7 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  static const auto all = with_reachability_settings(with_serving_settings(all_settings));
+  static const auto all = with_heartbeat_settings(with_reachability_settings(with_serving_settings(all_settings)));
   return all;
 }
 
@@ -336,6 +337,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(swarm_settings_in_force(o));
   out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
+  out.merge(heartbeat_settings_in_force(o));
   out.merge(routing_settings_in_force(o));
   out.merge(serving_settings_in_force(o));
   out.merge(version_settings_in_force(o));

@@ -109,6 +109,23 @@ status add_deal_settings(context& c, const std::string& network, choices& chosen
   return {};
 }
 
+/// A command whose options have answered every other question stays silent here too.
+status add_heartbeat(context& c, setting_list& chosen) {
+  const auto& given = c.given();
+  const bool has_asked =
+      !given.has("network") || (given.get("network") != "none" && !(given.has("storage") && given.has("budget")));
+  if (!given.has("heartbeat") && !has_asked)
+    return {};
+  const question url{"heartbeat",
+                     "A node that is down sends no alert. Which URL should get its heartbeat? Give that of a push "
+                     "monitor, such as Healthchecks or Uptime Kuma, or none.",
+                     "none", false, [](const std::string& answer) { return try_setting("heartbeat", answer); }};
+  WEIR_TRY(const auto answer, answer_to(c, url));
+  if (answer != "none")
+    chosen.emplace_back("heartbeat", answer);
+  return {};
+}
+
 status add_overrides(context& c, setting_list& chosen) {
   for (const auto& text : c.given().all("set")) {
     const auto equals = text.find('=');
@@ -141,6 +158,7 @@ result<choices> choose_settings(context& c) {
   if (network != "none")
     chosen.emplace_back(network == "devnet" ? "devnet" : "chain", network == "devnet" ? "true" : network);
   WEIR_CHECK(add_deal_settings(c, network, all));
+  WEIR_CHECK(add_heartbeat(c, chosen));
   chosen.insert(chosen.end(), {{"encrypt", "true"},
                                {"catalog", "true"},
                                {"versions", "true"},
@@ -216,6 +234,9 @@ void note_next_steps(context& c, const fs::path& file, const node_options& optio
   else
     c.note("Send FIL to " + wallet.address
            + " to pay for deals. Once the node runs, `weir doctor` shows what else it needs.");
+  if (options.heartbeat.empty())
+    c.note(
+        "To be told when the node is down or data is at risk, set `heartbeat` in that file to a push monitor's URL.");
   c.note("Next, start the node with `weir node`, and back up a folder with `weir sync DIR NAME`.");
 }
 
@@ -247,7 +268,7 @@ result<int> run(context& c) {
       wallet.words);
   if (!c.out().flush())
     return fail(errc::io, "The seed words could not be printed. Run the command again with --force.");
-  WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // the URL of the chain may contain a token
+  WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // its URLs may contain tokens
   note_next_steps(c, file, options, wallet);
   return 0;
 }
@@ -264,6 +285,7 @@ std::vector<command> init_commands() {
        {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
         {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
         {"budget", "BUDGET", "spending cap as in 10FIL/30d; for warm storage a month's rent, as in 5USDFC; or none"},
+        {"heartbeat", "URL", "a push monitor that the node requests while nothing is at risk or lost (default: none)"},
         {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
         {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
         {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};

@@ -24,6 +24,7 @@ class deal_feed;
 
 namespace weir::api {
 
+class heartbeat;
 class instance_actors;
 class summary_cache;
 class tally;
@@ -97,6 +98,7 @@ struct services {
   std::function<node_figures()> figures;
   std::shared_ptr<api::tally> tally;
   std::shared_ptr<watch_service> watches;
+  std::shared_ptr<api::heartbeat> heartbeat; ///< null without --heartbeat
   upload_owners uploads;
   std::set<std::string> busy_keys; ///< idempotency keys whose first request is still running
   /// Time until the response's head, by method and route pattern.

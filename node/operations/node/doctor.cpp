@@ -7,6 +7,7 @@
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/node/catalog_status.hpp"
+#include "node/operations/node/heartbeat.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/reachability_check.hpp"
 #include "node/operations/node/setup_checks.hpp"
@@ -168,6 +169,8 @@ private:
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
     if (reachability_)
       checks.push_back(*reachability_);
+    if (call_.node->heartbeat)
+      checks.push_back(call_.node->heartbeat->check());
     for (const auto& one : checks) {
       report.ok = report.ok && one.status != check_status::failed;
       report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});

@@ -2,6 +2,7 @@
 #include "node/operations/cluster/attention.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/node/heartbeat.hpp"
 #include "node/operations/summary/tally.hpp"
 
 namespace weir::api {
@@ -22,6 +23,8 @@ task<summary_view> summary(const context& c, const summary_request& q) {
   c.node->tally->reach(c.current_epoch());
   auto now = c.node->tally->summary(c.who);
   add_divergence_attention(c, now);
+  if (c.node->heartbeat && c.who.admin)
+    c.node->heartbeat->add_attention(now);
   return with_cluster_attention(c, std::move(now));
 }
 

@@ -1,0 +1,47 @@
+#include "node/config/heartbeat_settings.hpp"
+
+#include "node/config/cluster_settings.hpp"
+#include "node/config/values.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace weir {
+
+namespace {
+
+status into_heartbeat_url(node_options& o, const std::string& text) {
+  o.heartbeat.clear();
+  if (text == "none" || into_http_url(o.heartbeat, text))
+    return {};
+  return fail(errc::invalid_argument, "The value must be the http or https URL of a push monitor, or none.");
+}
+
+status into_heartbeat_interval(node_options& o, const std::string& text) {
+  if (into_milliseconds(o.heartbeat_interval_ms, text, 100, 86'400'000))
+    return {};
+  return fail(errc::invalid_argument, "The interval must be a duration between 100ms and 1d, such as 5min.");
+}
+
+constexpr auto heartbeat_table = std::to_array<setting>({
+    {"heartbeat", "URL",
+     "request this URL of a push monitor, such as Healthchecks or Uptime Kuma, while nothing is at risk or lost",
+     "none", into_heartbeat_url},
+    {"heartbeat-interval", "DURATION", "time between two requests of --heartbeat", "1min", into_heartbeat_interval},
+});
+
+} // namespace
+
+std::vector<setting> with_heartbeat_settings(std::span<const setting> others) {
+  std::vector<setting> all{others.begin(), others.end()};
+  const auto place = std::ranges::find(all, std::string_view{"log-level"}, &setting::name);
+  all.insert(place, heartbeat_table.begin(), heartbeat_table.end());
+  return all;
+}
+
+std::map<std::string, std::string> heartbeat_settings_in_force(const node_options& options) {
+  return {{"heartbeat", options.heartbeat.empty() ? "none" : "(hidden)"},
+          {"heartbeat-interval", std::to_string(options.heartbeat_interval_ms) + "ms"}};
+}
+
+} // namespace weir
