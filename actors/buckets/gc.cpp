@@ -69,8 +69,8 @@ result<transaction_builder> collect_bucket(const records::reader& state, const b
   return t;
 }
 
-result<transaction_builder> fail_content(const records::reader& state, const content_id& id, epoch now, unix_ms time,
-                                         const bucket_policy& policy) {
+result<transaction_builder> fail_content(const records::reader& state, const content_id& id, epoch now,
+                                         const clock_reading& time, const bucket_policy& policy) {
   transaction_builder t;
   WEIR_TRY(auto c, state.find<content>(id));
   if (!c || !is_hopeless(c->value, now, policy))
@@ -90,7 +90,7 @@ result<transaction_builder> fail_content(const records::reader& state, const con
   const bool drops = after.may_be_dropped && collections::check_no_locks(state, id, time).ok();
   if (drops) // else these may be the last bytes of it
     after.local = false;
-  reach(after, content_state::failed, now, time);
+  reach(after, content_state::failed, now, time.time);
   t.update(*c, after);
   t.say(event_kind::content_failed, id.value, after.owner,
         {fact("message", after.problem.message), fact("since", after.failing_since), fact("bytesDropped", drops)});
@@ -176,7 +176,7 @@ struct gc_state {
         [&](const stored<content>& c) {
           if (is_hopeless(c.value, now, policy))
             steps.push_back(
-                [this, now, time, id = c.value.id](auto& s) { return fail_content(s, id, now, time, policy); });
+                [this, now, id = c.value.id](auto& s) { return fail_content(s, id, now, clock_reading{d}, policy); });
           else if (c.value.state == content_state::failed)
             steps.push_back([this, now, time, id = c.value.id](auto& s) { return revive_content(s, id, now, time); });
           else if (c.value.state == content_state::removed)

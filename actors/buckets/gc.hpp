@@ -9,6 +9,7 @@
 //      up again; records of removed contents go for good
 // Survives a restart: ages are in the records.
 #include "actors/buckets/rules.hpp"
+#include "actors/catalog/clock_reading.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {
@@ -22,8 +23,8 @@ bool is_hopeless(const content& c, epoch now, const bucket_policy& policy);
 result<transaction_builder> collect_bucket(const records::reader& state, const bucket_id& id, epoch now,
                                            const bucket_policy& policy);
 /// Nothing while it has an active deal.
-result<transaction_builder> fail_content(const records::reader& state, const content_id& id, epoch now, unix_ms time,
-                                         const bucket_policy& policy);
+result<transaction_builder> fail_content(const records::reader& state, const content_id& id, epoch now,
+                                         const clock_reading& time, const bucket_policy& policy);
 /// Only while it has an active deal. Its pieces are promised again.
 result<transaction_builder> revive_content(const records::reader& state, const content_id& id, epoch now, unix_ms time);
 result<transaction_builder> forget_content(const records::reader& state, const content_id& id, epoch now,

@@ -39,18 +39,15 @@ void uncount(collection& c, const collection_entry& entry) {
   c.size -= std::min(c.size, entry.size);
 }
 
-status remove_entries_of(const records::reader& state, const content_id& id, unix_ms now, transaction_builder& t) {
+status remove_entries_of(const records::reader& state, const content_id& id, const release_permit& permit,
+                         const clock_reading& now, transaction_builder& t) {
   WEIR_TRY(const auto entries, entries_of(state, id));
   WEIR_TRY(const auto versions, versions_of(state, id));
   std::map<collection_id, std::pair<std::vector<const collection_entry*>, std::vector<const entry_version*>>> found;
-  for (const auto& entry : entries) {
-    WEIR_CHECK(check_unlocked(entry, now));
+  for (const auto& entry : entries)
     found[entry.collection].first.push_back(&entry);
-  }
-  for (const auto& old : versions) {
-    WEIR_CHECK(check_unlocked(old.entry, now));
+  for (const auto& old : versions)
     found[old.entry.collection].second.push_back(&old);
-  }
   for (const auto& [parent_id, rows] : found) {
     WEIR_TRY(const auto parent, get_collection(state, parent_id));
     WEIR_TRY(auto totals, totals_of(state, parent_id));
@@ -58,12 +55,12 @@ status remove_entries_of(const records::reader& state, const content_id& id, uni
     version_writer writer{totals, t};
     auto counted = parent.value;
     for (const auto* old : rows.second)
-      writer.erase(*old);
+      writer.erase(*old, permit);
     for (const auto* entry : rows.first) {
       uncount(counted, *entry);
       t.erase(*entry);
       if (has_history) // the newest version of a path without an entry is always a delete marker
-        writer.add_marker(entry->path, std::max(now, entry->modified), true);
+        writer.add_marker(entry->path, time_after(*entry, now), true);
       t.say(event_kind::entry_removed, parent_id.value, counted.owner,
             {fact("path", entry->path), fact("content", id)});
     }

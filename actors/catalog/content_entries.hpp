@@ -1,6 +1,8 @@
 #pragma once
 // The entries that collections have for a content. They are removed in the transaction that removes the content.
+#include "actors/catalog/clock_reading.hpp"
 #include "actors/support/committer.hpp"
+#include "actors/support/release_permit.hpp"
 #include "messages/types/collections.hpp"
 
 namespace weir::collections {
@@ -16,7 +18,8 @@ result<std::vector<collection_entry>> entries_of(const records::reader& state, c
 /// Subtracts the entry from the collection's totals.
 void uncount(collection& c, const collection_entry& entry);
 /// Removes the entries and old versions that have the content, for the transaction that removes it. In a collection
-/// with versions, an entry leaves a delete marker. errc::forbidden if one of them is locked.
-status remove_entries_of(const records::reader& state, const content_id& id, unix_ms now, transaction_builder& t);
+/// with versions, an entry leaves a delete marker.
+status remove_entries_of(const records::reader& state, const content_id& id, const release_permit& permit,
+                         const clock_reading& now, transaction_builder& t);
 
 } // namespace weir::collections

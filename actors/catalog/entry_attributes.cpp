@@ -13,6 +13,8 @@ namespace {
 constexpr std::string_view version_header = "x-weir-version", hold_header = "x-weir-legal-hold";
 constexpr std::string_view governance_header = "x-weir-governance", compliance_header = "x-weir-compliance";
 constexpr std::string_view tag_header = "x-weir-tag"; ///< one for each tag: its name, a tab and its value
+constexpr std::string_view lead_header = "x-weir-chain-lead";
+constexpr std::string_view replaced_header = "x-weir-replaced"; ///< the epoch, a space and the lead
 constexpr std::string_view mode_header = "x-amz-meta-mode";
 constexpr std::size_t version_id_digits = 16;
 constexpr std::uint32_t permission_bits = 07777, file_type_bits = 0170000;
@@ -71,6 +73,36 @@ void set_version_id(std::vector<entry_header>& headers, std::uint64_t sequence) 
   replace_header(headers, version_header, sequence == 0 ? std::string{} : id);
 }
 
+std::int64_t lead_when_written(const collection_entry& entry) {
+  return header_number<std::int64_t>(header_of(entry.headers, lead_header), 10).value_or(0);
+}
+
+void record_writing(collection_entry& entry, const clock_reading& when) {
+  const auto lead = when.lead_over(entry.modified);
+  replace_header(entry.headers, lead_header, lead > clock_reading::tolerance_ms ? std::to_string(lead) : "");
+  replace_header(entry.headers, replaced_header, {}); // a copy of an old version has it
+}
+
+replacement_head head_when_replaced(const entry_version& old) {
+  const auto text = header_of(old.entry.headers, replaced_header);
+  const auto space = text.find(' ');
+  if (space == std::string_view::npos)
+    return {};
+  return {epoch{header_number<std::int64_t>(text.substr(0, space), 10).value_or(no_epoch.value)},
+          header_number<std::int64_t>(text.substr(space + 1), 10).value_or(0)};
+}
+
+void record_replacement(entry_version& old, unix_ms time, const clock_reading& when) {
+  old.replaced = time;
+  const auto height = when.head ? when.now : no_epoch;
+  replace_header(old.entry.headers, replaced_header,
+                 when.has_chain ? std::to_string(height.value) + ' ' + std::to_string(when.lead_over(time)) : "");
+}
+
+void clear_replacement(entry_version& old) {
+  record_replacement(old, {}, {});
+}
+
 version_lock lock_of(const std::vector<entry_header>& headers) {
   version_lock lock{.legal_hold = !header_of(headers, hold_header).empty()};
   for (const auto& [name, mode] :
@@ -89,12 +121,24 @@ void set_lock(std::vector<entry_header>& headers, const version_lock& lock) {
   replace_header(headers, hold_header, lock.legal_hold ? "on" : "");
 }
 
-status check_unlocked(const collection_entry& entry, unix_ms now, bool bypass_governance) {
+bool is_retained(const collection_entry& entry, const clock_reading& now) {
+  const auto lock = lock_of(entry.headers);
+  return lock.mode != lock_mode::none
+         && (now.awaits_chain() || lock.retains(unix_ms{now.time.value - now.gain_since(lead_when_written(entry))}));
+}
+
+status check_unlocked(const collection_entry& entry, const clock_reading& now, bool bypass_governance) {
   const auto lock = lock_of(entry.headers);
   if (lock.legal_hold)
     return fail(errc::forbidden, "A version of this file is under a legal hold. Lift the hold first.", entry.path);
-  if (!lock.retains(now) || (bypass_governance && lock.mode == lock_mode::governance))
+  if (lock.mode == lock_mode::none || (bypass_governance && lock.mode == lock_mode::governance)
+      || !is_retained(entry, now))
     return {};
+  if (!lock.retains(now.time))
+    return fail(errc::forbidden,
+                "A version of this file is locked, and the chain does not confirm that its retention has ended. Check "
+                "the node's clock and its connection to the chain.",
+                entry.path);
   return fail(errc::forbidden,
               lock.mode == lock_mode::governance
                   ? "A version of this file is locked in governance mode. Wait until its retention ends, or have the "

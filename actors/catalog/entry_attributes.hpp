@@ -1,6 +1,7 @@
 #pragma once
-// What an entry has besides its bytes and its HTTP metadata: a version id, a lock, tags and the mode of its file. All
-// of these are stored among its headers, so they travel with an upload, whole or in parts.
+// What an entry has besides its bytes and its HTTP metadata: a version id, a lock, tags, the mode of its file and the
+// chain's times. All of these are stored among its headers, so they travel with an upload, whole or in parts.
+#include "actors/catalog/clock_reading.hpp"
 #include "messages/types/entry_versions.hpp"
 #include "messages/types/result.hpp"
 
@@ -14,7 +15,7 @@ inline constexpr std::size_t max_entry_tags = 10, max_collection_tags = 50;
 
 /// The value of a header; empty when there is none.
 std::string_view header_of(const std::vector<entry_header>& headers, std::string_view name);
-/// Whether the header holds a version id, a lock or a tag. A front end neither accepts nor returns such a header.
+/// Whether the header is one of the node's own. A front end neither accepts nor returns such a header.
 bool is_internal_header(const entry_header& header);
 
 /// 16 hexadecimal digits, or `null_version`.
@@ -23,6 +24,22 @@ std::string version_id_of(const collection_entry& entry);
 std::optional<std::uint64_t> sequence_in(std::string_view version_id);
 /// The sequence number 0 gives the entry the id `null_version`.
 void set_version_id(std::vector<entry_header>& headers, std::uint64_t sequence);
+
+/// How many milliseconds the chain was ahead of the entry's `modified` when it was written; 0 if the clocks agreed.
+std::int64_t lead_when_written(const collection_entry& entry);
+/// Call it after setting `modified`. It stores nothing unless the chain is ahead.
+void record_writing(collection_entry& entry, const clock_reading& when);
+
+/// The chain's head at the moment when a version was replaced.
+struct replacement_head {
+  epoch height = no_epoch; ///< `no_epoch` if the node had seen none
+  std::int64_t lead = 0;   ///< how many milliseconds it was ahead of `replaced`; negative if it was behind
+};
+replacement_head head_when_replaced(const entry_version& old);
+/// Sets `replaced` to `time`, and records the head beside it.
+void record_replacement(entry_version& old, unix_ms time, const clock_reading& when);
+/// For a version that becomes the newest again.
+void clear_replacement(entry_version& old);
 
 struct version_lock {
   lock_mode mode = lock_mode::none;
@@ -33,8 +50,10 @@ struct version_lock {
 };
 version_lock lock_of(const std::vector<entry_header>& headers);
 void set_lock(std::vector<entry_header>& headers, const version_lock& lock);
+/// Whether the entry has a retention that has not ended by both clocks.
+bool is_retained(const collection_entry& entry, const clock_reading& now);
 /// errc::forbidden while a lock forbids the removal of this version.
-status check_unlocked(const collection_entry& entry, unix_ms now, bool bypass_governance = false);
+status check_unlocked(const collection_entry& entry, const clock_reading& now, bool bypass_governance = false);
 
 std::vector<entry_tag> tags_of(const std::vector<entry_header>& headers);
 /// The tags must have passed `check_tags`.

@@ -39,18 +39,36 @@ task<collection_view> on_create(const request_context& c, const create_request& 
   return edit<collection_view>(c, build);
 }
 
-task<collection_view> edit_record(const request_context& c, const collection_id& id,
-                                  const std::function<void(collection&)>& apply, const policy_change& policy = {}) {
+using record_change = std::function<void(collection&)>;
+
+status add_change(records::transaction_batch& batch, const caller& who, const collection_id& id,
+                  const record_change& apply, const policy_change& policy, collection_view& out) {
+  WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
+  WEIR_TRY(auto changed, get_collection(batch, id));
+  WEIR_CHECK(batch.add(change_policy(batch, who, changed.value, policy, false)));
+  WEIR_TRY(out, collection_view::of(batch, std::move(changed.value)));
+  return {};
+}
+
+task<collection_view> edit_record(const request_context& c, const collection_id& id, const record_change& apply,
+                                  const policy_change& policy = {}) {
   auto build = [id, apply, policy, &who = c.who](const records::reader& r, const change_time&,
                                                  collection_view& out) -> result<transaction_builder> {
     records::transaction_batch batch{r};
-    WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
-    WEIR_TRY(auto changed, get_collection(batch, id));
-    WEIR_CHECK(batch.add(change_policy(batch, who, changed.value, policy, false)));
-    WEIR_TRY(out, collection_view::of(batch, std::move(changed.value)));
+    WEIR_CHECK(add_change(batch, who, id, apply, policy, out));
     return std::move(batch).take();
   };
   return edit<collection_view>(c, build);
+}
+
+/// Returns the collection as the change would leave it, and commits nothing.
+result<collection_view> preview_change(const request_context& c, const collection_id& id, const record_change& apply,
+                                       const policy_change& policy) {
+  const auto state = c.newest();
+  records::transaction_batch batch{*state};
+  collection_view changed;
+  WEIR_CHECK(add_change(batch, c.who, id, apply, policy, changed));
+  return changed;
 }
 
 /// A stolen key must not be able to weaken the storage of the versions that will be locked.
@@ -77,10 +95,15 @@ task<collection_view> on_change(const request_context& c, const change_request& 
     changed.name = q.name.empty() ? changed.name : q.name;
     changed.description = q.description.value_or(changed.description);
   };
+  if (q.dry_run) {
+    WEIR_CO_TRY(auto preview, preview_change(c, found.id, apply, q.policy));
+    WEIR_AWAIT(preview.would_remove, count_due_versions(c, preview.policy));
+    co_return preview;
+  }
   WEIR_AWAIT(auto changed, edit_record(c, found.id, apply, q.policy));
   std::string after;
   auto build = [&found, &after](const records::reader& r, const change_time& when, std::string& next) {
-    return apply_copies(r, found.id, after, when.time, next);
+    return apply_copies(r, found.id, after, when, next);
   };
   for (bool more = q.policy.copies.has_value(); more; more = !after.empty()) {
     WEIR_AWAIT(after, edit<std::string>(c, build));
@@ -92,7 +115,7 @@ task<collection_view> on_change(const request_context& c, const change_request& 
 task<nothing> purge_collection(const request_context& c, collection_id id, const remove_request& q) {
   if (q.bypass_governance)
     WEIR_CO_CHECK(check_may_weaken_locks(c.who));
-  auto check = [state = c.newest(), id, now = c.now(), bypass = q.bypass_governance] {
+  auto check = [state = c.newest(), id, now = change_time{c.env()}, bypass = q.bypass_governance] {
     return check_no_locks(*state, id, now, bypass);
   };
   WEIR_AWAIT_CHECK(c.run_blocking(pool_lane::read, check));

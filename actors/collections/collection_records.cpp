@@ -122,7 +122,8 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
   return t;
 }
 
-result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner, unix_ms now) {
+result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner,
+                                           const change_time& when) {
   collection_id id;
   auto take_first = [&](const stored<collection_name>& row) {
     id = row.value.id;
@@ -131,7 +132,7 @@ result<transaction_builder> remove_some_of(const records::reader& state, const o
   WEIR_CHECK(state.each<collection_name>(take_first, {records::encode_prefix(owner), {}}));
   if (id.value.empty())
     return transaction_builder{};
-  WEIR_TRY(auto t, purge_some(state, id, {no_epoch, now}, true, false));
+  WEIR_TRY(auto t, purge_some(state, id, when, true, false));
   return t.empty() ? remove_collection(state, id) : result<transaction_builder>{std::move(t)};
 }
 

@@ -1,10 +1,14 @@
 #include "actors/collections/collection_service.hpp"
 
 #include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/tables.hpp"
+#include "actors/content/release_gate.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/ipfs/records/tables.hpp"
+#include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {
@@ -16,6 +20,7 @@ constexpr const char* expiry_key = "expiry";
 constexpr const char* default_key = "default-policy";
 constexpr std::string_view orphans_key = "orphans/"; ///< and a collection id, or nothing for all collections
 constexpr std::string_view link_key = "link/";       ///< and CONTENT/OWNER
+constexpr std::string_view unlink_key = "unlink/";   ///< and the id of a data set's content
 
 std::string link_key_of(const owner_id& owner, const std::string& id) {
   return std::string{link_key} + id + "/" + owner.value;
@@ -31,8 +36,9 @@ result<transaction_builder> link_fetched(const records::reader& state, const dom
     return transaction_builder{};
   crash_point("collection.before_link");
   collection_entry entry{pending->value.collection, pending->value.path, id};
-  entry.modified = d.world.wall();
-  auto t = put_entry(state, entry, {!pending->value.overwrite}, {d.clock->now(), entry.modified});
+  const change_time when{d};
+  entry.modified = when.time;
+  auto t = put_entry(state, entry, {!pending->value.overwrite}, when);
   if (!t && t.error().code != errc::not_found && t.error().code != errc::already_exists)
     return t;
   if (!t || !accounts::charge(state, d.records(), *t))
@@ -41,11 +47,23 @@ result<transaction_builder> link_fetched(const records::reader& state, const dom
   return t;
 }
 
+/// Removes the entries and versions of a content that its data set has given up.
+result<transaction_builder> unlink_removed(const records::reader& state, const content_id& id,
+                                           const change_time& when) {
+  transaction_builder t;
+  WEIR_TRY(const auto linked, state.find<content>(id));
+  if (linked && linked->value.state != content_state::removed)
+    return t;
+  WEIR_TRY(const auto permit, release_gate::remove_versions_of(state, id, when));
+  WEIR_CHECK(remove_entries_of(state, id, permit, when, t));
+  return t;
+}
+
 } // namespace
 
 collection_service::collection_service(collection_parts given)
     : service{{.events = {event_kind::collection_changed, event_kind::collection_removed, event_kind::fetch_done,
-                          event_kind::fetch_failed, event_kind::fetch_removed},
+                          event_kind::fetch_failed, event_kind::fetch_removed, event_kind::content_removed},
                .parallel = 8}},
       parts{std::move(given)} {
   serve_collections(*this);
@@ -57,6 +75,10 @@ collection_service::collection_service(collection_parts given)
 status collection_service::start(const records::reader& state) {
   if (parts.versions.on || !parts.versions.keep.keeps_all())
     mark(default_key);
+  if (const auto text = within_warning(parts.versions.keep.within_s, parts.versions.max_within_s); !text.empty())
+    spdlog::warn("{}", text);
+  WEIR_CHECK(state.each<dataset_content>(
+      [this, &state](const stored<dataset_content>& found) { mark_if_linked(state, found.value.content); }));
   if (parts.multiparts) {
     mark(expiry_key);
     // A member that has not caught up with its cluster may lack a collection that exists.
@@ -66,8 +88,17 @@ status collection_service::start(const records::reader& state) {
       [this](const stored<pending_entry>& found) { mark(link_key_of(found.value.owner, found.value.content.value)); });
 }
 
+void collection_service::mark_if_linked(const records::reader& state, const content_id& id) {
+  if (is_in_collection(state, id).value_or(true))
+    mark(std::string{unlink_key} + id.value);
+}
+
 void collection_service::on_event(const event& e) {
-  if (e.kind == event_kind::collection_changed) { // its lifecycle rules may abort uploads earlier
+  if (e.kind == event_kind::content_removed) { // only the contents of data sets leave their entries behind
+    const auto state = newest();
+    if (const auto managed = datasets::managed_content(*state, content_id{e.subject}); !managed || *managed)
+      mark_if_linked(*state, content_id{e.subject});
+  } else if (e.kind == event_kind::collection_changed) { // its lifecycle rules may abort uploads earlier
     if (parts.multiparts && std::ranges::none_of(e.fields, [](const auto& field) { return field.first == "path"; }))
       mark(expiry_key);
   } else if (e.kind != event_kind::collection_removed) {
@@ -87,9 +118,13 @@ void collection_service::watch_upload(const multipart_upload& upload) {
 task<nothing> collection_service::reconcile(const std::string& key) {
   if (key == default_key)
     return edits.add(local_operator, [given = parts.versions](const records::reader& state) {
-      return set_default_policy(state, given.on.value_or(true), given.keep);
+      return set_default_policy(state, given);
     });
   const auto name = key.substr(key.find('/') + 1);
+  if (key.starts_with(unlink_key))
+    return commit([this, id = content_id{name}](const records::reader& state) {
+      return unlink_removed(state, id, change_time{env()});
+    });
   if (key.starts_with(link_key))
     return commit([this, id = content_id{name.substr(0, name.find('/'))},
                    owner = owner_id{name.substr(name.find('/') + 1)}](const records::reader& state) {
@@ -116,7 +151,7 @@ task<nothing> collection_service::expire_uploads() {
 task<nothing> collection_service::remove_owned(const owner_id& owner) {
   for (bool removed = true; removed;)
     WEIR_AWAIT_CHECK(edits.add(local_operator, [&](const records::reader& state) {
-      auto t = remove_some_of(state, owner, now());
+      auto t = remove_some_of(state, owner, change_time{env()});
       removed = t && !t->empty();
       return t;
     }));

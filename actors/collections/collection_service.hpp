@@ -2,7 +2,8 @@
 // The service that owns collections, their entries, versions and multipart uploads. It runs on every node.
 //
 // in:  the requests of requests.hpp, and finished objects from the object store; collection.removed, which discards
-//      its multipart uploads; the end of a fetch, whose content goes to the path that its request named
+//      its multipart uploads; the end of a fetch, whose content goes to the path that its request named;
+//      content.removed of a data set's content, whose entries then go too
 // out: the events of collections and entries; content.stored for an object
 // Survives a restart: the records, including `pending_entry`, and multipart uploads until they expire.
 #include "actors/collections/edit_queue.hpp"
@@ -37,6 +38,7 @@ private:
   task<nothing> reconcile(const std::string& key) override;
   task<nothing> remove_owned(const owner_id& owner) override;
 
+  void mark_if_linked(const records::reader& state, const content_id& id);
   task<nothing> expire_uploads();
 };
 
@@ -45,8 +47,9 @@ private:
 template <class T, class Build>
 task<T> edit(const request_context& c, Build build) {
   auto value = std::make_shared<T>();
-  auto with_value = [build = std::move(build), when = change_time{c.current_epoch(), c.now()},
-                     value](const records::reader& r) { return build(r, when, *value); };
+  auto with_value = [build = std::move(build), when = change_time{c.env()}, value](const records::reader& r) {
+    return build(r, when, *value);
+  };
   return collection_service::of(c).edits.add(c.who, std::move(with_value)).map([value](nothing) {
     return std::move(*value);
   });
@@ -54,6 +57,9 @@ task<T> edit(const request_context& c, Build build) {
 
 /// Deletes the entries that a file system could not hold beside `path`, in transactions of 500.
 task<nothing> displace_entries(const request_context& c, collection_id id, std::string path);
+
+/// Counts what the rules of `policy` would remove from its collection now.
+task<prune_outcome> count_due_versions(const request_context& c, collection_policy policy);
 
 // Each of these registers the handlers of one file.
 void serve_collections(service& s);

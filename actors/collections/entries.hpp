@@ -68,10 +68,7 @@ status check_condition(const records::reader& state, const collection_id& id, co
                        const entry_condition& condition);
 
 /// When a change happens; a content that it removes records this.
-struct change_time {
-  epoch now;
-  unix_ms time;
-};
+using change_time = clock_reading;
 
 /// Puts a content of the collection's owner at a path, in place of what is there. The entry gets the content's CID and
 /// size, and an ETag if it has none. A collection with versions keeps the replaced entry.
@@ -84,6 +81,7 @@ result<transaction_builder> remove_entry(const records::reader& state, const col
 
 /// One step of deleting an account: removes up to 500 of the owner's versions or one collection, and no content.
 /// The transaction is empty when nothing is left.
-result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner, unix_ms now = {});
+result<transaction_builder> remove_some_of(const records::reader& state, const owner_id& owner,
+                                           const change_time& when = {});
 
 } // namespace weir::collections

@@ -193,13 +193,15 @@ result<transaction_builder> remove_item(const records::reader& r, const collecti
   WEIR_TRY(const auto found, find_version(r, id, item.path, item.version));
   if (found && !found->delete_marker && !item.etag.empty() && item.etag != "*" && item.etag != found->entry.etag)
     return fail(errc::precondition, "The entry has another ETag than the expected one.", item.path);
-  WEIR_TRY(auto change, path_change::begin(r, id, item.path, when));
   if (!item.version.empty()) {
     out.version = item.version;
     out.delete_marker = found && found->delete_marker;
-    if (found)
-      WEIR_CHECK(change.erase(*found, false, q.bypass_governance && check_may_weaken_locks(who)));
-  } else if (change.current() || (q.always_mark && check_path(item.path))) {
+    if (!found)
+      return transaction_builder{};
+    return remove_unwanted_version(r, *found, when, q.bypass_governance && check_may_weaken_locks(who));
+  }
+  WEIR_TRY(auto change, path_change::begin(r, id, item.path, when));
+  if (change.current() || (q.always_mark && check_path(item.path))) {
     WEIR_TRY(const auto marker, change.remove(false));
     out.version = marker ? version_id_of(marker->entry) : std::string{};
     out.delete_marker = marker.has_value();

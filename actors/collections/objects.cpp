@@ -3,7 +3,7 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/policy_changes.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/warm/records/storage_rules.hpp"
@@ -65,6 +65,8 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
   entry.content = q.made.id;
   entry.modified = q.made.created;
   entry.owns_content = true;
+  change_time when{c.env()};
+  when.time = q.made.created;
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     records::transaction_batch batch{newest};
     auto made = q.made;
@@ -81,7 +83,7 @@ task<commit_object_request::response> on_commit_object(const request_context& c,
     if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
       return transaction_builder{};
     entry.headers = q.object.entry.headers; // without the version id and the lock of an earlier try
-    WEIR_CHECK(batch.add(put_entry(batch, entry, q.object.condition, {q.made.created_at, q.made.created})));
+    WEIR_CHECK(batch.add(put_entry(batch, entry, q.object.condition, when)));
     transaction_builder replication;
     WEIR_CHECK(cluster::replicate_content(c.env(), newest, made, replication));
     batch.add(std::move(replication));

@@ -1,6 +1,7 @@
 #include "actors/collections/policy_changes.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/collections/expiry_rules.hpp"
+#include "actors/content/changes.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -43,10 +44,15 @@ status check_lifecycle(const std::vector<lifecycle_rule>& rules) {
 status apply_versioning(const policy_change& change, collection_policy& policy, bool has_history) {
   const auto before = policy.keep;
   auto& keep = policy.keep;
-  keep = {change.keep_last.value_or(keep.last),        change.keep_hourly.value_or(keep.hourly),
-          change.keep_daily.value_or(keep.daily),      change.keep_weekly.value_or(keep.weekly),
-          change.keep_monthly.value_or(keep.monthly),  change.keep_yearly.value_or(keep.yearly),
-          change.keep_within_s.value_or(keep.within_s)};
+  keep = {change.keep_last.value_or(keep.last),
+          change.keep_hourly.value_or(keep.hourly),
+          change.keep_daily.value_or(keep.daily),
+          change.keep_weekly.value_or(keep.weekly),
+          change.keep_monthly.value_or(keep.monthly),
+          change.keep_yearly.value_or(keep.yearly),
+          keep.within_s};
+  if (change.keep_within)
+    set_within(policy, change.keep_within->seconds, change.keep_within->with_months);
   policy.object_lock = policy.object_lock || change.object_lock;
   const bool implied = change.object_lock || (keep != before && !keep.keeps_all());
   if (change.versions.value_or(implied))
@@ -55,8 +61,10 @@ status apply_versioning(const policy_change& change, collection_policy& policy, 
     policy.versioning = has_history || change.suspend ? versioning_state::suspended : versioning_state::off;
   if (policy.object_lock && policy.versioning != versioning_state::on)
     return fail(errc::precondition, "A collection with object lock must keep versions.");
-  if (policy.versioning == versioning_state::off)
+  if (policy.versioning == versioning_state::off) {
     keep = {};
+    policy.max_within_s = 0;
+  }
   return {};
 }
 
@@ -133,11 +141,11 @@ status add_default_policy(const records::reader& state, const collection& made, 
   return {};
 }
 
-result<transaction_builder> set_default_policy(const records::reader& state, bool versions,
-                                               const retention_rule& keep) {
+result<transaction_builder> set_default_policy(const records::reader& state, const version_options& given) {
   WEIR_TRY(const auto before, policy_of(state, collection_policy::node_default));
-  const collection_policy after{collection_policy::node_default,
-                                versions ? versioning_state::on : versioning_state::off, keep};
+  collection_policy after{collection_policy::node_default,
+                          given.on.value_or(true) ? versioning_state::on : versioning_state::off, given.keep};
+  set_within(after, given.keep.within_s, given.max_within_s);
   transaction_builder t;
   if (records::encode(before) != records::encode(after))
     t.put(after).say(event_kind::archive_changed, "versions");
@@ -160,7 +168,7 @@ std::uint32_t copies_for(const collection_policy& policy) {
 }
 
 result<transaction_builder> apply_copies(const records::reader& state, const collection_id& id,
-                                         const std::string& after, unix_ms now, std::string& next) {
+                                         const std::string& after, const change_time& now, std::string& next) {
   constexpr std::size_t step = 500;
   WEIR_TRY(auto policy, policy_of(state, id));
   const auto cut = after.find('\0');

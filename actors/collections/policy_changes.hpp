@@ -11,7 +11,7 @@ result<transaction_builder> change_policy(const records::reader& state, const ca
 /// Gives a new collection the node's default.
 status add_default_policy(const records::reader& state, const collection& made, transaction_builder& t);
 /// Stores the node's default. The transaction is empty if that has not changed.
-result<transaction_builder> set_default_policy(const records::reader& state, bool versions, const retention_rule& keep);
+result<transaction_builder> set_default_policy(const records::reader& state, const version_options& given);
 /// Removes the policy, the documents and the totals of a collection that has no versions left.
 status remove_policy(const records::reader& state, const collection_id& id, transaction_builder& t);
 
@@ -20,6 +20,6 @@ std::uint32_t copies_for(const collection_policy& policy);
 /// One step of giving the contents that the collection owns its number of copies. It covers the paths after `after`,
 /// and sets `next` for the following step, or clears it at the end. A locked content loses no copy.
 result<transaction_builder> apply_copies(const records::reader& state, const collection_id& id,
-                                         const std::string& after, unix_ms now, std::string& next);
+                                         const std::string& after, const change_time& now, std::string& next);
 
 } // namespace weir::collections

@@ -1,9 +1,26 @@
 #include "actors/collections/policy_requests.hpp"
 
 #include "actors/content/options.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir::schema {
 
+namespace {
+
+type retention_span_type() {
+  using span = collections::retention_span;
+  return {.is = type::kind::integer,
+          .get = [](const void* p) { return static_cast<std::int64_t>(static_cast<const span*>(p)->seconds); },
+          .set = [](void* p, std::int64_t number) { *static_cast<span*>(p) = {static_cast<std::uint64_t>(number)}; },
+          .parse = [](void* p, std::string_view text) -> status {
+            static_cast<span*>(p)->with_months = parse_seconds_with_months(text).value_or(retention_rule::max_within_s);
+            return {};
+          }};
+}
+
+} // namespace
+
+WEIR_DEFINE_SCHEMA_TYPE(collections::retention_span, retention_span_type())
 WEIR_DEFINE_SCHEMA_TYPE(versioning_state, enumeration("off on suspended", "Versioning"))
 WEIR_DEFINE_SCHEMA_TYPE(lock_mode, enumeration("none governance compliance", "LockMode"))
 
@@ -42,7 +59,7 @@ void policy_change::describe(schema::builder& f) {
   f("keepWeekly", keep_weekly, "Keep the state at the end of each of the last N weeks.").range(0, max);
   f("keepMonthly", keep_monthly, "Keep the state at the end of each of the last N months.").range(0, max);
   f("keepYearly", keep_yearly, "Keep the state at the end of each of the last N years.").range(0, max);
-  f("keepWithin", keep_within_s, "Keep every version for this long after it was replaced, such as 30d.")
+  f("keepWithin", keep_within, "Keep every version for this long after it was replaced, such as 30d.")
       .in(schema::unit::seconds)
       .range(0, retention_rule::max_within_s);
   f("copies", copies, "The number of copies of the files that are uploaded into it. 0 is the default.")
@@ -55,6 +72,15 @@ void policy_change::describe(schema::builder& f) {
   f("lockYears", lock_years, "How many years that lock lasts.");
   f("lifecycle", lifecycle, "Rules that delete files by their age. They replace the earlier rules.");
   f("tags", tags, "Tags of the collection. They replace the earlier tags.");
+}
+
+void prune_outcome::describe(schema::builder& f) {
+  f("versions", versions, "The number of old versions and delete markers that were removed.");
+  f("size", size, "The sum of their sizes.");
+  f("expired", expired, "The number of current files that lifecycle rules deleted.");
+  f("next", next, "When the rules will remove more; 0 if they will not.");
+  f("held", held, "The number of versions that are due and held back. They go when the reason has ended.");
+  f("heldBecause", held_because, "The path of the first of them, and the reason.").omit_empty();
 }
 
 void describe_policy(schema::builder& f, collection_policy& policy) {

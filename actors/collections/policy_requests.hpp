@@ -3,7 +3,18 @@
 #include "actors/catalog/entry_attributes.hpp"
 #include "actors/support/schema/records.hpp"
 
+namespace weir::collections {
+
+/// A number of seconds that may have been given as a text, in which a bare "m" has two readings.
+struct retention_span {
+  std::uint64_t seconds = 0;
+  std::uint64_t with_months = 0; ///< 0 if it was given as a number
+};
+
+} // namespace weir::collections
+
 namespace weir::schema {
+WEIR_SCHEMA_TYPE(collections::retention_span)
 WEIR_SCHEMA_TYPE(versioning_state)
 WEIR_SCHEMA_TYPE(lock_mode)
 void describe(builder& f, entry_tag& tag);
@@ -19,7 +30,7 @@ inline constexpr std::size_t max_lifecycle_rules = 1000, max_policy_size = 262'1
 struct policy_change {
   std::optional<bool> versions; ///< false suspends them if the collection has kept any
   std::optional<std::uint32_t> keep_last, keep_hourly, keep_daily, keep_weekly, keep_monthly, keep_yearly;
-  std::optional<std::uint64_t> keep_within_s;
+  std::optional<retention_span> keep_within;
   std::optional<std::uint32_t> copies;
   std::optional<std::vector<std::string>> providers, exclude_providers;
   bool object_lock = false;              ///< turns it on, together with versions unless `versions` is false
@@ -29,6 +40,18 @@ struct policy_change {
   std::optional<std::vector<entry_tag>> tags;
   bool suspend = false; ///< set only by the S3 API: `versions = false` suspends them even if they were never on
 
+  void describe(schema::builder& f);
+};
+
+/// What the rules of a collection remove, or would remove.
+struct prune_outcome {
+  std::uint64_t versions = 0, size = 0, expired = 0;
+  unix_ms next{};
+  std::uint64_t held = 0;
+  std::string held_because{};
+  // These tell the expiry service when to try again, and are not part of the API.
+  unix_ms next_head{}; ///< by the chain's clock
+  bool waits_for_copies = false;
   void describe(schema::builder& f);
 };
 

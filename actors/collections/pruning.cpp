@@ -1,6 +1,7 @@
 #include "actors/collections/pruning.hpp"
 
 #include "actors/collections/expiry_rules.hpp"
+#include "actors/content/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {
@@ -9,91 +10,161 @@ namespace {
 
 constexpr std::size_t max_pruned_at_once = 500, max_scanned_paths = 10'000;
 
+/// So many of the newer versions that stay are compared with one that is due: the newest, and those nearest to it.
+constexpr std::size_t max_compared_versions = 16;
+
+struct permitted_version {
+  found_version version;
+  release_permit permit;
+};
+
 /// Decides what is due at one path, from its versions in the order of `each_version`.
 class prune_plan {
 public:
-  prune_plan(const collection_policy& policy, unix_ms now) : policy_{policy}, now_{now} {}
-
-  static result<prune_plan> make(const records::reader& state, const collection_policy& policy, const std::string& path,
-                                 unix_ms now) {
-    prune_plan plan{policy, now};
-    WEIR_CHECK(each_version(state, policy.collection, path, [&plan](found_version v) {
-      plan.consider(std::move(v));
-      return true;
+  static result<prune_plan> make(const domain& env, const records::reader& state, const collection_policy& policy,
+                                 const std::string& path, const change_time& now) {
+    prune_plan plan{release_gate{env, state}, policy, now};
+    status considered;
+    WEIR_CHECK(each_version(state, policy.collection, path, [&plan, &considered](found_version v) {
+      considered = plan.consider(std::move(v));
+      return considered.ok();
     }));
-    plan.settle_markers(true);
+    WEIR_CHECK(considered);
+    WEIR_CHECK(plan.settle_markers(true));
     return plan;
   }
 
-  std::vector<found_version> removals; ///< the first `max_pruned_at_once`; a delete marker follows what it hides
+  std::vector<permitted_version> removals; ///< the first `max_pruned_at_once`; a delete marker follows what it hides
+  std::optional<release_permit> expiry;    ///< of the current file
   prune_outcome due;
 
 private:
-  bool is_due(std::optional<unix_ms> time) {
-    if (time && *time > now_)
-      add_outcome(due, {.next = *time});
-    return time && *time <= now_;
-  }
+  prune_plan(const release_gate& gate, const collection_policy& policy, const change_time& now)
+      : gate_{gate}, policy_{policy}, now_{now} {}
 
-  std::optional<unix_ms> removal_time(const found_version& old) const {
-    auto time = noncurrent_expiry(policy_, old, old_files_);
-    if (!policy_.keep.keeps_all() && files_ >= policy_.keep.last) {
-      const auto end = retention_end(policy_.keep, old.entry.modified, old.replaced);
-      time = std::min(end, time.value_or(end));
+  /// Asks the gate, and notes what a version that stays is waiting for.
+  result<std::optional<release_permit>> ask(const expiring_version& version) {
+    WEIR_TRY(const auto decision, gate_.expire_version(version, now_));
+    prune_outcome waiting{
+        .next = decision.retry_at, .next_head = decision.retry_at_head, .waits_for_copies = decision.waits_for_copies};
+    if (!decision.release.held_because.empty()) {
+      waiting.held = 1;
+      waiting.held_because = version.entry.path + ": " + decision.release.held_because;
     }
-    const auto lock = lock_of(old.entry.headers);
-    if (!time || lock.legal_hold)
-      return std::nullopt;
-    return std::max(*time, lock.until);
+    add_outcome(due, waiting);
+    return decision.release.permit;
   }
 
-  void consider(found_version v) {
+  /// When the rules end an old version, if the retention rule keeps every version for `within_s`.
+  std::optional<unix_ms> removal_time(const found_version& old, std::uint64_t within_s) const {
+    const auto by_lifecycle = noncurrent_expiry(policy_, old, old_files_);
+    auto rule = policy_.keep;
+    if (rule.keeps_all() || files_ < rule.last)
+      return by_lifecycle;
+    if (rule == retention_rule{.last = rule.last})
+      return unix_ms{};
+    rule.within_s = within_s;
+    // A clock that was behind has also put the version into the wrong periods. The gate adds `gain` again.
+    const auto gain = now_.gain_since(head_when_replaced(old).lead);
+    const auto written = old.entry.modified <= old.replaced ? old.entry.modified : unix_ms{};
+    const auto corrected = retention_end(rule, unix_ms{written.value + now_.gain_since(lead_when_written(old.entry))},
+                                         unix_ms{old.replaced.value + gain});
+    const auto end = std::max(retention_end(rule, written, old.replaced), unix_ms{corrected.value - gain});
+    return std::min(end, by_lifecycle.value_or(end));
+  }
+
+  status consider(found_version v) {
     if (v.delete_marker) {
+      is_deleted_ = is_deleted_ || v.latest;
       if (markers_.size() < max_pruned_at_once)
         markers_.push_back(std::move(v));
-      return;
+      return {};
     }
     const bool is_current = v.is_current();
-    if (is_current) {
-      const auto expiry = expiry_of(policy_, v.entry);
-      due.expired = expiry && is_due(expiry->time) ? 1 : 0;
-    } else if (is_due(removal_time(v))) {
-      remove(std::move(v));
-    } else {
-      settle_markers(false);
-    }
+    WEIR_CHECK(is_current ? consider_current(v.entry) : consider_old(std::move(v)));
     ++files_;
     old_files_ += is_current ? 0 : 1;
+    return {};
+  }
+
+  status consider_current(const collection_entry& entry) {
+    if (const auto end = expiry_of(policy_, entry)) {
+      WEIR_TRY(expiry, ask({.entry = entry, .due = end->time, .lead = lead_when_written(entry), .is_current = true}));
+    }
+    due.expired = expiry ? 1 : 0;
+    note_kept(entry.content);
+    return {};
+  }
+
+  status consider_old(found_version old) {
+    if (const auto time = removal_time(old, policy_.keep.within_s)) {
+      const auto longest = longest_within(policy_);
+      const auto latest = longest == policy_.keep.within_s ? time : removal_time(old, longest);
+      WEIR_TRY(const auto permit, ask({old.entry, kept_, *time, *latest, head_when_replaced(old).lead}));
+      if (permit) {
+        remove(std::move(old), *permit);
+        return {};
+      }
+    }
+    note_kept(old.entry.content);
+    return settle_markers(false);
+  }
+
+  void note_kept(const content_id& id) {
+    if (kept_.size() == max_compared_versions)
+      kept_.erase(kept_.begin() + 1);
+    if (!is_deleted_)
+      kept_.push_back(id);
+  }
+
+  /// When a delete marker goes that hides nothing.
+  std::optional<unix_ms> marker_removal_time(const found_version& marker) const {
+    if (!policy_.keep.keeps_all())
+      return unix_ms{};
+    return marker.latest ? marker_expiry(policy_, marker.entry) : noncurrent_expiry(policy_, marker, old_files_);
   }
 
   /// Decides on the delete markers since the last file that stays. Those at the end of the history hide nothing.
-  void settle_markers(bool at_end) {
-    bool older_stays = !at_end;
-    for (; !markers_.empty(); markers_.pop_back()) {
-      auto& marker = markers_.back();
-      bool goes = !older_stays && !policy_.keep.keeps_all();
-      if (!goes && !marker.latest) // without it, a listing of the past would show the deleted file
-        goes = !older_stays && is_due(noncurrent_expiry(policy_, marker, old_files_));
-      else if (!goes && !older_stays)
-        goes = is_due(marker_expiry(policy_, marker.entry));
-      older_stays = older_stays || !goes;
-      if (goes)
-        remove(std::move(marker));
+  /// Without the others, a listing of the past would show a deleted file.
+  status settle_markers(bool at_end) {
+    for (; at_end && !markers_.empty(); markers_.pop_back()) {
+      const auto time = marker_removal_time(markers_.back());
+      if (!time)
+        break;
+      WEIR_TRY(const auto permit, ask({.entry = markers_.back().entry, .due = *time}));
+      if (!permit)
+        break;
+      remove(std::move(markers_.back()), *permit);
     }
+    markers_.clear();
+    return {};
   }
 
-  void remove(found_version v) {
+  void remove(found_version v, const release_permit& permit) {
     ++due.versions;
     due.size += v.entry.size;
     if (removals.size() < max_pruned_at_once)
-      removals.push_back(std::move(v));
+      removals.push_back({std::move(v), permit});
   }
 
+  release_gate gate_;
   const collection_policy& policy_;
-  unix_ms now_;
+  const change_time& now_;
   std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
+  bool is_deleted_ = false;
+  std::vector<content_id> kept_; ///< of newer versions that stay; empty if the path was deleted
   std::vector<found_version> markers_;
 };
+
+result<transaction_builder> expire_entry(const records::reader& state, const collection_id& id, const std::string& path,
+                                         const release_permit& /* permit */, const change_time& when) {
+  return remove_entry(state, id, path, false, when);
+}
+
+void keep_earlier_time(unix_ms& time, unix_ms other) {
+  if (other.value != 0 && (time.value == 0 || other < time))
+    time = other;
+}
 
 } // namespace
 
@@ -105,22 +176,25 @@ void add_outcome(prune_outcome& sum, const prune_outcome& part) {
   sum.versions += part.versions;
   sum.size += part.size;
   sum.expired += part.expired;
-  if (part.next.value != 0 && (sum.next.value == 0 || part.next < sum.next))
-    sum.next = part.next;
+  sum.held += part.held;
+  if (sum.held_because.empty())
+    sum.held_because = part.held_because;
+  keep_earlier_time(sum.next, part.next);
+  keep_earlier_time(sum.next_head, part.next_head);
+  sum.waits_for_copies = sum.waits_for_copies || part.waits_for_copies;
 }
 
-result<prune_scan> find_due_paths(const records::reader& state, const collection_id& id, const std::string& after,
-                                  unix_ms now) {
-  prune_scan scan{.next = after};
-  WEIR_TRY(const auto policy, policy_of(state, id));
+result<prune_scan> find_due_paths(const domain& env, const records::reader& state, const collection_policy& policy,
+                                  const std::string& after, const change_time& now) {
   if (!has_expiry(policy))
     return prune_scan{};
-  path_cursor paths{state, id, {}, policy.lifecycle.empty()};
+  prune_scan scan{.next = after};
+  path_cursor paths{state, policy.collection, {}, policy.lifecycle.empty()};
   for (std::size_t scanned = 0; scanned < max_scanned_paths && scan.paths.size() < max_pruned_at_once; ++scanned) {
     WEIR_TRY(scan.next, paths.next(scan.next));
     if (scan.next.empty())
       break;
-    WEIR_TRY(const auto plan, prune_plan::make(state, policy, scan.next, now));
+    WEIR_TRY(const auto plan, prune_plan::make(env, state, policy, scan.next, now));
     add_outcome(scan.due, plan.due);
     if (plan.due.versions + plan.due.expired != 0)
       scan.paths.push_back(scan.next);
@@ -128,20 +202,20 @@ result<prune_scan> find_due_paths(const records::reader& state, const collection
   return scan;
 }
 
-result<transaction_builder> prune_paths(const records::reader& state, const collection_id& id,
+result<transaction_builder> prune_paths(const domain& env, const records::reader& state, const collection_id& id,
                                         std::vector<std::string>& paths, const change_time& when,
                                         prune_outcome& removed) {
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
   records::transaction_batch batch{state};
   while (!paths.empty() && removed.versions + removed.expired < max_pruned_at_once) {
-    WEIR_TRY(const auto plan, prune_plan::make(batch, policy, paths.back(), when.time));
-    for (const auto& version : plan.removals) {
-      WEIR_CHECK(batch.add(remove_version(batch, version, when)));
+    WEIR_TRY(const auto plan, prune_plan::make(env, batch, policy, paths.back(), when));
+    for (const auto& [version, permit] : plan.removals) {
+      WEIR_CHECK(batch.add(remove_version(batch, version, permit, when)));
       add_outcome(removed, {1, version.entry.size});
     }
-    if (plan.due.expired != 0)
-      WEIR_CHECK(batch.add(remove_entry(batch, id, paths.back(), false, when)));
+    if (plan.expiry)
+      WEIR_CHECK(batch.add(expire_entry(batch, id, paths.back(), *plan.expiry, when)));
     removed.expired += plan.due.expired;
     if (plan.removals.size() == plan.due.versions)
       paths.pop_back();

@@ -1,7 +1,8 @@
 #pragma once
-// Applies the retention rule and the lifecycle rules of a collection. A locked version stays until its lock ends.
+// Applies the retention rule and the lifecycle rules of a collection. The release gate decides on each version.
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
+#include "actors/support/domain.hpp"
 
 namespace weir::collections {
 
@@ -14,16 +15,16 @@ struct prune_scan {
   std::string next;               ///< `after` for the next step; empty at the end
 };
 /// One step of the search for what is due. It reads a limited number of paths.
-result<prune_scan> find_due_paths(const records::reader& state, const collection_id& id, const std::string& after,
-                                  unix_ms now);
+result<prune_scan> find_due_paths(const domain& env, const records::reader& state, const collection_policy& policy,
+                                  const std::string& after, const change_time& now);
 
 /// Removes what is due at the paths, and takes the finished ones off the list. The transaction has a limited size, so
 /// some may be left. Sets the counts of `removed`.
-result<transaction_builder> prune_paths(const records::reader& state, const collection_id& id,
+result<transaction_builder> prune_paths(const domain& env, const records::reader& state, const collection_id& id,
                                         std::vector<std::string>& paths, const change_time& when,
                                         prune_outcome& removed);
 
-/// Adds the counts, and keeps the earlier `next`.
+/// Adds the counts, and keeps the earlier times and the first reason.
 void add_outcome(prune_outcome& sum, const prune_outcome& part);
 
 } // namespace weir::collections

@@ -1,5 +1,6 @@
 #include "actors/collections/requests.hpp"
 
+#include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/version_reads.hpp"
 
 namespace weir::collections {
@@ -20,6 +21,8 @@ result<collection_view> collection_view::of(const records::reader& state, collec
   collection_view view{std::move(record)};
   WEIR_TRY(view.policy, policy_of(state, view.id));
   WEIR_TRY(view.old, totals_of(state, view.id));
+  view.applied_within_s = longest_within(view.policy);
+  view.warning = within_warning(view.policy.keep.within_s, view.applied_within_s);
   return view;
 }
 
@@ -29,6 +32,9 @@ void collection_view::describe(schema::builder& f) {
   describe_policy(f, policy);
   f("oldVersions", old.versions, "The number of old versions and delete markers.");
   f("oldVersionsSize", old.size, "The sum of their sizes.");
+  f("keepWithinApplied", applied_within_s, "In seconds. It exceeds `keepWithin` while that can also mean months.");
+  f("warning", warning, "Set while the retention rule is ambiguous, or versions are dated in the future.").omit_empty();
+  f("wouldRemove", would_remove, "After a change with `dryRun`: what its rules would remove at once.").omit_empty();
 }
 
 collection_entry_view collection_entry_view::of(const collection_entry& entry) {
@@ -47,6 +53,8 @@ collection_entry_view view_of(const found_version& version) {
   view.latest = version.latest;
   view.delete_marker = version.delete_marker;
   view.replaced = version.replaced;
+  if (const auto head = head_when_replaced(version); head.height != no_epoch)
+    view.replaced_epoch = head.height;
   return view;
 }
 
@@ -62,6 +70,8 @@ void collection_entry_view::describe(schema::builder& f) {
   f("ownsContent", owns_content, "Removing the entry removes the content, unless another entry has it.");
   f("metadata", metadata);
   f("verdict", verdict, "The verdict of the file's content.").omit_empty();
+  f("asOf", as_of, "With `verdict`: the time of the chain's newest head; 0 if unknown.").omit_empty();
+  f("keptUntil", kept_until, "With `verdict`: when providers would no longer have it; 0 if none has.").omit_empty();
   f("offloaded", offloaded, "Only providers have the file.");
   f("files", files, "The number of files below a folder, in a listing with `totals`.");
   f("mtime", mtime, "The file's own modification time, in seconds since 1970.").omit_empty();
@@ -76,6 +86,7 @@ void collection_entry_view::describe(schema::builder& f) {
   f("lockedUntil", lock.until);
   f("legalHold", lock.legal_hold);
   f("tags", tags);
+  f("replacedEpoch", replaced_epoch, "The chain's epoch at `replaced`, if the node knew it.").omit_empty();
 }
 
 multipart_view multipart_view::of(const multipart_upload& upload) {
@@ -107,6 +118,7 @@ void change_request::describe(schema::builder& f) {
   f("encryption", encryption, "Whether providers get the files encrypted that are uploaded from now on.");
   f("storage", storage, "The kind of the copies of the files that are uploaded from now on.");
   policy.describe(f);
+  f("dryRun", dry_run, "Change nothing, and count the versions that the new rules would remove.");
 }
 
 void remove_request::describe(schema::builder& f) {

@@ -3,8 +3,12 @@
 // of one of the caller's. Another owner's collection is errc::not_found.
 #include "actors/collections/multipart_store.hpp"
 #include "actors/collections/policy_requests.hpp"
-#include "actors/collections/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id collections{"collections"};
+} // namespace weir::service_ids
 
 namespace weir::collections {
 
@@ -13,6 +17,9 @@ namespace weir::collections {
 struct collection_view : collection {
   collection_policy policy{};
   version_totals old{};
+  std::uint64_t applied_within_s = 0;
+  std::string warning{};
+  std::optional<prune_outcome> would_remove{}; ///< set by a dry run of a change
 
   static result<collection_view> of(const records::reader& state, collection record);
   void describe(schema::builder& f);
@@ -29,8 +36,10 @@ struct collection_entry_view : collection_entry {
   std::string version_id{}; ///< empty for a folder
   bool latest = false, delete_marker = false;
   unix_ms replaced{};
+  std::optional<epoch> replaced_epoch{};
   version_lock lock{};
   std::vector<entry_tag> tags{};
+  std::optional<unix_ms> as_of{}, kept_until{}; ///< set together with `verdict`
 
   /// The view of a current entry.
   static collection_entry_view of(const collection_entry& entry);
@@ -78,6 +87,7 @@ struct change_request : collection_request {
   std::optional<encryption_choice> encryption{};
   std::optional<storage_choice> storage{};
   policy_change policy{};
+  bool dry_run = false;
   void describe(schema::builder& f);
 };
 

@@ -1,6 +1,7 @@
 #include "actors/collections/version_changes.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -16,7 +17,7 @@ result<transaction_builder> release_content(const records::reader& state, const 
                                             const change_time& when) {
   WEIR_TRY(const bool is_used, is_in_collection(state, id));
   if (content removed; !is_used)
-    return weir::remove(state, {{}, id}, when.now, when.time, removed);
+    return weir::remove(state, {{}, id}, when.now, when, removed);
   WEIR_TRY(const auto shared, state.get<content>(id));
   transaction_builder touch; // so that a concurrent removal of the other entry conflicts with this one
   touch.update(shared, shared.value);
@@ -53,10 +54,17 @@ result<path_change> path_change::begin(const records::reader& state, const colle
   return change;
 }
 
-status path_change::drop(const collection_entry& entry, bool keep_content, bool bypass_governance) {
-  WEIR_CHECK(check_unlocked(entry, when_.time, bypass_governance));
+void path_change::drop(const collection_entry& entry, const release_permit& /* permit */, bool keep_content) {
   if (entry.owns_content && !keep_content)
     released_.push_back(entry.content);
+}
+
+/// Gives up a version whose place a newer one takes.
+status path_change::overwrite(const entry_version& version, bool is_current, bool keep_content) {
+  WEIR_TRY(const auto permit, release_gate::remove_version(version.entry, when_, false));
+  drop(version.entry, permit, keep_content);
+  if (!is_current)
+    version_writer{totals_, t_}.erase(version, permit);
   return {};
 }
 
@@ -65,29 +73,25 @@ status path_change::supersede(bool keep_content) {
   if (current_)
     uncount(after_, *current_);
   if (policy_.versioning == versioning_state::off)
-    return current_ ? drop(*current_, keep_content, false) : status{};
-  version_writer versions{totals_, t_};
-  // Times follow the order of the versions, even if the clocks of a cluster's members differ.
+    return current_ ? overwrite({*current_}, true, keep_content) : status{};
   WEIR_TRY(auto newest, find_version(state_, after_.id, path_, {}));
   if (newest)
-    when_.time = std::max(when_.time, newest->entry.modified);
+    time_ = time_after(newest->entry, when_);
   if (newest && newest->delete_marker) {
-    newest->replaced = when_.time;
+    record_replacement(*newest, time_, when_);
     t_.put<entry_version>(*newest);
   }
   if (policy_.versioning == versioning_state::suspended) {
     WEIR_TRY(const auto unnamed, find_version(state_, after_.id, path_, std::string{null_version}));
     if (unnamed && unnamed->is_current())
-      return drop(unnamed->entry, keep_content, false);
-    if (unnamed) {
-      WEIR_CHECK(drop(unnamed->entry, false, false));
-      versions.erase(*unnamed);
-    }
+      return overwrite(*unnamed, true, keep_content);
+    if (unnamed)
+      WEIR_CHECK(overwrite(*unnamed, false, false));
   }
   if (current_) {
     auto kept = *current_;
     kept.owns_content = kept.owns_content && !keep_content;
-    versions.keep(std::move(kept), when_.time);
+    version_writer{totals_, t_}.keep(std::move(kept), time_, when_);
   }
   return {};
 }
@@ -96,9 +100,11 @@ status path_change::put(collection_entry& entry) {
   WEIR_CHECK(check_lock_allowed(policy_, entry.headers));
   WEIR_CHECK(supersede(false));
   const bool has_id = policy_.versioning == versioning_state::on;
-  set_version_id(entry.headers, has_id ? version_writer{totals_, t_}.next_sequence(when_.time) : 0);
+  set_version_id(entry.headers, has_id ? version_writer{totals_, t_}.next_sequence(time_) : 0);
   if (policy_.versioning != versioning_state::off)
-    entry.modified = when_.time;
+    entry.modified = time_;
+  if (entry.modified == time_) // else it was moved, and keeps its times
+    record_writing(entry, when_);
   apply_default_lock(policy_, entry);
   WEIR_CHECK(check_content_lockable(state_, entry));
   std::erase(released_, entry.content);
@@ -117,14 +123,14 @@ result<std::optional<entry_version>> path_change::remove(bool keep_content) {
                             {fact("path", path_), fact("content", current_->content)});
   if (policy_.versioning == versioning_state::off)
     return std::optional<entry_version>{};
-  auto marker = version_writer{totals_, t_}.add_marker(path_, when_.time, policy_.versioning == versioning_state::on);
+  auto marker = version_writer{totals_, t_}.add_marker(path_, time_, policy_.versioning == versioning_state::on);
   if (!current_)
     announce({marker, true}, "marked");
   return std::optional{std::move(marker)};
 }
 
-status path_change::erase(const found_version& version, bool keep_content, bool bypass_governance) {
-  WEIR_CHECK(drop(version.entry, keep_content, bypass_governance));
+status path_change::erase(const found_version& version, const release_permit& permit, bool keep_content) {
+  drop(version.entry, permit, keep_content);
   version_writer versions{totals_, t_};
   if (version.is_current()) {
     uncount(after_, version.entry);
@@ -132,7 +138,7 @@ status path_change::erase(const found_version& version, bool keep_content, bool 
         .say(event_kind::entry_removed, after_.id.value, after_.owner,
              {fact("path", path_), fact("content", version.entry.content)});
   } else {
-    versions.erase(version);
+    versions.erase(version, permit);
     announce(version, "removed");
   }
   if (!version.latest || policy_.versioning == versioning_state::off)
@@ -144,13 +150,12 @@ status path_change::erase(const found_version& version, bool keep_content, bool 
     return v.latest;
   }));
   if (previous && previous->delete_marker) {
-    previous->replaced = {};
+    clear_replacement(*previous);
     t_.put(*previous);
   } else if (previous) {
-    versions.erase(*previous);
+    versions.restore(*previous, current_ ? &*current_ : nullptr);
     ++after_.entries;
     after_.size += previous->entry.size;
-    t_.put(previous->entry, current_ ? &*current_ : nullptr);
     t_.say(event_kind::entry_stored, after_.id.value, after_.owner,
            {fact("path", path_), fact("content", previous->entry.content)});
   }
@@ -205,10 +210,17 @@ status check_content_lockable(const records::reader& state, const collection_ent
 }
 
 result<transaction_builder> remove_version(const records::reader& state, const found_version& version,
-                                           const change_time& when, bool bypass_governance, bool keep_content) {
+                                           const release_permit& permit, const change_time& when, bool keep_content) {
   WEIR_TRY(auto change, path_change::begin(state, version.entry.collection, version.entry.path, when));
-  WEIR_CHECK(change.erase(version, keep_content, bypass_governance));
+  WEIR_CHECK(change.erase(version, permit, keep_content));
   return std::move(change).finish();
+}
+
+result<transaction_builder> remove_unwanted_version(const records::reader& state, const found_version& version,
+                                                    const change_time& when, bool bypass_governance,
+                                                    bool keep_content) {
+  WEIR_TRY(const auto permit, release_gate::remove_version(version.entry, when, bypass_governance));
+  return remove_version(state, version, permit, when, keep_content);
 }
 
 /// The old versions go first, so that none of them becomes current.
@@ -226,7 +238,7 @@ result<transaction_builder> purge_some(const records::reader& state, const colle
     versions.push_back({{std::move(entry)}, true});
   records::transaction_batch batch{state};
   for (const auto& version : versions)
-    WEIR_CHECK(batch.add(remove_version(batch, version, when, bypass_governance, keep_contents)));
+    WEIR_CHECK(batch.add(remove_unwanted_version(batch, version, when, bypass_governance, keep_contents)));
   return std::move(batch).take();
 }
 

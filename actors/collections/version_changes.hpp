@@ -21,7 +21,7 @@ public:
   /// Deletes the current entry, if there is one. Returns the delete marker if the collection keeps versions.
   result<std::optional<entry_version>> remove(bool keep_content);
   /// Removes a version for good. If it was the newest, the one before it takes its place.
-  status erase(const found_version& version, bool keep_content, bool bypass_governance);
+  status erase(const found_version& version, const release_permit& permit, bool keep_content);
   /// Writes new headers of a version, which stays the same version.
   void rewrite(const found_version& version);
 
@@ -30,15 +30,17 @@ public:
 
 private:
   path_change(const records::reader& state, std::string path, const change_time& when)
-      : state_{state}, path_{std::move(path)}, when_{when} {}
+      : state_{state}, path_{std::move(path)}, when_{when}, time_{when.time} {}
 
   status supersede(bool keep_content);
-  status drop(const collection_entry& entry, bool keep_content, bool bypass_governance);
+  status overwrite(const entry_version& version, bool is_current, bool keep_content);
+  void drop(const collection_entry& entry, const release_permit& permit, bool keep_content);
   void announce(const found_version& version, const char* change);
 
   const records::reader& state_;
   std::string path_;
   change_time when_;
+  unix_ms time_; ///< that the versions get; see `time_after`
   stored<collection> before_;
   collection after_;
   collection_policy policy_;
@@ -57,8 +59,12 @@ status check_lock_allowed(const collection_policy& policy, const std::vector<ent
 status check_content_lockable(const records::reader& state, const collection_entry& entry);
 
 result<transaction_builder> remove_version(const records::reader& state, const found_version& version,
-                                           const change_time& when, bool bypass_governance = false,
+                                           const release_permit& permit, const change_time& when,
                                            bool keep_content = false);
+/// The same for a caller's request, which asks the release gate first. errc::forbidden for a locked version.
+result<transaction_builder> remove_unwanted_version(const records::reader& state, const found_version& version,
+                                                    const change_time& when, bool bypass_governance = false,
+                                                    bool keep_content = false);
 
 /// One step of emptying a collection: removes up to 500 versions for good. The transaction is empty when none is left.
 result<transaction_builder> purge_some(const records::reader& state, const collection_id& id, const change_time& when,

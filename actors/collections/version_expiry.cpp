@@ -1,8 +1,10 @@
 #include "actors/collections/version_expiry.hpp"
 
 #include "actors/collections/pruning.hpp"
+#include "actors/content/release_gate.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace weir::collections {
@@ -15,11 +17,22 @@ unix_ms full_hour_from(unix_ms time) {
   return unix_ms{(time.value + hour - 1) / hour * hour};
 }
 
+/// What the held versions of a collection wait for.
+struct held_versions {
+  unix_ms head;        ///< a time on the chain; 0 if none waits for one
+  bool copies = false; ///< a newer version that is as safe
+  /// From an event to the next pass. It grows with the duration of a pass, so that events cannot keep one running.
+  std::int64_t delay_ms = 0;
+};
+
 class version_expiry_service final : public service {
 public:
   version_expiry_service()
       : service{{.events = {event_kind::collection_created, event_kind::collection_changed,
-                            event_kind::collection_removed, event_kind::entry_stored, event_kind::entry_removed},
+                            event_kind::collection_removed, event_kind::entry_stored, event_kind::entry_removed,
+                            event_kind::deal_active, event_kind::deal_checked, event_kind::piece_placed,
+                            event_kind::piece_restored, event_kind::content_active, event_kind::content_restored,
+                            event_kind::store_repaired, event_kind::chain_back},
                  .parallel = 2}} {}
 
 private:
@@ -31,28 +44,71 @@ private:
   }
 
   void on_event(const event& e) override {
-    const bool of_entry = e.kind == event_kind::entry_stored || e.kind == event_kind::entry_removed
-                          || std::ranges::any_of(e.fields, [](const auto& field) { return field.first == "path"; });
-    if (!of_entry)
+    const bool of_collection = e.kind == event_kind::collection_created || e.kind == event_kind::collection_changed
+                               || e.kind == event_kind::collection_removed;
+    if (of_collection && std::ranges::none_of(e.fields, [](const auto& field) { return field.first == "path"; })) {
       mark(e.subject);
-    else if (with_rules_.contains(e.subject))
-      mark_at(e.subject, full_hour_from(unix_ms{now().value + 1}));
+    } else if (of_collection || e.kind == event_kind::entry_stored || e.kind == event_kind::entry_removed) {
+      if (with_rules_.contains(e.subject))
+        mark_at(e.subject, full_hour_from(unix_ms{now().value + 1}));
+      if (const auto held = held_.find(e.subject); held != held_.end())
+        retry(held->first, held->second);
+    } else {
+      ++copy_events_;
+      for (const auto& [key, held] : held_)
+        if (held.copies)
+          retry(key, held);
+    }
   }
+
+  void on_tick(epoch /* now */) override {
+    const auto head = env().chain_time();
+    for (const auto& [key, held] : held_)
+      if (head && held.head.value != 0 && held.head <= *head)
+        retry(key, held);
+  }
+
+  void retry(const std::string& key, const held_versions& held) { mark_at(key, unix_ms{now().value + held.delay_ms}); }
 
   task<nothing> reconcile(const std::string& key) override {
     WEIR_CO_TRY(const auto policy, policy_of(*newest(), collection_id{key}));
     if (!has_expiry(policy)) {
       with_rules_.erase(key);
+      note_held(key, {}, now());
       co_return nothing{};
     }
     with_rules_.insert(key);
+    const auto began = now();
+    const auto events_before = copy_events_;
     WEIR_AWAIT(const auto outcome, ask(prune_request{{key}}));
     if (outcome.next.value != 0)
       mark_at(key, full_hour_from(outcome.next));
+    note_held(key, outcome, began);
+    if (outcome.waits_for_copies && copy_events_ != events_before)
+      retry(key, held_[key]);
+    else if (outcome.waits_for_copies) // a verdict also changes as time passes
+      mark_at(key, full_hour_from(unix_ms{now().value + 1}));
+    on_tick(current_epoch()); // the head may have arrived during the pass
     co_return nothing{};
   }
 
-  std::set<std::string> with_rules_; ///< the ids of the collections that have rules
+  void note_held(const std::string& key, const prune_outcome& outcome, unix_ms began) {
+    constexpr std::int64_t min_delay_ms = 500, delay_per_pass = 20;
+    const auto state = newest();
+    std::string reason;
+    if (outcome.held == 0) {
+      held_.erase(key);
+    } else {
+      held_[key] = {outcome.next_head, outcome.waits_for_copies,
+                    std::max(min_delay_ms, delay_per_pass * (now().value - began.value))};
+      reason = outcome.held_because + " Versions that wait in this collection: " + std::to_string(outcome.held) + ".";
+    }
+    release_gate{env(), *state}.list_held_versions(key, std::move(reason));
+  }
+
+  std::set<std::string> with_rules_;          ///< the ids of the collections that have rules
+  std::map<std::string, held_versions> held_; ///< by the id of the collection
+  std::uint64_t copy_events_ = 0;
 };
 
 } // namespace

@@ -19,14 +19,15 @@ result<found_version> get_version(const records::reader& state, const collection
   return *std::move(found);
 }
 
-status change_retention(const change_version_request& q, const caller& who, unix_ms now, version_lock& lock) {
+status change_retention(const change_version_request& q, const caller& who, unix_ms now, bool retains,
+                        version_lock& lock) {
   const auto mode = q.lock.value_or(lock.mode);
   const auto until = mode == lock_mode::none ? unix_ms{} : q.locked_until;
   if (mode == lock_mode::none && q.locked_until.value != 0)
     return fail(errc::invalid_argument, "`lockedUntil` needs a `lockMode` of governance or compliance.");
   if (mode != lock_mode::none && until <= now)
     return fail(errc::invalid_argument, "`lockedUntil` must be in the future.");
-  if (lock.retains(now) && (mode != lock.mode || until < lock.until)) {
+  if (retains && (mode != lock.mode || until < lock.until)) {
     if (lock.mode == lock_mode::compliance)
       return fail(errc::forbidden, "A retention in compliance mode can only be extended.", q.path);
     if (!q.bypass_governance)
@@ -38,20 +39,20 @@ status change_retention(const change_version_request& q, const caller& who, unix
   return {};
 }
 
-status change_lock(const change_version_request& q, const caller& who, const collection_policy& policy, unix_ms now,
-                   std::vector<entry_header>& headers) {
+status change_lock(const change_version_request& q, const caller& who, const collection_policy& policy,
+                   const change_time& when, collection_entry& entry) {
   const bool changes_retention = q.lock || q.locked_until.value != 0;
   if (!changes_retention && !q.legal_hold)
     return {};
   if (!policy.object_lock)
     return fail(errc::precondition, "The collection has no object lock. Turn it on first.");
-  auto lock = lock_of(headers);
+  auto lock = lock_of(entry.headers);
   if (changes_retention)
-    WEIR_CHECK(change_retention(q, who, now, lock));
+    WEIR_CHECK(change_retention(q, who, when.time, is_retained(entry, when), lock));
   if (lock.legal_hold && !q.legal_hold.value_or(true))
     WEIR_CHECK(check_may_weaken_locks(who));
   lock.legal_hold = q.legal_hold.value_or(lock.legal_hold);
-  set_lock(headers, lock);
+  set_lock(entry.headers, lock);
   return {};
 }
 
@@ -63,7 +64,7 @@ task<collection_entry_view> on_change_version(const request_context& c, const ch
     WEIR_TRY(auto version, get_version(r, id, q.path, q.version));
     if (version.delete_marker)
       return fail(errc::unsupported, "A delete marker has no tags and no lock.", q.version);
-    WEIR_CHECK(change_lock(q, who, change.policy(), when.time, version.entry.headers));
+    WEIR_CHECK(change_lock(q, who, change.policy(), when, version.entry));
     WEIR_CHECK(check_content_lockable(r, version.entry));
     if (q.tags) {
       WEIR_CHECK(check_tags(*q.tags, max_entry_tags));
@@ -83,9 +84,16 @@ task<nothing> on_remove_version(const request_context& c, const remove_version_r
   auto build = [id = parent.id, &q](const records::reader& r, const change_time& when,
                                     nothing&) -> result<transaction_builder> {
     WEIR_TRY(const auto version, get_version(r, id, q.path, q.version));
-    return remove_version(r, version, when, q.bypass_governance);
+    return remove_unwanted_version(r, version, when, q.bypass_governance);
   };
   return edit<nothing>(c, build);
+}
+
+task<prune_scan> search_due_paths(const request_context& c, collection_policy policy, std::string after) {
+  auto search = [env = c.env(), state = c.newest(), policy = std::move(policy), after = std::move(after)] {
+    return find_due_paths(env, *state, policy, after, change_time{env});
+  };
+  return c.run_blocking(pool_lane::read, search);
 }
 
 /// The search runs on the pool. Each transaction decides again, because the paths may have changed since.
@@ -93,16 +101,16 @@ task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
   WEIR_CO_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
   prune_outcome outcome;
   prune_scan scan;
-  auto build = [&parent, &scan](const records::reader& r, const change_time& when, prune_scan& step) {
+  auto build = [&env = c.env(), &parent, &scan](const records::reader& r, const change_time& when, prune_scan& step) {
     step.paths = scan.paths;
-    return prune_paths(r, parent.id, step.paths, when, step.due);
+    return prune_paths(env, r, parent.id, step.paths, when, step.due);
   };
   do {
-    auto search = [state = c.newest(), id = parent.id, after = scan.next, now = c.now()] {
-      return find_due_paths(*state, id, after, now);
-    };
-    WEIR_AWAIT(scan, c.run_blocking(pool_lane::read, search));
-    add_outcome(outcome, q.dry_run ? scan.due : prune_outcome{.next = scan.due.next});
+    WEIR_CO_TRY(auto policy, policy_of(*c.newest(), parent.id));
+    WEIR_AWAIT(scan, search_due_paths(c, std::move(policy), scan.next));
+    if (!q.dry_run)
+      scan.due.versions = scan.due.size = scan.due.expired = 0;
+    add_outcome(outcome, scan.due);
     while (!q.dry_run && !scan.paths.empty()) {
       WEIR_AWAIT(auto step, edit<prune_scan>(c, build));
       crash_point("versions.pruned");
@@ -153,6 +161,16 @@ task<nothing> displace_entries(const request_context& c, collection_id id, std::
     WEIR_AWAIT(found, edit<bool>(c, build));
   }
   co_return nothing{};
+}
+
+task<prune_outcome> count_due_versions(const request_context& c, collection_policy policy) {
+  prune_outcome outcome;
+  prune_scan scan;
+  do {
+    WEIR_AWAIT(scan, search_due_paths(c, policy, scan.next));
+    add_outcome(outcome, scan.due);
+  } while (!scan.next.empty());
+  co_return outcome;
 }
 
 void serve_versions(service& s) {

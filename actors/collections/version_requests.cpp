@@ -19,13 +19,6 @@ void remove_version_request::describe(schema::builder& f) {
   f("bypassGovernance", bypass_governance, "Remove it despite a retention in governance mode.").in_query();
 }
 
-void prune_outcome::describe(schema::builder& f) {
-  f("versions", versions, "The number of old versions and delete markers that were removed.");
-  f("size", size, "The sum of their sizes.");
-  f("expired", expired, "The number of current files that lifecycle rules deleted.");
-  f("next", next, "When the rules will remove more; 0 if they will not.");
-}
-
 void prune_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("dryRun", dry_run, "Only count what would be removed.");

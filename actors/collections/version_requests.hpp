@@ -26,12 +26,6 @@ struct remove_version_request : entry_request {
   void describe(schema::builder& f);
 };
 
-struct prune_outcome {
-  std::uint64_t versions = 0, size = 0, expired = 0;
-  unix_ms next;
-  void describe(schema::builder& f);
-};
-
 /// Applies the retention rule and the lifecycle rules now.
 struct prune_request : collection_request {
   using response = prune_outcome;

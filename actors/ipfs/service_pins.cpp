@@ -1,6 +1,6 @@
 #include "actors/ipfs/service_pins.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "messages/types/text.hpp"
@@ -14,9 +14,10 @@ namespace {
 
 /// Removes the content and the record. A content that is gone, locked or kept by FFS is left alone.
 result<transaction_builder> remove_replaced_content(const records::reader& state,
-                                                    const stored<replaced_content>& replaced, epoch now, unix_ms time) {
+                                                    const stored<replaced_content>& replaced,
+                                                    const clock_reading& when) {
   content removed;
-  auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, now, time, removed);
+  auto t = remove(state, remove_content{replaced.value.owner, replaced.value.content}, when.now, when, removed);
   if (!t && t.error().code != errc::not_found && t.error().code != errc::precondition
       && t.error().code != errc::forbidden)
     return t;
@@ -76,7 +77,7 @@ status add_service_pin(const records::reader& state, service_pin& pin, const dag
 }
 
 result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
-                                               const content_id& successor, epoch now, unix_ms time) {
+                                               const content_id& successor, const clock_reading& when) {
   const auto& owner = pin.value.owner;
   const content_id id{pin.value.id};
   transaction_builder t;
@@ -86,7 +87,7 @@ result<transaction_builder> remove_service_pin(const records::reader& state, con
   } else if (!successor.value.empty()) {
     t.create(replaced_content{owner, id, successor});
   } else {
-    WEIR_TRY(t, remove(state, remove_content{owner, id}, now, time, made->value));
+    WEIR_TRY(t, remove(state, remove_content{owner, id}, when.now, when, made->value));
   }
   auto pass_on = [&](const stored<replaced_content>& earlier) {
     if (earlier.value.successor == id)
@@ -111,8 +112,8 @@ result<std::vector<stored<replaced_content>>> replaced_by(const records::reader&
   return found;
 }
 
-result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner, epoch now,
-                                                 unix_ms time) {
+result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner,
+                                                 const clock_reading& when) {
   std::optional<stored<replaced_content>> due;
   auto visit = [&](const stored<replaced_content>& replaced) {
     if (replaced.value.successor.value.empty() || state.get<content>(replaced.value.successor))
@@ -120,16 +121,16 @@ result<transaction_builder> remove_next_replaced(const records::reader& state, c
     return !due;
   };
   WEIR_CHECK(state.each<replaced_content>(visit, {records::encode_prefix(owner), {}}));
-  return due ? remove_replaced_content(state, *due, now, time) : transaction_builder{};
+  return due ? remove_replaced_content(state, *due, when) : transaction_builder{};
 }
 
 result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
-                                           const content& made) {
+                                           const content& made, const clock_reading& when) {
   records::transaction_batch batch{state};
   WEIR_CHECK(batch.add(create_uncharged(batch, made)));
   WEIR_TRY(const auto replaced, replaced_by(state, made.owner, made.id));
   for (const auto& each : replaced)
-    WEIR_CHECK(batch.add(remove_replaced_content(batch, each, made.created_at, made.created)));
+    WEIR_CHECK(batch.add(remove_replaced_content(batch, each, when)));
   auto t = std::move(batch).take();
   WEIR_CHECK(accounts::charge(state, local, t));
   return t;

@@ -1,6 +1,7 @@
 #pragma once
 // The pin objects of the Pinning Service API. Each is a fetch (fetches.hpp) that ends as a public content, and all
 // three have one id. The pin object keeps only what the client sent; its status follows from the other two records.
+#include "actors/catalog/clock_reading.hpp"
 #include "actors/ipfs/records/tables.hpp"
 #include "actors/support/committer.hpp"
 
@@ -100,17 +101,17 @@ status add_service_pin(const records::reader& state, service_pin& pin, const dag
 /// Deletes a pin object and cancels its fetch. Its content is removed too: at once, or if there is a `successor`, by
 /// the pin queue when that has been fetched.
 result<transaction_builder> remove_service_pin(const records::reader& state, const stored<service_pin>& pin,
-                                               const content_id& successor, epoch now, unix_ms time);
+                                               const content_id& successor, const clock_reading& when);
 
 result<std::vector<stored<replaced_content>>> replaced_by(const records::reader& state, const owner_id& owner,
                                                           const content_id& successor);
 /// Removes one replaced content of the owner whose successor has been fetched or deleted. The transaction is empty when
 /// there is none.
-result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner, epoch now,
-                                                 unix_ms time);
+result<transaction_builder> remove_next_replaced(const records::reader& state, const owner_id& owner,
+                                                 const clock_reading& when);
 /// Creates a fetched content and removes those that it replaces, so that its owner is charged the difference.
 result<transaction_builder> create_fetched(const records::reader& state, const records::record_store& local,
-                                           const content& made);
+                                           const content& made, const clock_reading& when);
 
 /// Deletes up to 1,000 records of an owner who is being deleted. The transaction is empty when none are left.
 result<transaction_builder> remove_service_pins_of(const records::reader& state, const owner_id& owner);

@@ -1,9 +1,9 @@
 // The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
 #include "actors/catalog/content_versions.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
+#include "actors/content/version_release.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/requests.hpp"
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -21,13 +21,22 @@ result<transaction_builder> prune_versions(const records::reader& state, const j
     const auto found = state.get<content>(id);
     return !found || found->value.state == content_state::removed;
   });
-  for (; job.versions.size() > std::max(job.settings.keep, 1U); job.versions.erase(job.versions.begin())) {
-    if (!collections::check_no_locks(batch, job.versions.front(), run.d.world.wall()))
+  const clock_reading when{run.d};
+  const release_gate gate{run.d, state};
+  const std::size_t keep = std::max(job.settings.keep, 1U);
+  std::string held_because;
+  for (; job.versions.size() > keep; job.versions.erase(job.versions.begin())) {
+    if (!collections::check_no_locks(batch, job.versions.front(), when))
       break; // a later run removes it, when its lock in a collection has ended
+    const collection_entry oldest{{}, job.name, job.versions.front()};
+    WEIR_TRY(const auto decision, gate.expire_version({oldest, std::span{job.versions}.last(keep)}, when));
+    held_because = decision.release.held_because;
+    if (!decision.release.permit)
+      break; // a later run removes it, when a newer version is as safe
     content removed;
-    WEIR_CHECK(batch.add(
-        weir::remove(batch, {job.owner, job.versions.front()}, run.d.clock->now(), run.d.world.wall(), removed)));
+    WEIR_CHECK(batch.add(weir::remove(batch, {job.owner, oldest.content}, when.now, when, removed)));
   }
+  gate.list_held_versions(job.owner.value + "/" + job.name, std::move(held_because));
   transaction_builder t;
   if (job.versions != before.value.versions)
     t.update(before, job);

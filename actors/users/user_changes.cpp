@@ -85,7 +85,7 @@ task<deletion_started> mark_for_deletion(const request_context& c, const delete_
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto before, find_to_change(c.who, newest, q.name));
     transaction_builder t;
-    WEIR_CHECK(collections::check_no_locks(newest, before.value.name, c.now()));
+    WEIR_CHECK(collections::check_no_locks(newest, before.value.name, clock_reading{c.env()}));
     WEIR_CHECK(begin_deletion(newest, before, t));
     WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
     return t;

@@ -59,7 +59,7 @@ struct lifecycle_rule {
 /// `versioning` and `keep` that new collections copy.
 struct collection_policy {
   static inline const collection_id node_default{"default"};
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   collection_id collection;
   versioning_state versioning = versioning_state::off;
   retention_rule keep;
@@ -70,6 +70,8 @@ struct collection_policy {
   std::uint32_t lock_days = 0, lock_years = 0; ///< of `default_lock`; exactly one is set
   std::vector<lifecycle_rule> lifecycle;
   std::vector<entry_tag> tags;
+  /// The longest time that the text of `keep.within_s` can mean, where "6m" can be months. 0 if it was not recorded.
+  std::uint64_t max_within_s = 0;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -85,6 +87,7 @@ struct collection_policy {
     v("lockYears", s.lock_years);
     v("lifecycle", s.lifecycle);
     v("tags", s.tags);
+    v("maxWithinS", s.max_within_s, 2);
   }
 };
 

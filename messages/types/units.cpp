@@ -85,8 +85,8 @@ status refuse_comma(std::string_view text) {
               "A comma in a number is ambiguous. Use a decimal point and no thousands separator.", std::string{text});
 }
 
-/// The duration in units of `unit_ns`, rounded up.
-result<std::uint64_t> duration_in(std::uint64_t unit_ns, std::string_view text) {
+/// The duration in units of `unit_ns`, rounded up. A bare "m" is `m_ns` long.
+result<std::uint64_t> duration_in(std::uint64_t unit_ns, std::string_view text, std::uint64_t m_ns = second_ns * 60) {
   auto refuse = [&](const char* why) { return fail(errc::invalid_argument, why, std::string{text}); };
   WEIR_CHECK(refuse_comma(text));
   auto rest = trim_spaces(text);
@@ -98,7 +98,7 @@ result<std::uint64_t> duration_in(std::uint64_t unit_ns, std::string_view text) 
     const auto unit = rest.substr(0, rest.find_first_of("0123456789., "));
     if (number && (unit == "M" || ascii_lower(unit).starts_with("mo")))
       return refuse("Months differ in length, and M may mean months or minutes. Write 30d or 30min.");
-    const auto factor = factor_of(duration_units, unit);
+    const auto factor = unit == "m" ? m_ns : factor_of(duration_units, unit);
     if (!number || factor == 0)
       return refuse("A duration needs a unit, as in 90s, 1h30m, 12 hours, 2d or 10epochs.");
     total += number->times(factor);
@@ -140,6 +140,10 @@ result<epoch_delta> parse_duration(std::string_view text) {
 
 result<std::uint64_t> parse_seconds(std::string_view text) {
   return is_decimal(trim_spaces(text)) ? parse_number(text) : duration_in(second_ns, text);
+}
+
+result<std::uint64_t> parse_seconds_with_months(std::string_view text) {
+  return is_decimal(trim_spaces(text)) ? parse_number(text) : duration_in(second_ns, text, second_ns * 86400 * 31);
 }
 
 result<std::uint64_t> parse_number(std::string_view text) {

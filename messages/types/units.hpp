@@ -17,6 +17,8 @@ result<std::uint64_t> parse_size(std::string_view text);
 result<epoch_delta> parse_duration(std::string_view text);
 /// The same texts, or a bare number of seconds; in seconds, rounded up.
 result<std::uint64_t> parse_seconds(std::string_view text);
+/// The same, with a bare "m" as a month of 31 days, as other backup programs read it.
+result<std::uint64_t> parse_seconds_with_months(std::string_view text);
 /// Digits only, no sign.
 result<std::uint64_t> parse_number(std::string_view text);
 

@@ -2,6 +2,8 @@
 
 #include "messages/types/units.hpp"
 
+#include <algorithm>
+
 namespace weir {
 
 status into_keep_count(std::uint32_t& count, const std::string& text) {
@@ -12,16 +14,19 @@ status into_keep_count(std::uint32_t& count, const std::string& text) {
   return {};
 }
 
-status into_keep_within(std::uint64_t& seconds, const std::string& text) {
+status into_keep_within(version_options& versions, const std::string& text) {
   const auto parsed = parse_seconds(text);
   if (!parsed || *parsed > static_cast<std::uint64_t>(retention_rule::max_within_s))
     return fail(errc::invalid_argument, "The duration must be at most 100 years, such as 30d.", text);
-  seconds = *parsed;
+  constexpr std::uint64_t max = retention_rule::max_within_s;
+  versions.keep.within_s = *parsed;
+  versions.max_within_s = std::min(parse_seconds_with_months(text).value_or(max), max);
   return {};
 }
 
 std::map<std::string, std::string> version_settings_in_force(const node_options& options) {
-  const auto& [on, keep] = options.versions;
+  const auto& on = options.versions.on;
+  const auto& keep = options.versions.keep;
   return {{"versions", on.value_or(false) ? "true" : "false"},
           {"no-versions", on.value_or(true) ? "false" : "true"},
           {"keep-last", std::to_string(keep.last)},
@@ -30,7 +35,8 @@ std::map<std::string, std::string> version_settings_in_force(const node_options&
           {"keep-weekly", std::to_string(keep.weekly)},
           {"keep-monthly", std::to_string(keep.monthly)},
           {"keep-yearly", std::to_string(keep.yearly)},
-          {"keep-within", std::to_string(keep.within_s) + "s"}};
+          {"keep-within", options.versions.max_within_s > keep.within_s ? std::to_string(keep.within_s / 60) + "m"
+                                                                        : std::to_string(keep.within_s) + "s"}};
 }
 
 } // namespace weir

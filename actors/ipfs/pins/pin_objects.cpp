@@ -72,7 +72,7 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
       return t;
     if (!replaces.empty()) {
       WEIR_TRY(const auto old, find_service_pin(state, request.owner, replaces));
-      WEIR_TRY(t, remove_service_pin(state, old, content_id{request.id}, current_epoch(), fetch.created));
+      WEIR_TRY(t, remove_service_pin(state, old, content_id{request.id}, clock_reading{env()}));
     }
     WEIR_CHECK(add_service_pin(state, added = request, fetch, t));
     if (!q.collection.value.empty())
@@ -87,7 +87,7 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
 task<nothing> pin_service::remove_object(const request_context& c, const remove_pin_object_request& q) {
   return c.commit([this, &c, &q](const records::reader& state) -> result<transaction_builder> {
     WEIR_TRY(const auto pin, find_service_pin(state, c.who.owner, q.request_id));
-    return remove_service_pin(state, pin, {}, current_epoch(), now());
+    return remove_service_pin(state, pin, {}, clock_reading{env()});
   });
 }
 

@@ -113,7 +113,7 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     for (bool more = true; more;)
       WEIR_AWAIT_CHECK(commit([&](const records::reader& state) {
-        auto t = remove_next_replaced(state, owner_id{key}, current_epoch(), now());
+        auto t = remove_next_replaced(state, owner_id{key}, clock_reading{env()});
         more = t && !t->empty();
         return t;
       }));
@@ -250,7 +250,7 @@ private:
   task<nothing> create_content(content made) {
     auto build = [&](const records::reader& state) -> result<transaction_builder> {
       WEIR_CHECK(state.get<dag_fetch>({made.owner, made.id.value}));
-      WEIR_TRY(auto t, create_fetched(state, env().records(), made));
+      WEIR_TRY(auto t, create_fetched(state, env().records(), made, clock_reading{env()}));
       if (!t.empty())
         WEIR_CHECK(parts_.replicate(env(), state, made, t));
       t.must_be_present<dag_fetch>({made.owner, made.id.value});

@@ -128,7 +128,7 @@ task<nothing> create_bucket(const s3_call& c) {
   policy.versions = policy.object_lock;
   policy.keep_last = policy.keep_hourly = policy.keep_daily = policy.keep_weekly = policy.keep_monthly = 0;
   policy.keep_yearly = 0;
-  policy.keep_within_s = 0;
+  policy.keep_within.emplace();
   WEIR_AWAIT_RESULT(const auto created, call(c, request));
   if (!created && created.error().code != errc::already_exists)
     co_return created.error();

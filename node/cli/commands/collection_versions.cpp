@@ -47,13 +47,6 @@ result<int> remove_one_version(context& c, const api_request& request) {
   return report_removal(c, c.argument(1), "the version " + c.argument(2), {});
 }
 
-void print_pruned(context& c, const json::value& outcome) {
-  const auto expired = outcome["expired"].u64().value_or(0);
-  c.line((c.given().has("dry-run") ? "would remove " : "removed ")
-         + counted(outcome["versions"].u64().value_or(0), "old version") + fill(" ({size:size})", outcome)
-         + (expired == 0 ? "" : " and " + counted(expired, "expired file")));
-}
-
 result<int> change_version_lock(context& c, api_request request) {
   if (c.given().has("legal-hold") && c.given().has("no-legal-hold"))
     return fail(errc::usage, "Give either --legal-hold or --no-legal-hold.");
@@ -65,6 +58,15 @@ result<int> change_version_lock(context& c, api_request request) {
 }
 
 } // namespace
+
+void print_pruned(context& c, const json::value& outcome) {
+  const auto expired = outcome["expired"].u64().value_or(0);
+  c.line((c.given().has("dry-run") ? "would remove " : "removed ")
+         + counted(outcome["versions"].u64().value_or(0), "old version") + fill(" ({size:size})", outcome)
+         + (expired == 0 ? "" : " and " + counted(expired, "expired file")));
+  if (const auto held = outcome["held"].u64().value_or(0); held != 0)
+    c.line(counted(held, "version") + " held back, such as " + outcome["heldBecause"].text);
+}
 
 std::vector<command> collection_version_commands() {
   return {

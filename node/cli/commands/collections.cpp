@@ -70,6 +70,28 @@ api_output with_policy(api_output output) {
   };
 }
 
+/// Prints the collection, and its warning on standard error.
+api_output with_warning(std::function<void(context&, const json::value&)> print) {
+  return [print = std::move(print)](context& c, const api_request& request) -> result<int> {
+    WEIR_TRY(const auto answer, request.send(c));
+    c.json() ? void(c.print(answer, "")) : print(c, answer);
+    if (answer.has("warning"))
+      c.note("warning: " + answer["warning"].text);
+    return 0;
+  };
+}
+
+void print_created_collection(context& c, const json::value& made) {
+  c.line(fill("{id}  {name}", made));
+}
+
+void print_changed_collection(context& c, const json::value& changed) {
+  if (changed.has("wouldRemove"))
+    print_pruned(c, changed["wouldRemove"]);
+  else
+    show_members(c, changed, chain_began(c));
+}
+
 std::string size_unless_folder(const json::value& entry) {
   return entry["type"].text == "folder" ? std::string{} : fill("{size:size}", entry);
 }
@@ -79,7 +101,7 @@ std::string size_unless_folder(const json::value& entry) {
 std::vector<command> collection_commands() {
   return {
       api_command("collection create NAME", "collections.create", "photos --versions --keep-monthly 12",
-                  with_policy(as_line("{id}  {name}")), policy_options()),
+                  with_policy(with_warning(print_created_collection)), policy_options()),
       api_command("collection ls", "collections.list", "",
                   as_table({{"NAME", "{name}"},
                             {"FILES", "{entries}"},
@@ -89,7 +111,7 @@ std::vector<command> collection_commands() {
                             {"COMMITTED", "{cid}"}})),
       api_command("collection show COLLECTION", "collections.get", "photos"),
       api_command("collection change COLLECTION", "collections.change", "photos --name pictures",
-                  with_policy(as_fields), policy_options()),
+                  with_policy(with_warning(print_changed_collection)), policy_options()),
       api_command("collection files COLLECTION [PATH]", "entries.list search=q", "photos 2026/",
                   as_table({{"PATH", "{path}"}, {"SIZE", size_unless_folder}, {"CID", "{cid}"}})),
       api_command("collection link COLLECTION CONTENT PATH", "entries.link", "photos bafy… 2026/beach.jpg",

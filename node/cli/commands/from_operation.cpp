@@ -39,6 +39,8 @@ bool is_scalar(const schema::type& t) {
 
 std::string placeholder_of(const schema::field& f, const schema::type& t) {
   using enum schema::unit;
+  if (f.counts == seconds && t.parse != nullptr) // its spelling matters, so the node gets the text
+    return "SECONDS|DURATION";
   if (f.counts != none)
     return f.counts == bytes ? "SIZE" : f.counts == seconds ? "SECONDS" : f.counts == time_ms ? "TIME" : "DURATION";
   if (t.is == schema_kind::boolean || t.is == schema_kind::integer)

@@ -55,7 +55,7 @@ std::string member_text(const std::string& name, const json::value& v, std::int6
     return v.is_array() ? v.dump() : amount_text(name, v.string());
   if ((names_time(name) || names_epoch(name) || name == "next" || name == "due") && *number >= above_epochs)
     return time_text(*number / 1000);
-  if (name == "keepWithin" && *number > 0)
+  if (name.starts_with("keepWithin") && *number > 0)
     return epochs_text(*number / epoch_seconds);
   if (names_epoch(name) && *number < 0)
     return {};

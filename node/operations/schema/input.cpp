@@ -87,7 +87,10 @@ status read_text(const field& f, const type& of, void* into, std::string_view te
     return {};
   case type::kind::integer: {
     const auto number = parse_integer(f.counts, of.is_signed, text);
-    return number ? read_number(f, of, into, *number, parent) : about_field(f, parent, number.error());
+    if (!number)
+      return about_field(f, parent, number.error());
+    WEIR_CHECK(read_number(f, of, into, *number, parent));
+    return of.parse != nullptr ? of.parse(into, text) : status{}; // a number that also depends on its spelling
   }
   case type::kind::enumeration: {
     WEIR_TRY(const auto index, index_among(of.values, f, parent, text));

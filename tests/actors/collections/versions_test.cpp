@@ -2,8 +2,10 @@
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/pruning.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
+#include "messages/types/replication.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -33,6 +35,16 @@ TEST(retention_end, follows_the_calendar) {
   EXPECT_EQ(retention_end({.monthly = 1, .yearly = 2}, written, replaced), midnight(2030y / 1 / 1));
   EXPECT_EQ(retention_end({.monthly = 12}, noon_of(2028y / 2 / 1), replaced), replaced);
   EXPECT_EQ(retention_end({.within_s = 86'400}, written, replaced), noon_of(2028y / 3 / 1));
+}
+
+TEST(longest_within, reads_the_minutes_of_an_earlier_release_as_months) {
+  const auto applied = [](std::uint64_t seconds) { return longest_within({.keep = {.within_s = seconds}}); };
+  EXPECT_EQ(applied(360), 186 * 86'400U);
+  for (const std::uint64_t unambiguous : {0, 90, 3600, 30 * 86'400})
+    EXPECT_EQ(applied(unambiguous), unambiguous);
+  collection_policy restated;
+  set_within(restated, 360, 360);
+  EXPECT_EQ(longest_within(restated), 360U);
 }
 
 /// A collection with versions, which is changed at random and compared with a map for each day.
@@ -81,9 +93,11 @@ struct versioned_collection : testing::Test {
   }
 
   void prune() {
-    auto scan = *find_due_paths(*store->snapshot(), made.id, {}, now);
+    const domain env{};
+    const auto state = store->snapshot();
+    auto scan = *find_due_paths(env, *state, *policy_of(*state, made.id), {}, now);
     prune_outcome removed;
-    commit(prune_paths(*store->snapshot(), made.id, scan.paths, {{}, now}, removed));
+    commit(prune_paths(env, *state, made.id, scan.paths, {{}, now}, removed));
     EXPECT_EQ(removed.versions, scan.due.versions);
   }
 
@@ -155,7 +169,8 @@ TEST_F(versioned_collection, a_listing_continues_after_its_page_was_removed) {
       listed += page.versions.size();
       for (const auto& v : removes ? page.versions : std::vector<found_version>{}) {
         const auto state = store->snapshot();
-        commit(remove_version(*state, find_version(*state, made.id, v.entry.path, v.id())->value(), {{}, now}));
+        commit(
+            remove_unwanted_version(*state, find_version(*state, made.id, v.entry.path, v.id())->value(), {{}, now}));
       }
       query.after = page.next;
       query.after_version = page.next_version;
@@ -190,7 +205,10 @@ TEST_F(versioned_collection, an_entry_whose_data_set_was_removed_is_lost) {
   collection_entry entry{made.id, "linked", car.id};
   commit(put_entry(*store->snapshot(), entry, {}, {{}, now}));
   transaction_builder dropped;
-  ASSERT_TRUE(datasets::drop_content(*store->snapshot(), car.id, {}, now, dropped));
+  replication removed;
+  removed.state = replication_state::removed;
+  const auto permit = release_gate::ended_replication(removed).permit.value();
+  ASSERT_TRUE(datasets::drop_content(permit, *store->snapshot(), car.id, {}, now, dropped));
   commit(std::move(dropped));
   EXPECT_EQ(assess(*store->snapshot(), made)->verdict, data_verdict::lost);
   commit(std::move(transaction_builder{}.remove(*store->snapshot()->get<content>(car.id))));

@@ -4,6 +4,7 @@ import { send } from '../../api/http'
 import { Confirm } from '../../parts/confirm'
 import { ask } from '../../parts/dialog'
 import { Field, FormDialog, Select, type Fields } from '../../parts/formdialog'
+import { say } from '../../parts/toast'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
@@ -19,7 +20,13 @@ type Rule = Record<(typeof ruleFields)[number], number | string>
 function ruleOf(fields: Fields): Rule {
   const within = fields.keepWithin ?? '0'
   const numbers = counts.map(([name]) => [name, /^\d*$/.test(fields[name] ?? '') ? Number(fields[name] ?? 0) : fields[name]])
-  return { ...Object.fromEntries(numbers), keepWithin: parseSpan(within.replace(/(\d)\s*m$/, '$1min'), 0) || (within === '0' ? 0 : within) }
+  return { ...Object.fromEntries(numbers), keepWithin: parseSpan(within, 0) || (within === '0' ? 0 : within) }
+}
+
+/** An ambiguous rule keeps its bare `m`, so that saving the form does not turn it into minutes. */
+function withinText(c: Collection): string {
+  if (c.keepWithinApplied > c.keepWithin) return `${c.keepWithin / 60}m`
+  return c.keepWithin ? exactSpan(c.keepWithin).replace(' ', '') : ''
 }
 
 /** An empty rule keeps every version. */
@@ -48,14 +55,18 @@ function askToPrune(c: Collection, rule: Rule, save: () => Promise<void>): void 
 export function askVersionSettings(c: Collection): void {
   const run = async (fields: Fields) => {
     const rule = ruleOf(fields)
-    const save = async () => void (await send('PATCH', `/collections/${c.id}`, { ...rule, versions: fields.versions === 'on' }))
+    const save = async () => {
+      const { warning } = await send<Collection>('PATCH', `/collections/${c.id}`, { ...rule, versions: fields.versions === 'on' })
+      if (warning) say(warning, true)
+    }
     return c.oldVersions > 0 && keepsLess(rule, c) ? () => askToPrune(c, rule, save) : save()
   }
   const options: [string, string][] = [['on', 'Yes'], ['off', c.versioning === 'off' ? 'No' : 'No, but leave the kept versions']]
   ask(
     <FormDialog title={`Versions of ${shown(c.name)}`} verb="Save" run={run}>
       <Select label="Keep replaced and deleted files" name="versions" options={c.versioning === 'on' ? options : options.reverse()} />
-      <Field label="Keep every version for" name="keepWithin" value={c.keepWithin ? exactSpan(c.keepWithin).replace(/ (.).*/, '$1') : ''} hint="For example 30d" />
+      <Field label="Keep every version for" name="keepWithin" value={withinText(c)} hint="For example 30d" />
+      {c.warning && <p role="status">{c.warning}</p>}
       <p>Also keep the newest versions of each file, and the state at the end of so many past periods:</p>
       <div class="fields">{counts.map(([name, label]) => <Field key={name} label={label} name={name} value={c[name] ? String(c[name]) : ''} />)}</div>
       <p class="quiet">If all fields are empty, every version is kept. Otherwise old versions that no field selects are deleted.</p>
