@@ -84,7 +84,7 @@ void show_deals(context& c, const json::value& content) {
 
 void show_status(context& c, const json::value& content) {
   c.line(content["cid"].text + "  " + content["name"].text);
-  c.line("  verdict  " + content["verdict"].text);
+  c.line("  verdict  " + verdict_text(content));
   c.line("  state    " + state_text(content) + ", " + copies_text(content));
   c.line(fill("  size     {size:size}, ", content) + (content["local"].boolean() ? "stored locally" : "offloaded"));
   if (!content["bucket"].text.empty())
@@ -178,18 +178,25 @@ status remove_content_data(context& c, const json::value& content, const std::st
   const auto pins = c.node().get("/pins" + query_text({{"cid", content["cid"].text}})).value_or({});
   for (const auto& pin : pins["items"].items)
     left.push_back(fill("a pin of {owner}, which keeps {bytes:size} on this node", pin));
-  report_removal(c, content["cid"].text, removed + fill("'{name}' ({size:size})", content), left);
+  report_removal(c, content["cid"].text, removed + fill("'{name}' ({size:size})", content), left,
+                 action.empty() ? content : json::value{});
   return {};
+}
+
+/// Reads the content again, because a listing lacks the old versions that go with it.
+status remove_with_paths(context& c, const json::value& listed) {
+  WEIR_TRY(const auto content, c.node().get("/contents/" + coded(listed["id"].text)));
+  return remove_content_data(c, content, "", "",
+                             std::ranges::any_of(content["deals"].items, is_warm_deal)
+                                 ? "warm copies are removed once no content needs their piece"
+                                 : "deals run until they expire and are not renewed");
 }
 
 int rm(context& c) {
   int worst = 0;
   for (const auto& argument : c.given().arguments)
     worst = std::max(worst, for_each_content(c, take_apart(argument).name, [&](const json::value& content) {
-                       return remove_content_data(c, content, "", "",
-                                                  std::ranges::any_of(content["deals"].items, is_warm_deal)
-                                                      ? "warm copies are removed once no content needs their piece"
-                                                      : "deals run until they expire and are not renewed");
+                       return remove_with_paths(c, content);
                      }));
   return worst;
 }
@@ -248,6 +255,8 @@ result<int> explain_content(context& c, const std::string& id) {
     c.line(content["name"].text + " (" + content["cid"].text + ") is " + verdict_phrase(e, content));
     for (const auto& sentence : e["sentences"].items)
       c.line("  " + sentence.text);
+    if (e["keptUntil"].u64().value_or(0) != 0)
+      c.line(fill("  As of {asOf:minute}, providers keep it until {keptUntil:minute}.", e));
     for (const auto& r : e["rejections"].items)
       if (!is_told(e, r))
         c.line("  " + r["provider"].text + " was not chosen: " + r["reason"].text);

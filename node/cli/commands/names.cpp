@@ -103,6 +103,20 @@ status check_no_other_meaning(context& c, const std::string& text, const std::st
               text);
 }
 
+/// A content keeps the name that it was uploaded with when its file is renamed or deleted.
+status check_is_current_path(context& c, const std::string& text, const std::string& id) {
+  WEIR_TRY(const auto content, c.node().get("/contents/" + coded(id)));
+  const auto places = places_in_collections(content);
+  if (places.empty()
+      || std::ranges::count(content["paths"].items, text, [](const json::value& at) { return at["path"].text; }) > 0)
+    return {};
+  return fail(errc::precondition,
+              "This name is not a current path of its content, which is " + places.front()
+                  + (places.size() > 1 ? " and " + std::to_string(places.size() - 1) + " more" : "")
+                  + ". To remove the content with all its paths and versions, give its id: " + id + ".",
+              text);
+}
+
 result<std::string> look_up(context& c, const lookup_rule& rule, const std::string& text) {
   WEIR_TRY(auto found, find_matches(c, rule, text));
   if (!found)
@@ -136,6 +150,8 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
                 "No " + noun + " has this name or id, or an id with this prefix of at least 4 characters.", text);
   if (ids.size() == 1 && by_name && c.which().name == "rm")
     WEIR_CHECK(check_no_other_meaning(c, text, *ids.begin()));
+  if (ids.size() == 1 && by_name && (c.which().name == "rm" || c.which().name == "api contents.remove"))
+    WEIR_CHECK(check_is_current_path(c, text, *ids.begin()));
   if (ids.size() == 1 && (by_name || !destructive || ids.contains(text)))
     return *ids.begin();
   if (!destructive && cids.size() == 1 && !cids.contains(""))

@@ -61,6 +61,15 @@ result<std::vector<json::value>> contents_of(client& node, const std::string& na
   return found;
 }
 
+std::vector<std::string> places_in_collections(const json::value& content) {
+  std::vector<std::string> places;
+  for (const auto& at : content["paths"].items)
+    places.push_back(fill("{name}/{path}", at));
+  for (const auto& at : content["oldVersions"].items)
+    places.push_back(fill("{name}/{path} (old version {version})", at));
+  return places;
+}
+
 result<std::string> owner_of_caller(client& node) {
   WEIR_TRY(auto answer, node.get("/node"));
   return answer["owner"].text;
@@ -104,11 +113,17 @@ std::string copies_text(const json::value& content) {
   return std::to_string(deals_at_least(content, "active")) + " of " + content["copies"].string() + " active";
 }
 
+std::string verdict_text(const json::value& item) {
+  const auto has = [&](const char* date) { return item[date].u64().value_or(0) != 0; };
+  return item["verdict"].text + (has("asOf") ? fill(", as of {asOf:minute}", item) : "")
+         + (has("keptUntil") ? fill(", kept until {keptUntil:minute}", item) : "");
+}
+
 result<std::string> status_object(client& node, const json::value& content) {
   json::writer w;
   w.begin_object();
   for (auto name : {"id", "cid", "name", "size", "state", "copies", "local", "bucket", "problem", "created", "lost",
-                    "atRisk", "verdict"})
+                    "atRisk", "verdict", "asOf", "keptUntil"})
     w.key(name).raw(content[name].dump());
   const auto& pieces = content["pieces"].items;
   w.member("piece", pieces.empty() ? std::string{} : pieces[0].text);
@@ -162,13 +177,21 @@ result<std::string> default_address(context& c, const std::string& wallets_path)
                                        : "The instance has no address. Create one with `weir ffs wallet new NAME`.");
 }
 
-int report_removal(context& c, const std::string& id, const std::string& removed,
-                   const std::vector<std::string>& left) {
+int report_removal(context& c, const std::string& id, const std::string& removed, const std::vector<std::string>& left,
+                   const json::value& content) {
   const bool dry_run = c.given().has("dry-run");
   const auto text = id + (dry_run ? "  would remove " : "  removed ") + removed;
   c.json() ? c.note(text) : c.line(text);
-  if (c.json() && dry_run)
-    c.object(json::writer{}.begin_object().member("id", id).member("dryRun", true).end_object().take());
+  for (const auto& place : places_in_collections(content))
+    dry_run && !c.json() ? c.line("  with " + place) : c.note("  with " + place);
+  if (c.json() && dry_run) {
+    json::writer report;
+    report.begin_object().member("id", id).member("dryRun", true);
+    for (const char* list : {"paths", "oldVersions"})
+      if (content.has(list))
+        report.key(list).raw(content[list].dump());
+    c.object(report.end_object().take());
+  }
   c.out() << std::flush;
   for (const auto& what : left)
     c.note("Left: " + what + ".");

@@ -19,6 +19,8 @@ bool is_uuid(std::string_view text);
 /// All contents with this CID (or the one with this id) that the caller may see,
 /// with deals and pieces. errc::not_found when there is none.
 result<std::vector<json::value>> contents_of(client& node, const std::string& name);
+/// One text for each path and old version in the response of `GET /contents/{id}`.
+std::vector<std::string> places_in_collections(const json::value& content);
 
 /// The owner of what the caller adds: an operator sees others' things beside his own.
 result<std::string> owner_of_caller(client& node);
@@ -49,6 +51,8 @@ std::string fill(std::string_view pattern, const json::value& item, std::span<co
 
 /// "2026-11-21T10:00Z", for tables.
 std::string minute_text(std::int64_t seconds_since_1970);
+/// "safe, as of 2026-11-21T10:00Z, kept until 2028-04-23T10:00Z"
+std::string verdict_text(const json::value& item);
 /// A member as `show_members` prints it.
 std::string value_for_people(const std::string& name, const json::value& v);
 
@@ -64,8 +68,10 @@ std::string instance_path(context& c);
 /// The default address in the list at `wallets_path`.
 result<std::string> default_address(context& c, const std::string& wallets_path = "/wallets");
 /// Prints what a command removed, or with --dry-run would remove, and on standard error what is left. With --json a
-/// dry run prints an object, and a real one only notes. Returns the exit status 0.
-int report_removal(context& c, const std::string& id, const std::string& removed, const std::vector<std::string>& left);
+/// dry run prints an object, and a real one only notes. The paths and old versions of `content` are listed too.
+/// Returns the exit status 0.
+int report_removal(context& c, const std::string& id, const std::string& removed, const std::vector<std::string>& left,
+                   const json::value& content = {});
 
 /// A column of a table. Its cells come from a pattern for `fill` or from a function of the item.
 struct column {

@@ -24,6 +24,23 @@ result<std::vector<collection_path>> paths_of(const records::reader& state, cons
   return paths;
 }
 
+void old_version_path::describe(schema::builder& f) {
+  collection_path::describe(f);
+  f.named("OldVersionPath");
+  f("version", version, "The id of the version.");
+}
+
+result<std::vector<old_version_path>> old_versions_of(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto versions, collections::versions_of(state, id));
+  std::vector<old_version_path> paths;
+  for (const auto& old : versions) {
+    WEIR_TRY(const auto parent, collections::get_collection(state, old.entry.collection));
+    paths.push_back(
+        {{parent.value.id.value, parent.value.name, old.entry.path}, collections::version_id_of(old.entry)});
+  }
+  return paths;
+}
+
 result<bool> is_standalone(const records::reader& state, const content_id& id) {
   WEIR_TRY(const auto entries, collections::entries_of(state, id));
   if (std::ranges::any_of(entries, &collection_entry::owns_content))
