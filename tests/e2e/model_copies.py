@@ -23,6 +23,7 @@ class Copy:
     number: int = 0  # of the deal, or of the warm data set
     start: int = 0
     end: float = dataclasses.field(default=math.inf, compare=False)  # the epoch until which it is paid for
+    has_notice: bool = dataclasses.field(default=False, compare=False)  # its warm data set was terminated
 
     def __repr__(self) -> str:
         return f"{self.kind} {self.holder}" + (f" #{self.number} of {self.piece} until day {self.end / DAY:.1f}" if self.is_remote else "")
@@ -85,7 +86,8 @@ class Copies:
             for piece in data_set["pieces"]:
                 if (path := files.get(commitment_of(piece["cid"]))) and not piece["removalScheduled"]:
                     if not data_set["end"] or end > now:
-                        yield Copy("warm", data_set["provider"], path.name, data_set["id"], end=end), self.names_in(path)
+                        yield (Copy("warm", data_set["provider"], path.name, data_set["id"], end=end, has_notice=bool(data_set["end"])),
+                               self.names_in(path))
 
     def find(self, now: int) -> dict[str, set[Copy]]:
         found: dict[str, set[Copy]] = {name: set() for name in self.marks}

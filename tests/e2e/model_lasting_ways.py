@@ -27,6 +27,7 @@ class LastingItem(Item):
     copies: set[Copy] = dataclasses.field(default_factory=set)
     checked: set[Copy] | None = None  # its readable copies when it was last read
     first_alert: int = 0  # the number of alerts that came before its copies were last extended
+    has_lapsed: bool = False  # no provider had it at some time after it was offloaded
     removed_at: int | None = None
     data_set: DataSet | None = None
     path: str = ""

@@ -116,13 +116,15 @@ class OwnerRun(Run):
     def remove_item(self, item: LastingItem) -> None:
         """Removes a file with all its versions, or a whole data set. A lock must refuse that."""
         self.time.catch_up_clock()
+        self.properties.observe()
         for part in [part for part in self.items.values() if part.path == item.path or (item.data_set and part.data_set is item.data_set)]:
             if part.locked_until > max(self.time.now - DAY, 0):
                 with contextlib.suppress(urllib.error.HTTPError):
                     check(part.locked_until < self.time.now + DAY or not part.way.remove(self.site, part), f"{part.name} was locked")
                 return
             if part is item or not part.data_set:
-                part.way.remove(self.site, part)
+                with may_be_refused(self.history) if part.has_expired else contextlib.nullcontext():  # retention may be quicker
+                    part.way.remove(self.site, part)
             self.properties.forget(part)
 
     def offload(self) -> None:

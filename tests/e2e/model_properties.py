@@ -33,6 +33,7 @@ class Properties:
         self.removed: dict[str, LastingItem] = {}
         self.alerts: list[dict] = []
         self.alerts_read = 0
+        self.given_up: set[tuple[str, int]] = set()
         self.detail: object = ""  # what the last probe found, for the report of a failure
 
     @contextlib.contextmanager
@@ -61,17 +62,26 @@ class Properties:
 
     # The node never deletes the last readable copy of anything that is wanted.
 
+    def find(self) -> dict[str, set[Copy]]:
+        """A terminated set keeps its pieces until it ends, so only the node's deals show which of them it has given up."""
+        found = self.truth.find(self.time.now)
+        if self.time.is_running and any(copy.has_notice for copies in found.values() for copy in copies):
+            ended = self.site.api.everything("/api/v1/deals", state="expired")
+            self.given_up = {(deal["piece"], deal["warm"]["dataSet"]) for deal in ended}
+        return {name: {copy for copy in copies if not copy.has_notice or (copy.piece, copy.number) not in self.given_up}
+                for name, copies in found.items()}
+
     def observe(self, destroyed: tuple[str, ...] = ()) -> None:
         """Finds the copies again. Those of the kinds in `destroyed` may have gone through the model's own fault."""
         def deleted(item: LastingItem) -> list[Copy]:
             gone = [] if self.truth.readable(found[item.name]) else self.readable(item)
             return [copy for copy in gone if copy.end > self.time.now and copy.kind not in destroyed]
 
-        found = self.truth.find(self.time.now)
+        found = self.find()
         if self.time.is_running:
             if any(deleted(item) for item in self.items.values()):  # the search may have missed bytes that were being moved
                 self.time.await_idle()
-                found = self.truth.find(self.time.now)
+                found = self.find()
             self.observe_versions(found)
         for item in self.items.values():
             with self.about("last copy", item):
@@ -79,6 +89,7 @@ class Properties:
             if kept_until(found[item.name]) > max(kept_until(item.copies), self.time.now + FIRST_WARNING):
                 item.first_alert = len(self.alerts)
             item.copies = found[item.name]
+            item.has_lapsed = item.has_lapsed or (item.offloaded and not kept_until(item.copies))
 
     def observe_versions(self, found: dict[str, set[Copy]]) -> None:
         for item in [item for item in self.items.values() if isinstance(item.way, Version) and item.replaced_at < math.inf]:
@@ -180,9 +191,8 @@ class Properties:
             return item.is_renewed or all(copy.is_remote for copy in item.copies)
 
         found, warm_pieces = [], collections.defaultdict(list)
-        ending = {data_set["id"] for data_set in self.truth.warm.sets() if data_set["end"]}
         for copy, names in self.truth.remote(self.time.now):
-            if copy.kind == "warm" and copy.number not in ending:
+            if copy.kind == "warm" and not copy.has_notice:
                 warm_pieces[copy.piece, names].append(copy.holder)
             elif copy.kind == "market" and names and names <= self.removed.keys():
                 if copy.start > max(self.removed[name].removed_at for name in names) + START_DELAY + DAY:

@@ -153,6 +153,9 @@ class YearsRun(OwnerRun):
             self.properties.expect("not repaired", item, lambda item=item: is_settled(item), "the verdict `safe`", REPAIR_TIME)
             if item.name in self.items and item.copies:
                 self.properties.check_reading(item)
+                # The node makes a content local again when it rescues it from blocks that a pin or another content has kept.
+                if item.has_lapsed and self.site.as_user("GET", f"/api/v1/contents/{item.way.content(self.site, item)}")["local"]:
+                    item.offloaded = item.has_lapsed = False
         self.time.catch_up_clock()
         self.properties.expect_none("needless versions", self.needless_versions)
         self.properties.expect_none("needless files", self.properties.needless_files)
