@@ -167,6 +167,7 @@ def a_market_node_is_recovered_without_the_ethereum_api(folder: pathlib.Path) ->
         endpoint.shutdown()
 
 
-run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
-           plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
-           bytes_that_were_added_again_after_the_catalog_are_kept])
+if __name__ == "__main__":
+    run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
+               plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
+               bytes_that_were_added_again_after_the_catalog_are_kept])

@@ -1,6 +1,7 @@
 // The recovered node has no bytes, so nothing may wait for packing: a content is in pieces with deals, or it is lost.
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/datasets/records/dataset_cleanup.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_adoption.hpp"
@@ -164,6 +165,33 @@ status settle_deals(const step_context& c) {
   c.found.deals = adopted.recorded;
   WEIR_CHECK(adopt_warm_storage(c));
   return c.writer.for_each<piece>([&c](const records::reader&, const piece& p) { return roll_up_piece(c, p.cid); });
+}
+
+status settle_indexes(const step_context& c) {
+  return c.writer.for_each<dataset>([&c](const records::reader& state, dataset set) -> status {
+    if (set.state == dataset_state::removed || set.index.empty())
+      return {};
+    WEIR_TRY(const auto indexes, datasets::indexes_of(state, set.id));
+    const content* stored_index = nullptr;
+    for (const auto& index : indexes) {
+      WEIR_TRY(const auto places, places_of(state, index.id));
+      if (places.parts.empty()
+          || !std::ranges::all_of(places.parts, [&c](const placement& at) { return c.is_stored(at.piece); }))
+        continue;
+      if (index.id == set.index_content)
+        return {};
+      stored_index = &index;
+    }
+    if (stored_index == nullptr)
+      return {};
+    set.index = stored_index->cid;
+    set.index_content = stored_index->id;
+    c.writer.batch().put(set);
+    c.found.warn("earlier-index",
+                 "No provider has the newest index of the data set " + set.name
+                     + ", so it shows the files of an earlier scan. Rescan it when its source is back.");
+    return {};
+  });
 }
 
 } // namespace weir::recovery

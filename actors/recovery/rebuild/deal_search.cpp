@@ -1,12 +1,20 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
+#include "actors/warm/records/tables.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/tables.hpp"
+
+#include <algorithm>
 
 namespace weir::recovery {
 
 bool is_live(const chain_deal& d, const sources& chain) {
   return d.slashed == no_epoch && d.end > chain.head && (d.sector_start != no_epoch || d.start > chain.finalized);
+}
+
+std::string node_tag_of(const warm::stored_set& listed) {
+  const auto found = std::ranges::find(listed.metadata, std::string_view{warm::node_key}, &warm::metadata_entry::key);
+  return found == listed.metadata.end() ? std::string{} : found->value;
 }
 
 result<bool> deal_search::look_up(const address& key) {
@@ -79,6 +87,16 @@ status deal_search::add_warm_payer(const eth_address& payer) {
     return {};
   WEIR_TRY(warm_sets_, std::move(listed));
   has_warm_storage_ = true;
+  list_warm_copies();
+  if (!warm_copies_.empty()) {
+    WEIR_TRY(const auto prices, from_.get_warm_prices());
+    warm_tib_price_ = prices.per_tib_month;
+  }
+  return {};
+}
+
+void deal_search::list_warm_copies() {
+  warm_copies_.clear();
   for (const auto& each : warm_sets_) {
     if (each.set.end != no_epoch && each.set.end <= from_.head)
       continue;
@@ -86,11 +104,13 @@ status deal_search::add_warm_payer(const eth_address& payer) {
       if (const auto sizes = parse_piece_cid_v2(stored.piece); sizes && valid_piece_size(sizes->padded_size))
         warm_copies_[piece_cid_v1(sizes->root)].push_back({&each, stored, sizes->padded_size, sizes->payload_size});
   }
-  if (!warm_copies_.empty()) {
-    WEIR_TRY(const auto prices, from_.get_warm_prices());
-    warm_tib_price_ = prices.per_tib_month;
-  }
-  return {};
+}
+
+bool deal_search::drop_warm_sets(const std::function<bool(const warm::stored_set&)>& is_other) {
+  if (std::erase_if(warm_sets_, is_other) == 0)
+    return false;
+  list_warm_copies();
+  return true;
 }
 
 status deal_search::add_recorded(const records::reader& state) {

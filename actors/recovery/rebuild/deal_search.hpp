@@ -18,6 +18,9 @@ struct listed_copy {
   std::uint64_t padded_size = 0, size = 0;
 };
 
+/// The value of `warm::node_key`, which is the same in all sets of one node.
+std::string node_tag_of(const warm::stored_set& listed);
+
 class deal_search {
 public:
   explicit deal_search(const sources& from) : from_{from} {}
@@ -35,6 +38,8 @@ public:
 
   /// Lists the warm sets of the account. Call it once. A chain without Warm Storage has none.
   status add_warm_payer(const eth_address& payer);
+  /// Forgets the sets for which `is_other` holds, and their copies. Returns whether there were any.
+  bool drop_warm_sets(const std::function<bool(const warm::stored_set&)>& is_other);
 
   bool has_warm_storage() const { return has_warm_storage_; }
   const std::vector<warm::stored_set>& warm_sets() const { return warm_sets_; }
@@ -54,6 +59,7 @@ public:
 
 private:
   result<bool> look_up(const address& key);
+  void list_warm_copies();
 
   const sources& from_;
   client_keys clients_, unlisted_;

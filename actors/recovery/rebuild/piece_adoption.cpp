@@ -50,6 +50,17 @@ public:
     } else if (!is_known) {
       WEIR_CHECK(add_listed());
     }
+    return finish();
+  }
+
+  /// For a piece that no content has claimed, as after a missing part. It would be retired, and lose its copies.
+  status adopt_unclaimed() {
+    WEIR_CHECK(add_listed());
+    return finish();
+  }
+
+private:
+  status finish() {
     if (unknown_.contents > 0) {
       unknown_.piece = record_.cid;
       c_.found.unknown.push_back(unknown_);
@@ -58,7 +69,6 @@ public:
     return c_.writer.commit();
   }
 
-private:
   status add_named(placement at, bool is_known) {
     at.piece = record_.cid;
     WEIR_TRY(const auto found, state_->find<content>(at.content));
@@ -96,11 +106,9 @@ private:
       return {};
     WEIR_TRY(const auto keys, state_->keys<records::cid_contents>(at.root));
     const auto before = placed_.size();
-    bool is_removed = !keys.empty();
     for (const auto& key : keys) {
       WEIR_TRY(const auto found, state_->get<content>(std::get<1>(key)));
       const auto& known = found.value;
-      is_removed = is_removed && known.state == content_state::removed;
       const bool is_whole = known.dag_size + known.blocks * min_frame_overhead <= at.length;
       const bool is_undecided = known.state == content_state::stored && known.encryption == encryption_choice::inherit;
       const bool is_same_kind = is_undecided || (known.encryption == encryption_choice::on) == record_.encrypted;
@@ -108,8 +116,7 @@ private:
       if (is_whole && is_same_kind && known.use == content_use::promise)
         WEIR_CHECK(place_if_needed(known, at, !record_.encrypted));
     }
-    // The same bytes may have been added again since. Warm copies without a content would be deleted.
-    if (placed_.size() == before && (!is_removed || remote_.has_only_warm_copies()))
+    if (placed_.size() == before) // also if its contents were removed: the same bytes may have been added again since
       add_unknown(at);
     return {};
   }
@@ -224,6 +231,13 @@ status adopt_pieces(const step_context& c) {
     c.chain.progress("Listing piece " + remote->id.text());
     piece_adopter adopter{c, *remote, known ? known->value : record_of_remote_piece(c, *remote)};
     WEIR_CHECK(adopter.adopt(known.has_value()));
+  }
+  for (auto* remote : order) {
+    const auto state = c.writer.state();
+    WEIR_TRY(const auto record, state->get<piece>(remote->id));
+    WEIR_TRY(const auto placed, state->keys<records::piece_contents>(remote->id));
+    if (record.value.state != piece_state::retired && placed.empty())
+      WEIR_CHECK(piece_adopter(c, *remote, record.value).adopt_unclaimed());
   }
   return {};
 }

@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/rebuild.hpp"
 
 #include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/recovery/rebuild/node_choice.hpp"
 #include "actors/recovery/rebuild/part_replay.hpp"
 #include "actors/recovery/rebuild/part_selection.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
@@ -30,6 +31,8 @@ public:
   result<rebuilt_node> run(const filecoin::key_line& line, const eth_address& warm_payer) {
     from_.progress("Listing the warm copies");
     WEIR_CHECK(search_.add_warm_payer(warm_payer));
+    node_choice node{search_, from_.head, options_.node_tag};
+    WEIR_CHECK(node.apply_wanted());
     WEIR_CHECK(find_first_deals(line));
     // The catalog names further addresses, deals and keys, and those can lead to a newer part.
     for (bool again = true; again;) {
@@ -38,17 +41,22 @@ public:
       if (!replayed && !lost_a_part())
         return replayed.error();
       WEIR_TRY(again, replayed ? follow_records() : result<bool>{true});
+      if (!again) {
+        WEIR_TRY(again, review_catalog(node));
+      }
     }
     WEIR_CHECK(check_findings());
+    node.warn(found_);
     WEIR_CHECK(warn_of_gaps());
     from_.progress("Adopting the deals");
     batch_writer writer{*store_, from_.time};
-    const step_context c{from_, search_, pieces_, writer, found_, options_.renew_unknown};
+    const step_context c{from_, search_, pieces_, writer, found_, options_.renew_unknown, node.tag()};
     if (!plan_.missing.empty())
       WEIR_CHECK(repair_gaps(c));
     WEIR_CHECK(adopt_pieces(c));
     WEIR_CHECK(settle_contents(c));
     WEIR_CHECK(settle_deals(c));
+    WEIR_CHECK(settle_indexes(c));
     WEIR_CHECK(check_files(c, folder_));
     WEIR_TRY(const auto keys, restore_wallets(c, line));
     WEIR_CHECK(start_generation(c));
@@ -84,7 +92,7 @@ private:
   std::vector<found_part> readable_parts() {
     std::vector<found_part> parts;
     for (const auto& [id, p] : pieces_.all())
-      if (p.part.exists())
+      if (p.part.exists() && !other_lineages_.contains(p.part.lineage))
         parts.push_back({id, p.part, p.has_current_key, p.deals.front().id});
     return parts;
   }
@@ -124,6 +132,21 @@ private:
     WEIR_TRY(auto keys, with_retired_keys(*state, pieces_.current_keys()));
     const bool has_new_keys = pieces_.set_keys(std::move(keys));
     return has_new_keys || search_.deals().size() > known_deals;
+  }
+
+  /// Checks what the replayed records rest on. Returns whether the parts have to be chosen again.
+  result<bool> review_catalog(node_choice& node) {
+    const auto state = store_->snapshot();
+    WEIR_TRY(const bool has_wrong_root, pieces_.verify_warm_roots(*state));
+    if (has_wrong_root) {
+      store_.reset(); // the same pieces may have other parts now
+      return true;
+    }
+    WEIR_TRY(const bool is_other, node.is_other_catalog(*state));
+    if (!is_other)
+      return node.apply_catalog(*state, found_.newest.exists());
+    other_lineages_.insert(found_.newest.lineage);
+    return true;
   }
 
   status check_findings() {
@@ -208,6 +231,7 @@ private:
   deal_search search_;
   remote_pieces pieces_;
   std::vector<found_part> parts_;
+  std::set<std::string> other_lineages_; ///< of nodes other than the one that --node names
   replay_plan plan_;
   std::unique_ptr<records::record_store> store_;
   report found_;

@@ -12,6 +12,7 @@ struct rebuild_options {
   deal_id first_deal{};           ///< a deal of a piece that carries a part; 0 if there is none
   bool renew_unknown = false;     ///< unknown contents keep as many copies as they have
   bool accept_no_catalog = false; ///< go on although an unreadable piece may have the only catalog
+  std::string node_tag{};         ///< of the node's warm sets; empty if the catalog or the chain is to tell
 };
 
 struct rebuilt_node {

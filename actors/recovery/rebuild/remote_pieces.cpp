@@ -92,6 +92,7 @@ status remote_pieces::probe(const deal_search& search) {
       providers_.add_warm(id, copy);
       p.deals.push_back(stand_in_for(id, copy, from_.head));
     }
+  std::erase_if(pieces_, [](const auto& entry) { return entry.second.deals.empty(); }); // in the sets of another node
   std::size_t number = 0;
   for (auto& [id, p] : pieces_) {
     ++number;
@@ -103,6 +104,34 @@ status remote_pieces::probe(const deal_search& search) {
     WEIR_CHECK(probe_piece(p));
   }
   return {};
+}
+
+result<bool> remote_pieces::verify_warm_roots(const records::reader& catalog) {
+  std::map<cid, std::set<cid>> pieces_by_root;
+  for (const auto& [id, p] : pieces_)
+    pieces_by_root[p.root].insert(id);
+  WEIR_CHECK(catalog.each<piece>([&](const records::stored<piece>& known) {
+    if (const auto same = pieces_by_root.find(known.value.root); same != pieces_by_root.end())
+      same->second.insert(known.value.cid);
+  }));
+  bool has_changed = false;
+  for (auto& [id, p] : pieces_) {
+    if (!p.has_only_warm_copies() || p.root.empty() || p.needs_download)
+      continue;
+    WEIR_TRY(const auto known, catalog.find<piece>(id));
+    // The label of a plain piece need not be the first root of its CAR.
+    const bool is_confirmed =
+        known && (known->value.root == p.root || (!known->value.encrypted && p.kind == piece_kind::plain));
+    if (is_confirmed || (!known && p.root_witnesses > 1 && pieces_by_root[p.root].size() == 1))
+      continue;
+    from_.progress("Verifying piece " + id.text());
+    remote_piece verified{id, p.padded_size, p.deals};
+    verified.needs_download = true;
+    WEIR_CHECK(probe_piece(verified));
+    has_changed = has_changed || verified.root != p.root || verified.part.exists() != p.part.exists();
+    p = std::move(verified);
+  }
+  return has_changed;
 }
 
 status remote_pieces::probe_piece(remote_piece& p) {
@@ -139,17 +168,20 @@ status remote_pieces::probe_piece(remote_piece& p) {
 /// A warm copy has no label, so its providers are asked for the root. If they disagree, the piece CID decides. Empty if
 /// no root was found.
 cid remote_pieces::find_warm_root(remote_piece& p) {
-  std::map<cid, address> claims;
+  std::vector<std::pair<cid, address>> claims;
   for (const auto& id : providers_.ranked(p.deals)) {
     if (!claims.empty() && providers_.is_down(id))
       continue;
     if (const auto root = read_first_root(providers_.reader(id, p.id), p))
-      claims.emplace(*root, id);
+      claims.emplace_back(*root, id);
     else
       p.problem = providers_.blame(id, root.error()).message;
   }
+  p.root_witnesses = claims.size();
+  p.needs_download = p.needs_download
+                     || std::ranges::any_of(claims, [&](const auto& claim) { return claim.first != claims[0].first; });
   for (const auto& [claimed, id] : claims) {
-    const auto root = claims.size() == 1 ? result<cid>{claimed} : read_verified_root(providers_.reader(id, p.id), p);
+    const auto root = p.needs_download ? read_verified_root(providers_.reader(id, p.id), p) : result<cid>{claimed};
     p.problem = root ? std::string{} : providers_.blame(id, root.error()).message;
     if (root)
       return *root;

@@ -32,6 +32,10 @@ struct remote_piece {
   catalog_part part{};          ///< does not exist if the piece has none, or if it cannot be read
   bool has_current_key = false; ///< the part opens with the key of the words, and not only with a replaced seed's
 
+  // Of a piece with only warm copies, whose root comes from its providers.
+  std::size_t root_witnesses = 0; ///< the providers that sent this root
+  bool needs_download = false;    ///< its root counts only from bytes that match the piece CID
+
   std::size_t tried_deals = 0, tried_keys = 0;
 
   bool has_only_warm_copies() const { return deals.front().id == deal_id{}; }
@@ -48,6 +52,9 @@ public:
 
   /// Reads the front and the part's header of each piece that is new, or that new deals or keys may open.
   status probe(const deal_search& search);
+  /// Downloads each warm piece whose root the catalog does not confirm, if only one provider sent that root or it
+  /// contradicts what else is known. Returns whether a root has changed.
+  result<bool> verify_warm_roots(const records::reader& catalog);
   /// Streams the piece's part. errc::unreachable if no provider has it intact; the piece then counts as without one.
   status read(remote_piece& p, const part_visitor& visitor);
   result<part_header> read_header(remote_piece& p);

@@ -16,6 +16,7 @@ struct step_context {
   batch_writer& writer;
   report& found;
   bool renew_unknown = false;
+  std::string node_tag{}; ///< of the node's own warm sets; empty if it is unknown
 
   /// A provider has the piece under a live deal.
   bool is_stored(const cid& piece_id) const { return pieces.all().contains(piece_id); }
@@ -23,12 +24,14 @@ struct step_context {
 
 /// After a missing part: builds the indexes again, and removes the records that refer to missing ones.
 status repair_gaps(const step_context& c);
-/// Records the pieces that the catalog lacks, and places contents in them.
+/// Records the pieces that the catalog lacks, and places contents in them. No piece is left without a content.
 status adopt_pieces(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
 status settle_contents(const step_context& c);
 /// Brings the catalog's deals up to date, adds those that only the chain has, and derives the states of the contents.
 status settle_deals(const step_context& c);
+/// Gives a data set whose newest index had no deal the newest earlier one that providers have.
+status settle_indexes(const step_context& c);
 /// Warns of the IPNS keys and file lists that the records name and `folder` lacks, and deletes removed IPNS keys.
 status check_files(const step_context& c, const std::filesystem::path& folder);
 /// Returns the number of keys to derive from the seed.

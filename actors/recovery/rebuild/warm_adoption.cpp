@@ -64,12 +64,13 @@ status adopt_warm_sets(const step_context& c) {
     auto set = known ? known->value : made;
     set.data_set = made.data_set;
     set.rail = made.rail;
+    set.foreign = c.node_tag.empty() || node_tag_of(listed) != c.node_tag;
     c.writer.batch().put(set);
     WEIR_TRY(const auto account, state->find<warm::account_record>(warm::account_record::key));
     if (!account || account->value.payer != made.payer) {
       warm::account_record first;
       first.payer = made.payer;
-      first.tag = metadata_value(listed, warm::node_key).value_or("");
+      first.tag = c.node_tag;
       c.writer.batch().put(first);
     }
   }

@@ -51,7 +51,7 @@ struct account_record {
 
 /// A data set: the node's pieces at one provider. It is committed before its creation is permitted. Key: id.
 struct set_record {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string id; ///< the client's id of the set on chain, in hexadecimal without leading zero bytes
   address payer, provider, payee;
   bool indexed = false;
@@ -66,8 +66,10 @@ struct set_record {
   epoch closed_at = no_epoch;       ///< when the node decided to terminate it
   epoch end = no_epoch;             ///< once the chain shows it as terminated
   bool settled = false;             ///< it has ended, and its locked funds are free
+  /// A recovery found it, and it may belong to another node with the same seed. It is read, and never changed or ended.
+  bool foreign = false;
 
-  bool is_open() const { return closed_at == no_epoch && end == no_epoch && !settled; }
+  bool is_open() const { return !foreign && closed_at == no_epoch && end == no_epoch && !settled; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("id", s.id);
@@ -86,6 +88,7 @@ struct set_record {
     v("closedAt", s.closed_at);
     v("end", s.end);
     v("settled", s.settled);
+    v("foreign", s.foreign, 2);
   }
 };
 

@@ -27,6 +27,7 @@ status read_recovery_options(const parsed& given, recovery::recovery_request& re
   }
   request.options.renew_unknown = given.has("renew-unknown");
   request.options.accept_no_catalog = given.has("without-catalog");
+  request.options.node_tag = given.get("node");
   return {};
 }
 
@@ -77,6 +78,7 @@ std::vector<command> recovery_commands() {
         {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required"},
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
+        {"node", "TAG", "recover the node whose warm data sets have this tag, if several nodes share the seed"},
         {"dry-run", "", "report what would be recovered, and change nothing"},
         {"renew-unknown", "", "also renew the contents that the catalog does not know"},
         {"without-catalog", "", "go on if no catalog is found, although some pieces cannot be read"},
