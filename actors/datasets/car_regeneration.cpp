@@ -122,15 +122,15 @@ result<written_index> write_dataset_index(const task_environment& env, const dat
 
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
                                        const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
-                                       bool keep, const interruption& check) {
+                                       const std::optional<release_permit>& discard, const interruption& check) {
   if (options.is_encrypted()) {
     const auto encryptor = car_encryptor::create(env.d, *env.shelf, check);
     if (encryptor)
-      return encryptor->store(file, car, min_piece, keep);
+      return encryptor->store(file, car, min_piece, !discard);
     (void)remove_file(file);
     return encryptor.error();
   }
-  if (keep)
+  if (!discard)
     return store_car(*env.shelf, file, car, min_piece);
   WEIR_CHECK(remove_file(file));
   return describe_car(car, min_piece);

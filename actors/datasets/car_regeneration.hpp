@@ -4,6 +4,7 @@
 #include "actors/datasets/encrypted_cars.hpp"
 #include "actors/datasets/preparation_task.hpp"
 #include "actors/datasets/records/dataset_options.hpp"
+#include "actors/support/release_permit.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_writer.hpp"
 
@@ -22,10 +23,10 @@ result<std::vector<catalog_car>> generated_cars(const task_environment& env, con
                                                 std::uint32_t before_scan);
 result<written_index> write_dataset_index(const task_environment& env, const dataset& set,
                                           std::vector<catalog_car> cars, block_sink& sink, const interruption& check);
-/// Computes the piece of a new CAR. With `keep` the file becomes the piece's, and otherwise it is deleted.
+/// Computes the piece of a new CAR. The file becomes the piece's, or is deleted if there is a permit to `discard` it.
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
                                        const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
-                                       bool keep, const interruption& check);
+                                       const std::optional<release_permit>& discard, const interruption& check);
 /// Nothing for a plain data set. CARs that one of its indexes already has keep their pieces.
 result<std::optional<car_encryptor>> index_encryptor(const task_environment& env, const dataset& set,
                                                      const interruption& check);

@@ -1,9 +1,13 @@
 #include "actors/datasets/dataset_rules.hpp"
 
+#include "actors/cluster/objects/pins.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/encryption/archive_keys.hpp"
 #include "actors/encryption/encryption_rules.hpp"
+#include "actors/pieces/files/car_states.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
@@ -101,10 +105,17 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
   WEIR_CO_TRY(auto set, visible_dataset(c.who, *newest(), q.id));
   WEIR_CO_CHECK(require_enabled(backends_->preparation, "deal_preparation_service"));
   WEIR_AWAIT_CHECK(check_source(set.path));
-  const rescan_request request{set.id, set.scan + 1, q.forget_lost,
-                               std::filesystem::path{backends_->data_folder} / "pieces"};
-  WEIR_AWAIT_CHECK(c.commit([this, &request, &set](const records::reader& state) {
-    return begin_rescan(state, request, current_epoch(), now(), set);
+  WEIR_AWAIT_CHECK(c.commit([this, &q, &set, id = set.id, scan = set.scan + 1](const records::reader& state) {
+    const auto release = [&](const generation& g) -> result<std::optional<release_permit>> {
+      if (!q.forget_lost)
+        return std::optional<release_permit>{};
+      // In a cluster, another member's file may be intact.
+      const auto file = local_piece_path(std::filesystem::path{backends_->data_folder} / "pieces", g.piece);
+      const bool is_damaged = !cluster::is_clustered(state).value_or(true) && known_car_state(file) == false;
+      WEIR_TRY(const auto decision, release_gate(env(), state).lost_car(id, g.piece, true, is_damaged));
+      return decision.permit;
+    };
+    return begin_rescan(state, {id, scan, release}, current_epoch(), now(), set);
   }));
   co_return set;
 }

@@ -1,5 +1,6 @@
 #include "actors/datasets/preparation_task.hpp"
 
+#include "actors/content/release_gate.hpp"
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
@@ -226,13 +227,14 @@ result<build_transaction> task_runner::generate() {
     return check();
   };
   const auto file = unfinished_car_path(*env_.shelf);
-  WEIR_TRY(const auto publication, env_.d.look()->find<dataset_publication>(set_.id));
   WEIR_TRY(const auto remote, open_source());
   WEIR_TRY(auto output,
            generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));
-  const bool keep = !output.is_empty && (!publication || !publication->value.no_store);
+  WEIR_TRY(const auto discard, release_gate(env_.d, *env_.d.look()).generated_car(set_.id, output.is_empty));
+  const bool keep = !discard.permit;
   const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals
-  WEIR_TRY(auto car, store_generated_car(env_, options_, file, output.car, min_size, keep, [this] { return check(); }));
+  WEIR_TRY(auto car,
+           store_generated_car(env_, options_, file, output.car, min_size, discard.permit, [this] { return check(); }));
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
@@ -260,7 +262,7 @@ result<build_transaction> task_runner::generate() {
                        });
 }
 
-result<transaction_builder> record_index(const records::reader& state, const dataset& at_start,
+result<transaction_builder> record_index(const domain& d, const records::reader& state, const dataset& at_start,
                                          const written_index& index, const content& made,
                                          const std::vector<stored_car>& cars, const std::set<cid>& unused_manifests) {
   transaction_builder t;
@@ -268,17 +270,17 @@ result<transaction_builder> record_index(const records::reader& state, const dat
   if (!before || before->value.state != dataset_state::active)
     return t;
   auto set = after_progress(before->value);
-  if (!set.index.empty() && set.index_content != made.id)
-    WEIR_CHECK(retire_index(state, set.index_content, t));
   // A CAR without a copy would wait for its deals for ever. It is given up once newer CARs have all its paths.
-  const auto is_superseded = [&](const generation& g) -> result<bool> {
+  const auto release = [&](const generation& g) -> result<std::optional<release_permit>> {
     if (!unused_manifests.contains(g.manifest) || g.scan == set.scan)
-      return false;
-    WEIR_TRY(const auto exported, state.find<exported_car>({set.id, g.piece}));
-    return exported ? result<bool>{false} : has_no_copy(state, g.piece);
+      return std::optional<release_permit>{};
+    WEIR_TRY(const auto decision, release_gate(d, state).lost_car(set.id, g.piece, false, false));
+    return decision.permit;
   };
-  WEIR_CHECK(forget_generations(state, set, is_superseded, made.created_at, made.created, t));
+  WEIR_CHECK(forget_generations(state, set, release, made.created_at, made.created, t));
   WEIR_CHECK(add_content(state, made, {made.id, set.id, true}, cars, t));
+  if (set.index_content != made.id) // also for an index that returns: the release gate reads the mark's revision
+    t.put(dataset_content{made.id, set.id, true});
   set.index = index.root;
   set.index_content = made.id;
   set.files = index.files;
@@ -332,31 +334,24 @@ result<build_transaction> task_runner::index() {
   made.size = made.dag_size = index.dag_size;
   made.blocks = index.blocks;
   crash_point("dataset.indexed");
-  return with_replicas(env_.d, cars, [set = set_, index, made, cars, unused](const records::reader& newest) {
-    return record_index(newest, set, index, made, cars, unused);
+  return with_replicas(env_.d, cars, [d = env_.d, set = set_, index, made, cars, unused](const auto& newest) {
+    return record_index(d, newest, set, index, made, cars, unused);
   });
 }
 
 result<build_transaction> task_runner::remove() {
+  WEIR_TRY(const auto decision, release_gate(env_.d, *env_.d.look()).removed_dataset(set_.id));
+  if (!decision.permit)
+    return fail(errc::cancelled);
   std::error_code code;
   fs::remove_all(lists_, code);
   if (code)
     return fail(errc::io, "The file lists could not be deleted: " + code.message() + ".", lists_.string());
   crash_point("dataset.removing");
-  return build_transaction{[id = set_.id, now = env_.d.clock->now(), time = env_.d.world.wall()](
-                               const records::reader& newest) { return remove_records(newest, id, now, time); }};
-}
-
-const char* advice_for(const error& e) {
-  if (e.code == errc::changed || e.code == errc::not_found)
-    return " Run `weir prep rescan` to continue with the source as it is now.";
-  if (e.code == errc::disk_full)
-    return " Free space in the data folder and run `weir prep resume`.";
-  if (is_skippable(e))
-    return " Fix that and run `weir prep resume`, or add --skip-unreadable to leave such paths out.";
-  return e.code == errc::io || e.code == errc::internal || e.code == errc::unreachable
-             ? " Run `weir prep resume` to try again."
-             : "";
+  return build_transaction{[permit = *decision.permit, id = set_.id, now = env_.d.clock->now(),
+                            time = env_.d.world.wall()](const records::reader& newest) {
+    return remove_records(permit, newest, id, now, time);
+  }};
 }
 
 } // namespace preparation
@@ -374,24 +369,6 @@ result<build_transaction> run_task(preparation_task& task, const task_environmen
   default:
     return runner.remove();
   }
-}
-
-result<transaction_builder> fail_task(const records::reader& state, const preparation_task& task, const error& why) {
-  transaction_builder t;
-  WEIR_TRY(const auto before, preparation::current_record(state, task.set));
-  if (!before || before->value.state != dataset_state::active)
-    return t;
-  auto set = before->value;
-  set.state = dataset_state::failed;
-  set.problem = {why.code, (why.value.empty() ? "" : why.value + ": ") + why.message + preparation::advice_for(why)};
-  WEIR_TRY(const auto planned, state.find<generation>({set.id, task.planned.index}));
-  if (task.step == preparation_step::generating && planned && !planned->value.done()) { // another member may have it
-    auto failed = task.planned;
-    failed.problem = set.problem;
-    t.put(failed);
-  }
-  update_dataset(*before, set, event_kind::dataset_failed, t);
-  return t;
 }
 
 } // namespace weir::datasets

@@ -2,6 +2,8 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/content/release_gate.hpp"
+#include "actors/datasets/records/dataset_cleanup.hpp"
 #include "storage/records/codec.hpp"
 
 #include <algorithm>
@@ -69,6 +71,19 @@ struct replication_pass : pass_context {
     return state.each<Row>(add, {records::encode_prefix(prefix), memory.complete_until});
   }
 
+  /// An index that a rescan has replaced follows the settings until it is retired, but is not counted.
+  status read_earlier_indexes() {
+    if (!set || set->value.scan == 1)
+      return {};
+    WEIR_TRY(const auto indexes, indexes_of(state, set->value.id));
+    for (const auto& index : indexes)
+      if (!index.terms.round.empty() && memory.contents.try_emplace(index.id).second) {
+        memory.marked.insert(index.id);
+        memory.has_earlier_indexes = true;
+      }
+    return {};
+  }
+
   status read_new_cars() {
     WEIR_TRY(auto current, settings());
     if (current != memory.settings) {
@@ -79,6 +94,7 @@ struct replication_pass : pass_context {
       for (const auto& car : index)
         if (car.place.part == 0)
           add_content_use(car.place.content);
+      WEIR_CHECK(read_earlier_indexes());
       memory.settings = std::move(current);
     }
     if (set)
@@ -110,8 +126,8 @@ struct replication_pass : pass_context {
     if (c.state == content_state::removed)
       return false;
     if (after.state == replication_state::removed || (after.single_deal && after.state == replication_state::failed)) {
-      if (after.dataset.empty()) {
-        WEIR_CHECK(drop_content(state, c.id, now, time, t));
+      if (const auto permit = release_gate::ended_replication(after).permit) {
+        WEIR_CHECK(drop_content(*permit, state, c.id, now, time, t));
         return true;
       }
       if (c.terms.round != round) // a newer replication has taken over
@@ -194,11 +210,13 @@ struct replication_pass : pass_context {
     memory.blocked.erase(id);
     memory.waiting.erase(id);
     memory.unhosted.erase(id);
-    if (allowed && !hosted)
+    if (known.uses == 0 && c.value.terms.round.empty()) // a retired index
+      return false;
+    if (allowed && !hosted && known.uses != 0)
       memory.unhosted.insert(id);
     car_counts one;
     for (const auto& car : places.parts)
-      if (allowed && !after.single_deal)
+      if (allowed && !after.single_deal && known.uses != 0)
         WEIR_CHECK(count_car(car, one));
     memory.counts.subtract(std::exchange(known.counts, {}));
     for (std::uint32_t i = 0; i < known.uses; ++i)

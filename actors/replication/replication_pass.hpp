@@ -22,7 +22,7 @@ struct car_counts {
 /// What earlier passes have read. It is in memory only, and is read again when the replication's settings change.
 struct replication_memory {
   struct known_content {
-    std::uint32_t uses = 0; ///< equal CARs share a content
+    std::uint32_t uses = 0; ///< equal CARs share a content; 0 for an earlier index
     car_counts counts{};
   };
 
@@ -35,6 +35,7 @@ struct replication_memory {
   car_counts counts;
   std::set<content_id> marked, unhosted;
   std::map<content_id, problem> blocked, waiting; ///< `waiting` has those that only lack room
+  bool has_earlier_indexes = false;               ///< that are not retired; the replicator clears it
 };
 
 struct pass_context {

@@ -1,6 +1,7 @@
 #include "actors/replication/replicator.hpp"
 
 #include "actors/replication/car_folder.hpp"
+#include "actors/replication/index_retirement.hpp"
 #include "actors/replication/replication_pass.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -16,6 +17,9 @@ public:
 
 private:
   static constexpr std::string_view files_key = "files of ";
+  static constexpr std::string_view indexes_key = "indexes of ";
+  /// A review of held indexes reads every piece, so the events of this time share one.
+  static constexpr std::chrono::milliseconds index_review_delay{1000};
 
   /// The CARs of the last listing that have no record yet.
   struct pending_files {
@@ -40,6 +44,8 @@ private:
   }
 
   void on_event(const event& e) override {
+    for (const auto& [dataset_id, held] : held_indexes_)
+      mark_at(std::string{indexes_key} + dataset_id, unix_ms{now().value + index_review_delay.count()});
     const auto state = newest();
     const auto kind = to_string(e.kind);
     std::string id;
@@ -71,6 +77,8 @@ private:
   }
 
   task<nothing> reconcile(const std::string& key) override {
+    if (key.starts_with(indexes_key))
+      return review_indexes(key.substr(indexes_key.size()));
     return key.starts_with(files_key) ? inspect_next(key.substr(files_key.size())) : update_terms(key);
   }
 
@@ -87,9 +95,26 @@ private:
     };
     WEIR_AWAIT_RESULT(const auto committed, commit(build));
     crash_point("replication.passed");
+    if (r && std::exchange(memory_[id].has_earlier_indexes, false))
+      mark(std::string{indexes_key} + r->value.dataset);
     if (const auto after = newest()->get<replication>(id); !committed || !after || after->value.single_deal)
       memory_.erase(id);
     co_return committed;
+  }
+
+  task<nothing> review_indexes(std::string dataset_id) {
+    auto& held = held_indexes_[dataset_id];
+    const auto read = [state = newest(), archive = env().archive, dataset_id] {
+      return survey_indexes(*state, *archive, dataset_id);
+    };
+    WEIR_AWAIT(const auto survey, run_blocking(pool_lane::read, read));
+    const auto build = [&](const records::reader& state) { return retire_earlier_indexes(env(), state, survey, held); };
+    WEIR_AWAIT_CHECK(commit(build));
+    if (held.empty())
+      held_indexes_.erase(dataset_id);
+    else // for what the events of deals do not show: the chain's return, and the catalog's settings
+      mark_at(std::string{indexes_key} + dataset_id, current_epoch() + epochs_per_day / 24);
+    co_return nothing{};
   }
 
   /// The first pass for some settings reads every CAR, so it runs on the pool, only to fill the memory.
@@ -166,6 +191,7 @@ private:
   std::map<std::string, std::string> by_dataset_;
   std::map<std::string, replication_memory> memory_;
   std::map<std::string, pending_files> files_;
+  std::map<std::string, std::set<content_id>> held_indexes_; ///< by data set
 };
 
 } // namespace replicating

@@ -1,7 +1,8 @@
 #include "actors/users/deletion_service.hpp"
 
 #include "actors/accounts/users.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -40,15 +41,18 @@ result<remaining_contents> find_remaining(const records::reader& state, const ow
 }
 
 /// The record stays for the sake of its deals, without the names that the owner chose.
-result<transaction_builder> remove_with_name(const records::reader& state, const owner_id& owner, const content_id& id,
-                                             epoch now, unix_ms time) {
+result<transaction_builder> remove_with_name(const domain& env, const records::reader& state, const owner_id& owner,
+                                             const content_id& id, epoch now, unix_ms time) {
   records::transaction_batch batch{state};
   transaction_builder dropped, renamed;
   WEIR_TRY(const auto managed, datasets::managed_content(state, id));
   if (content removed; !managed) {
-    WEIR_TRY(dropped, weir::remove(state, remove_content{owner, id, true}, now, time, removed));
+    WEIR_TRY(dropped, weir::remove(state, remove_content{owner, id, true}, now, clock_reading{env}, removed));
   } else {
-    WEIR_CHECK(datasets::drop_content(state, id, now, time, dropped));
+    WEIR_TRY(const auto decision, release_gate(env, state).removed_dataset(managed->dataset));
+    if (!decision.permit)
+      return fail(errc::precondition, "The content's data set has not been removed yet.", managed->dataset);
+    WEIR_CHECK(datasets::drop_content(*decision.permit, state, id, now, time, dropped));
   }
   batch.add(std::move(dropped));
   WEIR_TRY(const auto removed, batch.get<content>(id));
@@ -116,7 +120,8 @@ task<nothing> deletion_service::remove_contents(const owner_id& owner) {
     auto find = [state = newest(), owner, after = found.next] { return find_remaining(*state, owner, after); };
     WEIR_AWAIT(found, run_blocking(pool_lane::read, find));
     for (const auto& id : found.ids) {
-      WEIR_AWAIT_CHECK(commit([&](auto& state) { return remove_with_name(state, owner, id, current_epoch(), now()); }));
+      WEIR_AWAIT_CHECK(
+          commit([&](auto& state) { return remove_with_name(env(), state, owner, id, current_epoch(), now()); }));
       crash_point("user.deletion_step");
     }
   } while (!found.next.empty());

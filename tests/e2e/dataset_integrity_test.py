@@ -5,6 +5,7 @@ import pathlib
 import random
 import shutil
 
+from cluster_fixture import eventually
 from dataset_services import advance_until, config, control, deals_of
 from datasets import Node, fetch, running, snapshot, until
 from harness import check, run_tests, weir, write_tree
@@ -41,8 +42,8 @@ def earlier_indexes_stay_readable_until_the_data_set_is_removed(folder: pathlib.
         second = node.weir("prep", "rescan", "s", "--watch")[0]
         check(second["earlierIndexes"] == [first], second)
         check(node.retrieved(f"/ipfs/{first}") == before and node.retrieved("s") == snapshot(source), "the versions")
-        retired = next(c for c in node.api.everything("/api/v1/contents") if c["cid"] == first)
-        check(retired["copies"] == 0, f"the earlier index is still renewed: {retired}")
+        eventually(lambda: next(c for c in node.api.everything("/api/v1/contents") if c["cid"] == first)["copies"] == 0,
+                   "the retirement of the earlier index")
 
         write_tree(source, {"old/a": noise(300_000)})
         os.utime(source / "old/a", ns=(times.st_atime_ns, times.st_mtime_ns))

@@ -5,6 +5,7 @@
 #include "actors/datasets/records/dataset_records.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace weir::datasets {
@@ -25,7 +26,8 @@ result<std::vector<content>> indexes_of(const records::reader& state, const std:
   return indexes;
 }
 
-status retire_index(const records::reader& state, const content_id& id, transaction_builder& t) {
+status retire_index(const release_permit& /* permit */, const records::reader& state, const content_id& id,
+                    transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<content>(id));
   if (!before || before->value.terms.round.empty())
     return {};
@@ -36,35 +38,36 @@ status retire_index(const records::reader& state, const content_id& id, transact
   return {};
 }
 
-status forget_generations(const records::reader& state, dataset& set,
-                          const std::function<result<bool>(const generation&)>& forget, epoch now, unix_ms time,
-                          transaction_builder& t) {
+status forget_generations(const records::reader& state, dataset& set, const car_release& release, epoch now,
+                          unix_ms time, transaction_builder& t) {
   WEIR_TRY(const auto generations, generations_of(state, set.id));
-  std::set<content_id> kept, dropped;
+  std::set<content_id> kept;
+  std::map<content_id, release_permit> dropped;
   set.generated = 0;
   set.files = set.bytes = 0;
   for (const auto& [g, written] : generations) {
-    WEIR_TRY(const bool erase, forget(g));
-    if (g.done())
-      (erase ? dropped : kept).insert(g.content);
-    if (erase) {
+    WEIR_TRY(const auto permit, g.done() ? release(g) : std::optional<release_permit>{});
+    if (permit)
+      dropped.emplace(g.content, *permit);
+    if (permit || !g.done()) {
       t.erase(g);
       continue;
     }
+    kept.insert(g.content);
     ++set.generated;
     set.files += g.files;
     set.bytes += g.bytes;
   }
   set.generations = set.generated;
   set.bytes_generated = set.bytes;
-  for (const auto& id : dropped)
+  for (const auto& [id, permit] : dropped)
     if (!kept.contains(id))
-      WEIR_CHECK(drop_content(state, id, now, time, t));
+      WEIR_CHECK(drop_content(permit, state, id, now, time, t));
   return {};
 }
 
-result<transaction_builder> remove_records(const records::reader& state, const std::string& id, epoch now,
-                                           unix_ms time) {
+result<transaction_builder> remove_records(const release_permit& permit, const records::reader& state,
+                                           const std::string& id, epoch now, unix_ms time) {
   constexpr std::size_t removals_per_step = 500;
   transaction_builder t;
   WEIR_TRY(const auto set, state.find<dataset>(id));
@@ -91,7 +94,7 @@ result<transaction_builder> remove_records(const records::reader& state, const s
   }
   contents.erase(content_id{});
   for (const auto& content : contents)
-    WEIR_CHECK(drop_content(state, content, now, time, t));
+    WEIR_CHECK(drop_content(permit, state, content, now, time, t));
   return t;
 }
 

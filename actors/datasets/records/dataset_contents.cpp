@@ -62,7 +62,7 @@ piece piece_of(const stored_car& car) {
 status add_content(const records::reader& state, content made, const dataset_content& mark,
                    std::span<const stored_car> parts, transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<content>(made.id));
-  if (before && before->value.state != content_state::removed)
+  if (before && before->value.state != content_state::removed && before->value.state != content_state::failed)
     return {};
   made.copies = 0; // a replication raises it
   made.terms.own = true;
@@ -97,8 +97,8 @@ status add_content(const records::reader& state, content made, const dataset_con
   return {};
 }
 
-status drop_content(const records::reader& state, const content_id& id, epoch now, unix_ms time,
-                    transaction_builder& t) {
+status drop_content(const release_permit& /* permit */, const records::reader& state, const content_id& id, epoch now,
+                    unix_ms time, transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<content>(id));
   if (!before || before->value.state == content_state::removed)
     return {};

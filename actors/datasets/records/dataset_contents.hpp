@@ -2,6 +2,7 @@
 // Each CAR of a data set is one content with its own deal terms, alone in its piece, so the deal engine needs to know
 // nothing of data sets. The blocks of these CARs are in neither the block store nor the block index.
 #include "actors/support/committer.hpp"
+#include "actors/support/release_permit.hpp"
 #include "messages/types/datasets.hpp"
 
 #include <span>
@@ -31,12 +32,13 @@ weir::piece piece_of(const stored_car& car);
 /// The same for the same arguments, so a repeated step creates no second content.
 content_id content_id_for(const std::string& dataset_id, const cid& stored);
 
-/// Records `made` with its pieces, unless it exists. The caller sets its id, owner, name, CID, sizes and times.
+/// Records `made` with its pieces, unless it exists and has not failed. The caller sets its id, owner, name, CID, sizes
+/// and times.
 status add_content(const records::reader& state, content made, const dataset_content& mark,
                    std::span<const stored_car> parts, transaction_builder& t);
 /// Its files are deleted afterwards. Its deals run until they end and are not renewed.
-status drop_content(const records::reader& state, const content_id& id, epoch now, unix_ms time,
-                    transaction_builder& t);
+status drop_content(const release_permit& permit, const records::reader& state, const content_id& id, epoch now,
+                    unix_ms time, transaction_builder& t);
 
 /// A CAR that is asked for by its root or by its piece CID.
 struct named_car {

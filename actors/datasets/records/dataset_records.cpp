@@ -1,10 +1,5 @@
 #include "actors/datasets/records/dataset_records.hpp"
 
-#include "actors/cluster/objects/pins.hpp"
-#include "actors/datasets/records/dataset_cleanup.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/pieces/files/car_states.hpp"
-#include "actors/pieces/files/shelf.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
@@ -127,11 +122,6 @@ result<transaction_builder> change_state(const records::reader& state, const std
   return t;
 }
 
-result<bool> has_no_copy(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(const auto p, state.get<piece>(piece_id));
-  return p.value.local ? result<bool>{false} : is_with_nobody(state, piece_id);
-}
-
 result<transaction_builder> begin_rescan(const records::reader& state, const rescan_request& request, epoch now,
                                          unix_ms time, dataset& after) {
   transaction_builder t;
@@ -141,14 +131,7 @@ result<transaction_builder> begin_rescan(const records::reader& state, const res
     return t;
   if (after.state == dataset_state::active)
     return fail(errc::precondition, "The preparation is still running. Wait for it, or pause it first.", after.name);
-  const bool clustered = cluster::is_clustered(state).value_or(true); // another member's file may be intact
-  const auto forget = [&](const generation& g) -> result<bool> {
-    if (!g.done() || !request.forget_lost)
-      return !g.done();
-    const bool damaged = !clustered && known_car_state(local_piece_path(request.pieces, g.piece)) == false;
-    return damaged ? is_with_nobody(state, g.piece) : has_no_copy(state, g.piece);
-  };
-  WEIR_CHECK(forget_generations(state, after, forget, now, time, t));
+  WEIR_CHECK(forget_generations(state, after, request.release, now, time, t));
   WEIR_CHECK(state.each<skipped_path>([&t](const stored<skipped_path>& s) { t.erase(s.value); },
                                       {records::encode_prefix(after.id), {}}));
   after.state = dataset_state::active;

@@ -1,10 +1,9 @@
 #pragma once
 // The transactions that users ask of a data set. Each does nothing when it finds its work done.
+#include "actors/datasets/records/dataset_cleanup.hpp"
 #include "actors/datasets/records/dataset_options.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/types/datasets.hpp"
-
-#include <filesystem>
 
 namespace weir::datasets {
 
@@ -28,18 +27,13 @@ result<transaction_builder> change_state(const records::reader& state, const std
 struct rescan_request {
   std::string id;
   std::uint32_t scan = 0;
-  /// Gives up the CARs that are neither intact on this node nor with a provider. Their files are planned again, or
-  /// leave the index if the source no longer has them.
-  bool forget_lost = false;
-  std::filesystem::path pieces; ///< the folder of piece files
+  /// The files of a CAR that gets a permit are planned again, or leave the index if the source no longer has them.
+  car_release release;
 };
 
 /// Starts a scan. Plans that are not generated yet are discarded.
 result<transaction_builder> begin_rescan(const records::reader& state, const rescan_request& request, epoch now,
                                          unix_ms time, dataset& after);
-
-/// Whether the CAR is neither on this node nor with a provider.
-result<bool> has_no_copy(const records::reader& state, const cid& piece_id);
 
 /// Writes the record with an event that carries its progress.
 void update_dataset(const stored<dataset>& before, const dataset& after, event_kind kind, transaction_builder& t);

@@ -3,7 +3,7 @@
 #include "actors/buckets/rules.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/encryption/archive_records.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
@@ -61,7 +61,8 @@ result<transaction_builder> record_marker(const domain& d, const records::reader
   return t;
 }
 
-result<transaction_builder> remove_marker(const records::reader& state, const content_id& id, epoch now, unix_ms time) {
+result<transaction_builder> remove_marker(const release_permit& /* permit */, const records::reader& state,
+                                          const content_id& id, epoch now, unix_ms time) {
   content removed;
   return weir::remove(state, {catalog_owner, id, true}, now, time, removed);
 }

@@ -3,6 +3,7 @@
 // that bucket is packed. So budget, approval, checks, repair and renewal treat the catalog like any other data.
 #include "actors/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/release_permit.hpp"
 
 namespace weir::recovery {
 
@@ -15,6 +16,7 @@ result<transaction_builder> record_marker(const domain& d, const records::reader
                                           const bucket_id& id);
 
 /// Its deals run until they end, and are not renewed.
-result<transaction_builder> remove_marker(const records::reader& state, const content_id& id, epoch now, unix_ms time);
+result<transaction_builder> remove_marker(const release_permit& permit, const records::reader& state,
+                                          const content_id& id, epoch now, unix_ms time);
 
 } // namespace weir::recovery

@@ -1,9 +1,12 @@
 #include "actors/recovery/catalog/catalog_service.hpp"
 
+#include "actors/content/release_gate.hpp"
 #include "actors/recovery/catalog/catalog_marker.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/support/log.hpp"
+
+#include <set>
 
 namespace weir::recovery {
 
@@ -67,9 +70,7 @@ private:
     const auto began = current_epoch();
     WEIR_AWAIT(const auto review, read_review());
     note_progress(review, began);
-    for (const auto& id : review.obsolete_markers) {
-      WEIR_AWAIT_CHECK(commit_removal(id));
-    }
+    WEIR_AWAIT_CHECK(remove_obsolete_markers(&review));
     WEIR_AWAIT_CHECK(report(review.waiting_for));
     const auto due = next_marker_at(review);
     if (due == no_epoch)
@@ -91,9 +92,30 @@ private:
         [lineage = env().world.uuid()](const records::reader& state) { return start_generation(state, lineage); });
   }
 
-  task<nothing> commit_removal(const content_id& id) const {
-    return commit(
-        [this, id](const records::reader& state) { return remove_marker(state, id, current_epoch(), now()); });
+  task<nothing> remove_obsolete_markers(const catalog_review* review) {
+    std::vector<cid> replacements;
+    if (!review->retrievable.empty() && review->retrievable.back().is_current)
+      for (const auto& part : review->retrievable)
+        replacements.push_back(part.piece);
+    const std::set<content_id> obsolete(review->obsolete_markers.begin(), review->obsolete_markers.end());
+    auto candidates = held_markers_; // the gate takes a marker that is needed again off its list
+    candidates.insert(obsolete.begin(), obsolete.end());
+    for (const auto& id : candidates) {
+      const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+        WEIR_TRY(const auto decision,
+                 release_gate(env(), state).replaced_marker(id, obsolete.contains(id), replacements));
+        held_markers_.erase(id);
+        if (!decision.held_because.empty())
+          held_markers_.insert(id);
+        if (!decision.permit)
+          return transaction_builder{};
+        return remove_marker(*decision.permit, state, id, current_epoch(), now());
+      };
+      WEIR_AWAIT_CHECK(commit(build));
+    }
+    if (!held_markers_.empty()) // the chain's return need not change a record
+      mark_at(catalog_item, current_epoch() + epochs_per_day / 24);
+    co_return nothing{};
   }
 
   task<catalog_review> read_review() const {
@@ -169,6 +191,7 @@ private:
   revision reviewed_at_, carried_through_;
   epoch complete_at_ = no_epoch; ///< when the catalog last had every change, or got a new part
   std::string reported_;
+  std::set<content_id> held_markers_;
 };
 
 } // namespace
