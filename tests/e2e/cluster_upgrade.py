@@ -10,8 +10,10 @@ from cluster_data_test import await_six_deals, upload
 from cluster_fixture import Cluster, eventually, problem_of
 from cluster_records import check_equal_records, check_refused, write, written
 from harness import WEIR, Failure, check, run_tests, weir
+from recovery import advance_to
 
 OLD = sys.argv.pop(1)
+LEVEL = 3
 # The harness remembers one API description for each address, and here the program behind an address changes.
 harness.not_as_described = lambda *_: None
 
@@ -77,6 +79,7 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
             cluster.members.append(old_node(cluster, name, *first_start).restart())
         a, b, c = cluster.members
         cluster.fund()
+        old_level = level(a)
         load = Load(cluster.members)
         load.wait_for_progress()
         for upgraded in (a, b):
@@ -84,7 +87,7 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
             for leader in (c, upgraded):  # each version leads the other
                 weir(upgraded.api, "cluster", "transfer", leader.id)
                 load.wait_for_progress()
-            check(level(upgraded) == 1, "the level has risen with an old member")
+            check(level(upgraded) == old_level, "the level has risen with an old member")
 
         # An old member joins a new leader, and a new one an old leader.
         cluster.members.append(old_node(cluster, "d", "--join", cluster.invite()).restart())
@@ -93,9 +96,9 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
         load.wait_for_progress()
         upgrade(c)
         load.wait_for_progress()
-        check(level(c) == 1, "the level has risen with an old member")
+        check(level(c) == old_level, "the level has risen with an old member")
         upgrade(cluster.members[3])
-        eventually(lambda: all(level(member) == 2 for member in cluster.members), "the new level")
+        eventually(lambda: all(level(member) == LEVEL for member in cluster.members), "the new level")
         load.wait_for_progress()
         load.stop()
 
@@ -147,6 +150,23 @@ def check_versions_are_refused(member):
     member.api.request("DELETE", "/api/v1/collections/plain?force=1")
 
 
+def check_level_1_refusals(member, content, dataset):
+    for path, body in (("replications", {"datasetId": dataset, "maxDeals": 1}), ("invitations", {})):
+        refusal = problem_of(lambda path=path, body=body: member.api.post(f"/api/v1/{path}", body))
+        check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
+    check_encryption_is_refused(member, content)
+    check_versions_are_refused(member)
+
+
+def check_level_2_retention(member):
+    """An old member would prune by minutes."""
+    member.api.post("/api/v1/collections", {"name": "kept", "keepWithin": "30d"})
+    refusal = problem_of(lambda: member.api.request("PATCH", "/api/v1/collections/kept", {"keepWithin": "6m"}))
+    check("Upgrade all members" in refusal["detail"], f"the refusal is {refusal}")
+    for body in (b"first", b"second"):
+        member.api.request("PUT", "/api/v1/collections/kept/data?path=a&overwrite=1", body)
+
+
 def members_of_both_versions_forward_requests_to_each_other(folder):
     (folder / "sources").mkdir()
     with Cluster(folder, 0, "--reference-root", folder / "sources") as cluster:
@@ -158,21 +178,49 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         await_six_deals(new, content)
         forward_changed_operations(new, "to-old", content)
         dataset = new_dataset(new, "limited")
-        for path, body in (("replications", {"datasetId": dataset, "maxDeals": 1}), ("invitations", {})):
-            refusal = problem_of(lambda path=path, body=body: new.api.post(f"/api/v1/{path}", body))
-            check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
-        check_encryption_is_refused(new, content)
-        check_versions_are_refused(new)
+        if level(new) == 1:
+            check_level_1_refusals(new, content, dataset)
+        else:
+            check_level_2_retention(new)
+            eventually(lambda: len(old.api.get("/api/v1/collections/kept/versions", path="a", exact=1)["items"]) == 2, "the versions")
         weir(new.api, "cluster", "transfer", new.id)
         forward_changed_operations(old, "to-new", content)
-        check_encryption_is_refused(new, content)
+        if level(new) == 1:
+            check_encryption_is_refused(new, content)
 
         upgrade(old)
-        eventually(lambda: level(old) == level(new) == 2, "the new level")
+        eventually(lambda: level(old) == level(new) == LEVEL, "the new level")
         follower = cluster.followers()[0]
         made = follower.api.post("/api/v1/replications", {"datasetId": dataset, "maxDeals": 1})
         check(made["maxDeals"] == 1, f"the replication is {made}")
         check(follower.api.post("/api/v1/invitations", {})["code"], "there is no invitation")
 
 
-run_tests([members_of_both_versions_forward_requests_to_each_other, a_cluster_is_upgraded_one_member_at_a_time])
+def a_risk_waits_for_the_upgrade_without_an_error(folder):
+    with Cluster(folder, 0) as cluster:
+        old = old_node(cluster, "a", "--cluster").restart()
+        cluster.members.append(old)
+        new = cluster.add()
+        cluster.fund()
+        weir(new.api, "cluster", "transfer", new.id)
+        content, _ = upload(new, folder, 1)
+        await_six_deals(new, content)
+        end = min(deal["end"] for deal in new.api.everything("/api/v1/deals", state="active"))
+        for provider in cluster.control.get("/devnet/providers"):
+            cluster.control.post(f"/devnet/providers/{provider['id']}", {"offline": "on"})
+        advance_to(cluster, end - 2880)
+        eventually(lambda: new.api.get(f"/api/v1/contents/{content['id']}")["verdict"] == "at-risk", "the verdict")
+        check("needs a feature" not in new.log.read_text(), new.tail())
+
+        def is_alerted():
+            cluster.control.post("/devnet/advance", {"epochs": 1})
+            return any(event["kind"] == "risk.raised" for _, event in watch.events())
+        upgrade(old)
+        watch = harness.Watch()
+        watch.attach(new.api)
+        eventually(is_alerted, "the alert")
+        watch.close()
+
+
+run_tests([members_of_both_versions_forward_requests_to_each_other, a_risk_waits_for_the_upgrade_without_an_error,
+           a_cluster_is_upgraded_one_member_at_a_time])

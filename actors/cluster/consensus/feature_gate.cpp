@@ -1,4 +1,4 @@
-// This file describes the formats of feature level 1. It does not change when a format does.
+// This file describes the formats of feature levels 1 and 2. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/accounts/tables.hpp"
@@ -8,35 +8,50 @@
 #include "actors/collections/tables.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/deals/budget/tables.hpp"
+#include "actors/encryption/archive_records.hpp"
 #include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
+#include "actors/recovery/format/catalog_state.hpp"
+#include "actors/warm/records/tables.hpp"
+#include "storage/records/usage.hpp"
+#include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
 
 namespace weir::cluster {
 
 namespace {
 
-constexpr auto last_level_1_table = table_id::exported_cars;
-constexpr auto last_level_1_event = event_kind::client_changed;
-static_assert(static_cast<int>(last_level_1_event) == 141, "append new events to the enumeration");
+/// The last table and event of a level.
+struct level_limits {
+  table_id table;
+  event_kind event;
+};
 
-/// The last enumerator of each enumeration that the records of level 1 contain.
-constexpr std::tuple last_level_1_enumerators{
-    errc::no_quorum,      content_state::removed,   content_use::stage,        bucket_state::complete,
-    bucket_ready::closed, piece_state::retired,     deal_state::expired,       message_state::failed,
-    ffs::job_state::done, ffs::job_cause::move,     ffs::job_step::finish,     dataset_state::removed,
-    fetch_state::failed,  replica_state::releasing, replication_state::removed};
+constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, event_kind::client_changed},
+                                      level_limits{table_id::version_totals, event_kind::warm_set_changed}};
+static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
+static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149,
+              "append new events to the enumeration");
+
+/// The last enumerator of each enumeration in records. It is the same at both levels.
+constexpr std::tuple last_enumerators{
+    errc::no_quorum,      content_state::removed,   content_use::stage,          bucket_state::complete,
+    bucket_ready::closed, piece_state::retired,     deal_state::expired,         message_state::failed,
+    ffs::job_state::done, ffs::job_cause::move,     ffs::job_step::finish,       dataset_state::removed,
+    fetch_state::failed,  replica_state::releasing, replication_state::removed,  encryption_choice::off,
+    storage_choice::warm, deal_kind::warm,          versioning_state::suspended, lock_mode::compliance};
 
 template <class E>
-bool is_level_1_enumerator(E value) {
+bool is_known_enumerator(E value) {
   auto allows = [value]<class Last>(Last last) {
     if constexpr (std::same_as<E, Last>)
       return value <= last;
     else
       return true;
   };
-  return std::apply([&](auto... last) { return (allows(last) && ...); }, last_level_1_enumerators);
+  return std::apply([&](auto... last) { return (allows(last) && ...); }, last_enumerators);
 }
 
 /// Visits the fields that a record has in `version`.
@@ -49,7 +64,7 @@ struct enumerator_check {
     if (since > version)
       return;
     if constexpr (std::is_enum_v<T>) {
-      all_known = all_known && is_level_1_enumerator(field);
+      all_known = all_known && is_known_enumerator(field);
     } else if constexpr (records::detail::is_list<T>) {
       for (const auto& element : field)
         (*this)(name, element);
@@ -59,24 +74,28 @@ struct enumerator_check {
   }
 };
 
-/// Returns false if the older version cannot hold the record.
-template <class R, std::uint32_t Version>
-bool rewrite_for_level_1(std::string& value) {
-  const auto record = records::decode<R>(value);
+/// Returns false if the level's version cannot hold the record.
+template <class R, std::uint32_t Level1, std::uint32_t Level2>
+bool rewrite_for_level(std::string& value, std::uint64_t level) {
+  auto record = records::decode<R>(value);
   if (!record)
     return false;
   // A member of level 1 looks an invitation up by its code, which has no space. The hash that replaces it has one.
   if constexpr (std::same_as<R, accounts::invitation>)
-    if (record->code.find(' ') != std::string::npos)
+    if (level == 1 && record->code.find(' ') != std::string::npos)
       return false;
   // It has `url` only for a single deal, and cannot fill in a template.
   if constexpr (std::same_as<R, replication>)
-    if (!record->single_deal && !record->url.empty())
+    if (level == 1 && !record->single_deal && !record->url.empty())
       return false;
-  enumerator_check check{Version};
-  R::fields(*record, check);
-  if constexpr (R::version > Version) {
-    auto older = records::encode_as_version_without_loss(*record, Version);
+  // The node writes its default at each start. Without this field the rule is read as one of an earlier release.
+  if constexpr (std::same_as<R, collection_policy>)
+    if (record->collection == collection_policy::node_default)
+      record->max_within_s = 0;
+  enumerator_check check{level == 1 ? Level1 : Level2};
+  R::fields(std::as_const(*record), check);
+  if constexpr (R::version > (Level1 != 0 ? Level1 : Level2)) {
+    auto older = records::encode_as_version_without_loss(*record, check.version);
     if (!older)
       return false;
     value = *std::move(older);
@@ -84,85 +103,106 @@ bool rewrite_for_level_1(std::string& value) {
   return check.all_known;
 }
 
-struct level_1_format {
+struct table_format {
   table_id table;
-  bool (*rewrite)(std::string& value);
+  bool (*rewrite)(std::string& value, std::uint64_t level);
 };
 
-template <class R, std::uint32_t Version = 1>
-constexpr level_1_format format_of{records::table_of<R>::id, rewrite_for_level_1<R, Version>};
+/// A record with its version at each level. 0 is for a table that level 1 lacks.
+template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1>
+constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2>};
 
-/// The other tables of level 1 are indexes, and cluster-state, which the state machine writes.
-constexpr std::array level_1_formats{format_of<accounts::preferred_provider>,
-                                     format_of<accounts::retrieval_server>,
-                                     format_of<payment_pause>,
-                                     format_of<cluster_identity>,
-                                     format_of<member_invitation>,
-                                     format_of<shared_key>,
-                                     format_of<transfer_claim>,
-                                     format_of<replicated_object>,
-                                     format_of<replica>,
-                                     format_of<member_health>,
-                                     format_of<pin_expiry>,
-                                     format_of<member>,
-                                     format_of<leader>,
-                                     format_of<pending_entry>,
-                                     format_of<share_link>,
-                                     format_of<datasets::preparation_lease>,
-                                     format_of<service_pin>,
-                                     format_of<replaced_content>,
-                                     format_of<public_root>,
-                                     format_of<dag_fetch>,
-                                     format_of<queue::queue_job>,
-                                     format_of<queue::queue_run>,
-                                     format_of<replication>,
-                                     format_of<replication_car>,
-                                     format_of<provider_usage>,
-                                     format_of<provider_metrics>,
-                                     format_of<metric_source>,
-                                     format_of<feed_entry>,
-                                     format_of<tracked_client>,
-                                     format_of<tracked_deal>,
-                                     format_of<auction_job>,
-                                     format_of<dataset_publication>,
-                                     format_of<exported_car>,
-                                     format_of<content, 4>,
-                                     format_of<bucket, 2>,
-                                     format_of<piece, 2>,
-                                     format_of<placement>,
-                                     format_of<deal, 3>,
-                                     format_of<provider, 4>,
-                                     format_of<selection>,
-                                     format_of<wallet_address, 2>,
-                                     format_of<chain_message>,
-                                     format_of<access_token, 2>,
-                                     format_of<idempotent_answer>,
-                                     format_of<content_selection, 2>,
-                                     format_of<accounts::user>,
-                                     format_of<accounts::user_key>,
-                                     format_of<accounts::invitation>,
-                                     format_of<accounts::quota_share>,
-                                     format_of<accounts::serial_number>,
-                                     format_of<accounts::numbered_object>,
-                                     format_of<accounts::provider_profile>,
-                                     format_of<ipns_key>,
-                                     format_of<ipns_record>,
-                                     format_of<ffs::instance, 3>,
-                                     format_of<ffs::cid_entry, 3>,
-                                     format_of<ffs::job, 3>,
-                                     format_of<ffs::log_line>,
-                                     format_of<ffs::webhook, 2>,
-                                     format_of<ffs::node_defaults, 3>,
-                                     format_of<ffs::retrieval>,
-                                     format_of<collection>,
-                                     format_of<collection_name>,
-                                     format_of<collection_entry>,
-                                     format_of<s3_key>,
-                                     format_of<dataset>,
-                                     format_of<dataset_name>,
-                                     format_of<generation>,
-                                     format_of<dataset_content>,
-                                     format_of<skipped_path>};
+/// The other tables are indexes, and cluster-state, which the state machine writes.
+constexpr std::array table_formats{format_of<accounts::preferred_provider>,
+                                   format_of<accounts::retrieval_server>,
+                                   format_of<payment_pause>,
+                                   format_of<cluster_identity>,
+                                   format_of<member_invitation>,
+                                   format_of<shared_key>,
+                                   format_of<transfer_claim>,
+                                   format_of<replicated_object>,
+                                   format_of<replica>,
+                                   format_of<member_health>,
+                                   format_of<pin_expiry>,
+                                   format_of<member>,
+                                   format_of<leader>,
+                                   format_of<pending_entry>,
+                                   format_of<share_link>,
+                                   format_of<datasets::preparation_lease>,
+                                   format_of<service_pin>,
+                                   format_of<replaced_content>,
+                                   format_of<public_root>,
+                                   format_of<dag_fetch, 1, 3>,
+                                   format_of<queue::queue_job>,
+                                   format_of<queue::queue_run>,
+                                   format_of<replication, 1, 2>,
+                                   format_of<replication_car>,
+                                   format_of<provider_usage>,
+                                   format_of<provider_metrics>,
+                                   format_of<metric_source>,
+                                   format_of<feed_entry>,
+                                   format_of<tracked_client>,
+                                   format_of<tracked_deal>,
+                                   format_of<auction_job>,
+                                   format_of<dataset_publication>,
+                                   format_of<exported_car>,
+                                   format_of<content, 4, 6>,
+                                   format_of<bucket, 2, 4>,
+                                   format_of<piece, 2, 4>,
+                                   format_of<placement>,
+                                   format_of<deal, 3, 4>,
+                                   format_of<provider, 4, 5>,
+                                   format_of<selection>,
+                                   format_of<wallet_address, 2, 2>,
+                                   format_of<chain_message>,
+                                   format_of<access_token, 2, 2>,
+                                   format_of<idempotent_answer>,
+                                   format_of<content_selection, 2, 2>,
+                                   format_of<accounts::user>,
+                                   format_of<accounts::user_key>,
+                                   format_of<accounts::invitation>,
+                                   format_of<accounts::quota_share>,
+                                   format_of<accounts::serial_number>,
+                                   format_of<accounts::numbered_object>,
+                                   format_of<accounts::provider_profile>,
+                                   format_of<ipns_key>,
+                                   format_of<ipns_record>,
+                                   format_of<ffs::instance, 3, 5>,
+                                   format_of<ffs::cid_entry, 3, 5>,
+                                   format_of<ffs::job, 3, 5>,
+                                   format_of<ffs::log_line>,
+                                   format_of<ffs::webhook, 2, 2>,
+                                   format_of<ffs::node_defaults, 3, 5>,
+                                   format_of<ffs::retrieval>,
+                                   format_of<collection, 1, 3>,
+                                   format_of<collection_name>,
+                                   format_of<collection_entry>,
+                                   format_of<s3_key, 1, 2>,
+                                   format_of<dataset>,
+                                   format_of<dataset_name>,
+                                   format_of<generation>,
+                                   format_of<dataset_content>,
+                                   format_of<skipped_path>,
+                                   format_of<archive_settings, 0, 2>,
+                                   format_of<budgets::deal_charge, 0, 1>,
+                                   format_of<budgets::user_budget, 0, 1>,
+                                   format_of<catalog_state, 0, 1>,
+                                   format_of<collection_document, 0, 1>,
+                                   format_of<collection_policy, 0, 1>,
+                                   format_of<dataset_options, 0, 2>,
+                                   format_of<entry_version, 0, 1>,
+                                   format_of<records::pin_claim, 0, 1>,
+                                   format_of<replication_limits, 0, 1>,
+                                   format_of<retired_seed, 0, 1>,
+                                   format_of<version_totals, 0, 1>,
+                                   format_of<warm::account_record, 0, 1>,
+                                   format_of<warm::rent_budget, 0, 1>,
+                                   format_of<warm::set_record, 0, 1>};
+
+/// The node derives these from other records, or observes them again, once the level has risen.
+bool writes_derived_record(const mutation& m) {
+  return m.value && (m.table == table_id::piece_risks || m.table == table_id::source_failures);
+}
 
 error needs_upgrade(std::string what) {
   return fail(errc::no_quorum,
@@ -179,15 +219,19 @@ result<std::uint64_t> feature_level_in(const records::reader& state) {
 }
 
 status restrict_to_level(transaction& t, std::uint64_t level) {
-  if (level >= 2 || (t.mutations.empty() && t.events.empty()))
+  if (level >= supported_feature_level || (t.mutations.empty() && t.events.empty()))
     return {};
+  const auto& last = limits_of_levels.at(level - 1);
+  if (std::ranges::any_of(t.mutations, writes_derived_record))
+    t.events.clear(); // they would announce a change that is not made, and cause the next attempt
+  std::erase_if(t.mutations, writes_derived_record);
   for (auto& m : t.mutations) {
-    const auto* format = std::ranges::find(level_1_formats, m.table, &level_1_format::table);
-    if (m.value && (m.table > last_level_1_table || (format != level_1_formats.end() && !format->rewrite(*m.value))))
+    const auto* format = std::ranges::find(table_formats, m.table, &table_format::table);
+    if (m.value && (m.table > last.table || (format != table_formats.end() && !format->rewrite(*m.value, level))))
       return needs_upgrade(std::string{records::table_name(m.table)});
   }
-  std::erase_if(t.mutations, [](const mutation& m) { return m.table > last_level_1_table; });
-  std::erase_if(t.events, [](const event& e) { return e.kind > last_level_1_event; });
+  std::erase_if(t.mutations, [&last](const mutation& m) { return m.table > last.table; });
+  std::erase_if(t.events, [&last](const event& e) { return e.kind > last.event; });
   if (t.mutations.empty() && t.events.empty()) // a transaction cannot be empty, and this record never exists
     t.mutations.push_back({table_id::cluster_state, "none", std::nullopt});
   return {};

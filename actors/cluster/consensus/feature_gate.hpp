@@ -1,7 +1,7 @@
 #pragma once
 // Keeps out of the log what a member of the cluster could not apply or read. Every transaction passes through it.
 //
-// A member of feature level 1 stops applying the log at a table or an event that it does not know. It stores a record
+// A member of a lower level stops applying the log at a table or an event that it does not know. It stores a record
 // of a later version, or with a later enumerator or error code, and then fails wherever it reads it.
 #include "messages/types/result.hpp"
 #include "messages/types/transaction.hpp"
@@ -14,7 +14,8 @@ namespace weir::cluster {
 
 result<std::uint64_t> feature_level_in(const records::reader& state);
 
-/// Rewrites `t` in the formats of the feature level. Later events are dropped, and so are deletions in later tables.
+/// Rewrites `t` in the formats of the feature level. Later events are dropped, and so are deletions in later tables
+/// and the records of risks.
 /// A record is written in its older version if that loses nothing. Anything else is errc::no_quorum, so that actors
 /// wait for the upgrade and clients get an answer.
 status restrict_to_level(transaction& t, std::uint64_t level);

@@ -230,7 +230,8 @@ bool is_in_catalog(table_id table) {
   static constexpr std::array excluded{cluster_members,    cluster_leader,     cluster_identity, cluster_invitations,
                                        cluster_keys,       cluster_state,      cluster_payments, replicas,
                                        member_health,      replicated_objects, pin_expiries,     pin_claims,
-                                       preparation_leases, idempotency,        transfer_claims,  usage};
+                                       preparation_leases, idempotency,        transfer_claims,  usage,
+                                       piece_risks};
   return !records::table_name(table).empty() && std::ranges::find(excluded, table) == excluded.end();
 }
 

@@ -1,5 +1,6 @@
 #include "node/operations/core/forwarding.hpp"
 
+#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "adapters/loop/hosted.hpp"
@@ -9,28 +10,36 @@
 
 #include <caf/send.hpp>
 
+#include <algorithm>
+
 namespace weir::api {
 
 namespace {
 
-/// The method names the layout of the request and the response. That of feature level 1 lacks `later_fields`.
-constexpr const char* level_1_method = "operation";
-constexpr const char* level_2_method = "operation.2";
+/// The method names the layout of the request and the response. Each feature level has one, from level 1 on.
+constexpr std::array<std::string_view, cluster::supported_feature_level> level_methods{"operation", "operation.2",
+                                                                                       "operation.3"};
 /// For a leader that is known, but does not run its actors yet or cannot be reached.
 constexpr retry_policy forward_retries{std::chrono::milliseconds{50}, std::chrono::milliseconds{400}};
 constexpr std::chrono::seconds forward_leader_wait{5};
 
-/// The fields that an operation of level 1 has gained since.
-schema::omitted_fields later_fields(std::string_view operation) {
+/// The fields that an operation has gained since the level.
+schema::omitted_fields later_fields(std::string_view operation, std::uint64_t level) {
+  static const auto dates = std::to_array<std::string_view>({"asOf", "keptUntil"});
+  const bool has_content =
+      operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage";
+  if (level > 1)
+    return level == 2 && (has_content || operation == "replications.create") ? schema::omitted_fields{dates}
+                                                                             : schema::omitted_fields{};
   const auto and_common = [](auto... own) {
     return std::to_array<std::string_view>({"encryption", "encrypted", "storage", "ipfsIndexing", "warm", own...});
   };
   static const auto of_any = and_common();
   static const auto of_deal = and_common("kind", "registryId", "serviceUrl", "endorsed", "indexesIpfs");
-  static const auto of_content = and_common("verdict");
+  static const auto of_content = and_common("verdict", "asOf", "keptUntil");
   static const auto of_replication = and_common("maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict",
-                                                "skipped", "skippedPaths", "kind");
-  if (operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage")
+                                                "skipped", "skippedPaths", "kind", "asOf", "keptUntil");
+  if (has_content)
     return of_content;
   if (operation.starts_with("deals.") || operation.starts_with("providers.") || operation.starts_with("ffs.cids."))
     return of_deal;
@@ -139,7 +148,7 @@ task<forwarded_outcome> send_to_leader(const operation& op, const context& c, co
 
 task<schema::boxed> forward_to_leader(const operation& op, const context& c, const schema::boxed& request) {
   WEIR_CO_TRY(const auto level, cluster::feature_level_in(*c.newest()));
-  const auto omitted = level == 1 ? later_fields(op.name) : schema::omitted_fields{};
+  const auto omitted = later_fields(op.name, level);
   WEIR_CO_CHECK(check_not_used(request, omitted));
   const forwarded_call body{std::string{op.name},
                             schema::to_binary(*op.request, request.value.get(), omitted),
@@ -147,7 +156,10 @@ task<schema::boxed> forward_to_leader(const operation& op, const context& c, con
                             c.instance,
                             c.request_id,
                             c.node->commits.records->head()};
-  const cluster::peer_call call{{}, level == 1 ? level_1_method : level_2_method, records::encode(body), slow_ask_time};
+  const cluster::peer_call call{{},
+                                std::string{level_methods.at(std::min(level, cluster::supported_feature_level) - 1)},
+                                records::encode(body),
+                                slow_ask_time};
   WEIR_AWAIT(const auto outcome, send_to_leader(op, c, call));
   WEIR_AWAIT_CHECK(await_revision(c, outcome.head));
   if (outcome.failure.code != errc::none)
@@ -169,8 +181,8 @@ task<schema::boxed> run_forwarded(const context& c, const forwarded_call& call, 
   co_return response;
 }
 
-task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call, bool is_level_1) {
-  const auto omitted = is_level_1 ? later_fields(call.name) : schema::omitted_fields{};
+task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call, std::uint64_t level) {
+  const auto omitted = later_fields(call.name, level);
   const context c{call.who, node, node->self, call.instance, call.request_id};
   WEIR_AWAIT_CHECK(await_revision(c, call.head));
   if (!node->cluster->leading)
@@ -190,7 +202,8 @@ cluster::peer_handler::behavior_type forwarding_server(cluster::peer_handler::po
     auto call = records::decode<forwarded_call>(request.body);
     if (!call)
       return to_caf(call.error());
-    return cluster::respond_with(self, answer_forwarded(node, *std::move(call), request.method == level_1_method));
+    const auto level = std::ranges::find(level_methods, request.method) - level_methods.begin() + 1;
+    return cluster::respond_with(self, answer_forwarded(node, *std::move(call), static_cast<std::uint64_t>(level)));
   }};
 }
 
@@ -202,8 +215,9 @@ task<schema::boxed> run_on_leader(const operation& op, const context& c, const s
 
 void serve_forwarded_operations(loop::host& http_thread, services& node) {
   const auto server = http_thread.spawn(forwarding_server, &node);
-  for (const auto* method : {level_1_method, level_2_method})
-    caf::anon_send(node.cluster->peers, cluster::register_method{method, cluster::call_policy::members, server});
+  for (const auto method : level_methods)
+    caf::anon_send(node.cluster->peers,
+                   cluster::register_method{std::string{method}, cluster::call_policy::members, server});
 }
 
 /// It uses the context only before it waits.

@@ -1,9 +1,11 @@
-// What a member may write at feature level 1, and the journal entries that only level 2 has.
+// What a member may write at an earlier feature level, and the journal entries that only level 2 has.
 #include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/warm/records/tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/transaction_builder.hpp"
+#include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
 #include "storage/replication/state_copy.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -32,13 +34,41 @@ TEST(feature_level, a_record_gets_its_older_version_only_if_nothing_is_lost) {
   EXPECT_FALSE(records::encode_as_version_without_loss(log_position{5, 6, 7}, 1));
 }
 
-TEST(feature_level, a_write_to_a_later_table_waits_for_level_2) {
+TEST(feature_level, a_write_to_a_later_table_waits_for_the_upgrade) {
   transaction t{{}, {{later_table, "key", "value"}}, {{event_kind::member_diverged, "a", {}, {}}}};
-  EXPECT_TRUE(restrict_to_level(t, 2));
+  EXPECT_TRUE(restrict_to_level(t, supported_feature_level));
   EXPECT_EQ(t.events.size(), 1U);
+  EXPECT_FALSE(restrict_to_level(t, 2));
   const auto refused = restrict_to_level(t, 1);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, errc::no_quorum);
+}
+
+TEST(feature_level, level_2_gets_its_own_versions_and_events) {
+  auto t = records::transaction_builder{}.put(warm::set_record{}).say(event_kind::warm_set_changed, "a").take();
+  t.events.push_back({event_kind::risk_raised, "a", {}, {}});
+  ASSERT_TRUE(restrict_to_level(t, 2));
+  EXPECT_EQ(t.events.size(), 1U);
+  EXPECT_EQ(t.mutations.at(0).value, records::encode_as_version(warm::set_record{}, 1));
+}
+
+TEST(feature_level, derived_records_are_dropped_with_their_events) {
+  for (const std::uint64_t level : {1U, 2U}) {
+    transaction t{{}, {{table_id::source_failures, "key", "value"}}, {{event_kind::piece_problem, "a", {}, {}}}};
+    ASSERT_TRUE(restrict_to_level(t, level));
+    EXPECT_TRUE(t.events.empty());
+    EXPECT_EQ(std::ranges::count(t.mutations, table_id::source_failures, &mutation::table), 0);
+  }
+}
+
+TEST(feature_level, only_the_default_policy_loses_the_reading_of_its_duration) {
+  collection_policy policy;
+  policy.max_within_s = 360;
+  auto own = records::transaction_builder{}.put(policy).take();
+  policy.collection = collection_policy::node_default;
+  auto of_node = records::transaction_builder{}.put(policy).take();
+  EXPECT_FALSE(restrict_to_level(own, 2));
+  EXPECT_TRUE(restrict_to_level(of_node, 2));
 }
 
 TEST(feature_level, a_url_template_waits_for_level_2) {
