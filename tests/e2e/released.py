@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Records what a released binary offers and writes, for released_test.py.
 
-usage: WEIR_BINARY=PATH released.py NAME [--no-cluster]
+usage: WEIR_BINARY=PATH released.py NAME
 
 Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
-folder), node.json (what is in that folder, and what the release answered about it) and cluster.tar.gz (the folders of
-three members and their devnet). header_functions.py writes functions.txt. A recording is never edited.
+folder), node.json (what is in that folder, and what the release answered about it), cluster.tar.gz (the folders of
+three members and their devnet) and archive.tar.gz (a devnet with the pieces of a lost node, and its seed words).
+header_functions.py writes functions.txt. A recording is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
 import functools
@@ -20,6 +21,7 @@ import released_features
 from faults import event, run_weir
 from ffs_tenant import BOTH, HOT, Tenant
 from harness import ROOT, check, devnet_node, scratch, test_tree, weir
+from released_archive import fill_archive
 from released_cluster import fill_cluster
 
 RELEASES = ROOT / "tests/data/released"
@@ -165,8 +167,9 @@ def archive(folder, names, path):
             tar.add(folder / name, name, filter=portable)
 
 
-def record(target, with_cluster):
-    target.mkdir(parents=True)
+def record(target):
+    check(not (target / "surface.json").exists(), f"{target.name} is recorded already")
+    target.mkdir(parents=True, exist_ok=True)
     with scratch() as folder:
         with open_node(folder) as (node, api, watch):
             features = released_features.fill_features(folder, node.addresses, api)
@@ -181,11 +184,11 @@ def record(target, with_cluster):
             write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
             node.kill()
         archive(folder, ["node"], target / "node.tar.gz")
-    if with_cluster:
+    for fill_folder, name in ((fill_cluster, "cluster.tar.gz"), (fill_archive, "archive.tar.gz")):
         with scratch() as folder:
-            archive(folder, fill_cluster(folder), target / "cluster.tar.gz")
+            archive(folder, fill_folder(folder), target / name)
 
 
 if __name__ == "__main__":
-    check(len(sys.argv) >= 2 and sys.argv[2:] in ([], ["--no-cluster"]), __doc__)
-    record(RELEASES / sys.argv[1], with_cluster=len(sys.argv) == 2)
+    check(len(sys.argv) == 2, __doc__)
+    record(RELEASES / sys.argv[1])

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tarfile
 
+import released_archive
 import released_cluster
 import released_features
 from faults import event, run_weir, six_with_six
@@ -89,6 +90,15 @@ def a_released_cluster_opens_and_makes_deals(folder):
         done = subprocess.run([*isolated, sys.executable, released_cluster.__file__, archive, folder / archive.parent.name],
                               capture_output=True, text=True)
         check(done.returncode == 0, f"the cluster of {archive.parent.name}: {done.stderr[-3000:]}")
+
+
+def a_released_node_is_recovered_from_its_seed_words(folder):
+    archives = sorted(RELEASES.glob("*/archive.tar.gz"))
+    check(archives, "no release has a recorded archive")
+    for archive in archives:
+        with tarfile.open(archive) as tar:
+            tar.extractall(folder / archive.parent.name)
+        released_archive.check_archive(folder / archive.parent.name)
 
 
 def released_answers_keep_their_fields(folder):
@@ -187,4 +197,5 @@ def released_commands_and_routes_are_still_offered(folder):
 
 
 run_tests([a_released_data_folder_opens_and_makes_deals, a_released_cluster_opens_and_makes_deals,
-           released_answers_keep_their_fields, released_commands_and_routes_are_still_offered])
+           a_released_node_is_recovered_from_its_seed_words, released_answers_keep_their_fields,
+           released_commands_and_routes_are_still_offered])
