@@ -14,6 +14,8 @@ void log_alert(const event& e) {
   if (e.kind == event_kind::content_lost)
     spdlog::warn("Content {} ({}) is lost: neither this node nor a provider has a copy. Add it again from its source.",
                  e.subject, fact_of(e, "cid"));
+  else if (e.kind == event_kind::risk_raised)
+    spdlog::warn("Data is at risk ({}): {}", e.subject, fact_of(e, "message"));
   else if (e.kind == event_kind::deal_unhealthy)
     spdlog::warn("Deal {} of piece {}: {}", fact_of(e, "dealId"), fact_of(e, "piece"), fact_of(e, "message"));
   else
@@ -22,7 +24,8 @@ void log_alert(const event& e) {
 
 alert_log_actor::behavior_type alert_log(alert_log_actor::pointer self, const domain& d, revision seen) {
   prepare(self);
-  const std::vector kinds{event_kind::content_lost, event_kind::deal_unhealthy, event_kind::job_failed};
+  const std::vector kinds{event_kind::content_lost, event_kind::deal_unhealthy, event_kind::job_failed,
+                          event_kind::risk_raised};
   follow_log(self, d, seen, kinds);
   return {log_handler(self, d, kinds, log_alert)};
 }

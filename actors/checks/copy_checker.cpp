@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/checks/copy_health.hpp"
 #include "actors/checks/probe.hpp"
+#include "actors/checks/prompt_checks.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/encryption/reading/block_offsets_loader.hpp"
 #include "actors/providers/selection/endpoint.hpp"
@@ -14,7 +15,6 @@
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include <caf/typed_response_promise.hpp>
 
@@ -30,24 +30,6 @@ constexpr std::size_t max_release_requests = 1000;
 /// Contents of one piece that are offloaded together share a check that is at most this old.
 constexpr std::chrono::seconds release_check_lifetime{10};
 
-/// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.
-bool is_local_failure(errc code) {
-  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal
-         || code == errc::precondition;
-}
-
-problem as_check_problem(const error& e) {
-  auto text = e.message.empty() ? std::string{info(e.code).title} : e.message;
-  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
-  return {e.code, text.ends_with('.') ? text : text + "."};
-}
-
-result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
-  return deals;
-}
-
 struct copy_checker_state {
   explicit copy_checker_state(copy_checker_impl::pointer self) : self{self} {}
 
@@ -55,7 +37,8 @@ struct copy_checker_state {
   struct running_round {
     check_round round;
     std::vector<probe> probes;
-    std::size_t pending = 1; ///< answers, and one for the function that starts them
+    std::string local_failure; ///< why this node could not run a check
+    std::size_t pending = 1;   ///< answers, and one for the function that starts them
     std::function<void(const check_results&)> done;
     std::function<void(const check_results&)> on_pass; ///< after each provider that passes; may be null
   };
@@ -77,7 +60,9 @@ struct copy_checker_state {
     check_results results;
   };
 
-  static std::vector<event_kind> kinds() { return {event_kind::deal_active}; }
+  static std::vector<event_kind> kinds() {
+    return {event_kind::deal_active, event_kind::retrieval_failed, event_kind::retrieval_done};
+  }
 
   // ---- one round
 
@@ -96,6 +81,7 @@ struct copy_checker_state {
     if (!probes)
       return spdlog::error("Piece {} cannot be checked: {}", r->round.piece.text(), to_string(probes.error()));
     r->probes = *std::move(probes);
+    prompt->add_failed_range(r->round.piece, r->probes);
     auto state = d.look();
     for (const auto& x : deals) {
       auto p = state->find<provider>(x.provider);
@@ -126,6 +112,8 @@ struct copy_checker_state {
               auto why = from_caf(e);
               if (why.code == errc::precondition)
                 spdlog::error("Piece {} cannot be checked: {}", r->round.piece.text(), to_string(why));
+              if (is_local_failure(why.code))
+                r->local_failure = why.message;
               is_local_failure(why.code) ? answered(r) : conclude(r, id, as_check_problem(why));
             });
   }
@@ -217,18 +205,6 @@ struct copy_checker_state {
     working = false;
   }
 
-  bool needs_retrieval(const records::reader& state, const deal& x, epoch now) const {
-    if (next_check_at(x, options) <= now)
-      return true;
-    if (now - x.checked_at < epochs_per_day)
-      return false;
-    auto last = last_probed.find(x.provider);
-    if (last == last_probed.end() || now - last->second >= epochs_per_day)
-      return true;
-    auto p = state.find<provider>(x.provider);
-    return !is_decided(x) && p && *p && (*p)->value.checks_failing_since != no_epoch;
-  }
-
   /// When one deal is due all are fetched, because a failure only counts if other providers answer.
   void visit(const cid& piece_id) {
     auto r = new_round(piece_id, [this, piece_id, now = d.clock->now()](const check_results&) {
@@ -242,7 +218,8 @@ struct copy_checker_state {
     for (const auto& x : deals)
       if (!x.is_warm()) // the warm service reads its proofs
         query_sector(r, x);
-    if (std::ranges::any_of(deals, [&](const deal& x) { return needs_retrieval(*state, x, now); })) {
+    if (std::ranges::any_of(deals,
+                            [&](const deal& x) { return needs_retrieval(*state, x, now, last_probed, options); })) {
       std::erase_if(deals,
                     [&](const deal& x) { return x.checked_at != no_epoch && now - x.checked_at < epochs_per_hour; });
       fetch_from(r, deals);
@@ -256,6 +233,25 @@ struct copy_checker_state {
       return schedule(piece_id, visited + epochs_per_day);
     for (const auto& x : *deals)
       schedule(piece_id, std::clamp(next_check_at(x, options), visited + epochs_per_hour, visited + epochs_per_day));
+  }
+
+  void on_event(const event& e) {
+    if (e.kind != event_kind::deal_active)
+      return prompt->on_read(e);
+    schedule(cid_of(fact_of(e, "piece")), no_epoch);
+    work();
+  }
+
+  void run_prompt_round(const prompt_round& wanted) {
+    auto r = new_round(wanted.piece, {});
+    r->done = [this, wanted, round = r.get()](const check_results& results) {
+      if (options.scheduled)
+        schedule_next(wanted.piece, d.clock->now());
+      wanted.done(check_readable(wanted.deals, results, round->local_failure));
+    };
+    r->on_pass = wanted.on_pass;
+    fetch_from(r, wanted.deals);
+    answered(r);
   }
 
   // ---- before the last local copy is dropped
@@ -354,6 +350,7 @@ struct copy_checker_state {
   chain_actor chain;
   fetcher_actor fetcher;
   std::unique_ptr<block_offsets_loader> offsets;
+  std::unique_ptr<prompt_checks> prompt;
   copy_check_options options;
   std::map<address, epoch> last_probed, last_passed;
 
@@ -374,6 +371,8 @@ copy_checker_impl::behavior_type copy_checker(self_of<copy_checker_impl, copy_ch
   prepare(self);
   auto& state = self->state;
   state.offsets = std::make_unique<block_offsets_loader>(self, d, fetcher);
+  state.prompt =
+      std::make_unique<prompt_checks>(self, d, std::bind_front(&copy_checker_state::run_prompt_round, &state));
   state.d = std::move(d);
   state.chain = std::move(chain);
   state.fetcher = std::move(fetcher);
@@ -381,11 +380,12 @@ copy_checker_impl::behavior_type copy_checker(self_of<copy_checker_impl, copy_ch
   state.start();
   return {
       [self](atom::status, const content_id& id) { return self->state.confirm(id); },
-      log_handler(self, state.d, copy_checker_state::kinds(),
-                  [self](const event& e) {
-                    self->state.schedule(cid_of(fact_of(e, "piece")), no_epoch);
-                    self->state.work();
-                  }),
+      [self](atom::start, const cid& piece_id, const content_id& own) {
+        auto answer = self->make_response_promise<nothing>();
+        self->state.prompt->request(piece_id, own, answer);
+        return answer;
+      },
+      log_handler(self, state.d, copy_checker_state::kinds(), [self](const event& e) { self->state.on_event(e); }),
       [self](const tick&) { self->state.work(); },
   };
 }

@@ -2,15 +2,16 @@
 // Checks that active deals are copies in fact: that providers return random
 // blocks, that sectors are proven, and that operators differ.
 //
-// in:  deal.active (log watch), ticks, requests to confirm a content before
-//      its last local copy is dropped
+// in:  deal.active and the outcomes of reads (log watch), ticks, requests to check
+//      a piece, or to confirm a content before its last local copy is dropped
 // out: ranges from the fetcher, sector queries to the chain, and one
 //      transaction for each piece whose results are new (copy_health.hpp)
 //
 // Each piece is visited once a day, however far the clock jumps. A visit asks
 // the chain about its sectors, and fetches blocks if a deal is due or one of its
 // providers has not been checked for a day. A healthy provider therefore gets
-// one check a day, and one a week for each deal.
+// one check a day, and one a week for each deal. A read whose outcome contradicts
+// the provider's last check starts a check of the piece at once.
 // Survives a restart: the results, in the deal records.
 #include "actors/checks/options.hpp"
 #include "actors/support/domain.hpp"
@@ -19,9 +20,6 @@
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
-
-/// How long a caller waits for that answer.
-inline constexpr std::chrono::minutes release_check_timeout{14};
 
 copy_checker_actor spawn_copy_checker(caf::actor_system& system, domain d, chain_actor chain, fetcher_actor fetcher,
                                       copy_check_options options);

@@ -7,6 +7,7 @@
 #include "storage/records/belongings.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 #include <tuple>
 
@@ -234,6 +235,23 @@ std::string objection_to(const deal& d, const check_results& results) {
 
 } // namespace
 
+bool is_local_failure(errc code) {
+  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal
+         || code == errc::precondition;
+}
+
+problem as_check_problem(const error& e) {
+  auto text = e.message.empty() ? std::string{info(e.code).title} : e.message;
+  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+  return {e.code, text.ends_with('.') ? text : text + "."};
+}
+
+result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
+  return deals;
+}
+
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options) {
   WEIR_TRY(auto deals, deals_of_piece(state, round.piece));
@@ -260,6 +278,33 @@ epoch next_check_at(const deal& d, const copy_check_options& options) {
     return d.checked_at + options.interval;
   // A first failure is often transient: Curio serves a piece only once it has indexed it.
   return d.checked_at + (d.check_failing_since == d.checked_at ? epochs_per_hour : epochs_per_day);
+}
+
+bool needs_retrieval(const records::reader& state, const deal& x, epoch now,
+                     const std::map<address, epoch>& last_probed, const copy_check_options& options) {
+  if (next_check_at(x, options) <= now)
+    return true;
+  if (now - x.checked_at < epochs_per_day)
+    return false;
+  auto last = last_probed.find(x.provider);
+  if (last == last_probed.end() || now - last->second >= epochs_per_day)
+    return true;
+  auto p = state.find<provider>(x.provider);
+  return !is_decided(x) && p && *p && (*p)->value.checks_failing_since != no_epoch;
+}
+
+status check_readable(std::span<const deal> deals, const check_results& results, const std::string& local_failure) {
+  std::string reasons = local_failure.empty() ? "" : " " + local_failure;
+  for (const auto& d : deals) {
+    const auto found = results.find(d.uuid);
+    const auto outcome = found == results.end() ? std::nullopt : found->second.retrieval;
+    if (outcome && !outcome->any())
+      return {};
+    if (outcome)
+      reasons += " " + filecoin::to_text(d.provider) + ": " + outcome->message;
+  }
+  return fail(errc::unreachable, deals.empty() ? "No provider has an active deal for the piece."
+                                               : "No provider returned the piece." + reasons);
 }
 
 status check_retrievable(const records::reader& state, std::span<const deal> deals, const check_results& results) {

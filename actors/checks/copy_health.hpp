@@ -26,6 +26,13 @@ struct check_round {
   bool others_answered = false;
 };
 
+/// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.
+bool is_local_failure(errc code);
+/// The error as a sentence.
+problem as_check_problem(const error& e);
+
+result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id);
+
 /// Records the results in the piece's active deals and their providers, and writes copies off or raises alerts.
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options);
@@ -35,6 +42,14 @@ bool is_decided(const deal& d);
 
 /// The epoch from which the deal needs another retrieval check; no_epoch if it has never had one.
 epoch next_check_at(const deal& d, const copy_check_options& options);
+
+/// Whether the deal is due, or its provider has had no check for a day. `last_probed` has the epoch of each provider's.
+bool needs_retrieval(const records::reader& state, const deal& x, epoch now,
+                     const std::map<address, epoch>& last_probed, const copy_check_options& options);
+
+/// Succeeds when any of the deals passed the check. Otherwise errc::unreachable, with each provider's reason and
+/// `local_failure`, which says why this node could not run a check.
+status check_readable(std::span<const deal> deals, const check_results& results, const std::string& local_failure);
 
 /// Succeeds when two operators, or the only one, passed the check with an unsealed copy in a healthy sector.
 /// `deals` are the active deals of one piece. Otherwise errc::precondition, with each provider's reason.

@@ -1,6 +1,7 @@
 #include "actors/checks/probe.hpp"
 
 #include "actors/pieces/files/block_index.hpp"
+#include "messages/types/varint.hpp"
 #include "storage/age/payload.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -40,6 +41,21 @@ std::vector<probe> encrypted_probes(const domain& d, const piece& p, std::size_t
   return probes;
 }
 
+/// Whether the data is a sequence of whole CAR frames, each with the block that its CID names.
+bool are_intact_frames(bytes_view data) {
+  while (!data.empty()) {
+    const auto size = take_varint(data);
+    if (!size || *size > data.size())
+      return false;
+    auto frame = data.first(*size);
+    data = data.subspan(*size);
+    const auto id = cid::take(frame);
+    if (!id || !verify_block(*id, frame))
+      return false;
+  }
+  return true;
+}
+
 } // namespace
 
 result<std::vector<probe>> choose_probes(const domain& d, const cid& piece_id, std::size_t count) {
@@ -64,6 +80,8 @@ result<std::vector<probe>> choose_probes(const domain& d, const cid& piece_id, s
 bool verify_probe(const probe& p, bytes_view data) {
   if (p.encrypted)
     return data.size() == p.length;
+  if (!p.car_head && p.block.empty())
+    return data.size() == p.length && are_intact_frames(data);
   if (!p.car_head)
     return verify_block(p.block, data).ok();
   bool verified = false;

@@ -7,6 +7,7 @@
 
 namespace weir {
 
+/// Without `block` and the flags, the range consists of whole frames of a CAR.
 struct probe {
   std::uint64_t offset = 0; ///< in the unpadded piece
   std::uint32_t length = 0;

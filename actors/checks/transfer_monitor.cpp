@@ -41,8 +41,9 @@ bool was_delivered(const deal& d) {
 }
 
 /// An operator that got the piece for another deal (a renewal, for example) can publish without downloading it.
-result<bool> may_give_up(const records::reader& state, const deal& stalled) {
-  if (stalled.state != deal_state::proposed || !stalled.replaceable || stalled.fate_unknown || is_delayed(stalled))
+result<bool> may_give_up(const records::reader& state, const deal& stalled, bool is_damaged) {
+  if (stalled.state != deal_state::proposed || !stalled.replaceable || stalled.fate_unknown
+      || (is_delayed(stalled) && !is_damaged))
     return false;
   WEIR_TRY(auto deals, deals_of_piece(state, stalled.piece));
   auto all = deals;
@@ -66,11 +67,13 @@ struct transfer_monitor_state {
     bool interrupted = false; ///< this node was down while the transfer was open
     bool confirming = false;
     epoch moved_at = no_epoch; ///< as `progress_at`, but a deal that is kept does not reset it
+    bool is_damaged = false;   ///< the piece file is, and no provider has a copy to repair it from
   };
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {deal_intended, deal_proposed, deal_rejected, deal_published, deal_activated, deal_active, deal_failed};
+    return {deal_intended,  deal_proposed, deal_rejected, deal_published,
+            deal_activated, deal_active,   deal_failed,   store_damaged};
   }
 
   void start() {
@@ -102,6 +105,22 @@ struct transfer_monitor_state {
     w.progress_at = interrupted ? no_epoch : d.clock->now();
     if (w.moved_at == no_epoch)
       w.moved_at = w.progress_at; // the next tick can be many epochs later
+    if (w.is_damaged)
+      give_up(x.uuid, meter->progress(x.uuid).value_or(transfer_progress{}).served);
+  }
+
+  void on_event(const event& e) {
+    const auto state = d.look();
+    if (e.kind != event_kind::store_damaged) {
+      if (const auto x = state->get<deal>(deal_uuid{e.subject}))
+        update(x->value, false);
+    } else if (!fact_of(e, "onlyCopy").empty()) {
+      for (const auto& x : deals_of_piece(*state, cid_of(e.subject)).value_or({}))
+        if (awaits_download(x)) {
+          open.try_emplace(x.uuid, watched{x.bytes_served, x.bytes_served}).first->second.is_damaged = true;
+          update(x, false);
+        }
+    }
   }
 
   void close_later(const deal_uuid& id) {
@@ -180,20 +199,24 @@ struct transfer_monitor_state {
   result<transaction_builder> end_stalled(const records::reader& state, const deal_uuid& id, const watched& w) const {
     transaction_builder t;
     WEIR_TRY(auto before, state.get<deal>(id));
-    WEIR_TRY(bool allowed, may_give_up(state, before.value));
+    WEIR_TRY(bool allowed, may_give_up(state, before.value, w.is_damaged));
     if (allowed && d.cluster) {
       WEIR_TRY(allowed, serves_alone(*d.cluster, state, id, d.clock->now() - w.moved_at, t));
     }
     const auto now = d.clock->now();
     if (!allowed || now >= before.value.start) // from its start epoch on, the tracker decides
       return t;
-    const bool at_fault = !w.interrupted && last_progress > w.progress_at; // others could download meanwhile
+    // The provider is at fault if others could download meanwhile.
+    const bool at_fault = !w.is_damaged && !w.interrupted && last_progress > w.progress_at;
     auto after = before.value;
     after.bytes_served = count_to_record({after.padded_size / 128 * 127, w.served});
     after.transfer_stalled = true;
     after.problem = {errc::timeout, "The download stalled for an hour after " + std::to_string(w.served)
                                         + " bytes, so its token was revoked."
                                         + (at_fault ? "" : " This node may have been unreachable.")};
+    if (w.is_damaged)
+      after.problem = {errc::cancelled,
+                       "This node's file of the piece is damaged, so the provider cannot download it."};
     reach(after, deal_state::failed, now, d.world.wall());
     t.update(before, after);
     WEIR_CHECK(say_deal(state, t, event_kind::deal_failed, after));
@@ -263,12 +286,8 @@ transfer_monitor_actor::behavior_type transfer_monitor(self_of<transfer_monitor_
       self->state.warn_of_open_transfers();
     self->quit(e.reason);
   });
-  auto on_event = [self](const event& e) {
-    if (auto x = self->state.d.look()->get<deal>(deal_uuid{e.subject}))
-      self->state.update(x->value, false);
-  };
   return {
-      log_handler(self, state.d, transfer_monitor_state::kinds(), on_event),
+      log_handler(self, state.d, transfer_monitor_state::kinds(), [self](const event& e) { self->state.on_event(e); }),
       [self](const tick& t) { self->state.on_tick(t.now); },
   };
 }

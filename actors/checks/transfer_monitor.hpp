@@ -4,8 +4,8 @@
 // "Processing", so the deal would otherwise hold its place until its start epoch.
 //
 // in:  deal events (log watch), ticks, the counts of the transfer meter
-// out: deal.bytes_served; deal.failed for a stalled transfer; the measured rate;
-//      a warning when the node stops during a transfer
+// out: deal.bytes_served; deal.failed for a stalled transfer, and for one whose only
+//      file is damaged (store.damaged); the measured rate; a warning when the node stops during a transfer
 //
 // A deal is given up only if its operator cannot have the piece, so that it
 // cannot be published next to its replacement. A deal that Boost reports as queued

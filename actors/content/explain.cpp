@@ -319,11 +319,13 @@ epoch kept_until(const explanation& e) {
 
 } // namespace
 
-result<explanation> explain(const records::reader& state, const content_id& id, epoch now, bool core) {
+result<explanation> explain(const records::reader& state, const content_id& id, epoch now, bool core,
+                            const chain_evidence& chain) {
   explanation e;
   WEIR_TRY(auto found, state.get<content>(id));
   e.content = std::move(found.value);
-  WEIR_TRY(const auto assessed, assess(state, e.content));
+  WEIR_TRY(const auto assessed, assess(state, e.content, chain));
+  e.dates = assessed.dates;
   e.verdict = assessed.verdict;
   e.safe = e.verdict == data_verdict::safe;
   if (e.content.problem.any())
@@ -351,7 +353,7 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
   }
   if (has_all_copies(e.content) && e.verdict != data_verdict::lost) {
     e.sentences.insert(e.sentences.begin(),
-                       !e.safe
+                       !e.safe && e.content.at_risk
                            ? "All required copies are active and final, but not all are independent and retrievable."
                            : "All required copies are active and final.");
     e.next = "The deals are monitored, and renewed before they expire.";

@@ -18,6 +18,7 @@ struct piece_explanation {
 struct explanation {
   weir::content content;
   data_verdict verdict = data_verdict::in_progress;
+  verdict_dates dates;
   bool safe = false;                  ///< whether the verdict is `safe`
   std::vector<std::string> sentences; ///< how it stands
   std::string next;                   ///< what happens next
@@ -27,6 +28,7 @@ struct explanation {
 
 /// errc::not_found when there is no such content. `core`: whether this node has
 /// the role that packs contents and makes deals; without it nothing comes next.
-result<explanation> explain(const records::reader& state, const content_id& id, epoch now, bool core = true);
+result<explanation> explain(const records::reader& state, const content_id& id, epoch now, bool core = true,
+                            const chain_evidence& chain = {});
 
 } // namespace weir

@@ -10,6 +10,8 @@
 #include "messages/support/log.hpp"
 #include "storage/hash/block_cid.hpp"
 
+#include <caf/send.hpp>
+
 #include <algorithm>
 #include <deque>
 #include <set>
@@ -130,11 +132,22 @@ struct mender_state {
     auto ranges = ranges_of(*d.look(), *index, block);
     if (!fetcher || !ranges || ranges->empty()) {
       spdlog::warn("block {} cannot be repaired: no provider has it", block.text());
-      holes->note(block);
+      give_up(block);
       next();
       return;
     }
     ask(block, std::make_shared<std::deque<fetch_range>>(ranges->begin(), ranges->end()));
+  }
+
+  /// The restorer examines each piece that has the block, and reports one that no provider has.
+  void give_up(const cid& block) {
+    holes->note(block);
+    const auto state = d.look();
+    for (const auto& place : index->find(block).value_or({}))
+      if (const auto p = state->get<piece>(place.piece); restorer && p && p->value.local
+                                                         && shelf->known_good(place.piece).value_or(true)
+                                                         && sources_of(*state, place.piece).value_or({}).empty())
+        caf::anon_send(restorer, atom::wake_v, place.piece);
   }
 
   void next() {
@@ -147,7 +160,7 @@ struct mender_state {
     if (ranges->empty() || served(block)) {
       if (!served(block)) {
         spdlog::warn("block {} cannot be repaired: retrieval failed from every provider", block.text());
-        holes->note(block);
+        give_up(block);
       }
       next();
       return;
@@ -209,17 +222,19 @@ struct mender_state {
   std::unique_ptr<block_index> index;
   std::unique_ptr<content_holes> holes;
   fetcher_actor fetcher;
+  restorer_actor restorer;
   std::deque<cid> waiting; ///< the first is being mended
 };
 
 mender_impl::behavior_type mender(self_of<mender_impl, mender_state> self, domain d, std::shared_ptr<piece_shelf> shelf,
-                                  fetcher_actor fetcher) {
+                                  fetcher_actor fetcher, restorer_actor restorer) {
   prepare(self);
   auto& state = self->state;
   state.index = std::make_unique<block_index>(d.commits.records);
   state.d = std::move(d);
   state.shelf = std::move(shelf);
   state.fetcher = std::move(fetcher);
+  state.restorer = std::move(restorer);
   state.holes = std::make_unique<content_holes>(self, state.d, state.shelf);
   auto now = state.d.look();
   state.holes->start(*now);
@@ -242,10 +257,10 @@ mender_impl::behavior_type mender(self_of<mender_impl, mender_state> self, domai
 } // namespace
 
 mender_actor spawn_mender(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                          fetcher_actor fetcher) {
+                          fetcher_actor fetcher, restorer_actor restorer) {
   if (d.detach)
-    return system.spawn<caf::detached>(mender, std::move(d), std::move(shelf), std::move(fetcher));
-  return system.spawn(mender, std::move(d), std::move(shelf), std::move(fetcher));
+    return system.spawn<caf::detached>(mender, std::move(d), std::move(shelf), std::move(fetcher), std::move(restorer));
+  return system.spawn(mender, std::move(d), std::move(shelf), std::move(fetcher), std::move(restorer));
 }
 
 } // namespace weir

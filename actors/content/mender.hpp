@@ -23,8 +23,8 @@ namespace weir {
 result<std::vector<content_id>> contents_with(const records::reader& state, const block_index& index,
                                               const block_ledger& ledger, const cid& block, std::size_t limit);
 
-/// `fetcher` is null in a node without a network.
+/// `fetcher` and `restorer` can be null in a node without a network.
 mender_actor spawn_mender(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
-                          fetcher_actor fetcher);
+                          fetcher_actor fetcher, restorer_actor restorer);
 
 } // namespace weir

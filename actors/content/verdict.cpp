@@ -5,7 +5,9 @@
 #include "actors/content/entry_content.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/datasets/records/replications.hpp"
+#include "actors/datasets/records/source_failures.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/deals/records/needs.hpp"
 
 #include <array>
 
@@ -45,14 +47,38 @@ status detect_stopped_config(const records::reader& state, const content& c, ass
   return {};
 }
 
+/// Assesses the making of its copies.
+result<assessment> assess_progress(const records::reader& state, const content& c) {
+  assessment found{verdict_of(c), c.problem};
+  if (found.verdict == data_verdict::lost && !found.problem.any())
+    found.problem = {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
+  const bool lacks_copies = found.verdict == data_verdict::in_progress || found.verdict == data_verdict::at_risk;
+  if (c.state == content_state::in_bucket && !found.problem.any()) {
+    WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
+    if (b && b->value.problem.any())
+      found.problem = {b->value.problem.code, "Packing is blocked: " + b->value.problem.message};
+  }
+  if (!c.terms.own || !lacks_copies || c.state == content_state::active)
+    return found;
+  if (!found.problem.any()) {
+    WEIR_TRY(found.problem, selection_problem(state, c));
+  }
+  WEIR_CHECK(detect_stopped_config(state, c, found));
+  return found;
+}
+
 /// Adds the contents of the CARs. With `replicating`, a CAR that has no deal terms yet is about to get them.
-status assess_cars(const records::reader& state, const std::vector<datasets::replica>& cars, bool replicating,
-                   assessment& found) {
+status assess_cars(const records::reader& state, assessor& judge, const std::vector<datasets::replica>& cars,
+                   bool replicating, assessment& found) {
   for (const auto& car : cars) {
     WEIR_TRY(const auto c, state.get<content>(car.place.content));
-    WEIR_TRY(const auto part, assess(state, c.value));
+    WEIR_TRY(const auto part, judge(c.value));
     const bool is_new = replicating && c.value.terms.round.empty() && c.value.state != content_state::removed;
     found.add(is_new ? assessment{data_verdict::in_progress} : part);
+    if (datasets::is_damaged_for_good(state, car.place.piece) && is_with_nobody(state, car.place.piece).value_or(false))
+      found.add({data_verdict::lost,
+                 {errc::corrupt, "A CAR is damaged, and neither its source nor a provider has it. Bring the source "
+                                 "back, or run `weir prep rescan --forget-lost`."}});
   }
   return {};
 }
@@ -97,37 +123,41 @@ data_verdict when_stopped(data_verdict verdict, bool has_copies) {
   return has_copies ? data_verdict::at_risk : data_verdict::unprotected;
 }
 
+problem stale_chain_problem() {
+  return {errc::out_of_sync, "The node has seen no new head of the chain for over a day, so the state of its deals is "
+                             "unknown. Check the chain node and the clock."};
+}
+
 void assessment::add(const assessment& part) {
+  if (const auto end = part.dates.kept_until; end.value != 0 && (dates.kept_until.value == 0 || end < dates.kept_until))
+    dates.kept_until = end;
+  dates.as_of = std::max(dates.as_of, part.dates.as_of);
+  is_provisional = is_provisional || part.is_provisional;
   if (part.problem.any() && (!problem.any() || part.verdict > verdict))
     problem = part.problem;
   verdict = std::max(verdict, part.verdict);
 }
 
-result<assessment> assess(const records::reader& state, const content& c) {
-  assessment found{verdict_of(c), c.problem};
-  if (found.verdict == data_verdict::lost && !found.problem.any())
-    found.problem = {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
-  const bool lacks_copies = found.verdict == data_verdict::in_progress || found.verdict == data_verdict::at_risk;
-  if (c.state == content_state::in_bucket && !found.problem.any()) {
-    WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
-    if (b && b->value.problem.any())
-      found.problem = {b->value.problem.code, "Packing is blocked: " + b->value.problem.message};
+result<assessment> assessor::operator()(const content& c) {
+  WEIR_TRY(auto found, assess_progress(state_, c));
+  WEIR_TRY(const auto outlook, copies_.inspect(c));
+  found.dates = {chain_.head_time, chain_.time_of(outlook.kept_until)};
+  if (outlook.has_copies && found.verdict != data_verdict::lost && found.verdict != data_verdict::unprotected) {
+    found.is_provisional = chain_.is_provisional;
+    if (chain_.is_stale && found.verdict != data_verdict::in_progress)
+      found.add({data_verdict::at_risk, stale_chain_problem()});
+    for (const auto& risk : outlook.risks)
+      found.add({data_verdict::at_risk, risk.problem});
   }
-  if (!c.terms.own || !lacks_copies || c.state == content_state::active)
-    return found;
-  if (!found.problem.any()) {
-    WEIR_TRY(found.problem, selection_problem(state, c));
-  }
-  WEIR_CHECK(detect_stopped_config(state, c, found));
   return found;
 }
 
-result<assessment> assess(const records::reader& state, const collection& c) {
-  assessment found;
+result<assessment> assessor::operator()(const collection& c) {
+  auto found = empty_group();
   status outcome;
   const auto add = [&](const content_id& id) -> status {
-    WEIR_TRY(const auto record, content_of_entry(state, id));
-    WEIR_TRY(const auto part, assess(state, record));
+    WEIR_TRY(const auto record, content_of_entry(state_, id));
+    WEIR_TRY(const auto part, (*this)(record));
     found.add(part);
     return {};
   };
@@ -135,31 +165,32 @@ result<assessment> assess(const records::reader& state, const collection& c) {
     outcome = add(entry.value.content);
     return outcome.ok() && found.verdict != data_verdict::lost;
   };
-  WEIR_CHECK(state.each<collection_entry>(visit, {records::encode_prefix(c.id), {}}));
+  WEIR_CHECK(state_.each<collection_entry>(visit, {records::encode_prefix(c.id), {}}));
   if (!outcome)
     return outcome.error();
   return found;
 }
 
-result<assessment> assess(const records::reader& state, const dataset& set) {
-  const auto replicated = datasets::find_replication(state, set.id);
+result<assessment> assessor::operator()(const dataset& set) {
+  const auto replicated = datasets::find_replication(state_, set.id);
   if (replicated)
-    return assess(state, replicated->value);
+    return (*this)(replicated->value);
   if (replicated.error().code != errc::not_found)
     return replicated.error();
-  assessment found{data_verdict::unprotected, set.problem};
-  WEIR_TRY(const auto cars, datasets::dataset_replicas(state, set));
-  WEIR_CHECK(assess_cars(state, cars, false, found));
+  assessment found{data_verdict::unprotected, set.problem, empty_group().dates};
+  WEIR_TRY(const auto cars, datasets::dataset_replicas(state_, set));
+  WEIR_CHECK(assess_cars(state_, *this, cars, false, found));
   return found;
 }
 
-result<assessment> assess(const records::reader& state, const replication& r) {
+result<assessment> assessor::operator()(const replication& r) {
   const bool running = r.state == replication_state::active || r.state == replication_state::completed;
   const bool has_copies = r.active_deals > 0;
-  assessment found{r.state == replication_state::completed ? data_verdict::safe : data_verdict::in_progress, r.problem};
-  WEIR_TRY(const auto cars, datasets::replicas_of(state, r));
-  WEIR_CHECK(assess_cars(state, cars, running, found));
-  WEIR_TRY(const auto set, state.find<dataset>(r.dataset));
+  assessment found{r.state == replication_state::completed ? data_verdict::safe : data_verdict::in_progress, r.problem,
+                   empty_group().dates};
+  WEIR_TRY(const auto cars, datasets::replicas_of(state_, r));
+  WEIR_CHECK(assess_cars(state_, *this, cars, running, found));
+  WEIR_TRY(const auto set, state_.find<dataset>(r.dataset));
   if (set)
     found.add(assess_preparation(set->value, has_copies));
   if (running)
@@ -168,7 +199,7 @@ result<assessment> assess(const records::reader& state, const replication& r) {
   if (r.state == replication_state::paused && r.total > 0 && r.completed == r.total) {
     auto finished = r;
     finished.state = replication_state::completed;
-    return assess(state, finished);
+    return (*this)(finished);
   }
   found.verdict = when_stopped(found.verdict, has_copies);
   if (!found.problem.any() && r.state == replication_state::paused)
@@ -176,16 +207,16 @@ result<assessment> assess(const records::reader& state, const replication& r) {
   return found;
 }
 
-result<assessment> assess(const records::reader& state, const ffs::cid_entry& entry) {
-  assessment found{data_verdict::unprotected};
-  WEIR_TRY(const auto cold, state.find<content>(entry.cold.content));
+result<assessment> assessor::operator()(const ffs::cid_entry& entry) {
+  assessment found{data_verdict::unprotected, {}, empty_group().dates};
+  WEIR_TRY(const auto cold, state_.find<content>(entry.cold.content));
   if (cold) {
-    WEIR_TRY(found, assess(state, cold->value));
+    WEIR_TRY(found, (*this)(cold->value));
   }
   if (found.verdict != data_verdict::unprotected || !entry.config.cold.enabled)
     return found;
   if (has_pending_job(entry))
-    return assessment{data_verdict::in_progress};
+    return assessment{data_verdict::in_progress, {}, found.dates};
   if (!found.problem.any())
     found.problem = {errc::precondition, "No provider has a copy, and no job is making one. Push the config again."};
   return found;

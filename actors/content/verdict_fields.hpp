@@ -1,5 +1,5 @@
 #pragma once
-// The field `verdict` of responses.
+// The fields `verdict`, `asOf` and `keptUntil` of responses.
 #include "actors/content/verdict.hpp"
 #include "actors/support/schema/records.hpp"
 
@@ -7,10 +7,11 @@ namespace weir::schema {
 
 WEIR_SCHEMA_TYPE(data_verdict)
 
-void describe_verdict(builder& f, data_verdict& verdict);
-/// Adds `verdict` and `problem`, for a record that has no `problem` of its own.
+void describe_dates(builder& f, verdict_dates& dates);
+void describe_verdict(builder& f, data_verdict& verdict, verdict_dates& dates);
+/// Also adds `problem`, for a record that has no `problem` of its own.
 void describe_assessment(builder& f, assessment& found);
-/// Adds a field that has no member: its value is computed from the record when the response is written.
+/// Adds fields that have no member. The verdict is that of the record alone, and the dates are 0.
 void describe_verdict(builder& f, content& record);
 
 } // namespace weir::schema

@@ -3,6 +3,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/replications.hpp"
+#include "actors/datasets/records/source_failures.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/rollup.hpp"
 #include "messages/types/ffs.hpp"
@@ -17,6 +18,11 @@ namespace {
 bool is_refused(const problem& p) {
   return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
          && p.code != errc::over_budget && p.code != errc::no_network;
+}
+
+/// Its piece file is damaged, and no provider has the piece.
+bool is_damaged(const content& c) {
+  return c.state == content_state::packed && c.problem.code == errc::corrupt;
 }
 
 /// A piece's state depends only on which kinds of contents it has, and a list of all could take over 100 MiB.
@@ -115,7 +121,7 @@ struct rolling {
   /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
   bool is_elsewhere(const content& c, const cid& piece_id) const {
     return !datasets::replication_of(c.terms.round).empty()
-           && (c.state != content_state::degraded || datasets::has_car_source(state, piece_id));
+           && (c.state != content_state::degraded || datasets::has_working_source(state, piece_id));
   }
 
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
@@ -144,7 +150,7 @@ struct rolling {
   bool is_only_in_piece(const content& c, const content_places& places) const {
     const auto mark = datasets::managed_content(state, c.id).value_or({});
     return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
-           && !datasets::has_car_source(state, places.parts[0].piece);
+           && !datasets::has_working_source(state, places.parts[0].piece);
   }
 
   result<bool> is_lost(const content& c, const content_places& places) {
@@ -202,7 +208,7 @@ struct rolling {
       return false;
     made.update(before, after);
     say_station(after, p, moved, arrived);
-    if (after.lost && !before.value.lost)
+    if ((after.lost || is_damaged(after)) && !before.value.lost && !is_damaged(before.value))
       made.say(event_kind::content_lost, after.id.value, after.owner,
                {fact("name", after.name), fact("cid", after.cid)});
     if (other_problem)

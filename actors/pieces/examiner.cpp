@@ -46,6 +46,7 @@ struct examiner_state {
     auto good = lost ? std::optional{false} : shelf->known_good(id);
     if (!good) {
       salvaged.erase(id);
+      reported.erase(id);
       WEIR_TRY(good, read_through(*state, p.value));
       shelf->note_good(id, good);
     }
@@ -56,6 +57,8 @@ struct examiner_state {
     WEIR_TRY(bool nobody, is_with_nobody(*state, id));
     if (nobody)
       WEIR_CHECK(salvage(*state, id));
+    if (!nobody && !lost)
+      WEIR_CHECK(report_if_only_copy(*state, id));
     if (nobody && !lost)
       return fail(errc::corrupt, "The local piece file is partly damaged, and no provider has a copy.",
                   shelf->path_of(id).string());
@@ -69,6 +72,24 @@ struct examiner_state {
       return true;
     say_damaged(p.cid);
     return p.encrypted ? result<bool>{false} : write_anew(state, p); // a pack has nothing between its blocks
+  }
+
+  /// Tells the transfer monitor that the deals which wait for a download cannot succeed.
+  status report_if_only_copy(const records::reader& state, const cid& id) {
+    WEIR_TRY(const auto deals, deals_of_piece(state, id));
+    const auto is_held = [](const deal& x) { return is_good(x.state) && !awaits_bytes(x); };
+    if (std::ranges::any_of(deals, is_held) || !reported.insert(id).second)
+      return {};
+    auto build = [said = std::make_shared<bool>(false), id](const records::reader&) -> result<transaction_builder> {
+      transaction_builder t;
+      if (!std::exchange(*said, true))
+        t.say(event_kind::store_damaged, id.text(), {},
+              {fact("message", std::string{"A piece file is damaged, and no provider has a copy."}),
+               fact("onlyCopy", true)});
+      return t;
+    };
+    d.commits.commit(self, build, [](const status&) {});
+    return {};
   }
 
   /// Once: it is asked for again and again.
@@ -152,7 +173,7 @@ struct examiner_state {
   examiner_actor::pointer self;
   domain d;
   std::shared_ptr<piece_shelf> shelf;
-  std::set<cid> salvaged;
+  std::set<cid> salvaged, reported;
 };
 
 examiner_actor::behavior_type examiner(self_of<examiner_actor, examiner_state> self, domain d,

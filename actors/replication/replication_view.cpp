@@ -6,13 +6,15 @@ WEIR_DEFINE_SCHEMA_TYPE(replication_state, enumeration("active paused completed 
 
 namespace weir::datasets {
 
-result<replication_view> replication_view::of(const records::reader& state, const replication& r, bool assessed) {
+result<replication_view> replication_view::of(const records::reader& state, const replication& r,
+                                              const chain_evidence& chain, bool assessed) {
   constexpr std::size_t max_shown_skips = 1000;
   replication_view view{r};
   WEIR_TRY(view.limits, limits_of(state, r.id));
   if (!assessed)
     return view;
-  WEIR_TRY(auto found, assess(state, r));
+  WEIR_TRY(auto found, assess(state, r, chain));
+  view.dates = found.dates;
   view.verdict = found.verdict;
   view.problem = r.problem.any() ? r.problem : found.problem;
   const auto add = [&view](const stored<skipped_path>& row) {
@@ -50,6 +52,7 @@ void replication_view::describe(schema::builder& f) {
   f("urlPrefix", url_prefix);
   f("urlTemplate", url);
   f("verdict", verdict, "Whether all of its data is safe. Absent with `brief`.");
+  schema::describe_dates(f, dates);
   f("state", state, "A completed replication is still repaired and renewed.");
   f("problem", problem);
   f("total", total,

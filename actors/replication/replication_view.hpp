@@ -24,9 +24,11 @@ struct replication_view : replication {
   std::optional<data_verdict> verdict{};
   std::uint64_t skipped = 0;
   std::vector<skipped_entry> skipped_paths{};
+  verdict_dates dates{};
 
   /// With `assessed` it reads every CAR, so call it on the pool.
-  static result<replication_view> of(const records::reader& state, const replication& r, bool assessed = true);
+  static result<replication_view> of(const records::reader& state, const replication& r, const chain_evidence& chain,
+                                     bool assessed = true);
   void describe(schema::builder& f);
 };
 

@@ -107,7 +107,9 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
   sources->erase(sources->begin());
   auto failed = [this, r, block, damaged, sources, range, problems, done](const error& e) {
     r->avoid.insert(range.from.provider);
-    count(range.from.provider, range.piece, e);
+    count(
+        range.from.provider, range.piece, e,
+        {records::fact("block", block), records::fact("offset", range.offset), records::fact("length", range.length)});
     next_source(r, block, damaged, sources, problems + " " + filecoin::to_text(range.from.provider) + ": " + e.message,
                 done);
   };
@@ -153,10 +155,10 @@ void retriever_state::fetched(const read_ptr& r, const cid& block, bool damaged,
   r->cache.put(block, std::move(data));
 }
 
-void retriever_state::count(const address& from, const cid& piece_id, const error& e) {
+void retriever_state::count(const address& from, const cid& piece_id, const error& e, const records::facts& details) {
   auto counted = std::make_shared<bool>(false);
-  auto build = [counted, from, piece_id, e](const records::reader& newest) -> result<transaction_builder> {
-    return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece_id, e);
+  auto build = [counted, from, piece_id, e, details](const records::reader& newest) -> result<transaction_builder> {
+    return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece_id, e, details);
   };
   d.commits.commit(self, build, [](const status&) {});
 }

@@ -139,7 +139,7 @@ struct retriever_state {
   range_read_ahead::ports read_ahead_ports();
   /// Calls `work` after the messages that wait, which keeps the stack flat.
   void post(std::function<void()> work);
-  void count(const address& from, const cid& piece, const error& e);
+  void count(const address& from, const cid& piece, const error& e, const records::facts& details = {});
   result<read_ptr> find(std::uint64_t number) const;
   status make_room(const owner_id& who);
   read_ptr make_read(const content& c, read_from from);

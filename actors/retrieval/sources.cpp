@@ -63,7 +63,7 @@ result<std::vector<fetch_range>> ranges_of(const records::reader& state, const b
 }
 
 result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece_id,
-                                            const error& problem) {
+                                            const error& problem, const records::facts& details) {
   transaction_builder t;
   WEIR_TRY(auto p, state.find<provider>(from));
   if (!p || problem.code == errc::precondition) // this node lacks the key of an encrypted piece
@@ -75,6 +75,7 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
   records::facts fields{fact("provider", filecoin::to_text(from)), fact("piece", piece_id)};
   if (!good)
     fields.push_back(fact("message", problem.message));
+  fields.insert(fields.end(), details.begin(), details.end());
   t.say(good ? event_kind::retrieval_done : event_kind::retrieval_failed, filecoin::to_text(from), {}, fields);
   return t;
 }

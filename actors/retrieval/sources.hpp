@@ -29,8 +29,9 @@ private:
 result<std::vector<fetch_range>> ranges_of(const records::reader& state, const block_index& index, const cid& block,
                                            const std::set<address>& avoid = {}, piece_sources_cache* cache = nullptr);
 
-/// A retrieval went well, or did not: counted, with retrieval.done or retrieval.failed.
+/// A retrieval went well, or did not: counted, with retrieval.done or retrieval.failed. `details` are added to the
+/// event.
 result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece,
-                                            const error& problem);
+                                            const error& problem, const records::facts& details = {});
 
 } // namespace weir

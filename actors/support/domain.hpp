@@ -8,6 +8,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -19,6 +20,7 @@ namespace weir {
 
 struct archive_context;
 class blocking_pool;
+class chain_view;
 class held_releases;
 class service_directory;
 
@@ -26,6 +28,8 @@ struct outside_world {
   std::function<unix_ms()> wall;
   std::function<std::string()> uuid;
   std::function<void(std::span<std::uint8_t>)> random;
+  /// See chain_view.hpp. Null in tests that drive the ticker by hand.
+  std::shared_ptr<chain_view> chain = {};
 };
 
 /// The newest tick for whoever only wants to read the clock. Written by the ticker.
@@ -63,7 +67,11 @@ struct domain {
   snapshot look() const { return commits.records->snapshot(); }
   /// Whether the node has seen the chain's head since it started, and that head is at most a day old. Only then do its
   /// records of deals count as evidence.
-  bool is_chain_current() const { return clock->now() != no_epoch; }
+  bool is_chain_current() const;
+  /// The time of the newest head that the node has seen since it started. It includes WEIR_DEVNET_CLOCK_OFFSET.
+  std::optional<unix_ms> chain_time() const;
+  /// Whether the node follows a chain, or did so in an earlier run.
+  bool has_chain() const;
   records::record_store& records() const { return *commits.records; }
 };
 

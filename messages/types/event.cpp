@@ -175,6 +175,9 @@ constexpr std::array kinds{
                "A data set of warm storage was created, proven, closed or terminated, or its pieces changed."},
     event_info{invariant_violated, "invariant.violated",
                "A transaction was refused, because it would have broken a rule that protects stored data."},
+    event_info{risk_raised, "risk.raised",
+               "A renewal is blocked or overdue, a read and its check failed, or the chain's head is over a day old."},
+    event_info{risk_cleared, "risk.cleared", "The cause of a `risk.raised` has ended."},
 };
 
 } // namespace listed
@@ -187,7 +190,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::invariant_violated, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::risk_cleared, "a kind without an entry");
 
 } // namespace
 

@@ -165,6 +165,8 @@ enum class event_kind : std::uint16_t {
   warm_problem,
   warm_set_changed,
   invariant_violated,
+  risk_raised,
+  risk_cleared,
 };
 
 struct event_info {

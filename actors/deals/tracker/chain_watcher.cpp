@@ -1,6 +1,7 @@
 #include "actors/deals/tracker/chain_watcher.hpp"
 
 #include "actors/cluster/context.hpp"
+#include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -34,6 +35,8 @@ struct chain_watcher_state {
         head = change.at;
     }
     finalized = std::max(finalized, heads.finalized);
+    if (d.world.chain)
+      d.world.chain->on_head(head.height, head.timestamp);
     if (std::exchange(problem, {errc::none, {}, {}, {}}).code != errc::none)
       say(event_kind::chain_back, {fact("head", head.height)});
     if (reverted > 0)
@@ -46,6 +49,8 @@ struct chain_watcher_state {
   void hear(const chain_health& health) {
     if (health.problem.code == errc::none)
       return;
+    if (d.world.chain)
+      d.world.chain->on_connection_lost();
     bool was_good = problem.code == errc::none;
     problem = health.problem;
     if (was_good)

@@ -2,7 +2,7 @@
 // Hears the chain's heads for the whole domain.
 //
 // in:  head changes and the chain's health (adapters/chain)
-// out: ticks to the ticker; the head changes to the deal tracker;
+// out: ticks to the ticker; the head changes to the deal tracker; the newest head to the chain view;
 //      chain.lost, chain.back, chain.reorg
 // Survives a restart: nothing; it subscribes anew and gets the current head.
 #include "actors/support/domain.hpp"

@@ -11,6 +11,8 @@ namespace weir::cli {
 
 namespace status_command {
 
+constexpr std::chrono::milliseconds head_wait{1000};
+
 void print_recovery_state(context& c, const json::value& catalog, const std::string& label) {
   for (const auto& check : catalog["checks"].items)
     if (check["status"].text == "warning")
@@ -45,7 +47,8 @@ std::string verdict_counts(const json::value& summary) {
 /// The answer of the node, with the verdict where the objects of contents have it.
 json::value summary_object(context& c, const resolved_name& name) {
   auto object = name.answer;
-  member_at(object, "verdict") = name.answer["summary"]["verdict"];
+  for (const char* member : {"verdict", "asOf", "keptUntil"})
+    member_at(object, member) = name.answer["summary"][member];
   if (name.kind != "ffs")
     return object;
   const auto pins = c.node().get("/pins" + query_text({{"cid", name.cid}})).value_or({});
@@ -67,7 +70,7 @@ int print_summary(context& c, const resolved_name& name) {
   const auto& s = name.answer["summary"];
   const auto count = [&](const char* member, const char* noun) { return counted(s[member].u64().value_or(0), noun); };
   c.line(title_of(name));
-  c.line(fill("  verdict   {verdict}", s));
+  c.line("  verdict   " + verdict_text(s));
   if (!s["problem"]["message"].text.empty())
     c.line(fill("  problem   {problem.code}: {problem.message}", s));
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
@@ -91,7 +94,10 @@ result<std::string> await_verdict(context& c) {
     WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true, .quiet = true}));
     restarts.reached();
     const auto& summary = name.answer["summary"];
-    if (const auto& verdict = summary["verdict"].text; verdict != "in-progress" && verdict != "at-risk")
+    // The first head after a start has no event.
+    const bool awaits_head =
+        summary["provisional"].boolean() || summary["problem"]["code"].text == to_string(errc::out_of_sync);
+    if (const auto& verdict = summary["verdict"].text; verdict != "in-progress" && verdict != "at-risk" && !awaits_head)
       return std::optional{verdict};
     if (shown.empty())
       c.note("Waiting until it is safe. `weir explain` shows what for, and `weir bucket close global` packs it now.");
@@ -99,7 +105,7 @@ result<std::string> await_verdict(context& c) {
     const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)
       c.note(state);
-    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, max_event_wait,
+    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, awaits_head ? head_wait : max_event_wait,
                            [](const json::value& event) { return !event["kind"].text.starts_with("deal."); }));
     return std::optional<std::string>{};
   };
@@ -149,7 +155,7 @@ result<int> explain(context& c) {
     c.object(object);
     return 0;
   }
-  c.line(title_of(name) + fill("  {verdict}", summary));
+  c.line(title_of(name) + "  " + verdict_text(summary));
   if (name.kind != "ffs")
     c.line("  Its contents: " + verdict_counts(summary) + ".");
   if (!summary["problem"]["message"].text.empty())

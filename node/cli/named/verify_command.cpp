@@ -9,6 +9,7 @@
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "storage/datasets/name_escape.hpp"
+#include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
 #include <map>
@@ -60,81 +61,95 @@ public:
     return fatal_;
   }
 
-  /// Reads the start of some files from a provider. Data stays safe by its verdict on a node that lacks its seed, and
-  /// until the next retrieval check when the providers have lost it.
+  /// Has the node check every piece of the compared files with its providers. Data stays safe by its verdict on a node
+  /// that lacks its seed, and until the next retrieval check when the providers have lost it.
   status probe_providers(const resolved_name& name) {
-    if (compared_.empty() || !differences_.empty() || name.kind == "ffs")
+    if (!differences_.empty())
       return {};
-    WEIR_TRY(auto samples, name.kind == "collection" ? one_file_of_each_piece(name) : std::set<std::string>{});
-    if (samples.empty())
-      samples.insert(*compared_.begin());
+    WEIR_TRY(const auto paths, paths_by_content(name));
+    WEIR_TRY(const auto checks, plan_checks(paths));
     crew workers{c_.node(), parallel_comparisons};
-    for (const auto& path : samples) {
-      const auto tree = open_sample(name, path);
-      if (tree)
-        workers.add([this, &path, tree = *tree](client& node) { record_probe(path, read_start(node, *tree)); });
-      else if (tree.error().code != errc::not_found) // a file inside a linked folder is no entry of the collection
-        record_probe(path, tree.error());
-    }
+    for (const auto& entry : checks)
+      workers.add([this, &check = entry.second](client& node) { run_check(node, check); });
     workers.finish();
-    return {};
+    for (const auto& [path, found] : failed_checks_)
+      differences_.push_back(found);
+    good_ = failed_paths_.contains("") ? 0 : good_ - std::min<std::uint64_t>(good_, failed_paths_.size());
+    return fatal_;
   }
 
   const std::vector<difference>& differences() const { return differences_; }
   std::uint64_t good_files() const { return good_; }
 
 private:
-  /// Returns the first compared path of each piece.
-  result<std::set<std::string>> one_file_of_each_piece(const resolved_name& name) const {
-    std::map<std::string, std::string> paths; // by the id of the content
+  /// The paths that each content holds. The empty path stands for all.
+  using content_paths = std::map<std::string, std::vector<std::string>>;
+
+  struct piece_check {
+    std::string content, piece;
+    std::vector<std::string> paths{};
+  };
+
+  result<content_paths> paths_by_content(const resolved_name& name) const {
+    content_paths paths;
+    for (const auto& id : name.answer["summary"]["parts"].items)
+      paths[id.text] = {""};
     const auto take = [&](const json::value& entry) {
       const auto& full = entry["path"].text;
-      auto path = full.substr(std::min(full.size(), name.path.empty() ? 0 : name.path.size() + 1));
-      if (compared_.contains(path))
-        paths.emplace(entry["content"].text, std::move(path));
+      const auto path = full.substr(std::min(full.size(), name.path.empty() ? 0 : name.path.size() + 1));
+      const auto inside = compared_.lower_bound(path + "/"); // an entry can link a whole folder
+      if (path.empty() || compared_.contains(path) || (inside != compared_.end() && inside->starts_with(path + "/")))
+        paths[entry["content"].text].push_back(path);
     };
-    WEIR_CHECK(each_collection_entry(c_, name, true, take));
-    std::map<std::string, std::string> first_paths; // by the pieces of the content
+    if (name.kind == "collection")
+      WEIR_CHECK(each_collection_entry(c_, name, true, take));
+    return paths;
+  }
+
+  /// Contents that have the same deals and need as many copies share a check.
+  result<std::map<std::string, piece_check>> plan_checks(const content_paths& paths) const {
+    std::map<std::string, piece_check> checks;
+    std::size_t listed = 0;
+    const auto take = [&](const json::value& content) {
+      ++listed;
+      const auto held = paths.find(content["id"].text);
+      std::set<std::string> pieces;
+      for (const auto& deal : content["deals"].items) {
+        if (held == paths.end() || deal["state"].text != "active" || !pieces.insert(deal["piece"].text).second)
+          continue;
+        const auto key = deal["uuid"].text + " " + content["copies"].string();
+        auto& check = checks.try_emplace(key, piece_check{held->first, deal["piece"].text}).first->second;
+        check.paths.insert(check.paths.end(), held->second.begin(), held->second.end());
+      }
+      return true;
+    };
     for (auto next = paths.begin(); next != paths.end();) {
       query batch;
       for (; next != paths.end() && batch.size() < ids_per_request; ++next)
         batch.emplace_back("id", next->first);
-      WEIR_CHECK(c_.node().each("/contents", batch, [&](const json::value& content) {
-        if (const auto path = paths.find(content["id"].text); path != paths.end()) {
-          auto& first = first_paths[content["pieces"].dump()];
-          first = first.empty() ? path->second : std::min(first, path->second);
-        }
-        return true;
-      }));
+      WEIR_CHECK(c_.node().each("/contents", batch, take));
     }
-    std::set<std::string> samples;
-    for (const auto& [pieces, path] : first_paths)
-      samples.insert(path);
-    return samples;
+    if (listed < paths.size())
+      return fail(errc::changed, "Some of the data was removed during the comparison. Verify it again.");
+    return checks;
   }
 
-  result<std::shared_ptr<stored_tree>> open_sample(resolved_name name, const std::string& path) const {
-    const bool is_dataset = name.kind == "dataset";
-    if (is_dataset)
-      name.path = dataset_path_of(name);
-    if (!path.empty())
-      name.path += (name.path.empty() ? "" : "/") + (is_dataset ? datasets::escape_name(path) : path);
-    WEIR_TRY(auto tree, open_named_tree(c_, name, "provider"));
-    return std::shared_ptr{std::move(tree)};
-  }
-
-  static status read_start(client& node, stored_tree& tree) {
-    WEIR_TRY(const auto file, tree.top(node));
-    const byte_sink discard = [](bytes_view) { return status{}; };
-    return entry_reader{tree}.read(node, file, discard, {0, 1});
-  }
-
-  void record_probe(const std::string& path, const status& read) {
-    if (read)
-      return;
-    add({path, "unreadable", read.error().message});
+  void run_check(client& node, const piece_check& check) {
+    const auto outcome = node.send("POST", "/contents/" + coded(check.content) + "/pieces/" + check.piece + "/check");
     const std::lock_guard lock{mutex_};
-    --good_;
+    if (!outcome) {
+      fatal_ = outcome.error();
+      return;
+    }
+    const auto& found = *outcome;
+    if (found["readable"].boolean() && found["verdict"].text == "safe")
+      return;
+    failed_paths_.insert(check.paths.begin(), check.paths.end());
+    const auto& path = *std::ranges::min_element(check.paths); // one file stands for its piece
+    if (!found["readable"].boolean())
+      failed_checks_[path] = {path, "unreadable", "Piece " + check.piece + ": " + found["detail"].text};
+    else
+      failed_checks_.try_emplace(path, difference{path, "unsafe", fill("{verdict}: {problem.message}", found)});
   }
 
   status list_local(const std::string& top) {
@@ -157,7 +172,7 @@ private:
         [this](const error& e) {
           add({e.value, "unreadable", e.message});
         },
-        skip));
+        skip, [this](const std::string& path) { c_.note(data_folder_note(printable(path))); }));
     if (skipped > 0)
       c_.note("Excluded " + counted(skipped, "local path") + ", which may not be stored.");
     bar_.start("verifying", total);
@@ -202,8 +217,7 @@ private:
       add({entry.path, "unsafe", verdict});
     const std::lock_guard lock{mutex_};
     good_ += equal && *equal && verdict == "safe" ? 1 : 0;
-    if (file.size > 0)
-      compared_.insert(entry.path);
+    compared_.insert(entry.path);
     bar_.update(done_ += file.size);
     if (fatal_)
       fatal_ = reachable;
@@ -225,7 +239,9 @@ private:
   std::mutex mutex_; ///< of the members below
   progress bar_;
   std::vector<difference> differences_;
-  std::set<std::string> compared_; ///< the paths of the compared files that have bytes
+  std::set<std::string> compared_;                  ///< the paths of the compared files
+  std::map<std::string, difference> failed_checks_; ///< by path
+  std::set<std::string> failed_paths_;              ///< all that those checks concern
   std::uint64_t good_ = 0, done_ = 0;
   status fatal_;
 };
@@ -257,7 +273,7 @@ int report(context& c, const folder_comparison& compared) {
 
 result<int> run(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c));
-  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true}));
+  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true}));
   if (name.answer.is_null())
     return fail(errc::unsupported, "The node is too old to verify a folder. Upgrade it.");
   if (const auto& safest = name.answer["summary"]["example"].text; name.kind == "content") {

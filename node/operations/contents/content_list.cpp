@@ -38,8 +38,10 @@ result<std::vector<content_id>> indexed_ids(const records::reader& r, const Part
 
 class content_lister {
 public:
-  content_lister(const caller& who, const content_list_request& q, const records::reader& r)
-      : who_{who}, q_{q}, records_{r}, limit_{q.ids.empty() ? q.limit : max_named_contents} {}
+  content_lister(const caller& who, const content_list_request& q, const records::reader& r,
+                 const chain_evidence& chain)
+      : who_{who}, q_{q}, records_{r}, limit_{q.ids.empty() ? q.limit : max_named_contents}, deals_{r, local_operator,
+                                                                                                    chain} {}
 
   result<page<content_with_deals>> run(const std::optional<owned_contents>& owned) {
     page_.at = records_.at();
@@ -168,7 +170,7 @@ private:
   std::size_t limit_;
   std::size_t paths_ = 0;
   std::string search_ = ascii_lower(q_.search);
-  deal_lookup deals_{records_};
+  deal_lookup deals_;
   page<content_with_deals> page_;
 };
 
@@ -199,7 +201,7 @@ task<page<content_with_deals>> list_contents(const context& c, const content_lis
   auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
     const auto owned = owned_by_caller(c, q);
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
-    return content_lister{c.who, q, *r}.run(owned);
+    return content_lister{c.who, q, *r, evidence_for(c, q.at)}.run(owned);
   };
   return read_page(c, q, q.state || q.standalone || !q.search.empty() || !q.bucket.empty(), read);
 }

@@ -37,7 +37,7 @@ struct explanation_view : explanation {
     f("id", content.id);
     f("state", content.state);
     f("safe", safe, "Every copy is active, final and sound.");
-    schema::describe_verdict(f, verdict);
+    schema::describe_verdict(f, verdict, dates);
     f("sentences", sentences);
     f("next", step);
     f("rejections", rejections, "Why providers were not selected.");
@@ -61,7 +61,8 @@ result<explanation_view> explain_content(const context& c, const explain_request
   WEIR_TRY(const auto r, c.view(q.at));
   WEIR_TRY(const auto found, find_content(c.who, *r, q.id));
   const auto now = c.current_epoch();
-  WEIR_TRY(auto explained, explain(*r, found.id, now, c.node->options.role != node_role::api || c.node->cluster));
+  WEIR_TRY(auto explained, explain(*r, found.id, now, c.node->options.role != node_role::api || c.node->cluster,
+                                   evidence_for(c, q.at)));
   explanation_view view{std::move(explained)};
   if (!c.node->has_network())
     view.sentences.emplace_back("This node has no network, so it makes no deals. Start it with --devnet or --chain.");

@@ -38,8 +38,20 @@ void content_with_deals::describe(schema::builder& f) {
   f.record<content>(*this);
   f("deals", deals);
   f("pieces", pieces);
-  schema::describe_verdict(f, verdict);
+  schema::describe_verdict(f, verdict, dates);
   f("paths", paths, "Its current paths in collections.");
+}
+
+result<assessed_content> assessed_content::of(const context& c, content record) {
+  WEIR_TRY(auto assessed, assess(*c.newest(), record, evidence_for(c)));
+  record.problem = std::move(assessed.problem);
+  return assessed_content{std::move(record), assessed.verdict, assessed.dates};
+}
+
+void assessed_content::describe(schema::builder& f) {
+  f.named("Content");
+  f.record<content>(*this);
+  schema::describe_verdict(f, verdict, dates);
 }
 
 result<content> find_content(const caller& who, const records::reader& r, const std::string& id) {
@@ -66,7 +78,8 @@ status hide_foreign_label(const caller& who, const records::reader& r, deal& d) 
   return {};
 }
 
-deal_lookup::deal_lookup(const records::reader& r, const caller& who) : records_{r} {
+deal_lookup::deal_lookup(const records::reader& r, const caller& who, const chain_evidence& chain)
+    : records_{r}, assess_{r, chain} {
   if (!who.admin)
     owned_.emplace(r, who.owner);
 }
@@ -90,9 +103,10 @@ result<const std::vector<deal_brief>*> deal_lookup::of_piece(const cid& piece) {
 }
 
 result<content_with_deals> deal_lookup::join(content c) {
-  WEIR_TRY(auto assessed, assess(records_, c));
+  WEIR_TRY(auto assessed, assess_(c));
   content_with_deals joined{std::move(c)};
   joined.verdict = assessed.verdict;
+  joined.dates = assessed.dates;
   joined.problem = std::move(assessed.problem);
   auto add_piece = [&](const stored<placement>& p) {
     if (std::ranges::find(joined.pieces, p.value.piece) == joined.pieces.end())

@@ -1,6 +1,7 @@
 #pragma once
 // Contents together with their pieces and deals, as far as the caller may see them.
 #include "actors/content/verdict_fields.hpp"
+#include "node/operations/core/evidence.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/records/belongings.hpp"
 
@@ -25,6 +26,16 @@ struct content_with_deals : content {
   std::vector<weir::cid> pieces;
   data_verdict verdict = data_verdict::in_progress;
   std::vector<collection_path> paths{}; ///< `deal_lookup::join` leaves it empty
+  verdict_dates dates{};
+  void describe(schema::builder& f);
+};
+
+/// A content in the response to a change. It has the fields of the record, with the verdict that its deals give.
+struct assessed_content : content {
+  data_verdict verdict = data_verdict::in_progress;
+  verdict_dates dates{};
+
+  static result<assessed_content> of(const context& c, content record);
   void describe(schema::builder& f);
 };
 
@@ -45,7 +56,7 @@ status hide_foreign_label(const caller& who, const records::reader& r, deal& d);
 class deal_lookup {
 public:
   /// Without a caller it returns every deal, for contents that the caller is already known to own.
-  explicit deal_lookup(const records::reader& r, const caller& who = local_operator);
+  explicit deal_lookup(const records::reader& r, const caller& who = local_operator, const chain_evidence& chain = {});
 
   /// Pieces and deals have no owner. They are visible to the owners of the contents in them.
   result<bool> visible(const cid& piece) { return owned_ ? owned_->has(piece) : true; }
@@ -63,6 +74,7 @@ public:
 
 private:
   const records::reader& records_;
+  assessor assess_;
   std::optional<records::belongings> owned_;
   std::map<cid, std::vector<deal_brief>> deals_;
   std::map<std::pair<owner_id, std::string>, std::string> labels_; ///< what each owner is shown for a label

@@ -6,6 +6,7 @@
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "node/operations/core/evidence.hpp"
 
 #include <array>
 #include <map>
@@ -81,9 +82,10 @@ private:
 class summary_builder {
 public:
   summary_builder(const context& c, const records::reader& state, bool with_cost)
-      : c_{c}, state_{state}, with_cost_{with_cost}, prices_{state} {}
+      : c_{c}, state_{state}, with_cost_{with_cost}, prices_{state}, assess_{state, evidence_for(c)} {}
 
-  result<name_summary> run(const resolved_name& found) {
+  result<name_summary> run(const resolved_name& found, bool with_parts) {
+    summary_.safety = assess_.empty_group();
     if (found.kind == "content")
       WEIR_CHECK(add_safest(found.contents));
     else if (found.kind == "collection")
@@ -96,6 +98,8 @@ public:
       summary_.safety.verdict = data_verdict::unprotected;
     if (with_cost_)
       WEIR_CHECK(prices_.write_to(summary_));
+    if (with_parts && found.kind != "collection")
+      summary_.parts.emplace(counted_.begin(), counted_.end());
     return summary_;
   }
 
@@ -104,7 +108,7 @@ private:
     if (!counted_.insert(id).second)
       return {};
     WEIR_TRY(const auto record, content_of_entry(state_, id));
-    WEIR_TRY(const auto part, assess(state_, record));
+    WEIR_TRY(const auto part, assess_(record));
     if (summary_.contents++ == 0 || part.verdict > summary_.safety.verdict)
       summary_.example = id;
     summary_.safety.add(part);
@@ -121,7 +125,7 @@ private:
     content_id chosen;
     for (const auto& id : ids) {
       WEIR_TRY(const auto record, state_.get<content>(id));
-      WEIR_TRY(const auto part, assess(state_, record.value));
+      WEIR_TRY(const auto part, assess_(record.value));
       if (best && *best <= part.verdict)
         continue;
       best = part.verdict;
@@ -171,7 +175,7 @@ private:
     WEIR_TRY(const auto cars, datasets::dataset_replicas(state_, set.value));
     for (const auto& car : cars)
       WEIR_CHECK(add_content(car.place.content));
-    WEIR_TRY(auto safety, assess(state_, set.value));
+    WEIR_TRY(auto safety, assess_(set.value));
     if (named.index_content != set.value.index_content) { // an earlier index, which the data set's verdict leaves out
       WEIR_CHECK(add_content(named.index_content));
       safety.add(summary_.safety);
@@ -184,8 +188,9 @@ private:
 
   status add_ffs_cid(const resolved_name& found) {
     WEIR_TRY(const auto entry, state_.get<ffs::cid_entry>({ffs::instance_of(found.owner), found.cid}));
-    WEIR_TRY(summary_.safety, assess(state_, entry.value));
+    WEIR_TRY(summary_.safety, assess_(entry.value));
     summary_.size = entry.value.hot.size;
+    counted_.insert(entry.value.cold.content);
     return {};
   }
 
@@ -193,6 +198,7 @@ private:
   const records::reader& state_;
   bool with_cost_;
   price_share prices_;
+  assessor assess_;
   std::set<content_id> counted_;
   name_summary summary_;
 };
@@ -200,8 +206,8 @@ private:
 } // namespace
 
 result<name_summary> summarize_name(const context& c, const records::reader& state, const resolved_name& found,
-                                    bool with_cost) {
-  return summary_builder{c, state, with_cost}.run(found);
+                                    bool with_cost, bool with_parts) {
+  return summary_builder{c, state, with_cost}.run(found, with_parts);
 }
 
 } // namespace weir::api

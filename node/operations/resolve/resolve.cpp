@@ -19,6 +19,7 @@ void name_candidate::describe(schema::builder& f) {
 void name_summary::describe(schema::builder& f) {
   f.named("NameSummary");
   schema::describe_assessment(f, safety);
+  f("provisional", safety.is_provisional, "The node has just started, and the verdict awaits the chain's head.");
   f("files", files);
   f("size", size);
   f("contents", contents, "The number of contents that hold the data. The next six fields count them too.");
@@ -33,6 +34,7 @@ void name_summary::describe(schema::builder& f) {
   f("activeDeals", active_deals, "With `cost`.").omit_empty();
   f("cost", cost, "With `cost`: the contents' share of the price of their current deals, in attoFIL.").omit_empty();
   f("rent", rent, "With `cost`: their share of the rent of warm copies, in attoUSDFC per month.").omit_empty();
+  f("parts", parts, "With `parts`: the ids of the contents that hold the data.").omit_empty();
 }
 
 void resolved_name::describe(schema::builder& f) {
@@ -57,6 +59,7 @@ void resolve_name_request::describe(schema::builder& f) {
   f("exact", exact, "Accept no prefix, and no name that several contents have.");
   f("summary", summary, "Add the size and the verdict. For a collection they cover only PATH at TIME.");
   f("cost", cost, "Add the summary with its deals and their price.");
+  f("parts", parts, "Add the summary with the ids of its contents, unless the name means a collection.");
 }
 
 namespace resolve_ops {
@@ -65,8 +68,8 @@ result<resolved_name> read_name(const context& c, const resolve_name_request& q)
   const auto state = c.newest();
   WEIR_TRY(auto found, look_up_name(c, *state, q));
   found.encoded_path = encoded_unless_utf8(found.path);
-  if (q.summary || q.cost) {
-    WEIR_TRY(found.summary, summarize_name(c, *state, found, q.cost));
+  if (q.summary || q.cost || q.parts) {
+    WEIR_TRY(found.summary, summarize_name(c, *state, found, q.cost, q.parts));
   }
   return found;
 }

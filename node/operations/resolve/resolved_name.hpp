@@ -21,6 +21,7 @@ struct name_summary {
   content_id example;
   std::optional<std::uint64_t> pieces, active_deals;
   std::optional<token_amount> cost, rent;
+  std::optional<std::vector<content_id>> parts;
   void describe(schema::builder& f);
 };
 
@@ -37,7 +38,7 @@ struct resolve_name_request {
   using response = resolved_name;
   std::string name, prefer;
   owner_id owner;
-  bool whole_name = false, own = false, exact = false, summary = false, cost = false;
+  bool whole_name = false, own = false, exact = false, summary = false, cost = false, parts = false;
   void describe(schema::builder& f);
 };
 

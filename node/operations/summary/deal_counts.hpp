@@ -25,6 +25,10 @@ public:
   /// Changes the number of placements that `owner` has in the piece.
   void count_places(const cid& piece, const owner_id& owner, std::int64_t change);
   void each_place_count(const std::function<void(const cid&, const owner_id&, std::uint32_t)>& visit) const;
+  bool has_place(const cid& piece, const owner_id& owner) const {
+    const auto known = pieces_.find(piece);
+    return known != pieces_.end() && known->second.owners.contains(owner);
+  }
 
   const by_state& all() const { return all_; }
   by_state of(const owner_id& owner) const;

@@ -1,5 +1,6 @@
 #include "node/operations/summary/tally.hpp"
 
+#include "actors/warm/records/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/tables.hpp"
@@ -10,7 +11,8 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::size_t max_recent = 20'000; ///< more than a bucket has
+constexpr std::size_t max_recent = 20'000;  ///< more than a bucket has
+constexpr std::uint64_t max_catch_up = 256; ///< transactions that are read at once
 
 std::size_t index(content_state s) {
   return static_cast<std::size_t>(s);
@@ -58,6 +60,18 @@ std::optional<R> decoded(const mutation& m) {
   return record ? std::optional{*std::move(record)} : std::nullopt;
 }
 
+/// Applies the journal up to `last`. A watch leaves out the transactions that have no event.
+void catch_up(tally& totals, const records::record_store* store, revision last) {
+  while (store != nullptr && totals.at() < last) {
+    const auto missing = std::min<std::uint64_t>(last.value - totals.at().value, max_catch_up);
+    const auto log = store->read_log(totals.at(), {.count = missing}).value_or({});
+    if (log.empty() || log.front()->rev.value != totals.at().value + 1)
+      return;
+    for (const auto& t : log)
+      totals.apply(*t);
+  }
+}
+
 } // namespace
 
 void tally::follow_job(const event& e) {
@@ -70,6 +84,7 @@ void tally::follow_job(const event& e) {
 void tally::apply(const committed& t) {
   if (t.rev <= at_)
     return;
+  catch_up(*this, store_, revision{t.rev.value - 1});
   at_ = revision{t.rev.value - 1};
   now_ = t.time;
   // A placement belongs to the owner of its content, so it is counted while that content exists.
@@ -112,6 +127,14 @@ void tally::mutate(const mutation& m) {
   case table_id::pieces:
     if (auto r = decoded<piece>(m))
       put(*r);
+    return;
+  case table_id::piece_risks:
+    if (auto r = decoded<piece_risk>(m))
+      risks_.put(*r);
+    return;
+  case table_id::warm_accounts:
+    if (auto r = decoded<warm::account_record>(m))
+      risks_.set_warm_end(r->kept_until);
     return;
   case table_id::ffs_cids:
     if (m.fresh)
@@ -235,6 +258,8 @@ void tally::tell(const content_id& id, const upkeep::entry& e, upkeep::standing 
 }
 
 void tally::reach(epoch now) {
+  if (store_ != nullptr)
+    catch_up(*this, store_, std::min(store_->head(), revision{at_.value + max_catch_up}));
   for (const auto& id : upkeep_.ending(now))
     tell(id, *upkeep_.find(id), upkeep::standing::ending);
 }
@@ -246,6 +271,7 @@ owner_id tally::owner_of(const content_id& id) {
 
 void tally::put(const deal& d) {
   deals_.put(d, owner_of(d.content));
+  risks_.put(d);
   // A deal that is written off shows as its degraded contents.
   bool alerts = d.state == deal_state::active && !d.written_off;
   troubles_.put("d" + d.uuid.value,
@@ -276,6 +302,7 @@ void tally::put(const piece& p) {
   auto bytes = p.local ? p.file_size() : 0;
   pieces_[key] = bytes;
   local_piece_bytes_ += bytes;
+  risks_.put(p);
   troubles_.put("p" + p.cid.text(), {"piece",
                                      p.cid.text(),
                                      p.cid.text(),
@@ -314,9 +341,13 @@ void tally::forget(table_id table, const std::string& key) {
   }
   if (table == table_id::pieces) {
     forget_piece(key);
-    if (auto id = cid::from_bytes(as_bytes(key)))
+    if (auto id = cid::from_bytes(as_bytes(key))) {
       troubles_.forget("p" + id->text());
+      risks_.forget_piece(*id);
+    }
   }
+  if (table == table_id::piece_risks)
+    risks_.forget_risk(records::decode_key<cid>(key).value_or(cid{}));
   if (table == table_id::deals) {
     deals_.forget(key);
     troubles_.forget("d" + key);

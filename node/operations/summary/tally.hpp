@@ -14,6 +14,7 @@
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/operations/summary/deal_counts.hpp"
+#include "node/operations/summary/risk_totals.hpp"
 #include "node/operations/summary/troubles.hpp"
 #include "node/operations/summary/upkeep.hpp"
 #include "node/operations/summary/views.hpp"
@@ -34,15 +35,6 @@ namespace weir::api {
 
 using records::stored;
 
-/// The members of `health` in the summary. Each content that is not removed has exactly one.
-enum class content_health : std::uint8_t {
-  replicated,       ///< every promised copy is active, independent and not failing its checks
-  under_replicated, ///< it has copies with providers or had them, but fewer than promised
-  in_progress,      ///< its first copies are being made
-  lost,             ///< neither this node nor a provider has all of it
-  unprotected,      ///< no copies are promised, or nothing is making them
-};
-
 class tally {
 public:
   /// A checkpoint is written after this many changes, once the store has this many contents.
@@ -56,6 +48,8 @@ public:
   /// Needs `load_with_flow`. The next transaction; older ones than what was loaded are ignored.
   void apply(const committed& t);
 
+  /// Makes the summary take the chain's newest head into account.
+  void follow_chain(std::shared_ptr<const chain_view> chain) { chain_ = std::move(chain); }
   /// What ends soon is told from this epoch on.
   void reach(epoch now);
 
@@ -68,6 +62,7 @@ public:
   const std::map<std::string_view, std::uint64_t>& event_counts() const { return event_counts_; }
   std::map<std::string_view, std::uint64_t> contents_by_state() const;
   const deal_counts& deals() const { return deals_; }
+  const risk_totals& risks() const { return risks_; }
   /// Jobs of FFS that an actor works on.
   std::uint64_t running_jobs() const { return running_jobs_.size(); }
   /// Blocks of the contents that are held here (one that two contents share counts twice).
@@ -157,6 +152,8 @@ private:
   std::map<std::string, std::uint64_t> unrepaired_; ///< degraded ones of each owner that nothing repairs
   std::map<std::string, by_health> health_;
   upkeep upkeep_;
+  risk_totals risks_;
+  std::shared_ptr<const chain_view> chain_;
   troubles troubles_;
   std::deque<step> steps_;
   std::map<std::string_view, std::uint64_t> event_counts_;

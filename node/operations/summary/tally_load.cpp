@@ -1,4 +1,5 @@
 // How the totals start: from a checkpoint and the journal, or from a pass over the records.
+#include "actors/warm/records/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/summary/tally.hpp"
 
@@ -144,7 +145,9 @@ status tally::load_checkpoint() {
 
 void tally::reset(revision at) {
   auto* store = store_;
+  auto chain = chain_;
   *this = tally{checkpoint_interval_};
+  chain_ = std::move(chain);
   store_ = store;
   at_ = at;
 }
@@ -189,6 +192,9 @@ status tally::load_others(const records::reader& r) {
     return deals.error();
   WEIR_CHECK(r.each<bucket>([&](const stored<bucket>& b) { put(b.value); }));
   WEIR_CHECK(r.each<ffs::cid_entry>([&](const stored<ffs::cid_entry>& e) { put(e.value); }));
+  WEIR_CHECK(r.each<piece_risk>([&](const stored<piece_risk>& risk) { risks_.put(risk.value); }));
+  WEIR_TRY(const auto account, r.find<warm::account_record>(warm::account_record::key));
+  risks_.set_warm_end(account ? account->value.kept_until : no_epoch);
   WEIR_CHECK(load_running_jobs(r));
   return r.each<piece>([&](const stored<piece>& p) { put(p.value); });
 }

@@ -22,6 +22,9 @@ Sums visible_total(const std::map<std::string, Sums>& by_owner, const caller& wh
 
 summary_view tally::summary(const caller& who) const {
   summary_view view{.health = visible_total(health_, who), .at = at_};
+  const auto chain = chain_ ? chain_->evidence() : chain_evidence{};
+  const auto risks = risks_.report(view, who, chain);
+  view.dates = {chain.head_time, chain.time_of(risks_.kept_until(who, deals_))};
   const auto all = visible_total(owners_, who), released = visible_total(let_go_, who);
   for (std::size_t i = 0; i < all.size(); ++i) {
     using enum content_state;
@@ -44,7 +47,9 @@ summary_view tally::summary(const caller& who) const {
                  : of(content_health::unprotected).count > 0      ? data_verdict::unprotected
                  : of(content_health::in_progress).count > 0      ? data_verdict::in_progress
                                                                   : data_verdict::safe;
-  troubles_.report(view, who);
+  if (!risks.empty())
+    view.verdict = std::max(view.verdict, data_verdict::at_risk);
+  troubles_.report(view, who, risks);
   for (const auto& [owner, count] : unrepaired_)
     view.unrepaired += who.sees(owner_id{owner}) ? count : 0;
   for (const auto& [id, b] : buckets_)

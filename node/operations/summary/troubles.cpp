@@ -97,8 +97,11 @@ troubles::seen troubles::look(const cause& c, const caller& who) const {
   return s;
 }
 
-void troubles::report(summary_view& into, const caller& who) const {
+void troubles::report(summary_view& into, const caller& who, const std::vector<attention_item>& more) const {
   std::vector<seen> found;
+  found.reserve(more.size());
+  for (const auto& item : more)
+    found.push_back({&item, item.count, item.pieces});
   for (const auto& [words, c] : causes_)
     if (auto s = look(c, who); s.first != nullptr)
       found.push_back(s);

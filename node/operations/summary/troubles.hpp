@@ -23,6 +23,7 @@ struct trouble {
   weight heavy = weight::waits;
 };
 
+struct attention_item;
 struct summary_view;
 
 class troubles {
@@ -36,8 +37,8 @@ public:
   /// Visits one example and the count of each cause and owner.
   void each_counted(const std::function<void(const trouble&, std::uint64_t)>& visit) const;
 
-  /// Sets `attention`, to at most a hundred causes, and `needs`, to how many there are.
-  void report(summary_view& into, const caller& who) const;
+  /// Sets `attention`, to at most a hundred causes, and `needs`, to how many there are. `more` are sorted in.
+  void report(summary_view& into, const caller& who, const std::vector<attention_item>& more) const;
 
 private:
   struct counted_contents {

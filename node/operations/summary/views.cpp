@@ -27,7 +27,7 @@ void attention_item::describe(schema::builder& f) {
 void summary_view::describe(schema::builder& f) {
   f.named("Summary");
   f("contents", contents);
-  schema::describe_verdict(f, verdict);
+  schema::describe_verdict(f, verdict, dates);
   f("safe", safe, "Contents whose deals are all active and sound.");
   f("onTheirWay", in_progress, "Contents whose deals are being made or replaced.");
   f("none", unprotected, "All other contents.");

@@ -9,6 +9,15 @@
 
 namespace weir::api {
 
+/// The members of `health` in the summary. Each content that is not removed has exactly one.
+enum class content_health : std::uint8_t {
+  replicated,       ///< every promised copy is active, independent and not failing its checks
+  under_replicated, ///< it has copies with providers or had them, but too few are known to last
+  in_progress,      ///< its first copies are being made
+  lost,             ///< neither this node nor a provider has all of it
+  unprotected,      ///< no copies are promised, or nothing is making them
+};
+
 struct content_sum {
   std::uint64_t count = 0;
   std::uint64_t bytes = 0;
@@ -33,6 +42,7 @@ struct summary_view {
   schema::map<std::uint64_t> deals;
   revision at;
   data_verdict verdict = data_verdict::safe; ///< the worst of all contents
+  verdict_dates dates{};
   void describe(schema::builder& f);
 };
 

@@ -57,7 +57,7 @@ function stepOf(c: Content): string[] {
 /** The verdict, followed by what explains it. */
 export function Safety({ item }: { item: Item }) {
   if (item.files === 0 && !item.content && item.kind !== 'dataset' && (item.verdict ?? 'safe') === 'safe') return <span class="quiet">Empty</span>
-  const blocked = hasProblem(item.problem) && item.verdict !== 'lost' && (item.problem.code === 'needs-approval' ? 'Needs approval' : 'Blocked')
+  const blocked = hasProblem(item.problem) && item.verdict !== 'lost' && !(item.verdict === 'at-risk' && item.content?.state === 'active') && (item.problem.code === 'needs-approval' ? 'Needs approval' : 'Blocked')
   return (
     <span class="state-word">
       {item.verdict ? <VerdictWord of={item} /> : <span class="quiet">…</span>}

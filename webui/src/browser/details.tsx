@@ -6,7 +6,7 @@ import { SixInRow } from '../drawings/six'
 import { useRecord } from '../live/record'
 import { Bytes, Cid, Command, Facts, When } from '../parts/text'
 import { ProblemLine } from '../parts/trouble'
-import { meaningOf } from '../parts/verdict'
+import { datesText, meaningOf } from '../parts/verdict'
 import { link } from '../routes'
 import { count } from '../words/amounts'
 import { isStaged, withShort } from '../words/names'
@@ -59,7 +59,7 @@ export function Details({ item, selection }: { item: Item; selection: Selection 
         <button type="button" class="text" ref={closer} onClick={close} aria-label="Close the details">Close</button>
       </header>
       <Thumbnail item={item} />
-      <p><b><Safety item={item} /></b>{item.files !== 0 && <span class="quiet line">{meaningOf(item.verdict)}</span>}</p>
+      <p><b><Safety item={item} /></b>{item.files !== 0 && <span class="quiet line">{meaningOf(item.verdict)}</span>}<span class="quiet line">{datesText(item)}</span></p>
       <ProblemLine problem={item.problem} />
       <div>
         <Facts rows={rows.filter((row) => row !== false)} />

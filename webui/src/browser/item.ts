@@ -28,6 +28,8 @@ export interface Item {
   cid?: string
   owner?: string
   verdict?: string
+  asOf?: number | null
+  keptUntil?: number | null
   problem?: Problem
   /** Short remarks that follow the verdict. */
   notes?: (string | false | undefined)[]

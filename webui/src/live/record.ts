@@ -25,6 +25,9 @@ export interface RecordSpec<T> {
 
 const usualPace = 250
 
+/** A risk changes the verdicts of many records without a write to any of them. */
+const changesVerdicts = (t: Transaction) => t.events.some((e) => e.kind.startsWith('risk.'))
+
 class LiveRecord<T> {
   readonly state: Signal<Loaded<T>> = signal({ value: null, error: null, loading: true })
   private readonly abort = new AbortController()
@@ -41,7 +44,7 @@ class LiveRecord<T> {
     this.forget = onReturn(() => this.state.peek().error, again)
     if (at.peek() !== null) return
     this.release = onTransaction((t: Transaction) => {
-      if (t.changes?.some((c) => this.spec.concerns(c, this.state.peek().value))) again()
+      if (changesVerdicts(t) || t.changes?.some((c) => this.spec.concerns(c, this.state.peek().value))) again()
     })
   }
 

@@ -108,7 +108,7 @@ function Place({ c }: { c: Content }) {
           ['CID', <><Cid cid={c.cid} head={16} /> <a href={link('dag', c.cid)}>Explore</a></>],
           ['Size', <><Bytes n={c.size} /> in {isRemoved(c) ? plural(c.files, 'file') : <a href={link('files', c.id)}>{plural(c.files, 'file')}</a>}</>],
           ['Blocks', <>{count(c.blocks)} (<Bytes n={c.dagSize} /> deduplicated)</>],
-          ['Verdict', isRemoved(c) ? 'Deleted' : <VerdictWord of={c} />],
+          ['Verdict', isRemoved(c) ? 'Deleted' : <VerdictWord of={c} dated />],
           ['Local copy', whereItIs(c)],
           ...(at.value === null ? [['Pins', <Pinned cid={c.cid} />] as [string, ComponentChildren]] : []),
           ['Desired copies', isStaged(c) ? 'None (staged)' : isRemoved(c) ? 'None (deleted)' : c.copies === 0 ? 'None (cold storage disabled)' : count(c.copies)],

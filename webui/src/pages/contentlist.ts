@@ -1,11 +1,23 @@
 // The list of contents that Files and a bucket's page share: rows keep the
 // deals that the list's answer brought, and learn of new ones from the stream.
 import type { Params } from '../api/http'
-import type { Change, Content, Deal, Placement } from '../api/types'
+import type { Change, Content, Deal, Placement, Transaction } from '../api/types'
 import type { LiveList, ListSpec } from '../live/list'
 
 function mergeContent(old: Content | undefined, record: Content): Content {
-  return { ...record, deals: record.deals ?? old?.deals ?? [], pieces: record.pieces ?? old?.pieces ?? [] }
+  const merged = { ...record, deals: record.deals ?? old?.deals ?? [], pieces: record.pieces ?? old?.pieces ?? [] }
+  if (!old || record.deals) return merged
+  // A record of the stream has no dates, and knows no risk that comes from its deals.
+  const keepsRisk = old.verdict === 'at-risk' && old.state === 'active' && !old.atRisk && record.verdict === 'safe'
+  return { ...merged, asOf: old.asOf, keptUntil: old.keptUntil, ...(keepsRisk && { verdict: old.verdict, problem: old.problem }) }
+}
+
+/** A risk changes verdicts without a write to the contents, so those that it can concern are read again. */
+function rereadAfterRisks(t: Transaction, list: LiveList<Content>): void {
+  for (const { kind, subject } of t.events) {
+    if (!kind.startsWith('risk.')) continue
+    for (const [id, c] of list.items) if (subject === 'chain' || c.pieces?.includes(subject)) list.renewal.ask(id, pathOf(id))
+  }
 }
 
 function absorbDeal(deal: Deal, list: LiveList<Content>): void {
@@ -57,6 +69,7 @@ export function contentList(filter: ContentFilter): ListSpec<Content> {
     keep: (c) => c.state !== 'removed' || filter.state === 'removed',
     compare: sort ? undefined : (a, b) => b.created - a.created || a.name.localeCompare(b.name),
     absorb,
+    hear: rereadAfterRisks,
     whole: (c) => (!filter.standalone && (c.state === 'stored' || c.state === 'in_bucket') ? '' : pathOf(c.id)),
     several: 'id',
     nodeFilter: filter.standalone ? { standalone: true } : undefined,

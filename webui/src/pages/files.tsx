@@ -17,7 +17,7 @@ import { download } from '../parts/download'
 import { lazy } from '../parts/lazy'
 import { Filter, Search } from '../parts/search'
 import { Empty, Trouble } from '../parts/trouble'
-import { VerdictWord } from '../parts/verdict'
+import { datesOf, VerdictWord } from '../parts/verdict'
 import { link, route } from '../routes'
 import { AddButtons } from '../upload/drop'
 import { bytes } from '../words/amounts'
@@ -32,25 +32,25 @@ import { FirstStaged } from './staged'
 const MatchesInCollections = lazy(async () => (await import('./collections/search')).MatchesInCollections)
 
 const states = Object.entries(contentStates).filter(([s]) => s !== 'removed')
-const verdictEvents = ['content.', 'deal.checked']
+const verdictEvents = ['content.', 'deal.checked', 'risk.']
 
 const contentItem = converter((c: Content): Item => ({
   key: c.id, name: c.name, data: `/contents/${c.id}/data/`, archive: { content: c.id }, target: c.cid,
   get kind() { return isFolder(c) ? 'folder' : 'file' },
   get href() { return isFolder(c) ? link('files', c.id) : '' },
-  size: c.size, files: c.files, modified: c.created, cid: c.cid, owner: c.owner, verdict: c.verdict, problem: c.problem,
+  size: c.size, files: c.files, modified: c.created, cid: c.cid, owner: c.owner, verdict: c.verdict, ...datesOf(c), problem: c.problem,
   content: c, contentId: c.id, download: () => void download(c.id), choices: () => choicesFor(c),
 }))
 
 const collectionItem = converter((c: CollectionWithVerdict): Item => ({
   key: `collection/${c.id}`, name: c.name, kind: 'collection', href: folderLink(c.id), data: '', archive: { collection: c.id },
   target: nameForCommand(c),
-  size: c.size, files: c.entries, modified: c.created, owner: c.owner, verdict: c.verdict, problem: c.problem, choices: () => collectionChoices(c),
+  size: c.size, files: c.entries, modified: c.created, owner: c.owner, verdict: c.verdict, ...datesOf(c), problem: c.problem, choices: () => collectionChoices(c),
 }))
 
 const datasetItem = converter((set: DatasetWithVerdict): Item => ({
   key: `dataset/${set.id}`, name: set.name, kind: 'dataset', href: link('datasets', set.id, 'files'), data: '', archive: { dataset: set.id }, target: set.name,
-  size: set.bytes, files: set.files, modified: set.created, owner: set.owner, verdict: set.verdict, problem: set.problem,
+  size: set.bytes, files: set.files, modified: set.created, owner: set.owner, verdict: set.verdict, ...datesOf(set), problem: set.risk?.message ? set.risk : set.problem,
   choices: () => [{ name: 'Preparation and replication', href: link('datasets', set.id) }],
 }))
 

@@ -37,7 +37,7 @@ function itemOf(content: Content | null, id: string, path: string[], e: FileEntr
     target: [content?.cid ?? id, ...path, e.name].join('/'),
     size: e.type === 'dir' && e.size === 0 ? undefined : e.size,
     modified: e.mtime ? e.mtime.seconds * 1000 : undefined, mode: e.mode ?? undefined, cid: e.cid,
-    verdict: content?.verdict, problem: content?.problem, contentId: id,
+    verdict: content?.verdict, asOf: content?.asOf, keptUntil: content?.keptUntil, problem: content?.problem, contentId: id,
     download: () => (e.encodedName ? save(`${base}${data}?folder=tar`) : void download(id, [...path, e.name])),
   }
 }

@@ -31,6 +31,7 @@ import { Recoverable } from './recoverable'
 import { WarmFunds } from './warmfunds'
 import { FirstStaged, Staged } from './staged'
 import { AddButtons } from '../upload/drop'
+import { absolute } from '../words/time'
 
 function Sentence({ s }: { s: Summary }) {
   if (s.contents.count === 0) return <Answer big="No data" sentence="is stored on this node yet"><AddButtons /></Answer>
@@ -44,6 +45,7 @@ function Sentence({ s }: { s: Summary }) {
     has(s.health.unprotected.count, '1 content is only on this node.', 'contents are only on this node.'),
     has(s.health.inProgress.count, '1 content is being replicated.', 'contents are being replicated.'),
     has(s.needs, '1 item needs attention.', 'items need attention.'),
+    s.keptUntil > 0 && `As of ${absolute(s.asOf)}, providers keep the replicated data at least until ${absolute(s.keptUntil)}.`,
   ]
   return (
     <Answer big={bytes(s.contents.bytes)} sentence={`in ${plural(s.contents.count, 'content')}`} more={sentences.filter(Boolean).join(' ')}>
@@ -126,10 +128,11 @@ function Remedy({ item, to }: { item: AttentionItem; to: string | null }) {
   )
 }
 
-const kindNames: Record<string, string> = { config: 'content' }
+const kindNames: Record<string, string> = { config: 'content', chain: 'content' }
 
 /// Of many with one cause the list that they are in is shown, not the first of them.
 function placeOf({ kind, subject, owner, count, pieces }: AttentionItem): string | null {
+  if (kind === 'chain') return null
   if (pieces > 1) return '/pieces'
   if (pieces === 1 || count <= 1) return subjectRoute(`${kind}.problem`, subject, owner)
   return kind === 'config' ? `/${owner}` : kind === 'bucket' || kind === 'deal' ? `/${kind}s` : '/files'
@@ -138,7 +141,7 @@ function placeOf({ kind, subject, owner, count, pieces }: AttentionItem): string
 function AttentionRow({ item }: { item: AttentionItem }) {
   const to = placeOf(item)
   const kind = kindNames[item.kind] ?? item.kind
-  const many = item.pieces > 1 ? plural(item.pieces, 'piece') : item.pieces === 0 && item.count > 1 ? plural(item.count, kind) : ''
+  const many = item.kind === 'chain' ? plural(item.count, kind) : item.pieces > 1 ? plural(item.pieces, 'piece') : item.pieces === 0 && item.count > 1 ? plural(item.count, kind) : ''
   const [first] = firstSentence(item.problem.message)
   const facts = [!many && capitalized(kind), item.pieces > 0 && item.count > 0 && plural(item.count, 'content')].filter(Boolean)
   const name = many || (item.name ? shortName(item.name, 30) : shortCid(item.subject, 14))

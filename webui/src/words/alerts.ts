@@ -6,7 +6,7 @@ import { shortCid, subjectRoute, withShort, type Tone } from './names'
 import { shortName } from './shown'
 
 /// Named "alerts" by the API.
-export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed', 'member.diverged', 'catalog.problem', 'warm.problem']
+export const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck', 'member.silent', 'member.failed', 'member.diverged', 'catalog.problem', 'warm.problem', 'risk.raised']
 
 /** The alerts of one transaction. The loss of a content hides the loss of its last copy, which would promise a repair. */
 export function alertsAmong(events: WeirEvent[]): WeirEvent[] {
@@ -38,6 +38,7 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'member.diverged': return { what: `The records of member ${fields.name} differ`, said: 'It accepts no writes until it has copied them again.', tone: 'wait' }
     case 'catalog.problem': return { what: 'The catalog is not being stored', said, tone: 'wait' }
     case 'warm.problem': return { what: 'Warm storage needs attention', said, tone: 'wait' }
+    case 'risk.raised': return { what: 'Data is at risk', said, tone: 'wait' }
     default: return { what: `${job} failed`, said, tone: 'wait' }
   }
 }
@@ -52,12 +53,14 @@ export function manyAlerts(kind: string, n: number, provider = ''): string {
     case 'deal.unresolved': return `${n} deals with ${provider} have an unknown fate`
     case 'content.lost': return `${n} contents are lost`
     case 'job.failed': return `${n} jobs failed`
+    case 'risk.raised': return `${n} pieces are at risk`
     default: return ''
   }
 }
 
 /// Where all of them are.
 export function manyRoute({ kind, owner, fields = {} }: WeirEvent): string {
+  if (kind === 'risk.raised') return '/'
   if (kind === 'content.lost') return '/files?state=degraded'
   if (kind === 'deal.unhealthy') return `/deals?state=active&provider=${fields.provider}`
   if (kind === 'deal.unresolved') return `/deals?state=proposed&provider=${fields.provider}`
@@ -69,7 +72,7 @@ export function manyRoute({ kind, owner, fields = {} }: WeirEvent): string {
 /// `of`: seen from the page of that instance, whose addresses have a page of their own.
 export function alertRoute(e: WeirEvent, of = ''): string {
   if (e.kind === 'wallet.low') return of ? `/ffs/${of}/wallets` : '/node'
-  if (e.kind === 'catalog.problem' || e.kind === 'warm.problem') return '/'
+  if (e.kind === 'catalog.problem' || e.kind === 'warm.problem' || e.kind === 'risk.raised') return '/'
   if (e.kind.startsWith('member.')) return '/cluster'
   return subjectRoute(e.kind, e.subject, e.owner) ?? '/events'
 }

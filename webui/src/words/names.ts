@@ -132,6 +132,8 @@ const eventTitles: Record<string, string> = {
   'retrieval.changed': 'Retrieval updated',
   'store.damaged': 'Damaged data found',
   'store.repaired': 'Damaged data repaired',
+  'risk.raised': 'Data at risk',
+  'risk.cleared': 'Risk ended',
   'job.stuck': 'Job stalled',
   'warm.changed': 'Warm storage funds updated',
   'warm.problem': 'Warm storage needs attention',

@@ -9,7 +9,7 @@ import { usePages } from '../../live/pages'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Search } from '../../parts/search'
 import { Empty, Trouble, Waiting } from '../../parts/trouble'
-import { VerdictWord } from '../../parts/verdict'
+import { datesOf, VerdictWord } from '../../parts/verdict'
 import { link, route } from '../../routes'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
@@ -24,7 +24,7 @@ function itemOf(set: DatasetDetails, folder: string, e: DatasetEntry): Item {
   return {
     key: e.path, name, kind: e.type === 'dir' ? 'folder' : e.type, href: e.type === 'dir' ? folderLink(set.id, e.path) : '',
     data: `/datasets/${set.id}/data/${escapePath(e.path)}`, archive: { dataset: set.id, path: folder, name }, target: `${set.name}/${e.path}`,
-    size: e.type === 'symlink' ? undefined : e.size, modified: e.mtime && e.mtime * 1000, mode: e.mode, linkTarget: e.target, verdict: set.verdict, problem: set.problem,
+    size: e.type === 'symlink' ? undefined : e.size, modified: e.mtime && e.mtime * 1000, mode: e.mode, linkTarget: e.target, verdict: set.verdict, ...datesOf(set), problem: set.problem,
   }
 }
 

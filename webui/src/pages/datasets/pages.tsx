@@ -133,7 +133,7 @@ function One({ id }: { id: string }) {
   return (
     <div class="datasets">
       <Crumbs trail={[['Data sets', link('datasets')]]} here={set.name} />
-      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={<>{stepOf(set)}. <VerdictWord of={set} /></>}><Actions set={set} /></Answer>
+      <Answer big={bytes(set.bytes)} sentence={`in ${plural(set.files, 'file')}`} more={<>{stepOf(set)}. <VerdictWord of={set} dated /></>}><Actions set={set} /></Answer>
       <ProblemLine problem={set.problem} />
       {set.publicationProblem && <p class="problem" role="alert">{set.publicationProblem}</p>}
       <div class="halves">

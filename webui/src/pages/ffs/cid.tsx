@@ -28,7 +28,7 @@ function Deals({ e }: { e: CidShown }) {
   return (
     <section aria-label="Deals">
       <h2>Deals</h2>
-      <p><VerdictWord of={e} /></p>
+      <p><VerdictWord of={e} dated /></p>
       {copies > 0 && <CopiesLine copies={copies} deals={e.proposals} />}
       {e.proposals.length > 0 ? <DealRows deals={e.proposals} /> : <p class="quiet">{copies > 0 ? 'No deals have been proposed yet.' : 'Cold storage is disabled.'}</p>}
     </section>
