@@ -141,13 +141,13 @@ struct reader_state {
       answer.deliver(to_caf(from.error()));
       return;
     }
-    const auto failed = [this, r, answer, who = from->provider](const error& e) {
+    const auto range = r->reader->wanted();
+    const auto failed = [this, r, answer, range, who = from->provider](const error& e) {
       r->failed.insert(who);
       r->problems += " " + filecoin::to_text(who) + ": " + e.message;
-      count(who, r->piece, e);
+      count(who, r->piece, e, {records::fact("offset", range.offset), records::fact("length", range.length)});
       fetch(r, answer);
     };
-    const auto range = r->reader->wanted();
     self->request(parts.fetcher, fetch_timeout, fetch_range{*from, r->piece, range.offset, range.length})
         .then(
             [this, r, answer, failed, who = from->provider](const chunk& fetched) {
@@ -162,10 +162,11 @@ struct reader_state {
             [failed](const caf::error& e) { failed(from_caf(e)); });
   }
 
-  void count(const address& from, const cid& piece_id, const error& e) {
-    const auto build = [counted = std::make_shared<bool>(false), from, piece_id,
+  void count(const address& from, const cid& piece_id, const error& e, const records::facts& details = {}) {
+    const auto build = [counted = std::make_shared<bool>(false), from, piece_id, details,
                         e](const records::reader& newest) -> result<transaction_builder> {
-      return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece_id, e);
+      return std::exchange(*counted, true) ? transaction_builder{}
+                                           : count_retrieval(newest, from, piece_id, e, details);
     };
     d.commits.commit(self, build, [](const status&) {});
   }
