@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from harness import Failure, check
 from model_copies import Copies, Copy
 from model_lasting_ways import COPIES, LastingItem, Version
-from model_timeline import DAY, HOUR, OLD_RELEASE, Timeline
+from model_timeline import DAY, HOUR, OLD_RELEASE, PROVING_PERIOD, Timeline
 
 NOTICE = 14 * DAY
 FIRST_WARNING = 61 * DAY  # `warm.problem` comes 60 days before the rent ends
@@ -127,7 +127,8 @@ class Properties:
 
         rule, what = (("unreadable", "a read") if self.readable(item) else ("safe but unreadable", "another verdict") if item.copies
                       else ("not lost", "the verdict `lost`"))
-        self.expect(rule, item, is_as_it_should, f"{what}, with the copies {item.copies}")
+        within = HOUR if item.copies else 3 * PROVING_PERIOD  # the node reads a warm set once a period, and needs its final state
+        self.expect(rule, item, is_as_it_should, f"{what}, with the copies {item.copies}", within)
         item.checked = self.readable(item)
 
     # A loss that is not sudden is announced 14 days before, and data without deals is not safe.
