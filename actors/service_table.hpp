@@ -1,5 +1,4 @@
-// The table of services. To add one, give it an id in the service_ids.hpp of its domain, include its header here and
-// add one row:
+// The table of services. To add one, declare its id beside its requests, include its header here and add one row:
 //
 //   WEIR_SERVICE(id, runs, make)
 //
@@ -9,19 +8,13 @@
 // There is no include guard. This file provides the includes when WEIR_SERVICE is undefined, and the rows otherwise.
 #ifndef WEIR_SERVICE
 
-// The ids
-#include "actors/accounts/service_ids.hpp"
-#include "actors/cluster/service_ids.hpp"
-#include "actors/collections/service_ids.hpp"
-#include "actors/credentials/service_ids.hpp"
-#include "actors/datasets/records/service_ids.hpp"
-#include "actors/encryption/service_ids.hpp"
-#include "actors/ffs_settings/service_ids.hpp"
-#include "actors/ipfs/records/service_ids.hpp"
-#include "actors/providers/service_ids.hpp"
-#include "actors/queue/service_ids.hpp"
-#include "actors/recovery/catalog/service_ids.hpp"
-#include "actors/warm/records/service_ids.hpp"
+// The ids that no header below declares
+#include "actors/cluster/pins/pin_requests.hpp"
+#include "actors/datasets/dataset_requests.hpp"
+#include "actors/ffs_settings/requests.hpp"
+#include "actors/ipfs/routing/name_requests.hpp"
+#include "actors/queue/job_requests.hpp"
+#include "actors/warm/records/requests.hpp"
 
 // Accounts and credentials
 #include "actors/credentials/credential_service.hpp"
@@ -66,6 +59,9 @@
 #include "actors/replication/metric_collector.hpp"
 #include "actors/replication/replication_service.hpp"
 #include "actors/replication/replicator.hpp"
+
+// Risks
+#include "actors/risks/risk_service.hpp"
 
 // Warm Storage
 #include "actors/warm/warm_services.hpp"
@@ -146,13 +142,16 @@ WEIR_SERVICE(client_tracker,    makes_deals() && parts.datasets && parts.dataset
 WEIR_SERVICE(replications,      true,
              std::make_shared<datasets::replication_service>(actors.wallet, options.deals, backends(), makes_deals()))
 
+// Risks
+WEIR_SERVICE(risks, options.core && parts.world.chain, risks::make_risk_service(actors.car_supplier))
+
 // Warm Storage
 WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
                                 || options.archive.catalog_storage != storage_choice::inherit,
              warm::make_settings_service())
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain, actors.wallet}, options.limits))
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain, actors.wallet}, options.deals))
-WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service())
+WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain, actors.wallet}, shelf, options.deals))
 

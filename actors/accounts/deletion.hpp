@@ -1,6 +1,10 @@
 #pragma once
-#include "actors/accounts/service_ids.hpp"
 #include "actors/support/service/directory.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id deletions{"deletions", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::accounts {
 

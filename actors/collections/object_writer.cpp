@@ -5,7 +5,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_import.hpp"
 #include "actors/collections/objects.hpp"
-#include "actors/collections/service_ids.hpp"
+#include "actors/collections/requests.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"

@@ -1,7 +1,6 @@
 #pragma once
 // Uploads into a collection, whole or in parts: what the service shares with the streams that carry the bytes.
 #include "actors/collections/requests.hpp"
-#include "actors/collections/service_ids.hpp"
 #include "actors/support/service/access.hpp"
 #include "actors/support/service/task.hpp"
 

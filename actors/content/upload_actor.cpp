@@ -1,7 +1,7 @@
 #include "actors/content/upload_actor.hpp"
 
 #include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

@@ -2,10 +2,14 @@
 // The requests of the credentials service, and their responses. A secret is in the response that creates it, and
 // nowhere else.
 #include "actors/accounts/users.hpp"
-#include "actors/credentials/service_ids.hpp"
 #include "actors/credentials/tables.hpp"
 #include "actors/support/schema/records.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/types/collections.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id credentials{"credentials"};
+} // namespace weir::service_ids
 
 namespace weir::credentials {
 /// The bit numbers of ffs::scope.

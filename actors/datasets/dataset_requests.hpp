@@ -1,10 +1,14 @@
 #pragma once
 // The requests of the service `datasets`, and how its records are shown.
 #include "actors/datasets/records/dataset_options.hpp"
-#include "actors/datasets/records/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/datasets.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id datasets{"datasets", actor_placement::leased};
+} // namespace weir::service_ids
 
 namespace weir::schema {
 

@@ -1,6 +1,6 @@
 #include "actors/ffs/instances.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 
 #include <algorithm>

@@ -1,10 +1,14 @@
 #pragma once
 // The requests of the service `ffs_settings`, which owns FFS instances with their default configs, default addresses
 // and webhooks. A request without an instance id is for the instance of its origin.
-#include "actors/ffs_settings/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "storage/records/reader.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id ffs_settings{"ffs_settings"};
+} // namespace weir::service_ids
 
 namespace weir::ffs {
 

@@ -4,9 +4,13 @@
 //
 // A pass indexes one slice of a root, so a large DAG does not delay a small one. Raw blocks are not read. Unfinished or
 // lost parts of the index are rebuilt at the start.
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/dag_fetcher.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id public_indexer{"public_indexer"};
+} // namespace weir::service_ids
 
 namespace weir {
 

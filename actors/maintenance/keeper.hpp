@@ -10,8 +10,9 @@
 // deal needs them (dropper). Long work is done beside the actor.
 // Survives a restart: pins (pins.hpp).
 #include "actors/holdings/pins.hpp"
-#include "actors/pieces/restorer.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 
 namespace weir {
 

@@ -2,7 +2,7 @@
 // Packs the contents of a bucket. Contents with different provider lists go into different pieces, and so do encrypted
 // and plain ones. Pieces of the same bucket name that wait for approval are packed again with the new contents, so that
 // small uploads fill one piece.
-#include "actors/pieces/builder.hpp"
+#include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 
 namespace weir {

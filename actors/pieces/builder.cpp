@@ -6,6 +6,7 @@
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/encrypted_pack.hpp"
 #include "actors/pieces/encrypted_plan.hpp"
+#include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_privacy.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"

@@ -19,35 +19,6 @@
 
 namespace weir {
 
-/// Long, synchronous. Errors name the content (value): errc::not_found or
-/// errc::corrupt for a block that is missing or damaged; errc::disk_full,
-/// errc::cancelled when the node stops.
-class piece_packer {
-public:
-  piece_packer(piece_shelf& shelf, block_index& index, const domain& d)
-      : shelf_{shelf}, blocks_{shelf.blocks()}, index_{index}, domain_{d} {}
-
-  /// The pieces are encrypted if the contents need it; errc::internal if only some of them do.
-  result<built_pieces> pack(const build_pieces& order, const piece_options& options);
-
-private:
-  result<content_blocks> list(const content& c);
-  status pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                    built_pieces& out);
-  status pack_encrypted(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                        built_pieces& out);
-  result<bool> needs_padding_approval(const bucket_id& id, const piece_options& options) const;
-  status write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink);
-  /// Names the content that cannot be packed for this.
-  error blame(const build_pieces& order, const error& e);
-  status go_on() const;
-
-  piece_shelf& shelf_;
-  rehashed_blocks blocks_;
-  block_index& index_;
-  const domain& domain_;
-};
-
 piece_builder_actor spawn_piece_builder(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
                                         piece_options options, selection_limits limits);
 

@@ -3,8 +3,9 @@
 // its deals that is still alive. Nothing of its own survives or needs to: the
 // answer is in the records and in the folder.
 #include "actors/checks/transfer_meter.hpp"
-#include "actors/pieces/restorer.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "messages/actors/pieces.hpp"
 
 #include <filesystem>

@@ -3,8 +3,11 @@
 // a download from one provider after the other until the commitment is right.
 // Part of the restorer, on its thread.
 #include "actors/pieces/examiner.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/losses.hpp"
-#include "actors/pieces/restorer.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
+#include "messages/actors/fetch.hpp"
 
 #include <deque>
 

@@ -1,6 +1,6 @@
 #include "actors/pieces/piece_source.hpp"
 
-#include "actors/pieces/builder.hpp"
+#include "actors/pieces/piece_packer.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/file.hpp"
 

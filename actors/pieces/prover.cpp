@@ -1,7 +1,7 @@
 #include "actors/pieces/prover.hpp"
 
 #include "actors/catalog/old_place.hpp"
-#include "actors/pieces/builder.hpp"
+#include "actors/pieces/piece_packer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/pieces/piece_prover.hpp"

@@ -5,7 +5,7 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/encryption/encryption_rules.hpp"
-#include "actors/pieces/builder.hpp"
+#include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_sizes.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

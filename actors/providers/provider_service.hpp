@@ -2,9 +2,13 @@
 // The service `provider_settings`: what the operator decides about storage providers, pieces and retrieval servers.
 // Asks and deal results are written by the selector and the deal actors.
 #include "actors/accounts/tables.hpp"
-#include "actors/providers/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id provider_settings{"provider_settings"};
+} // namespace weir::service_ids
 
 namespace weir {
 

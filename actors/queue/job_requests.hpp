@@ -2,9 +2,14 @@
 // The requests of the service `jobs`, and how it shows a job. Every member answers them, because they only write
 // records.
 #include "actors/queue/job_records.hpp"
-#include "actors/queue/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id jobs{"jobs"};
+inline constexpr service_id leader_jobs{"leader_jobs", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::queue {
 

@@ -10,8 +10,13 @@
 
 #include "actors/deals/records/plan.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/dataset_backends.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id auctions{"auctions", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::datasets {
 

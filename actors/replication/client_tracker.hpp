@@ -7,8 +7,13 @@
 // Survives a restart: the deals, and the height up to which events were read.
 
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/dataset_backends.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id client_tracker{"client_tracker", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::datasets {
 

@@ -9,8 +9,13 @@
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id dataset_publisher{"dataset_publisher", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::datasets {
 

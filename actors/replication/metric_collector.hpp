@@ -6,7 +6,12 @@
 // Survives a restart: the metrics, and the last entries that were read of each feed.
 
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/dataset_backends.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id metric_collector{"metric_collector", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::datasets {
 

@@ -1,9 +1,13 @@
 #pragma once
 // The requests of the service `replications`.
 
-#include "actors/datasets/records/service_ids.hpp"
 #include "actors/replication/replication_view.hpp"
 #include "actors/support/service/directory.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id replications{"replications"};
+} // namespace weir::service_ids
 
 namespace weir::datasets {
 

@@ -1,8 +1,9 @@
 // One deal with a named provider, and the tracking of any client address.
 #include "actors/datasets/first_of.hpp"
-#include "actors/datasets/records/service_ids.hpp"
+#include "actors/replication/client_tracker.hpp"
 #include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_service.hpp"
+#include "actors/replication/replicator.hpp"
 #include "messages/types/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"

@@ -1,6 +1,6 @@
 // What people decide about providers: claims by their operators, suspensions, and deals with a named provider.
 #include "actors/accounts/tables.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/users/account_service.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // The requests of the accounts service about providers: claims by their operators, suspensions, and deals with a named
 // provider.
-#include "actors/accounts/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
+#include "actors/users/requests.hpp"
 #include "messages/types/accounts.hpp"
 
 namespace weir::accounts {

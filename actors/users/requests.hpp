@@ -1,8 +1,12 @@
 #pragma once
 // The requests of the accounts service about users, logins and invitations, and their responses.
-#include "actors/accounts/service_ids.hpp"
 #include "actors/credentials/requests.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "actors/users/budgets.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id accounts{"accounts"};
+} // namespace weir::service_ids
 
 namespace weir::accounts {
 

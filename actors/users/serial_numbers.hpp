@@ -1,8 +1,8 @@
 #pragma once
 // Small numbers for contents, deals, buckets and users, for clients whose ids are integers. An object gets its number
 // when it is first shown to such a client, and keeps it.
-#include "actors/accounts/service_ids.hpp"
 #include "actors/support/committer.hpp"
+#include "actors/users/requests.hpp"
 
 namespace weir::accounts {
 

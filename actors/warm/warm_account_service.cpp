@@ -3,9 +3,9 @@
 #include "actors/encryption/archive_records.hpp"
 #include "actors/warm/account_rules.hpp"
 #include "actors/warm/copy_planner.hpp"
-#include "actors/warm/records/service_ids.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "actors/warm/warm_service_base.hpp"
+#include "actors/warm/warm_services.hpp"
 #include "messages/support/log.hpp"
 
 #include "storage/ethereum/text.hpp"

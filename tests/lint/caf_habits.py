@@ -17,7 +17,7 @@ FORBIDDEN = [
     (re.compile(r"<caf/all\.hpp>"), "includes all of CAF"),
     (re.compile(r"\bcaf::group\b|\bcaf::stream\b"), "uses a group or a stream of CAF"),
 ]
-AWAIT, TASK_HEADER = re.compile(r"\bco_await\b"), "actors/support/service/task.hpp"
+AWAIT, TASK_HEADER = re.compile(r"(?<!operator )\bco_await\b"), "actors/support/service/task.hpp"
 complaints = []
 for path in tracked(".hpp", ".cpp"):
     name = relative(path)

@@ -4,7 +4,9 @@
 //
 // in:  fetch_replica, check_replica, release_replica
 // Survives a restart: finished copies. An unfinished one starts again.
-#include "actors/pieces/restorer.hpp"
+#include "actors/pieces/files/shelf.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
 #include "messages/actors/replicas.hpp"
 
 namespace weir::cluster {

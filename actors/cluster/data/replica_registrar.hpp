@@ -8,6 +8,12 @@
 // Survives a restart: nothing. It compares all records once the member has caught up.
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id member_registrar{"member_registrar"};
+inline constexpr service_id leader_registrar{"leader_registrar", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::cluster {
 

@@ -2,8 +2,12 @@
 // The service that keeps idempotency keys in a cluster, where a retry may reach another member. A member claims the key
 // in a shared record before it runs the request, and puts the response there before it answers. Keys belong to the
 // caller's owner, and the leader deletes them after a day.
-#include "actors/cluster/service_ids.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id idempotency_keys{"idempotency_keys"};
+} // namespace weir::service_ids
 
 namespace weir::cluster {
 

@@ -2,9 +2,13 @@
 // The service that owns the members of a cluster: invitations, draining, removal and the leadership. It also hands this
 // member's metrics from the informers to the peer monitor. On a node that is alone every request but that
 // to resume payments fails with errc::precondition.
-#include "actors/cluster/service_ids.hpp"
 #include "actors/support/schema/type.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id members{"members"};
+} // namespace weir::service_ids
 
 namespace weir::cluster {
 

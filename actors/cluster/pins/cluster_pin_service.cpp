@@ -3,7 +3,7 @@
 #include "actors/accounts/tables.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/support/service/commit_batcher.hpp"
 #include "storage/blocks/block_store.hpp"

@@ -1,9 +1,13 @@
 #pragma once
 // The requests of the service that owns the cluster's pins. On a node that is alone they fail with errc::precondition.
 #include "actors/cluster/objects/pins.hpp"
-#include "actors/cluster/service_ids.hpp"
 #include "actors/support/schema/type.hpp"
 #include "actors/support/service/access.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id replicated_pins{"cluster_pins"};
+} // namespace weir::service_ids
 
 namespace weir::cluster {
 

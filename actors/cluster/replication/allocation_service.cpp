@@ -3,8 +3,8 @@
 #include "actors/cluster/objects/allocation.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/objects/pins.hpp"
+#include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
-#include "actors/cluster/service_ids.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -4,8 +4,12 @@
 // a master that has failed, and removes expired pins.
 //
 // When the members' state has changed, it reads all objects in slices, so its memory does not grow with their number.
-#include "actors/cluster/service_ids.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id allocations{"allocations"};
+} // namespace weir::service_ids
 
 namespace weir::cluster {
 

@@ -1,9 +1,13 @@
 #pragma once
 // The service `encryption`: the node's stored setting, which seed's words the operator has seen, and moving contents
 // from plain into encrypted pieces.
-#include "actors/encryption/service_ids.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/pieces.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id encryption{"encryption"};
+} // namespace weir::service_ids
 
 namespace weir {
 

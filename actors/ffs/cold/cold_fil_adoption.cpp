@@ -1,6 +1,6 @@
 // Blocks that are here without a content become one, so that deals can be made of it.
 #include "actors/content/adopt.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/hot/tenant_access.hpp"

@@ -1,7 +1,6 @@
 #include "actors/ffs/instances/deleter.hpp"
 
 #include "actors/accounts/deletion.hpp"
-#include "actors/accounts/service_ids.hpp"
 #include "actors/ffs/instances.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/support/prepare.hpp"

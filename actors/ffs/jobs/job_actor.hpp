@@ -5,11 +5,13 @@
 // out: the job's steps, log lines and end (records); `job_ended`
 // Survives a restart: nothing but the records. It begins at the front, and
 // each step finds done what is done.
-#include "actors/checks/copy_checker.hpp"
+#include "actors/checks/options.hpp"
 #include "actors/ffs/hot/layers.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
 #include "actors/ffs/options.hpp"
 #include "actors/support/domain.hpp"
+#include "actors/support/handles.hpp"
+#include "actors/support/types.hpp"
 #include "messages/actors/ffs_layers.hpp"
 
 namespace weir::ffs {

@@ -9,6 +9,11 @@
 // Survives a restart: the fetches, and their blocks up to the last checkpoint. Every step can be repeated.
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id pin_queue{"pin_queue", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir::ipfs {
 

@@ -1,6 +1,6 @@
 #include "actors/ipfs/pins/pin_service.hpp"
 
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/holdings/pins.hpp"

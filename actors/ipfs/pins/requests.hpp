@@ -1,11 +1,15 @@
 #pragma once
 // The requests of the `pins` service, and the views that it answers with.
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/types/collections.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id pins{"pins"};
+} // namespace weir::service_ids
 
 namespace weir {
 struct network_read;

@@ -1,7 +1,6 @@
 #include "actors/ipfs/routing/announcer.hpp"
 
 #include "actors/ipfs/records/public_roots.hpp"
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/routing/public_entries.hpp"
 #include "messages/support/log.hpp"
 #include "storage/blocks/block_store.hpp"

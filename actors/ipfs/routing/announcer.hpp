@@ -6,9 +6,14 @@
 //
 // A sweep goes through the roots in the order of their DHT positions, so that neighbours share a lookup. It starts
 // where the last one stopped, also after a restart, and wraps around.
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/routing/routing_parts.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/service/service_id.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id root_announcer{"root_announcer"};
+inline constexpr service_id name_announcer{"name_announcer", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir {
 class block_store;

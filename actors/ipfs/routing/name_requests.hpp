@@ -1,8 +1,12 @@
 #pragma once
 // The requests of the `names` service, and the views that it answers with.
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/support/schema/type.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/routing.hpp"
+
+namespace weir::service_ids {
+inline constexpr service_id names{"names"};
+} // namespace weir::service_ids
 
 namespace weir::routing {
 

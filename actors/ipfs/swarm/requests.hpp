@@ -1,10 +1,14 @@
 #pragma once
 // The requests of the `swarm` service, and the views that it answers with.
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/support/schema/records.hpp"
+#include "actors/support/service/service_id.hpp"
 #include "messages/actors/caf.hpp"
 
 #include <chrono>
+
+namespace weir::service_ids {
+inline constexpr service_id swarm{"swarm"};
+} // namespace weir::service_ids
 
 namespace weir::ipfs {
 

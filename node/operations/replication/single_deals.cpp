@@ -1,6 +1,7 @@
 // The operations on single deals and tracked clients.
 #include "actors/datasets/records/dataset_records.hpp"
-#include "actors/datasets/records/service_ids.hpp"
+#include "actors/replication/client_tracker.hpp"
+#include "actors/replication/replicator.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -4,7 +4,6 @@
 #include "actors/warm/copy_planner.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "actors/warm/records/requests.hpp"
-#include "actors/warm/records/service_ids.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/ethereum/text.hpp"

@@ -1,6 +1,5 @@
 // The service for the cluster's pins.
 #include "actors/cluster/pins/pin_requests.hpp"
-#include "actors/cluster/service_ids.hpp"
 #include "storage/hash/digest.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 

@@ -3,7 +3,6 @@
 
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/members/idempotency_keys.hpp"
-#include "actors/cluster/service_ids.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 
 namespace weir::cluster::member_tests {

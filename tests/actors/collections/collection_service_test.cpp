@@ -1,7 +1,6 @@
 // The collections service on a whole node.
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
-#include "actors/collections/service_ids.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/ipfs/records/tables.hpp"
 #include "tests/actors/support/service_fixture.hpp"

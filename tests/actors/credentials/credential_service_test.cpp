@@ -1,6 +1,6 @@
 // The rules of the credentials service.
 #include "actors/credentials/lookup.hpp"
-#include "actors/credentials/service_ids.hpp"
+#include "actors/credentials/requests.hpp"
 #include "actors/users/requests.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 

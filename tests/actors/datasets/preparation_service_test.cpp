@@ -1,5 +1,5 @@
 // The service `datasets`.
-#include "actors/datasets/records/service_ids.hpp"
+#include "actors/datasets/dataset_requests.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {

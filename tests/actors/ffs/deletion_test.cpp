@@ -1,6 +1,6 @@
 // Deleting an instance while it works: nothing comes to be of it any more, and
 // what does not go at once goes by itself.
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/holdings/pins.hpp"

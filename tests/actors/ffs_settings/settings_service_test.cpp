@@ -3,7 +3,6 @@
 #include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
-#include "actors/ffs_settings/service_ids.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::test {

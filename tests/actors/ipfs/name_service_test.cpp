@@ -1,4 +1,3 @@
-#include "actors/ipfs/records/service_ids.hpp"
 #include "actors/ipfs/routing/name_requests.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 

@@ -1,6 +1,5 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/ipfs/pins/requests.hpp"
-#include "actors/ipfs/records/service_ids.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

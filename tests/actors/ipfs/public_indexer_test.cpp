@@ -2,7 +2,6 @@
 #include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
-#include "actors/ipfs/records/service_ids.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

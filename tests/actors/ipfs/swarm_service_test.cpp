@@ -1,4 +1,4 @@
-#include "actors/ipfs/records/service_ids.hpp"
+#include "actors/ipfs/swarm/requests.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

@@ -1,6 +1,5 @@
 // The service `jobs`.
 #include "actors/queue/job_requests.hpp"
-#include "actors/queue/service_ids.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::test {

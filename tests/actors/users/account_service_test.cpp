@@ -1,6 +1,5 @@
 // The rules of the accounts service, and the deletion of users.
 #include "actors/accounts/deletion.hpp"
-#include "actors/accounts/service_ids.hpp"
 #include "actors/credentials/tokens.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/users/provider_requests.hpp"
