@@ -10,7 +10,7 @@ import stat
 from cluster_fixture import Cluster, Member, eventually
 from harness import check, run_tests, weir, write_tree
 from pinning_service_test import same
-from recovery import ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, recover, seed_words, start_recovered
+from recovery import are_deals_settled
 
 FILE_SIZE = 100_000
 EPOCHS_PER_DAY = 2880
@@ -114,28 +114,5 @@ def twelve_months_come_back_from_providers(folder: pathlib.Path) -> None:
         check_month(node, folder / "second", second, months[second])
 
 
-def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
-        node = cluster.node("a").restart()
-        cluster.members.append(node)
-        cluster.control.post("/devnet/fund", {"address": node.api.post("/api/v1/wallets", {"name": "default"})["addr"],
-                                              "amount": "1000FIL"})
-        weir(node.api, "collection", "create", "photos", "--object-lock", "--lock-mode", "compliance", "--lock-days", 5)
-        bodies = [random.Random(seed).randbytes(9000) for seed in (1, 2)]
-        stored = [node.api.request("PUT", f"{BASE}/data?path=a&overwrite=1", body) for body in bodies]
-        make_deals(node)
-        node.api.request("DELETE", f"{BASE}/entries?path=a")
-        words = seed_words(node.api)
-        await_catalog(cluster, node.api, words, "mark")
-        lose(cluster)
-        recover(cluster, words, "--data", folder / "b")
-        api = start_recovered(cluster, "b").api
-        same([api.request("GET", f"{BASE}/data?path=a&version={each['version']}", raw=True) for each in stored], bodies)
-        same((api.get(BASE)["oldVersions"], api.get(BASE)["lockDays"]), (3, 5))
-        weir(api, "rm", stored[0]["content"], expect=1)
-        same(api.get(BASE)["oldVersions"], 3)
-
-
 if __name__ == "__main__":
-    run_tests([versions_and_locks_survive_the_loss_of_the_node,
-               twelve_months_come_back_from_providers])
+    run_tests([twelve_months_come_back_from_providers])

@@ -48,6 +48,10 @@ private:
   bytes_view in_;
 };
 
+using entry_point = int (*)(const std::uint8_t* data, std::size_t size);
+/// Only in fuzz_replay, where the build gives each LLVMFuzzerTestOneInput another name. Null for an unknown name.
+entry_point find_fuzzer(std::string_view name);
+
 } // namespace weir::fuzz
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);

@@ -12,12 +12,13 @@
 namespace {
 
 constexpr int mutants_of_a_file = 300;
+weir::fuzz::entry_point fuzzer = nullptr;
 
 /// A copy in a buffer of its own size, so that a sanitizer sees each byte too far.
 void run(const weir::bytes& input) {
   weir::bytes exact{input.begin(), input.end()};
   exact.shrink_to_fit();
-  LLVMFuzzerTestOneInput(exact.data(), exact.size());
+  fuzzer(exact.data(), exact.size());
 }
 
 weir::bytes mutated(weir::bytes input, std::mt19937& random) {
@@ -56,9 +57,14 @@ void replay(const weir::bytes& input) {
 } // namespace
 
 int main(int argc, char** argv) {
+  fuzzer = argc > 1 ? weir::fuzz::find_fuzzer(argv[1]) : nullptr;
+  if (fuzzer == nullptr) {
+    std::fputs("usage: fuzz_replay NAME FOLDER...\n", stderr);
+    return 2;
+  }
   int files = 0;
   replay({});
-  for (int i = 1; i < argc; ++i)
+  for (int i = 2; i < argc; ++i)
     for (const auto& entry : std::filesystem::recursive_directory_iterator{argv[i]}) {
       if (!entry.is_regular_file())
         continue;
