@@ -1,5 +1,6 @@
 #include "actors/tree.hpp"
 
+#include "actors/catalog/invariants.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/context.hpp"
@@ -216,7 +217,7 @@ private:
   }
 
   domain env() const {
-    committer commits{store_, parts.records, actors.timer};
+    committer commits{store_, parts.records, actors.timer, invariants_};
     if (spawning_fenced_)
       commits.store = cluster::spawn_fence(system, commits, fence_);
     return {.commits = commits,
@@ -284,6 +285,10 @@ private:
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
   revision fence_;
   record_store_actor store_;
+  std::shared_ptr<const invariant_check> invariants_ =
+      std::make_shared<const invariant_check>([wall = parts.world.wall](const records::reader& state, transaction& t) {
+        return check_invariants(state, t, wall());
+      });
   std::shared_ptr<std::atomic<bool>> term_ended_ = std::make_shared<std::atomic<bool>>(true);
   cluster::peer_handler data_server_, job_server_;
 };

@@ -57,7 +57,8 @@ void content_holes::report_incomplete(const content_id& id, const cid& block) {
     } else if (after.state == content_state::active && !newest.get<placement>({id, old_part})) {
       after.local = false;
       t.update(*c, after);
-      t.say(event_kind::content_offloaded, id.value, after.owner, {fact("cid", after.cid), fact("size", after.size)});
+      t.say(event_kind::content_offloaded, id.value, after.owner,
+            {fact("cid", after.cid), fact("size", after.size), fact("missing", block)});
     }
     return t;
   };

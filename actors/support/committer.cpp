@@ -6,6 +6,16 @@
 
 namespace weir {
 
+namespace {
+
+constinit std::atomic<std::uint64_t> refusal_count{0};
+
+} // namespace
+
+std::uint64_t refused_transactions() {
+  return refusal_count;
+}
+
 commit_next after_commit_error(errc code) {
   switch (code) {
   case errc::conflict:
@@ -38,16 +48,42 @@ void committer::commit(caf::scheduled_actor* self, build_transaction build, comm
 }
 
 void committer::attempt(caf::scheduled_actor* self, const std::shared_ptr<pending>& work) const {
-  auto built = work->build(*records->snapshot());
+  const auto state = records->snapshot();
+  auto built = work->build(*state);
   if (!built || built->empty()) {
     work->done(built ? status{} : status{built.error()});
     return;
   }
+  auto t = std::move(*built).take();
+  const auto broken = invariants ? (*invariants)(*state, t) : std::optional<invariant_violation>{};
+  if (!broken)
+    return work->done(broken.error());
+  if (*broken)
+    return refuse(self, work, std::move(t), **broken);
   auto again = [this, self, work](const caf::error& e) { failed(self, work, from_caf(e)); };
   constexpr auto time = caf::infinite; // infinite: the store itself answers in time, see record_store.hpp
   request_by(
-      self, store, time, [work](const committed_ptr&) { work->done({}); }, again, atom::commit_v,
-      std::move(*built).take());
+      self, store, time, [work](const committed_ptr&) { work->done({}); }, again, atom::commit_v, std::move(t));
+}
+
+/// The alert keeps the transaction's preconditions. So a violation that rests on a stale read is a conflict, and the
+/// transaction is built again.
+void committer::refuse(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, transaction t,
+                       const invariant_violation& broken) const {
+  t.mutations.clear();
+  t.events = {{event_kind::invariant_violated,
+               broken.subject,
+               {},
+               {records::fact("rule", broken.rule), records::fact("message", broken.message)}}};
+  auto refused = [work, broken](const committed_ptr&) {
+    ++refusal_count;
+    spdlog::error("invariant violated ({}) for {}: {}", broken.rule, broken.subject, broken.message);
+    work->done(fail(errc::internal, broken.message + " Nothing was changed. Please report this as a bug in Weir.",
+                    broken.subject));
+  };
+  auto again = [this, self, work](const caf::error& e) { failed(self, work, from_caf(e)); };
+  constexpr auto time = caf::infinite; // infinite: the store itself answers in time, see record_store.hpp
+  request_by(self, store, time, refused, again, atom::commit_v, std::move(t));
 }
 
 void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, const error& e) const {

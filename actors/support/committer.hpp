@@ -7,6 +7,7 @@
 //   not_leader, overloaded, disk_full, io, timeout → the same after a back-off.
 // While the disk is full the work stays pending and `blocked` is told once, so
 // that the actor can show the problem. Anything else goes to `done`.
+// A transaction that breaks an invariant is refused with errc::internal, and `invariant.violated` is committed instead.
 #include "actors/support/timer.hpp"
 #include "messages/actors/records.hpp"
 #include "storage/records/store.hpp"
@@ -36,17 +37,31 @@ struct commit_options {
   bool patient = true;                            ///< false: a full disk goes to `done` (nothing was written)
 };
 
+/// A rule that a transaction would break.
+struct invariant_violation {
+  std::string rule;    ///< a short name
+  std::string subject; ///< the key of the record
+  std::string message;
+};
+/// Adds what it has read to the transaction's preconditions.
+using invariant_check = std::function<result<std::optional<invariant_violation>>(const records::reader&, transaction&)>;
+/// The transactions that this process has refused for breaking an invariant.
+std::uint64_t refused_transactions();
+
 /// What commits need; one in each state.
 struct committer {
   record_store_actor store;
   std::shared_ptr<records::record_store> records;
   timer_actor timer;
+  std::shared_ptr<const invariant_check> invariants{}; ///< null checks nothing
 
   void commit(caf::scheduled_actor* self, build_transaction build, commit_done done, commit_options options = {}) const;
 
 private:
   struct pending;
   void attempt(caf::scheduled_actor* self, const std::shared_ptr<pending>& work) const;
+  void refuse(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, transaction t,
+              const invariant_violation& broken) const;
   void failed(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, const error& e) const;
 };
 

@@ -48,11 +48,18 @@ def check(condition, message):
         raise Failure(message)
 
 
+def check_no_invariant_violated(folder):
+    for log in [*folder.glob("*.log"), *folder.glob("*/*.log")]:
+        lines = [line for line in log.read_bytes().splitlines() if b"invariant violated (" in line] if log.is_file() else []
+        check(not lines, f"{log.name}: {lines[:3]}")
+
+
 @contextlib.contextmanager
 def scratch(keep_on_failure=True):
     folder = pathlib.Path(tempfile.mkdtemp(prefix="weir-e2e-"))
     try:
         yield folder
+        check_no_invariant_violated(folder)
     except Skipped:
         shutil.rmtree(folder, ignore_errors=True)
         raise
