@@ -3,7 +3,8 @@
 #include "actors/catalog/content_entries.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/encryption/archive_records.hpp"
@@ -121,12 +122,16 @@ result<transaction_builder> offload(const records::reader& state, const offload_
                 out.id.value);
   out.local = false;
   t.update(before, out);
-  t.say(event_kind::content_offloaded, out.id.value, out.owner, {fact("cid", out.cid), fact("size", out.size)});
+  if (wanted.force)
+    t.say(event_kind::content_offloaded, out.id.value, out.owner,
+          {fact("cid", out.cid), fact("size", out.size), fact("forced", true)});
+  else
+    t.say(event_kind::content_offloaded, out.id.value, out.owner, {fact("cid", out.cid), fact("size", out.size)});
   return t;
 }
 
-result<transaction_builder> remove(const records::reader& state, const remove_content& wanted, epoch now, unix_ms time,
-                                   content& out) {
+result<transaction_builder> remove(const records::reader& state, const remove_content& wanted, epoch now,
+                                   const clock_reading& time, content& out) {
   WEIR_TRY(auto before, find_for(state, wanted.owner, wanted.id));
   out = before.value;
   transaction_builder t;
@@ -147,8 +152,9 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
       t.update(*b, drained);
     }
   }
-  WEIR_CHECK(collections::remove_entries_of(state, out.id, time, t));
-  reach(out, content_state::removed, now, time);
+  WEIR_TRY(const auto permit, release_gate::remove_versions_of(state, out.id, time));
+  WEIR_CHECK(collections::remove_entries_of(state, out.id, permit, time, t));
+  reach(out, content_state::removed, now, time.time);
   out.local = false;
   out.problem = {};
   t.update(before, out);

@@ -3,6 +3,7 @@
 #include "actors/accounts/limits.hpp"
 #include "actors/catalog/content_versions.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/borrowed.hpp"
@@ -23,7 +24,8 @@ using changed_content = caf::typed_response_promise<content>;
 constexpr std::chrono::minutes drop_time{15};
 
 /// A lock on a version in a collection also protects the copies of its content.
-status check_copies_unlocked(const records::reader& state, const content_id& id, unix_ms now, const char* refusal) {
+status check_copies_unlocked(const records::reader& state, const content_id& id, const clock_reading& now,
+                             const char* refusal) {
   const auto unlocked = collections::check_no_locks(state, id, now);
   if (unlocked || unlocked.error().code != errc::forbidden)
     return unlocked;
@@ -31,7 +33,8 @@ status check_copies_unlocked(const records::reader& state, const content_id& id,
 }
 
 result<transaction_builder> change_unless_locked(const records::reader& state, const change_content& wanted,
-                                                 const content_options& limits, unix_ms now, content& out) {
+                                                 const content_options& limits, const clock_reading& now,
+                                                 content& out) {
   WEIR_TRY(auto t, change(state, wanted, limits, out));
   WEIR_TRY(const auto before, state.get<content>(wanted.id));
   if (out.copies < before.value.copies)
@@ -155,7 +158,7 @@ struct content_actor_state {
       return current;
     if (wanted.force) {
       const auto unlocked =
-          check_copies_unlocked(*d.look(), wanted.id, d.world.wall(), "The offload cannot skip the retrieval check.");
+          check_copies_unlocked(*d.look(), wanted.id, clock_reading{d}, "The offload cannot skip the retrieval check.");
       if (!unlocked)
         return to_caf(unlocked.error());
       return commit(build);
@@ -223,14 +226,14 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
       [self](atom::commit verb, const upload_id& id) { return self->state.pass_on<content>(id, verb, id); },
       [self](atom::abort verb, const upload_id& id) { return self->state.pass_on<nothing>(id, verb, id); },
       [self](const change_content& m) {
-        return self->state.commit([m, limits = self->state.options, time = self->state.d.world.wall()](
+        return self->state.commit([m, limits = self->state.options, time = clock_reading{self->state.d}](
                                       auto& s, auto& out) { return change_unless_locked(s, m, limits, time, out); });
       },
       [self](const offload_content& m) { return self->state.checked_offload(m); },
       [self](const restore_content& m) { return self->state.restore(m); },
       [self](const remove_content& m) {
         auto now = self->state.d.clock->now();
-        auto time = self->state.d.world.wall();
+        const clock_reading time{self->state.d};
         return self->state.commit([m, now, time](auto& s, auto& out) { return remove(s, m, now, time, out); });
       },
   };

@@ -1,10 +1,11 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/content/content.hpp"
+#include "actors/content/changes.hpp"
 #include "actors/content/dropper_state.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/pieces/borrowed.hpp"
+#include "actors/support/held_releases.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -33,11 +34,41 @@ void dropper_state::start() {
     give_back(id);
   self->send(dropper_actor{self}, atom::flush_v); // behind all these
   follow_log(self, d, state->at(), kinds());
+  self->request(d.ticker, std::chrono::minutes{1}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
+      .then([this](const tick& first) { on_tick(first.now); }, [](const caf::error&) {});
+}
+
+/// The first retry comes as soon as the view of the chain is current.
+void dropper_state::on_tick(epoch now) {
+  if (!d.is_chain_current()) {
+    next_retry = no_epoch;
+  } else if (next_retry == no_epoch || now >= next_retry) {
+    next_retry = now + epochs_per_day / 24;
+    retry_held();
+  }
+}
+
+void dropper_state::unlist(const char* kind, const std::string& subject) const {
+  if (d.held)
+    d.held->set({kind, subject, {}});
+}
+
+void dropper_state::retry_held() {
+  for (const auto& id : std::exchange(held_contents, {}))
+    drop_blocks(id);
+  for (const auto& id : std::exchange(held_pieces, {}))
+    self->send(dropper_actor{self}, atom::wake_v, id);
 }
 
 void dropper_state::hear(const event& e) {
   using enum event_kind;
-  if (e.kind == content_offloaded || e.kind == content_removed || e.kind == content_failed)
+  if (e.kind == content_offloaded && !fact_of(e, "forced").empty())
+    for (const auto& at : places_of(*d.look(), content_id{e.subject}).value_or({}).parts)
+      forced_pieces.insert(at.piece);
+  if (e.kind == deal_checked) {
+    if (const auto id = cid_of(fact_of(e, "piece")); held_pieces.contains(id))
+      drop_piece(id);
+  } else if (e.kind == content_offloaded || e.kind == content_removed || e.kind == content_failed)
     drop_contents({content_id{e.subject}});
   else if (e.kind == piece_built || e.kind == piece_restored)
     shelve_piece(cid_of(e.subject));
@@ -91,14 +122,22 @@ void dropper_state::drop_contents(const std::vector<content_id>& ids) {
 /// False when they are to stay here.
 bool dropper_state::drop_blocks(const content_id& id) {
   auto c = d.look()->find<content>(id);
-  if (!c || !*c || (*c)->value.local)
+  if (!c || !*c || (*c)->value.local) {
+    unlist("content", id.value);
     return false;
+  }
   bool removed = (*c)->value.state == content_state::removed;
   if (removed)
     crash_point("remove.before_drop");
   else
     crash_point("offload.before_drop");
-  if (auto released = shelf->ledger().release(id); !released)
+  const auto decision = release_gate(d, *d.look()).content_blocks((*c)->value);
+  if (!decision || !decision->permit) {
+    if (shelf->ledger().holds_anything(id))
+      held_contents.insert(id);
+    else
+      unlist("content", id.value);
+  } else if (auto released = shelf->ledger().release_copy(*decision->permit, id); !released)
     spdlog::error("content {}: cannot delete its local blocks: {}", id.value, to_string(released.error()));
   crash_point("offload.after_drop");
   return true;
@@ -158,6 +197,7 @@ dropper_actor::behavior_type dropper(self_of<dropper_actor, dropper_state> self,
   return {
       log_handler(self, state.d, dropper_state::kinds(), [self](const event& e) { self->state.hear(e); }),
       [self](atom::wake, const content_id& id) { self->state.drop_blocks(id); }, // at the start: all pieces follow
+      [self](const tick& t) { self->state.on_tick(t.now); },
       [self](atom::flush) {
         self->state.starting = false;
         self->state.compact();

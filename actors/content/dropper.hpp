@@ -12,10 +12,12 @@
 //      blocks (`flush`); store.damaged for pieces whose file is not here,
 //      or cut off, against what their record says; contents that are not
 //      packed yet, and may have lost blocks with one, go to the restorer
+// Each deletion needs a permit of the release gate.
 // Survives a restart: the records say what is not local; what is still there
 // is dropped at the start, and every file is looked for.
 #include "actors/deals/records/plan.hpp"
-#include "actors/pieces/restorer.hpp"
+#include "actors/pieces/files/shelf.hpp"
+#include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"

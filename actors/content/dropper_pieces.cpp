@@ -20,38 +20,6 @@ using records::fact;
 
 namespace {
 
-/// No provider may have it: its bytes go only with its owner's word.
-bool may_go_for_good(const content& c) {
-  return c.state == content_state::removed || (c.state == content_state::failed && c.may_be_dropped);
-}
-
-/// No local content needs it, no deal that still has to download it is on its
-/// way or wanted, and it is not the last copy of what its owner wants.
-result<bool> may_drop_file(const records::reader& state, const cid& piece_id, const deal_policy& policy, epoch now) {
-  WEIR_TRY(const bool needed, is_needed_locally(state, piece_id));
-  if (needed)
-    return false;
-  bool kept = true;
-  WEIR_TRY(auto contents, state.keys<records::piece_contents>(piece_id));
-  for (auto& key : contents) {
-    if (std::get<2>(key) == old_part) // it holds its blocks itself, or is in another piece
-      continue;
-    WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
-    kept &= !c || may_go_for_good(c->value);
-  }
-  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  for (auto& d : deals) {
-    if (awaits_bytes(d))
-      return false;
-    kept |= d.state == deal_state::active;
-  }
-  if (!kept)
-    return false;
-  WEIR_TRY(auto p, state.get<piece>(piece_id));
-  WEIR_TRY(bool wanted, wants_deals(state, p.value, policy, now));
-  return !wanted;
-}
-
 bool should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
   const auto members = state.list<cluster::member>(2);
   return (members && members->size() == 1) || is_holder(cluster, state, cluster::piece_object(id)).value_or(false);
@@ -73,6 +41,8 @@ result<bool> may_drop_spare(const domain& d, const records::reader& state, const
 void dropper_state::shelve_piece(const cid& id) {
   auto state = d.look();
   auto p = state->find<piece>(id);
+  if (p && *p)
+    shelf->note_recorded(id);
   if (!p || !*p || !(*p)->value.local)
     return;
   if (!shelf->has_whole((*p)->value)) {
@@ -111,14 +81,29 @@ void dropper_state::lose_piece(const cid& id) {
   });
 }
 
+result<release_decision> dropper_state::ask_gate(const records::reader& state, const cid& id) {
+  // Where there is no file, only the records and the block index are left to remove.
+  const bool has_file = shelf->has_file(id);
+  WEIR_TRY(auto decision, release_gate(d, state).piece_file(id, policy, forced_pieces.contains(id),
+                                                            !has_file || shelf->is_own_build(id)));
+  const auto p = state.find<piece>(id);
+  if (!decision.held_because.empty() && (has_file || (p && *p && (*p)->value.local))) {
+    held_pieces.insert(id);
+  } else {
+    held_pieces.erase(id);
+    unlist("piece", id.text());
+  }
+  return decision;
+}
+
 /// A file that was missed is back, or one that was let go is needed again.
 bool dropper_state::take_back(const cid& id) {
   auto state = d.look();
   auto p = state->find<piece>(id);
   if (!p || !*p || (*p)->value.local || (*p)->value.state == piece_state::retired || !shelf->has_whole((*p)->value))
     return false;
-  auto may = may_drop_file(*state, id, policy, d.clock->now());
-  if (may && *may && !losses->noted(id))
+  const auto decision = ask_gate(*state, id);
+  if (decision && decision->permit && !losses->noted(id))
     return false;
   auto step = [this, id](const records::reader& newest, bool& more) { return losses->regain(newest, id, more); };
   commit_steps(self, d.commits, step, [this, id](const status& s) {
@@ -136,10 +121,14 @@ void dropper_state::drop_piece(const cid& id, bool also_if_sparse) {
   auto build = [this, id, also_if_sparse](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(auto p, newest.find<piece>(id));
-    if (!p || !p->value.local || (!also_if_sparse && has_local_contents(newest, id).value_or(true)))
+    if (!p || !p->value.local)
       return t;
-    WEIR_TRY(bool may, may_drop_file(newest, id, policy, d.clock->now()));
-    if (!may)
+    if (!also_if_sparse && has_local_contents(newest, id).value_or(true)) {
+      unlist("piece", id.text());
+      return t;
+    }
+    WEIR_TRY(const auto decision, ask_gate(newest, id));
+    if (!decision.permit)
       return t;
     WEIR_CHECK(losses->forget(id));
     auto after = p->value;
@@ -159,22 +148,26 @@ void dropper_state::delete_file(const cid& id) {
   if (take_back(id))
     return;
   bool retired = false;
-  auto may = [&] {
+  auto permit = [&]() -> std::optional<release_permit> {
     auto state = d.look();
     auto p = state->find<piece>(id);
     retired = p && (!*p || (*p)->value.state == piece_state::retired);
     if (d.cluster && p && *p && (*p)->value.local && may_drop_spare(d, *state, (*p)->value, policy).value_or(false))
       cluster::release_spare_piece(self, d, shelf, id);
-    if (!p || !*p || (*p)->value.local)
-      return p && !*p;
-    auto useless = may_drop_file(*state, id, policy, d.clock->now()); // what is left of a damaged one may be the last
-    return useless && *useless && (!shelf->has_file(id) || can_do_without(*state, id));
+    if (!p || (*p && (*p)->value.local))
+      return {};
+    const auto decision = ask_gate(*state, id); // what is left of a damaged one may be the last
+    if (!decision || !decision->permit || (*p && shelf->has_file(id) && !can_do_without(*state, id)))
+      return {};
+    return decision->permit;
   };
   auto forget = [&]() -> status {
     WEIR_TRY(bool readable, has_deals(id));
     return retired && !readable ? block_index{d.commits.records}.remove(id) : status{};
   };
-  auto deleted = shelf->take_down(id, may, forget);
+  auto deleted = shelf->take_down(id, permit, forget);
+  if (!shelf->has_file(id))
+    forced_pieces.erase(id);
   if (!deleted)
     spdlog::error("piece {}: cannot delete its file or its block index: {}", id.text(), to_string(deleted.error()));
   else if (*deleted)

@@ -1,8 +1,11 @@
 #pragma once
 // The dropper's logic (internal to actors/content; see dropper.hpp).
 #include "actors/content/dropper.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/pieces/losses.hpp"
 #include "actors/support/piece_throttle.hpp"
+
+#include <set>
 
 namespace weir {
 
@@ -11,10 +14,10 @@ struct dropper_state {
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {content_offloaded, content_removed,  content_failed, piece_retired, piece_placed,
-            deal_activated,    deal_active,      deal_failed,    deal_rejected, deal_slashed,
-            deal_expired,      piece_built,      piece_restored, job_done,      job_failed,
-            job_cancelled,     content_requeued, content_active, member_removed};
+    return {content_offloaded, content_removed,  content_failed, piece_retired,  piece_placed,
+            deal_activated,    deal_active,      deal_failed,    deal_rejected,  deal_slashed,
+            deal_expired,      piece_built,      piece_restored, job_done,       job_failed,
+            job_cancelled,     content_requeued, content_active, member_removed, deal_checked};
   }
 
   // dropper.cpp: what it hears, and the blocks of contents
@@ -27,10 +30,15 @@ struct dropper_state {
   void complete_content(const content_id& id);
   void complete_soon();
   void compact();
+  void on_tick(epoch now);
+  void retry_held();
+  /// Takes what has nothing left to release off the list of held releases.
+  void unlist(const char* kind, const std::string& subject) const;
   // dropper_pieces.cpp: the files of pieces
   void shelve_piece(const cid& id);
   void lose_pieces_without_holder();
   void lose_piece(const cid& id);
+  result<release_decision> ask_gate(const records::reader& state, const cid& id);
   bool take_back(const cid& id);
   void drop_piece(const cid& id, bool also_if_sparse = true);
   void delete_file(const cid& id);
@@ -45,6 +53,11 @@ struct dropper_state {
   restorer_actor restorer;
   deal_policy policy;
   piece_throttle throttle;
+  // What the release gate has held back. It is asked again after a retrieval check, and every hour.
+  std::set<cid> held_pieces;
+  std::set<content_id> held_contents;
+  epoch next_retry = no_epoch;
+  std::set<cid> forced_pieces; ///< of forced offloads, until their files are gone
   bool completing = false;
   bool starting = true; ///< until the pass over all pieces has ended
 };

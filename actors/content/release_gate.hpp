@@ -1,19 +1,47 @@
 #pragma once
-// Decides whether a copy may be given up. It is the only source of a release_permit. A gate judges one snapshot, so make
-// a new one for each try of a transaction, and again when work resumes. It can be used on any thread.
+// Decides whether a copy may be given up. It is the only source of a release_permit. A gate judges one snapshot, so
+// make a new one for each try of a transaction, and again when work resumes. It can be used on any thread.
 //
 // A decision has three outcomes: a permit; no permit because the copy is simply needed; or no permit with a reason,
 // because the release is due and the evidence for it is missing. The gate lists that last kind in `domain::held`, and
 // the caller asks again when the reason may have ended.
 #include "actors/support/domain.hpp"
 #include "actors/support/release_permit.hpp"
+#include "messages/types/records.hpp"
 
 namespace weir {
+
+struct replication;
 
 struct release_decision {
   std::optional<release_permit> permit{};
   std::string held_because{}; ///< empty unless the release is held back
 };
+
+struct deal_policy;
+namespace warm {
+struct set_record;
+}
+
+/// Whether a deal is evidence of a copy: it is sound, and has passed a retrieval check in the last 14 days.
+bool is_verified_copy(const deal& d, epoch now);
+
+/// What the caller has found out about a piece, outside the records.
+struct warm_evidence {
+  bool carries_catalog = false;     ///< a recovery needs the piece although its contents are gone
+  bool has_read_local_copy = false; ///< its file, or the source that gives it, was just read and is intact
+};
+
+struct surplus_copies {
+  std::vector<std::pair<deal_uuid, release_permit>> permits{};
+  bool is_waiting = false;       ///< a copy is kept for a reason that ends without an event of its piece
+  bool needs_local_copy = false; ///< more can be released with `has_read_local_copy`
+};
+
+struct clock_reading;
+struct collection_entry;
+struct expiring_version; // this and the next: version_release.hpp
+struct version_decision;
 
 class release_gate {
 public:
@@ -22,11 +50,64 @@ public:
 
   // Local copies: release_gate_local.cpp
 
+  /// The piece's file, which may have no record. `forced` is for `weir offload --force`, and accepts one active deal
+  /// without a retrieval check. `is_own_build` says that this node made a file without a record and never used it.
+  result<release_decision> piece_file(const cid& piece_id, const deal_policy& policy, bool forced = false,
+                                      bool is_own_build = false) const;
+  /// The blocks that this node holds for a content that is removed or offloaded.
+  result<release_decision> content_blocks(const content& c) const;
+  /// This member's replica of a pin, content or piece, once a transaction has shown that other members replace it.
+  result<release_decision> member_replica(const std::string& object_id) const;
+  /// This member's blocks of a content, which its pieces or other members may have taken over.
+  result<release_decision> member_blocks(const content_id& id) const;
+
   // Warm copies: release_gate_warm.cpp
+
+  /// The warm copies of a piece that no content needs, or for which enough others are verified. It adds what it relied
+  /// on to `t`, so that a new need or the loss of another copy conflicts.
+  result<surplus_copies> warm_copies(const cid& piece_id, const warm_evidence& evidence, transaction_builder& t) const;
+  /// The rented piece of a warm deal that has ended.
+  result<release_decision> rented_piece(const deal& ended) const;
+  /// A data set of warm storage, with all its deals.
+  result<release_decision> warm_set(const warm::set_record& set, const std::vector<deal>& deals) const;
 
   // Versions: release_gate_versions.cpp
 
+  /// For a version that its owner removes or overwrites. errc::forbidden while a lock forbids that.
+  static result<release_permit> remove_version(const collection_entry& entry, const clock_reading& now,
+                                               bool bypass_governance);
+  /// The same for every entry and old version that has the content.
+  static result<release_permit> remove_versions_of(const records::reader& state, const content_id& id,
+                                                   const clock_reading& now);
+  /// For a version that a rule ends. A rule can end millions at once, so this lists nothing as held.
+  result<version_decision> expire_version(const expiring_version& version, const clock_reading& now) const;
+  /// Lists the held versions of one collection or job as one item. An empty reason removes the item.
+  void list_held_versions(const std::string& subject, std::string because) const;
+
   // Indexes and catalog parts: release_gate_recovery.cpp
+
+  /// The catalog's service knows this from its survey of the parts.
+  struct catalog_evidence {
+    bool is_on = false;
+    catalog_part newest{};   ///< of the chain that a recovery could read now; it does not exist if there is none
+    bool is_current = false; ///< its revisions are those of this node's journal
+  };
+  /// Ending the replication of an index that a rescan has replaced. `indexes` are all those of its data set.
+  result<release_decision> replaced_index(const content_id& id, std::span<const content_id> indexes,
+                                          const catalog_evidence& catalog) const;
+  /// Removing the marker of a part of the catalog. `replacements` are the pieces of the current, retrievable chain.
+  result<release_decision> replaced_marker(const content_id& id, bool is_obsolete,
+                                           std::span<const cid> replacements) const;
+  /// Taking a CAR that exists nowhere out of its data set. `is_forced` is --forget-lost; otherwise newer CARs have all
+  /// its paths. `is_damaged` says that the only local file has failed its verification.
+  result<release_decision> lost_car(const std::string& dataset_id, const cid& piece_id, bool is_forced,
+                                    bool is_damaged) const;
+  /// Deleting a CAR that was just generated from its source.
+  result<release_decision> generated_car(const std::string& dataset_id, bool is_empty) const;
+  /// Removing the CARs, indexes and file lists of a data set, or the CARs of a replication that has none.
+  result<release_decision> removed_dataset(const std::string& id) const;
+  /// Removing the CARs of a replication without a data set, in the transaction that writes `r`.
+  static release_decision ended_replication(const replication& r);
 
 private:
   // These three also update the list of held releases. See held_releases.hpp for the kinds.

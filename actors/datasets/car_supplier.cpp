@@ -8,6 +8,8 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/datasets/records/source_failures.hpp"
+#include "actors/pieces/files/car_states.hpp"
 #include "actors/pieces/files/plain_packs.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/car/car_parser.hpp"
@@ -35,6 +37,7 @@ struct car_supplier {
   fs::path lists;
   std::shared_ptr<const dataset_backends> backends;
   std::deque<fs::path> cache{};
+  std::optional<status> source_read{}; ///< the outcome, if the last request has read a source
 
   fs::path cache_folder() const { return lists / "cache"; }
   status check() const { return *d.stopping ? status{fail(errc::cancelled, "The node is stopping.")} : status{}; }
@@ -152,7 +155,7 @@ struct car_supplier {
     return path;
   }
 
-  status produce_from_any(const piece& p, const fs::path& to) const {
+  status produce_from_any(const piece& p, const fs::path& to) {
     WEIR_TRY(const auto marks, sources_of_piece(*d.look(), p.cid));
     status made = fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
     if (d.cluster)
@@ -160,10 +163,33 @@ struct car_supplier {
         if (!made && holder.id != d.cluster->self)
           made = copy_from_member(p, holder.id, to);
     for (std::size_t i = 0; i < marks.size() && !made; ++i)
-      made = produce(p, marks[i], to);
+      source_read = made = produce(p, marks[i], to);
     if (!made)
       (void)remove_file(to);
     return made;
+  }
+
+  /// Counts a damaged file that could not be replaced as a failure of its source. In a cluster, others have the file.
+  void note_damage(const cid& piece_id, const result<supplied_car>& supplied) {
+    const auto state = d.look();
+    const auto p = state->get<piece>(piece_id);
+    if (d.cluster || !p)
+      return;
+    if (!supplied && known_car_state(shelf->path_for(p->value)) == false)
+      source_read = status{fail(errc::corrupt, "Its local file is damaged. " + supplied.error().message)};
+    else if (supplied && is_damaged_for_good(*state, piece_id))
+      source_read = status{};
+  }
+
+  /// A follower may lack a source that the leader has, so only its successes count.
+  void record_source(caf::scheduled_actor* self, const cid& piece_id) {
+    const auto outcome = std::exchange(source_read, std::nullopt);
+    if (!outcome || (!outcome->ok() && d.cluster && !d.cluster->leading))
+      return;
+    const auto build = [piece_id, outcome](const records::reader& newest) {
+      return record_source_read(newest, piece_id, *outcome);
+    };
+    d.commits.commit(self, build, [](const status&) {});
   }
 
   result<supplied_car> supply(const supply_car& wanted) {
@@ -173,6 +199,8 @@ struct car_supplier {
     if (is_stored)
       return supplied_car{path.string()};
     if (!wanted.keep) {
+      if (wanted.regenerate)
+        WEIR_CHECK(remove_file(cache_folder() / p.value.cid.text()));
       WEIR_TRY(const auto file, cached(p.value));
       return supplied_car{file.string()};
     }
@@ -191,7 +219,12 @@ car_supplier_actor::behavior_type run_supplier(car_supplier_actor::pointer self,
   std::error_code ignored;
   fs::remove_all(supplier->cache_folder(), ignored);
   return {
-      [supplier](const supply_car& wanted) { return reply(supplier->supply(wanted)); },
+      [self, supplier](const supply_car& wanted) {
+        auto supplied = supplier->supply(wanted);
+        supplier->note_damage(wanted.piece, supplied);
+        supplier->record_source(self, wanted.piece);
+        return reply(std::move(supplied));
+      },
       [supplier](const inspect_car& wanted) { return reply(supplier->inspect(wanted)); },
   };
 }

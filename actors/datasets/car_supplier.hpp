@@ -4,7 +4,7 @@
 // time.
 //
 // in:  supply_car, inspect_car
-// out: files in the folder of pieces, or in a cache of two CARs
+// out: files in the folder of pieces, or in a cache of two CARs; whether a source still gives its CAR
 // Survives a restart: nothing; the cache is emptied.
 
 #include "actors/pieces/files/shelf.hpp"

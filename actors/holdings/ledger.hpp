@@ -7,6 +7,7 @@
 //
 // Survives a restart: all of it, and the list of unfinished uploads, whose
 // blocks `drop_leftovers` takes back.
+#include "actors/support/release_permit.hpp"
 #include "messages/actors/store.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/records/store.hpp"
@@ -40,6 +41,8 @@ public:
   /// Returns the count of dropped blocks. Can be called again after a crash.
   /// Without `except`, a DAG that is being read keeps its blocks until `release_after_reads`.
   result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
+  /// `release` for a stored content, whose blocks are a copy of it.
+  result<std::uint64_t> release_copy(const release_permit& /* permit */, const content_id& id) { return release(id); }
   /// Drops the blocks that were kept for reads which have ended. The listener of `on_release` is told when it is due.
   status release_after_reads();
   /// Lets go of what the holder has beside the DAG: a sender that broke off left it behind.

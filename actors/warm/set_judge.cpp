@@ -226,6 +226,10 @@ result<transaction_builder> adopt_piece(const records::reader& state, const set_
   if (!v1)
     return t;
   WEIR_TRY(const auto set, state.get<set_record>(seen.set));
+  if (set.value.foreign) { // its other pieces are neither copies of this node nor a problem
+    is_pending = true;
+    return t;
+  }
   WEIR_TRY(auto deals, deals_of_piece(state, *v1));
   std::erase_if(deals, [&](const deal& d) { return d.warm.set != seen.set || d.warm.piece != listed.piece; });
   is_pending = std::ranges::any_of(deals, [&](const deal& d) {

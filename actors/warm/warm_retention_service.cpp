@@ -1,9 +1,14 @@
 // The service that ends the deals of warm copies which are no longer needed. An item is a piece.
+#include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/encryption/archive_records.hpp"
+#include "actors/pieces/files/shelf.hpp"
 #include "actors/recovery/catalog/part_chain.hpp"
-#include "actors/warm/records/service_ids.hpp"
+#include "actors/support/held_releases.hpp"
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
+#include "actors/warm/warm_services.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::warm {
@@ -12,13 +17,14 @@ namespace {
 
 class warm_retention_service : public service_base {
 public:
-  warm_retention_service()
+  warm_retention_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier)
       : service_base{{.events = {event_kind::deal_activated, event_kind::deal_active, event_kind::deal_checked,
                                  event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
                                  event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
                                  event_kind::archive_changed},
                       .parallel = 4},
-                     {}} {}
+                     {}},
+        shelf_{std::move(shelf)}, supplier_{std::move(supplier)} {}
 
 private:
   status start(const records::reader& state) override {
@@ -88,24 +94,67 @@ private:
     co_return nothing{};
   }
 
+  /// Reads the piece from this node's file, from the members that hold it, or from its source.
+  task<nothing> read_local_copy(piece p) const {
+    if (p.local && shelf_->has_whole(p)) {
+      const auto read = [p, shelf = shelf_, d = env()]() -> status {
+        const auto go_on = [&d] { return *d.stopping ? fail(errc::shutting_down, "The node is stopping.") : status{}; };
+        WEIR_TRY(const bool intact, is_undamaged_piece(shelf->path_for(p), p, go_on, piece_keys_of(d)));
+        return intact ? status{} : fail(errc::corrupt, "The piece's file is damaged.");
+      };
+      return run_blocking(pool_lane::transfer, read);
+    }
+    if (p.local && env().cluster) {
+      WEIR_TRY(const auto object, newest()->get<cluster::replicated_object>(cluster::piece_object(p.cid)));
+      if (!object.value.allocations.empty())
+        return cluster::verify_copies(self(), *env().cluster, object.value, object.value.allocations);
+    }
+    if (!datasets::has_car_source(*newest(), p.cid))
+      return fail(errc::not_found, "The piece has no local copy and no source.");
+    return ask(supply_timeout, supplier_, supply_car{.piece = p.cid, .regenerate = true}).map([](const supplied_car&) {
+      return nothing{};
+    });
+  }
+
+  /// A read that has failed is repeated once a day, because it can take long.
+  task<bool> has_read_local_copy(piece p) {
+    if (const auto last = failed_reads_.find(p.cid);
+        last != failed_reads_.end() && current_epoch() - last->second < epochs_per_day)
+      co_return false;
+    WEIR_AWAIT_RESULT(const auto read, read_local_copy(p));
+    if (read)
+      failed_reads_.erase(p.cid);
+    else
+      failed_reads_[p.cid] = current_epoch();
+    co_return read.ok();
+  }
+
   task<nothing> review_piece(cid id) {
     WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
-    if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); }))
+    if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); })) {
+      failed_reads_.erase(id);
+      if (env().held)
+        env().held->set({"warm-copy", id.text(), {}});
       co_return nothing{};
-    release_outcome outcome{.is_waiting = true};
+    }
+    surplus_copies outcome{.is_waiting = true};
     if (!is_paused()) {
-      WEIR_AWAIT(const bool carries_catalog, is_needed_for_recovery(p->value));
+      warm_evidence evidence;
+      WEIR_AWAIT(evidence.carries_catalog, is_needed_for_recovery(p->value));
       const auto build = [&](const records::reader& state) {
-        return release_copies(state, id, carries_catalog, {current_epoch(), now()}, outcome);
+        return release_copies(env(), state, id, evidence, outcome);
       };
-      WEIR_CO_TRY(const auto planned, build(*newest()));
-      if (!planned.empty()) {
+      WEIR_CO_CHECK(to_status(build(*newest())));
+      if (outcome.needs_local_copy) {
+        WEIR_AWAIT(evidence.has_read_local_copy, has_read_local_copy(p->value));
+      }
+      if (evidence.has_read_local_copy || !outcome.permits.empty()) {
         WEIR_AWAIT_CHECK(await_current_sets(deals));
         WEIR_AWAIT_CHECK(commit(build));
       }
     }
-    if (outcome.released)
+    if (!outcome.permits.empty())
       crash_point("warm.released");
     if (outcome.is_waiting)
       waiting_pieces_.insert(id);
@@ -113,14 +162,17 @@ private:
     co_return nothing{};
   }
 
+  std::shared_ptr<piece_shelf> shelf_;
+  car_supplier_actor supplier_;
+  std::map<cid, epoch> failed_reads_;
   std::set<cid> waiting_pieces_;
   bool has_sets_ = false;
 };
 
 } // namespace
 
-std::shared_ptr<service> make_retention_service() {
-  return std::make_shared<warm_retention_service>();
+std::shared_ptr<service> make_retention_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier) {
+  return std::make_shared<warm_retention_service>(std::move(shelf), std::move(supplier));
 }
 
 } // namespace weir::warm

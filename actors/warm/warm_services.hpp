@@ -3,8 +3,17 @@
 // See docs/internals/warm-copies.md.
 #include "actors/deals/records/plan.hpp"
 #include "actors/providers/selection/select.hpp"
+#include "actors/support/service/service_id.hpp"
+#include "messages/actors/replication.hpp"
 
 #include <memory>
+
+namespace weir::service_ids {
+inline constexpr service_id warm_settings{"warm_settings"};
+inline constexpr service_id warm_uploads{"warm_uploads", actor_placement::leader_only};
+inline constexpr service_id warm_sets{"warm_sets", actor_placement::leader_only};
+inline constexpr service_id warm_retention{"warm_retention", actor_placement::leader_only};
+} // namespace weir::service_ids
 
 namespace weir {
 class piece_shelf;
@@ -33,7 +42,7 @@ std::shared_ptr<service> make_upload_service(service_handles handles, std::share
 std::shared_ptr<service> make_set_service(service_handles handles, deal_policy policy);
 
 /// Ends the deals of the copies that are not needed.
-std::shared_ptr<service> make_retention_service();
+std::shared_ptr<service> make_retention_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier);
 
 /// The item of the set service that finds sets of this node which have no record.
 inline constexpr const char* discovery_item = "discovery";

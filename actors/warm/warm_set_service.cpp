@@ -1,4 +1,5 @@
 // The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
+#include "actors/content/release_gate.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
@@ -12,6 +13,8 @@ namespace {
 constexpr std::size_t deals_per_transaction = 256;
 /// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
 constexpr epoch_delta request_interval = 30;
+
+using piece_permits = std::map<std::uint64_t, release_permit>;
 
 class warm_set_service : public service_base {
 public:
@@ -167,7 +170,7 @@ private:
     WEIR_AWAIT(const auto unknown, adopt_pieces(&seen, &deals));
     const auto build = [&seen, unknown](const records::reader& state) { return judge_set(state, seen, unknown); };
     WEIR_AWAIT_CHECK(commit(build));
-    if (seen.listing && !is_paused()) {
+    if (seen.listing && !is_paused() && !query.set.foreign) {
       WEIR_AWAIT_CHECK(tidy(&seen, &deals));
     }
     schedule(seen, deals, query.wants_listing);
@@ -232,22 +235,18 @@ private:
 
   /// Stops the rent of what is not needed. A refusal is not an error of the pass, because the request is repeated.
   task<nothing> tidy(const set_observation* seen, const std::vector<deal>* deals) {
-    if (std::ranges::none_of(*deals, [](const deal& d) { return is_good(d.state); })) {
+    WEIR_CO_TRY(const auto before, newest()->get<set_record>(seen->set));
+    WEIR_CO_TRY(const auto ending, release_gate(env(), *newest()).warm_set(before.value, *deals));
+    if (ending.permit) {
       const auto build = [seen](const records::reader& state) { return close_if_unused(state, seen->set, seen->now); };
       WEIR_AWAIT_CHECK(commit(build));
     }
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(seen->set));
-    std::set<std::uint64_t> surplus;
-    for (const auto& d : *deals)
-      if (!is_good(d.state) && d.warm.rented && !seen->listing->being_removed.contains(d.warm.piece_id))
-        surplus.insert(d.warm.piece_id);
-    for (const auto& d : *deals)
-      if (is_good(d.state) && d.warm.rented)
-        surplus.erase(d.warm.piece_id);
+    WEIR_CO_TRY(const auto surplus, removable_pieces(*seen, *deals));
     const bool is_ending = set.value.end != no_epoch;
     // The provider usually settles an ended set. After two periods it is taken to be gone.
     const bool needs_settling = is_ending && !set.value.settled && seen->now > set.value.end + 2 * seen->period;
-    if (is_ending ? !needs_settling : set.value.is_open() && surplus.empty())
+    if (is_ending ? !needs_settling : set.value.is_open() ? surplus.empty() : !ending.permit)
       co_return nothing{};
     // A debtor's rent cannot change, not even fall. With a removal scheduled, the provider could not begin the next
     // proving period, and no piece of the set would be proven until a deposit.
@@ -260,8 +259,8 @@ private:
       co_return nothing{};
     known.requested_at = seen->now;
     auto request = is_ending             ? settle(set.value)
-                   : set.value.is_open() ? remove(set.value, std::vector(surplus.begin(), surplus.end()))
-                                         : terminate(set.value);
+                   : set.value.is_open() ? remove(set.value, surplus)
+                                         : terminate(*ending.permit, set.value);
     WEIR_AWAIT_RESULT(const auto sent, std::move(request));
     if (!sent) {
       spdlog::warn("data set {} cannot be reduced or ended yet: {}", set.value.data_set, to_string(sent.error()));
@@ -271,7 +270,27 @@ private:
     co_return nothing{};
   }
 
-  task<nothing> remove(set_record set, std::vector<std::uint64_t> ids) const {
+  /// The ids of the set's pieces whose deals have ended, as far as the gate gives them up.
+  result<piece_permits> removable_pieces(const set_observation& seen, const std::vector<deal>& deals) const {
+    piece_permits surplus;
+    const auto state = newest();
+    for (const auto& d : deals) {
+      if (is_good(d.state) || !d.warm.rented || seen.listing->being_removed.contains(d.warm.piece_id))
+        continue;
+      WEIR_TRY(const auto decision, release_gate(env(), *state).rented_piece(d));
+      if (decision.permit)
+        surplus.emplace(d.warm.piece_id, *decision.permit);
+    }
+    for (const auto& d : deals)
+      if (is_good(d.state) && d.warm.rented)
+        surplus.erase(d.warm.piece_id);
+    return surplus;
+  }
+
+  task<nothing> remove(set_record set, piece_permits permits) const {
+    std::vector<std::uint64_t> ids;
+    for (const auto& [id, permit] : permits)
+      ids.push_back(id);
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     WEIR_AWAIT(const auto key, key_of(set.payer));
     WEIR_CO_TRY(const auto client_id, parse_word(set.id));
@@ -289,7 +308,7 @@ private:
 
   /// Through the provider the rent ends at once. The account's own message needs no provider, but pays for the whole
   /// lock-up period, so it comes second.
-  task<nothing> terminate(set_record set) {
+  task<nothing> terminate(release_permit /* permit */, set_record set) {
     crash_point("warm.closed");
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     const bool has_waited = has_waited_since(sets_[set.id].closed_since, set.id);

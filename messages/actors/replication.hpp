@@ -11,7 +11,8 @@ namespace weir {
 /// Generates the CAR of a piece again from its source, or copies it from its CAR file.
 struct supply_car {
   cid piece;
-  bool keep = false; ///< as the piece's file, for deals; otherwise it goes to a cache of two CARs
+  bool keep = false;       ///< as the piece's file, for deals; otherwise it goes to a cache of two CARs
+  bool regenerate = false; ///< a cached CAR is not used, so a success shows that the source still gives the piece
 };
 
 struct supplied_car {

@@ -3,6 +3,7 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/cluster/replication/respond.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -29,15 +30,11 @@ status check_content(block_ledger& ledger, const check_replica& request) {
 }
 
 status release_content(const domain& d, block_ledger& ledger, const object_id& object) {
-  const auto state = d.look();
   const content_id id{name_of(object)};
-  WEIR_TRY(const auto c, state->find<content>(id));
-  if (c && !is_replicated(*state, object)) { // it may have left its piece since, and these blocks are its only copy
-    WEIR_TRY(const bool needed, needs_block_replicas(*d.cluster, *state, c->value));
-    if (needed)
-      return {};
-  }
-  WEIR_CHECK(ledger.release(id));
+  WEIR_TRY(const auto decision, release_gate(d, *d.look()).member_blocks(id));
+  if (!decision.permit)
+    return {};
+  WEIR_CHECK(ledger.release_copy(*decision.permit, id));
   crash_point("cluster.blocks_released"); // the member's registrar may have been quicker
   return {};
 }

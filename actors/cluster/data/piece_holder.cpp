@@ -1,6 +1,7 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/cluster/replication/respond.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/pieces/examiner.hpp"
@@ -39,7 +40,9 @@ status release_piece_copy(const domain& d, piece_shelf& shelf, const object_id& 
     return {};
   WEIR_TRY(const auto id, cid::parse(name_of(object)));
   WEIR_TRY(const auto deals, deals_of_piece(*state, id));
-  WEIR_CHECK(shelf.take_down(id, [&deals] { return std::ranges::none_of(deals, awaits_bytes); }));
+  WEIR_TRY(const auto decision, release_gate(d, *state).member_replica(object.value));
+  WEIR_CHECK(
+      shelf.take_down(id, [&] { return std::ranges::none_of(deals, awaits_bytes) ? decision.permit : std::nullopt; }));
   if (shelf.has_file(id))
     return fail(errc::precondition, "The piece file is in use, or a provider may be downloading it.", id.text());
   return {};

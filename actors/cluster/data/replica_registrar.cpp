@@ -4,6 +4,7 @@
 #include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -84,7 +85,10 @@ struct registration_rules {
   /// Releases this member's blocks of the contents that pieces have taken over. It blocks.
   status release_blocks(const std::vector<object_id>& batch) const {
     const auto release = [this](const content_id& name) -> result<bool> {
-      WEIR_CHECK(shelf->ledger().release(name));
+      WEIR_TRY(const auto decision, release_gate(d, *d.look()).member_blocks(name));
+      if (!decision.permit)
+        return false;
+      WEIR_CHECK(shelf->ledger().release_copy(*decision.permit, name));
       crash_point("cluster.blocks_released");
       return true;
     };

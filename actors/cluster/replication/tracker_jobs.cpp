@@ -1,6 +1,7 @@
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
+#include "actors/content/release_gate.hpp"
 #include "actors/holdings/quota.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
@@ -184,12 +185,13 @@ task<nothing> tracker_state::release(object_id id, own_records r) {
   }
   WEIR_AWAIT_CHECK(commit([&](const records::reader& newest) { return mark_releasing(*this, newest, id, others); }));
   WEIR_CO_TRY(r, read(*d.look(), id));
-  if (r.copy && r.copy->value.state == replica_state::releasing)
-    WEIR_AWAIT_CHECK(delete_bytes(id));
+  WEIR_CO_TRY(const auto decision, release_gate(d, *d.look()).member_replica(id.value));
+  if (r.copy && r.copy->value.state == replica_state::releasing && decision.permit)
+    WEIR_AWAIT_CHECK(delete_bytes(*decision.permit, id));
   co_return nothing{};
 }
 
-task<nothing> tracker_state::delete_bytes(const object_id& id) {
+task<nothing> tracker_state::delete_bytes(release_permit /* permit */, const object_id& id) {
   crash_point("cluster.replica_releasing");
   WEIR_AWAIT_RESULT(const auto deleted, ask_actor(self, holder_timeout, holder_of(id), release_replica{id}));
   const bool in_use = !deleted;

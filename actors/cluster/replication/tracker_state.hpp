@@ -8,6 +8,7 @@
 #include "actors/cluster/objects/allocation.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/replication/due_timer.hpp"
+#include "actors/support/release_permit.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -135,7 +136,7 @@ struct tracker_state {
   task<nothing> fetch_and_record(const replicated_object& object);
   task<nothing> record_failure(object_id id, error why);
   task<nothing> release(object_id id, own_records r);
-  task<nothing> delete_bytes(const object_id& id);
+  task<nothing> delete_bytes(release_permit permit, const object_id& id);
   task<nothing> check(object_id id, own_records r);
   task<nothing> sync(object_id id, check_depth depth);
   result<pin_info> status_of(const records::reader& state, const object_id& id) const;

@@ -10,6 +10,7 @@
 #include "storage/support/file.hpp"
 
 #include <algorithm>
+#include <fcntl.h>
 
 namespace weir {
 
@@ -18,6 +19,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::string_view named = ".piece", plain_named = ".plain", building = "build-", unnamed = ".part";
+constexpr std::string_view build_mark = ".new";
 
 } // namespace
 
@@ -128,7 +130,7 @@ void piece_shelf::remove_unfinished(const records::reader& state) const {
     const auto end = std::min(name.find('.'), name.size());
     const auto id = cid::parse(name.substr(0, end));
     const auto kind = name.substr(end);
-    if (id && kind.starts_with(".cids"))
+    if (id && (kind.starts_with(".cids") || kind == build_mark))
       return !claimed(*id) && !has_file(*id);
     if (!id
         || !(kind.starts_with(std::string{named} + ".fetch") || kind.starts_with(std::string{plain_named} + ".fetch")))
@@ -144,9 +146,25 @@ void piece_shelf::remove_unfinished(const records::reader& state) const {
 
 std::shared_ptr<const void> piece_shelf::claim(const cid& piece) {
   std::lock_guard lock{mutex_};
+  // The sync of the folder that makes the file durable covers the mark. Without a mark, the file is only kept longer.
+  if (!has_file(piece))
+    (void)open_descriptor(build_mark_of(piece), O_WRONLY | O_CREAT);
   std::lock_guard count{claims_mutex_};
   ++claims_[piece];
   return {this, [self = shared_from_this(), piece](const void*) { self->let_go(piece); }};
+}
+
+fs::path piece_shelf::build_mark_of(const cid& piece) const {
+  return folder_ / (piece.text() + std::string{build_mark});
+}
+
+bool piece_shelf::is_own_build(const cid& piece) const {
+  std::error_code failed;
+  return fs::exists(build_mark_of(piece), failed);
+}
+
+void piece_shelf::note_recorded(const cid& piece) const {
+  (void)remove_file(build_mark_of(piece));
 }
 
 void piece_shelf::let_go(const cid& piece) {
@@ -176,10 +194,10 @@ status piece_shelf::put_up(const cid& piece, bool another) {
   return blocks().add_pack(file, false);
 }
 
-result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()>& may,
+result<bool> piece_shelf::take_down(const cid& piece, const std::function<std::optional<release_permit>()>& ask_gate,
                                     const std::function<status()>& gone) {
   std::lock_guard lock{mutex_};
-  if (claimed(piece) || !may())
+  if (claimed(piece) || !ask_gate())
     return false;
   auto file = path_of(piece);
   auto dropped = blocks().drop_pack(file, [&](bytes_view multihash) { return ledger_->held(multihash); });
@@ -191,6 +209,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<bool()
   if (code)
     return fail(errc::io, "The piece file could not be deleted: " + code.message() + ".", file.string());
   WEIR_CHECK(remove_file(cid_list_path(piece)));
+  WEIR_CHECK(remove_file(build_mark_of(piece)));
   note_good(piece, std::nullopt);
   if (gone)
     WEIR_CHECK(gone());

@@ -6,6 +6,7 @@
 // thread-safe, one change at a time.
 #include "actors/holdings/ledger.hpp"
 #include "actors/pieces/files/piece_keys.hpp"
+#include "actors/support/release_permit.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -74,16 +75,24 @@ public:
 
   /// The file's blocks that somebody holds become loose; it is no pack any
   /// more and is deleted. Fine when it was no pack, or is not there. Nothing
-  /// happens to a piece that is claimed, or that `may` (asked while nobody can
-  /// claim it) wants. True when a file was deleted. `gone`, still while nobody
-  /// can claim it, sees each piece that has no file afterwards.
-  result<bool> take_down(const cid& piece, const std::function<bool()>& may, const std::function<status()>& gone = {});
+  /// happens to a piece that is claimed, or for which `ask_gate` (called while
+  /// nobody can claim it) has no permit. True when a file was deleted. `gone`,
+  /// still while nobody can claim it, sees each piece that has no file afterwards.
+  result<bool> take_down(const cid& piece, const std::function<std::optional<release_permit>()>& ask_gate,
+                         const std::function<status()>& gone = {});
+
+  /// Whether the file was claimed before it existed, and `note_recorded` has not been called since. A file that has
+  /// neither this mark nor a record belongs to records that the node no longer has.
+  bool is_own_build(const cid& piece) const;
+  /// The piece has a record.
+  void note_recorded(const cid& piece) const;
 
   /// All parts of a local content are in files that are packs: what it held
   /// one by one it holds no longer.
   status release_packed(const records::reader& state, const content_id& id);
 
 private:
+  std::filesystem::path build_mark_of(const cid& piece) const;
   bool serves(const cid& piece) const;
   bool claimed(const cid& piece) const;
   void let_go(const cid& piece);

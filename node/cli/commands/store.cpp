@@ -319,6 +319,8 @@ std::vector<command> store_commands() {
        export_all,
        {{"data", "DIR", "the data folder of a stopped node; required"}}},
       api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
+      api_command("store held", "store.held", "",
+                  as_table({{"KIND", "{kind}"}, {"SUBJECT", "{subject}"}, {"REASON", "{reason}"}})),
   };
 }
 

@@ -19,7 +19,7 @@ void print_status(context& c, const json::value& r) {
     return c.object(r);
   c.line(fill(r["path"].text.empty() ? "{id}  data set {datasetId}" : "{id}  {path}", r));
   c.line(fill("state     {state}", r));
-  c.line(fill("verdict   {verdict}", r));
+  c.line("verdict   " + verdict_text(r));
   if (r["problem"]["code"].text != "none")
     c.line(fill("problem   {problem.message}", r));
   if (!r["criteria"].text.empty())
@@ -103,7 +103,9 @@ result<int> remove(context& c) {
   WEIR_TRY(const auto r, c.node().get(path));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(c.node().send("DELETE", path));
-  return report_removal(c, r["id"].text, "the replication", {"its CARs", "its deals, until they end"});
+  return report_removal(c, r["id"].text, "the replication",
+                        {"its CARs", "its market deals, until they end",
+                         "its warm copies, until the node has read the CARs or their source (see `weir store held`)"});
 }
 
 bool is_live(const json::value& deal) {

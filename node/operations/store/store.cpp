@@ -1,11 +1,19 @@
 // The block store: statistics, the check, garbage collection.
 #include "actors/maintenance/car_check.hpp"
+#include "actors/support/held_releases.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
 #include "node/operations/store/report.hpp"
 #include "node/operations/store/requests.hpp"
 
 namespace weir::schema {
+
+void describe(builder& f, held_release& held) {
+  f.named("HeldRelease");
+  f("kind", held.kind, "piece, content, warm-copy, version, index or catalog-part.");
+  f("subject", held.subject, "The CID, id or path of what is kept.");
+  f("reason", held.reason, "What the release waits for.");
+}
 
 void describe(builder& f, store_stat& s) {
   f.named("StoreStat");
@@ -104,6 +112,15 @@ task<garbage> count_garbage(const context& c, const no_request&) {
   return c.ask(slow_ask_time, c.node->actors.keeper, collect_garbage{.dry_run = true});
 }
 
+struct held_list {
+  std::vector<held_release> items;
+  void describe(schema::builder& f) { f("items", items, "At most 10,000, ordered by kind and subject."); }
+};
+
+result<held_list> list_held(const context& c, const no_request&) {
+  return held_list{c.node->actors.held ? c.node->actors.held->list() : std::vector<held_release>{}};
+}
+
 operations table() {
   return {
       define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
@@ -111,6 +128,8 @@ operations table() {
       define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
                             "Show what garbage collection would delete."),
       define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to.").local(),
+      define<list_held>("store.held", "GET /store/held", allow::admin,
+                        "List the copies that this node would give up, and why it still keeps them."),
   };
 }
 

@@ -10,10 +10,11 @@ namespace weir::test {
 namespace {
 
 struct warm_retention : warm_fixture {
-  warm::release_outcome outcome;
+  surplus_copies outcome;
+  bool has_read_local_copy = false;
 
   result<transaction_builder> plan(bool carries_catalog = false) {
-    return warm::release_copies(*store->snapshot(), held.cid, carries_catalog, {now, unix_ms{1}}, outcome);
+    return warm::release_copies(env(), *store->snapshot(), held.cid, {carries_catalog, has_read_local_copy}, outcome);
   }
 
   /// Applies the rule, and returns the numbers of the providers whose deals still count.
@@ -58,6 +59,7 @@ TEST_F(warm_retention, a_copy_with_any_defect_stands_in_for_no_other) {
   const std::vector<std::function<void(deal&)>> defects{
       [](deal& d) { d.state = deal_state::activated; },
       [](deal& d) { d.checked_at = no_epoch; },
+      [this](deal& d) { d.checked_at = now - 15 * epochs_per_day; },
       [](deal& d) { d.check_problem.code = errc::unreachable; },
       [](deal& d) { d.faulty_since = epoch{1}; },
       [](deal& d) { d.warm.unpaid = true; },
@@ -81,7 +83,7 @@ TEST_F(warm_retention, a_removal_conflicts_with_a_change_of_a_copy_that_stays) {
   add_copy(2);
   add_copy(3);
   auto planned = plan();
-  ASSERT_TRUE(planned && outcome.released);
+  ASSERT_TRUE(planned && !outcome.permits.empty());
   first.faulty_since = now;
   save(first);
   EXPECT_EQ(commit(planned->take()), errc::conflict);
@@ -134,6 +136,10 @@ TEST_F(warm_retention, an_ffs_content_without_cold_storage_keeps_copies_that_are
   EXPECT_EQ(kept(), "1");
   tenants.local = true;
   save(tenants);
+  EXPECT_EQ(kept(), "1") << "a flag is no copy until it was read";
+  EXPECT_TRUE(outcome.needs_local_copy);
+  EXPECT_EQ(held_back->list().size(), 1);
+  has_read_local_copy = true;
   EXPECT_EQ(kept(), "");
 }
 
@@ -143,6 +149,7 @@ TEST_F(warm_retention, a_car_that_its_replication_leaves_out_keeps_its_copies) {
   save(car);
   add_copy(1, deal_state::active, car.id);
   drop_promise(piece_state::placed);
+  has_read_local_copy = true;
   EXPECT_EQ(kept(), "1");
   car.terms = {.own = true}; // the replication was removed
   save(car);
@@ -175,6 +182,23 @@ TEST_F(warm_retention, a_market_deal_near_its_end_stands_in_for_no_warm_copy) {
   sealed.end = now + 300 * epochs_per_day;
   save(sealed);
   EXPECT_EQ(kept(), "13");
+}
+
+TEST_F(warm_retention, the_piece_of_an_ended_deal_stays_rented_while_it_is_the_only_copy) {
+  auto offloaded = add_content("a", 2);
+  offloaded.local = held.local = false;
+  save(offloaded);
+  save(held);
+  auto ended = add_copy(1);
+  ended.state = deal_state::expired;
+  save(ended);
+  const auto d = env();
+  EXPECT_FALSE(release_gate(d, *store->snapshot()).rented_piece(ended)->permit);
+  EXPECT_FALSE(release_gate(d, *store->snapshot()).warm_set(set_at(1), {ended})->permit);
+  add_copy(2);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).rented_piece(ended)->permit);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).warm_set(set_at(1), {ended})->permit);
+  EXPECT_TRUE(held_back->list().empty());
 }
 
 } // namespace

@@ -1,6 +1,8 @@
 #pragma once
 // A record store with one warm piece, for the rules that decide about its copies.
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/support/domain.hpp"
+#include "actors/support/held_releases.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "messages/types/warm.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -16,12 +18,20 @@ struct warm_fixture : ::testing::Test {
   std::unique_ptr<records::record_store> store;
   epoch now{100'000};
   piece held = piece_number(1);
+  std::shared_ptr<held_releases> held_back = std::make_shared<held_releases>();
 
   void SetUp() override {
     auto opened = records::record_store::open(dir / "records", {});
     ASSERT_TRUE(opened) << to_string(opened.error());
     store = *std::move(opened);
     save(held);
+  }
+
+  /// For the release gate: the chain's head is at `now`.
+  domain env() const {
+    domain made{.world = {.wall = [] { return unix_ms{1}; }}, .held = held_back};
+    made.clock->set({now, now});
+    return made;
   }
 
   errc commit(transaction t) const {

@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""What the release gate holds back is listed, stays readable, and is released later without a command."""
+import pathlib
+import shutil
+
+from accounts_test import create
+from cluster_fixture import Cluster, eventually
+from datasets import running
+from harness import Api, check, devnet_node, run_tests, weir
+from replication_test import prepared, status
+from warm_test import DAY, WARM, Json, Site, data_of
+
+
+def held(api: Api, kind: str) -> list[Json]:
+    return [item for item in api.get("/api/v1/store/held")["items"] if item["kind"] == kind]
+
+
+def read(api: Api, content: Json) -> bytes:
+    return api.request("GET", f"/api/v1/contents/{content['id']}/data/", raw=True)
+
+
+def a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        node = cluster.node("a").restart()
+        cluster.members.append(node)
+        wallet = node.api.post("/api/v1/wallets", {"name": "default"})["addr"]
+        cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
+        ann = create(node.api, "ann")
+        tax = ann.upload("tax", {"": data_of("tax")}, copies=2)
+        route = f"/api/v1/contents/{tax['id']}"
+        eventually(lambda: ann.get(route)["bucket"], "the bucket")
+        weir(node.api, "bucket", "close", "global")
+        eventually(lambda: ann.get(route)["verdict"] == "safe", "the deals")
+        ann.post(f"{route}/offload", {})
+        eventually(lambda: not list(node.folder.glob("pieces/*.piece")), "the offload")
+        node.api.request("PATCH", "/api/v1/users/ann", {"budget": "0FIL/30d"})
+        due = min(deal["end"] for deal in ann.get(route)["deals"]) - 10 * DAY - node.api.get("/api/v1/node")["epoch"]
+        node.stop()
+        cluster.control.post("/devnet/advance", {"epochs": due})
+        node.restart()
+        eventually(lambda: node.api.get("/api/v1/pieces")["items"][0]["local"], "the piece to be fetched for its renewal")
+
+        node.stop()
+        cluster.control.post("/devnet/rpc-outage", {"on": True})
+        node.restart()
+        reason = eventually(lambda: held(node.api, "piece"), "the piece to be listed")[0]["reason"]
+        check("chain" in reason and reason in weir(node.api, "store", "held", json_lines=False), reason)
+        check(list(node.folder.glob("pieces/*.piece")), "the file is gone")
+
+        cluster.control.post("/devnet/rpc-outage", {"on": False})
+        node.api.request("PATCH", "/api/v1/users/ann", {"budget": "100FIL/30d"})
+        eventually(lambda: cluster.control.post("/devnet/advance", {"epochs": 20}) and not list(node.folder.glob("pieces/*.piece")),
+                   "the file to go after the renewal")
+        check(not held(node.api, "piece") and read(node.api, tax) == data_of("tax"), "the piece is still listed, or unreadable")
+
+
+def a_piece_file_that_the_records_do_not_know_stays(folder: pathlib.Path) -> None:
+    with devnet_node(folder):
+        pass
+    shutil.copytree(folder / "node/records", folder / "older")
+    with devnet_node(folder) as (_, api, _):
+        site = Site(api)
+        later = site.add("later")
+        site.close_bucket(later)
+        piece = eventually(lambda: site.content(later)["placements"], "the piece")[0]["piece"]
+        eventually(lambda: not list(folder.glob("node/pieces/*.new")), "the mark of the build to go")
+    shutil.rmtree(folder / "node/records")
+    shutil.copytree(folder / "older", folder / "node/records")
+    with devnet_node(folder) as (_, api, _):
+        check([item["subject"] for item in eventually(lambda: held(api, "piece"), "the file to be listed")] == [piece], "another piece")
+        check(data_of("later") in (folder / f"node/pieces/{piece}.piece").read_bytes(), "the file has lost the data")
+
+
+def the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back(folder: pathlib.Path) -> None:
+    with running(folder, "--devnet", *WARM) as node:
+        site = Site(node.api)
+        site.deposit()
+        prepared(node, "set", 400_000, "--no-store")
+        node.weir("replication", "start", "--dataset-id", "set", "--min-replicas", 2)
+        site.until(lambda: status(node)["state"] == "completed", "the replication")
+        site.until(lambda: len(list(folder.glob("node/pieces/*.piece"))) == 1, "only the index to stay")
+        node.weir("get", "set", "-o", folder / "cached")  # a CAR in the cache must not count as the source
+        (node.sources / "set").rename(folder / "away")
+        node.weir("replication", "remove", "set")
+        site.until(lambda: held(node.api, "warm-copy"), "the copies to be listed")
+        node.weir("get", "set", "--from", "provider", "-o", folder / "out")
+        check((folder / "out/a.bin").read_bytes() == (folder / "away/a.bin").read_bytes(), "the providers return other bytes")
+        (folder / "away").rename(node.sources / "set")
+        site.until(lambda: not site.rented(), "the rent to end", DAY // 8)
+        eventually(lambda: not held(node.api, "warm-copy"), "the list to be empty")
+
+
+if __name__ == "__main__":
+    run_tests([a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified, a_piece_file_that_the_records_do_not_know_stays,
+               the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back])
