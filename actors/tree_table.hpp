@@ -86,7 +86,7 @@ WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
 WEIR_ACTOR(car_supplier,     car_supplier_actor,     every_node,  parts.datasets,
            spawn_car_supplier(system, env(), shelf, parts.pieces.parent_path() / "datasets", parts.datasets))
 WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
-           spawn_mender(system, env(), shelf, actors.piece_fetcher))
+           spawn_mender(system, env(), shelf, actors.piece_fetcher, actors.restorer))
 
 // Deals
 WEIR_ACTOR(rollup,           rollup_actor,           leader_only, options.core,

@@ -2,7 +2,6 @@
 
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/ranking.hpp"
-#include "actors/datasets/records/service_ids.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/replication/auction_follower.hpp"
 #include "actors/replication/metric_collector.hpp"
@@ -34,7 +33,9 @@ result<replication> check_car_files(const dataset_backends& backends, replicatio
 }
 
 task<replication_view> show_replication(const request_context& c, const replication& r) {
-  return c.run_blocking(pool_lane::read, [state = c.newest(), r] { return replication_view::of(*state, r); });
+  return c.run_blocking(pool_lane::read, [state = c.newest(), r, chain = evidence_of(c.env().world)] {
+    return replication_view::of(*state, r, chain);
+  });
 }
 
 } // namespace

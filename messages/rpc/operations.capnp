@@ -218,6 +218,9 @@ interface ContentsApi @0xa331cbcb2f5953ac {
   reencrypt @4 (request :ContentsReencryptRequest) -> Reencryption;
   # Move contents from plain into encrypted pieces, or show what that would cost. One request packs one batch of up to 16,384 contents and about one piece. Repeat it until `done` equals `contents`.
   # `contents.reencrypt`. For any caller. An FFS token needs the scope `store`.
+  check @5 (request :ContentsCheckRequest) -> PieceCheck;
+  # Run a retrieval check of one piece of a content with each of its providers. The results are recorded, and the response has the content's new verdict.
+  # `contents.check`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface DagApi @0xb80806352a116615 {
@@ -695,6 +698,9 @@ interface StoreApi @0xb4cdc35940782e0f {
   garbage @0 () -> StoreGarbageResult;
   # Show what garbage collection would delete.
   # `store.garbage`. For the operator.
+  held @1 () -> StoreHeldResult;
+  # List the copies that this node would give up, and why it still keeps them.
+  # `store.held`. For the operator.
 }
 
 interface SwarmApi @0xb5630377a9a57841 {
@@ -1263,6 +1269,9 @@ struct Collection @0xe25f17b529caac13 {
   tags @27 :List(Tag);
   oldVersions @28 :UInt64; # The number of old versions and delete markers.
   oldVersionsSize @29 :UInt64; # The sum of their sizes.
+  keepWithinApplied @30 :UInt64; # In seconds. It exceeds `keepWithin` while that can also mean months.
+  warning @31 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
+  wouldRemove @32 :CollectionWouldRemove; # After a change with `dryRun`: what its rules would remove at once.
 }
 
 struct CollectionEntriesRecord @0x83c2825cb3d48880 {
@@ -1306,6 +1315,9 @@ struct CollectionEntry @0xf7a740a421375b9a {
   lockedUntil @20 :Int64;
   legalHold @21 :Bool;
   tags @22 :List(Tag);
+  asOf @23 :OptionalInt64; # With `verdict`: the time of the chain's newest head; 0 if unknown.
+  keptUntil @24 :OptionalInt64; # With `verdict`: when providers would no longer have it; 0 if none has.
+  replacedEpoch @25 :OptionalInt64; # The chain's epoch at `replaced`, if the node knew it.
 }
 
 struct CollectionEntryMetadata @0x8c5921844260066c {
@@ -1352,6 +1364,19 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   tags @29 :List(Tag);
   oldVersions @30 :UInt64; # The number of old versions and delete markers.
   oldVersionsSize @31 :UInt64; # The sum of their sizes.
+  keepWithinApplied @32 :UInt64; # In seconds. It exceeds `keepWithin` while that can also mean months.
+  warning @33 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
+  asOf @34 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @35 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+}
+
+struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
+  versions @0 :UInt64; # The number of old versions and delete markers that were removed.
+  size @1 :UInt64; # The sum of their sizes.
+  expired @2 :UInt64; # The number of current files that lifecycle rules deleted.
+  next @3 :Int64; # When the rules will remove more; 0 if they will not.
+  held @4 :UInt64; # The number of versions that are due and held back. They go when the reason has ended.
+  heldBecause @5 :Text; # The path of the first of them, and the reason.
 }
 
 struct CollectionsChangeRequest @0x857003583fb6ddc2 {
@@ -1377,6 +1402,7 @@ struct CollectionsChangeRequest @0x857003583fb6ddc2 {
   lockYears @19 :UInt64; # How many years that lock lasts.
   lifecycle @20 :List(LifecycleRule); # Rules that delete files by their age. They replace the earlier rules.
   tags @21 :List(Tag); # Tags of the collection. They replace the earlier tags.
+  dryRun @22 :Bool; # Change nothing, and count the versions that the new rules would remove.
 }
 
 struct CollectionsCommitRequest @0xb9d51ba85fa8cc81 {
@@ -1435,6 +1461,8 @@ struct CollectionsPruneResult @0xb9a06fb3ff6312e1 {
   size @1 :UInt64; # The sum of their sizes.
   expired @2 :UInt64; # The number of current files that lifecycle rules deleted.
   next @3 :Int64; # When the rules will remove more; 0 if they will not.
+  held @4 :UInt64; # The number of versions that are due and held back. They go when the reason has ended.
+  heldBecause @5 :Text; # The path of the first of them, and the reason.
 }
 
 struct CollectionsRecord @0xa03fb7a2a01da5e3 {
@@ -1495,6 +1523,8 @@ struct Content @0xf2eef15283df9d76 {
   encryption @27 :Text; # One of: inherit, on, off.
   storage @28 :Text; # One of: inherit, market, warm.
   ipfsIndexing @29 :Bool;
+  asOf @30 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @31 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 struct ContentEncryption @0xdbf8ac7ed1af7e69 {
@@ -1543,12 +1573,19 @@ struct ContentWithDeals @0xdf477917d5398be1 {
   storage @30 :Text; # One of: inherit, market, warm.
   ipfsIndexing @31 :Bool;
   paths @32 :List(CollectionPath); # Its current paths in collections.
+  asOf @33 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @34 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 struct ContentWithDealsLife @0xc4c54a3bf4847292 {
   state @0 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
   at @1 :Int64;
   time @2 :Int64;
+}
+
+struct ContentsCheckRequest @0xc77dc6b4d9b12674 {
+  id @0 :Text; # Content id.
+  piece @1 :Text; # The CID of one of its pieces.
 }
 
 struct ContentsCopyRequest @0xecfad768b85aa783 {
@@ -1724,6 +1761,9 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   earlierIndexes @29 :List(Text); # The indexes that rescans have replaced, oldest first. Empty during a scan.
   sourceMissing @30 :Bool; # The source folder is gone or empty.
   encryption @31 :Text; # With `on`, providers and exports get only ciphertext. One of: inherit, on, off.
+  asOf @32 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  risk @34 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
 }
 
 struct DatasetDetailsIndexCars @0x8efc46efb832826d {
@@ -1802,6 +1842,9 @@ struct DatasetWithVerdict @0xcdb1a596cdbe6918 {
   skipped @19 :UInt64; # Paths that the current scan left out.
   index @20 :Text; # The root of the index; empty until the first preparation completes.
   verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @22 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @23 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  risk @24 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
 }
 
 struct DatasetsCarRequest @0x9d3342182f7f4019 {
@@ -2641,6 +2684,8 @@ struct FolderSummary @0xf6f4dcb589119f27 {
   modified @3 :Int64; # When the newest file was stored.
   verdict @4 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @5 :Problem; # Why the data cannot become safe.
+  asOf @6 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @7 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 struct FoundEntry @0x985b7a485c3c789d {
@@ -2680,6 +2725,12 @@ struct GenerationsRecord @0xe065ddc145472031 {
   piece @7 :Text;
   pieceSize @8 :UInt64;
   carSize @9 :UInt64;
+}
+
+struct HeldRelease @0xa842dc3223845bc8 {
+  kind @0 :Text; # piece, content, warm-copy, version, index or catalog-part.
+  subject @1 :Text; # The CID, id or path of what is kept.
+  reason @2 :Text; # What the release waits for.
 }
 
 struct HotConfig @0xca09065442835238 {
@@ -2963,6 +3014,10 @@ struct NameSummary @0xba983069a6b7008a {
   activeDeals @13 :OptionalUInt64; # With `cost`.
   cost @14 :Text; # With `cost`: the contents' share of the price of their current deals, in attoFIL.
   rent @15 :Text; # With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
+  asOf @16 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @17 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  provisional @18 :Bool; # The node has just started, and the verdict awaits the chain's head.
+  parts @19 :List(Text); # With `parts`: the ids of the contents that hold the data.
 }
 
 struct NamesGetRequest @0xe4ff0595c0d06d2b {
@@ -3142,6 +3197,15 @@ struct Piece @0xb8f8144348b84ac0 {
   encrypted @17 :Bool;
   storage @18 :Text; # One of: inherit, market, warm.
   ipfsIndexing @19 :Bool;
+}
+
+struct PieceCheck @0xe4ecdb3ea6565e38 {
+  readable @0 :Bool; # At least one provider returned the blocks.
+  detail @1 :Text; # Why none did.
+  verdict @2 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @3 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @4 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  problem @5 :Problem; # Why the data cannot become safe.
 }
 
 struct PieceWithContents @0xccfd121c9d2a8557 {
@@ -3855,6 +3919,8 @@ struct Replication @0xfc53fa1126a05f5e {
   pendingDeals @27 :UInt64;
   skipped @28 :UInt64; # Entries of the source or the folder that are in no CAR. 0 with `brief`.
   skippedPaths @29 :List(ReplicationSkippedPaths); # The first 1,000 of them.
+  asOf @30 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @31 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 struct ReplicationCarsRecord @0xc1e6772b3c8b3f46 {
@@ -3981,6 +4047,7 @@ struct ResolveRequest @0xcbed9ab859b34fc3 {
   exact @5 :Bool; # Accept no prefix, and no name that several contents have.
   summary @6 :Bool; # Add the size and the verdict. For a collection they cover only PATH at TIME.
   cost @7 :Bool; # Add the summary with its deals and their price.
+  parts @8 :Bool; # Add the summary with the ids of its contents, unless the name means a collection.
 }
 
 struct ResolvedName @0x81b24b958e7c60e8 {
@@ -4199,6 +4266,10 @@ struct StoreGarbageResult @0xeee6a5bc1f3712ae {
   packBytes @3 :UInt64;
 }
 
+struct StoreHeldResult @0xa3ab1bf47e606b6b {
+  items @0 :List(HeldRelease); # At most 10,000, ordered by kind and subject.
+}
+
 struct Sum @0xcf850abf306ac7f2 {
   count @0 :UInt64;
   bytes @1 :UInt64;
@@ -4218,6 +4289,8 @@ struct Summary @0xadcfdb9147ba6cc8 {
   buckets @10 :SummaryBuckets;
   deals @11 :List(SummaryDeals);
   revision @12 :UInt64;
+  asOf @13 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @14 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 struct SummaryBuckets @0xb57ac5d40bf743d2 {

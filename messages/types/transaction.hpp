@@ -112,6 +112,8 @@ enum class table_id : std::uint8_t {
   entry_versions = 152,
   content_versions = 153,
   version_totals = 154,
+  piece_risks = 170,
+  source_failures = 171,
 };
 
 /// Puts `value`, or deletes when there is none.

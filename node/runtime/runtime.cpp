@@ -1,6 +1,7 @@
 #include "node/runtime/runtime.hpp"
 
 #include "actors/records/record_store.hpp"
+#include "actors/support/chain_view.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "messages/support/log.hpp"
@@ -122,6 +123,9 @@ status runtime::impl::bind() {
 status runtime::impl::grow() {
   const bool is_devnet = options.devnet || folder.network().starts_with("weir-devnet");
   world = {is_devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
+  const std::chrono::milliseconds head_offset{is_devnet ? devnet_clock_offset_ms() : 0};
+  world.chain =
+      std::make_shared<chain_view>(records, chain_view::options{net->exists(), is_devnet, head_offset, world.wall});
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
   if (member) {
@@ -226,6 +230,8 @@ void runtime::stop() {
   i.running = false;
   remove_addresses(i.folder.root());
   i.ticks.reset();
+  if (i.world.chain)
+    i.world.chain->save();
   if (i.programs)
     i.programs->stop();
   if (i.doors)

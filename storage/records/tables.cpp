@@ -81,6 +81,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::entry_versions, "entry-versions"},
     {table_id::content_versions, "content-versions"},
     {table_id::version_totals, "version-totals"},
+    {table_id::piece_risks, "piece-risks"},
+    {table_id::source_failures, "source-failures"},
     {table_id::service_pins, "service-pins"},
     {table_id::replaced_contents, "replaced-contents"},
     {table_id::public_roots, "public-roots"},

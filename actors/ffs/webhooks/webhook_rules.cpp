@@ -15,10 +15,9 @@ using records::fact;
 
 /// What somebody should look at.
 constexpr event_kind alert_kinds[] = {
-    event_kind::wallet_low,       event_kind::deal_failed,    event_kind::deal_slashed,
-    event_kind::content_degraded, event_kind::job_failed,     event_kind::job_stuck,
-    event_kind::content_lost,     event_kind::deal_unhealthy, event_kind::deal_unresolved,
-    event_kind::invariant_violated};
+    event_kind::wallet_low,      event_kind::deal_failed,        event_kind::deal_slashed, event_kind::content_degraded,
+    event_kind::job_failed,      event_kind::job_stuck,          event_kind::content_lost, event_kind::deal_unhealthy,
+    event_kind::deal_unresolved, event_kind::invariant_violated, event_kind::risk_raised};
 
 /// Events of these things can concern an instance.
 constexpr std::string_view groups[] = {"content", "deal", "wallet", "config", "job", "retrieval", "token", "instance"};

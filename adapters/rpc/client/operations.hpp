@@ -38,6 +38,10 @@ public:
   template <class Fill = no_parameters>
   auto node_resolve(Fill fill = {}) { return call(api().getNode().resolveRequest(), fill); }
 
+  /// Run a retrieval check of one piece of a content with each of its providers.
+  template <class Fill = no_parameters>
+  auto contents_check(Fill fill = {}) { return call(api().getContents().checkRequest(), fill); }
+
   /// Offload the oldest replicated contents until enough space is free.
   template <class Fill = no_parameters>
   auto contents_reclaim(Fill fill = {}) { return call(api().getContents().reclaimRequest(), fill); }
@@ -273,6 +277,10 @@ public:
   /// Show what garbage collection would delete.
   template <class Fill = no_parameters>
   auto store_garbage(Fill fill = {}) { return call(api().getStore().garbageRequest(), fill); }
+
+  /// List the copies that this node would give up, and why it still keeps them.
+  template <class Fill = no_parameters>
+  auto store_held(Fill fill = {}) { return call(api().getStore().heldRequest(), fill); }
 
   /// List your jobs. The operator sees all.
   template <class Fill = no_parameters>

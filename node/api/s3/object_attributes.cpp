@@ -78,7 +78,7 @@ task<nothing> restore_object(const s3_call& c) {
   if (c.restores->is_full())
     co_return fail(errc::overloaded, "1000 objects are being restored. Try again later.");
   c.restores->start(id);
-  auto finish = [restores = c.restores, id](const result<content>&) {
+  auto finish = [restores = c.restores, id](const result<assessed_content>&) {
     restores->finish(id);
   }; // the restorer logs errors
   call(c, content_ops::restore_request{{id.value}}).then(finish);

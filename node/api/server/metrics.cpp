@@ -20,6 +20,8 @@ namespace {
 struct scrape {
   scrape(const services& of, const cluster_condition& condition, const network_metrics& peers)
       : node{of}, cluster{condition}, swarm{peers.swarm}, dhts{peers.dhts} {
+    node.tally->reach(figures.now);
+    summary = totals.summary(local_operator);
     for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
       open_jobs[s.name] = 0;
     for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
@@ -65,6 +67,7 @@ struct scrape {
   const std::vector<routing::dht_figures>& dhts;
   const tally& totals = *node.tally;
   node_figures figures = node.figures();
+  summary_view summary{};
   snapshot records = node.newest();
   std::vector<service_status> statuses = node.actors.directory->statuses();
   std::vector<blocking_pool::lane_load> lanes = node.actors.pool->load();
@@ -103,6 +106,24 @@ constexpr metric_family metric_families[] = {
     {"weir_memory_bytes", "gauge", "", "Resident memory.", [](scrape& s) { s.put(s.figures.rss); }},
     {"weir_contents", "gauge", "state", "Contents by state.",
      [](scrape& s) { s.put_each(s.totals.contents_by_state()); }},
+    {"weir_verdicts", "gauge", "verdict", "Contents by verdict.",
+     [](scrape& s) {
+       std::size_t i = 0;
+       for (const char* verdict : {"safe", "at-risk", "in-progress", "lost", "unprotected"})
+         s.put(s.summary.health.at(i++).count, verdict);
+     }},
+    {"weir_risks", "gauge", "cause",
+     "Pieces with a risk by cause. For `chain`, 1 while its old head puts data at risk.",
+     [](scrape& s) {
+       for (const auto cause : {risk_cause::renewal, risk_cause::retrieval})
+         s.put(s.totals.risks().pieces_with(cause), to_string(cause));
+       s.put(std::ranges::count(s.summary.attention, "chain", &attention_item::kind), "chain");
+     }},
+    {"weir_as_of_timestamp_seconds", "gauge", "", "Time of the newest head that the node has seen, or 0.",
+     [](scrape& s) { s.put(s.summary.dates.as_of.value / 1000); }},
+    {"weir_kept_until_timestamp_seconds", "gauge", "",
+     "When the first piece would be with no provider if the node did nothing more, or 0.",
+     [](scrape& s) { s.put(s.summary.dates.kept_until.value / 1000); }},
     {"weir_deals", "gauge", "state", "Deals by state.",
      [](scrape& s) {
        const auto& deals = s.totals.deals().all();

@@ -58,6 +58,7 @@ struct summary {
     f("status", status).one_of("active paused completed error");
     f("errorMessage", r.problem.message).omit_empty();
     f("verdict", r.verdict);
+    schema::describe_dates(f, r.dates);
     f("skipped", r.skipped, "Entries of the source that are in no CAR.");
     f("replicationFactor", factor, "Active deals for each CAR.");
     f("replicationCompleted", r.completed);

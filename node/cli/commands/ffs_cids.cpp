@@ -45,7 +45,7 @@ void print_cid_summary(context& c, const json::value& e) {
   const auto &wanted = e["config"], &cold = wanted["cold"];
   auto desired = [&](const char* part) { return wanted[part]["enabled"].boolean() ? "" : " (disabled in the config)"; };
   c.line(e["cid"].text);
-  c.line(fill("  verdict  {verdict}", e));
+  c.line("  verdict  " + verdict_text(e));
   c.line("  hot      " + fill(e["hot"]["enabled"].boolean() ? "{size:size} in layer {layer}" : "not stored", e["hot"])
          + desired("hot"));
   c.line("  cold     " + counted(active_deals(e), "active deal")

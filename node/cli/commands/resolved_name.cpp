@@ -49,6 +49,8 @@ bool may_have_pruned(const json::value& collection, unix_ms time) {
 /// A path whose versions were all removed leaves no trace, so only the rules can tell that files may be missing.
 void warn_of_missing_versions(context& c, const resolved_name& name) {
   const auto found = c.node().get(name.route());
+  if (found && found->has("warning"))
+    c.note("warning: " + (*found)["warning"].text);
   if (found && (*found)["versioning"].text != "on")
     c.note("warning: the collection does not keep versions, so files that were changed or deleted since are missing.");
   else if (found && may_have_pruned(*found, unix_ms{name.answer["time"].i64().value_or(0)}))
@@ -77,7 +79,8 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
                          {"own", flag(rules.own)},
                          {"exact", flag(rules.exact)},
                          {"summary", flag(rules.summary)},
-                         {"cost", flag(rules.cost)}};
+                         {"cost", flag(rules.cost)},
+                         {"parts", flag(rules.parts)}};
   const auto answer = c.node().get("/resolve" + query_text(parameters));
   if (!answer)
     return lacks_resolve_route(answer.error()) ? resolve_in_client(c, text, rules) : answer.error();

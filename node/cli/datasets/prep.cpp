@@ -41,7 +41,9 @@ void print_status(context& c, const json::value& set) {
   c.line(fill("source   {path}", set) + (set["sourceMissing"].boolean() ? " (gone or empty)" : ""));
   c.line("state    " + state_of(set));
   if (set.has("verdict"))
-    c.line(fill("verdict  {verdict}", set));
+    c.line("verdict  " + verdict_text(set));
+  if (!set["risk"]["message"].text.empty())
+    c.line(fill("cause    {risk.message}", set));
   if (set["problem"]["code"].text != "none")
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));

@@ -8,6 +8,7 @@ namespace weir::api {
 
 void assessed_collection::describe(schema::builder& f) {
   collection_view::describe(f);
+  std::erase_if(f.fields(), [](const schema::field& each) { return each.name == "wouldRemove"; });
   f.named("CollectionWithVerdict");
   schema::describe_assessment(f, safety);
 }
@@ -16,8 +17,12 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
   return c.run_blocking(pool_lane::read, [c, q]() -> result<assessed_collection> {
     const auto state = c.newest();
     WEIR_TRY(const auto found, find_collection(c.who, *state, q.id));
-    WEIR_TRY(auto safety, assess(*state, found));
+    WEIR_TRY(auto safety, assess(*state, found, evidence_for(c)));
     WEIR_TRY(auto view, collection_view::of(*state, found));
+    if (collections::latest_time_of(view.old).value > c.node->world.wall().value + clock_reading::tolerance_ms)
+      view.warning += std::string{view.warning.empty() ? "" : " "}
+                      + "Files were written while the clock was ahead. A read of a time may get the version before "
+                        "such a file.";
     return assessed_collection{std::move(view), std::move(safety)};
   });
 }
@@ -28,34 +33,36 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
     for (const auto& each : listed.items) {
-      WEIR_TRY(auto safety, assess(*state, each));
+      WEIR_TRY(auto safety, assess(*state, each, evidence_for(c)));
       found.items.push_back({each, std::move(safety)});
     }
     return found;
   });
 }
 
-result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry) {
-  return assessed_version(state, {{entry}, true});
+void show_verdict(const assessment& safety, collection_entry_view& view) {
+  view.verdict = to_string(safety.verdict);
+  view.as_of = safety.dates.as_of;
+  view.kept_until = safety.dates.kept_until;
 }
 
-result<collection_entry_view> assessed_version(const records::reader& state,
+result<collection_entry_view> assessed_version(const records::reader& state, assessor& judge,
                                                const collections::found_version& version) {
   auto view = collections::view_of(version);
   if (version.delete_marker)
     return view;
   WEIR_TRY(const auto record, content_of_entry(state, version.entry.content));
-  WEIR_TRY(const auto safety, assess(state, record));
-  view.verdict = to_string(safety.verdict);
+  WEIR_TRY(const auto safety, judge(record));
+  show_verdict(safety, view);
   view.offloaded = !record.local;
   return view;
 }
 
-result<page<collection_entry_view>> assessed_page(const records::reader& state,
+result<page<collection_entry_view>> assessed_page(const records::reader& state, assessor& judge,
                                                   const collections::version_listing& found) {
   page<collection_entry_view> out{{}, found.next, state.at()};
   for (const auto& version : found.versions) {
-    WEIR_TRY(out.items.emplace_back(), assessed_version(state, version));
+    WEIR_TRY(out.items.emplace_back(), assessed_version(state, judge, version));
   }
   for (const auto& folder : found.folders) {
     auto& item = out.items.emplace_back();
@@ -75,16 +82,16 @@ void folder_summary::describe(schema::builder& f) {
   schema::describe_assessment(f, safety);
 }
 
-result<folder_summary> summarize_folder(const records::reader& state, const collection_id& id,
+result<folder_summary> summarize_folder(const records::reader& state, assessor& judge, const collection_id& id,
                                         const std::string& prefix, std::optional<unix_ms> as_of) {
-  folder_summary sum;
+  folder_summary sum{.safety = judge.empty_group()};
   collections::list_query query{prefix, {}, {}};
   do {
     WEIR_TRY(const auto found, collections::list_files(state, id, query, as_of));
     for (const auto& version : found.versions) {
       const auto& entry = version.entry;
       WEIR_TRY(const auto record, content_of_entry(state, entry.content));
-      WEIR_TRY(const auto safety, assess(state, record));
+      WEIR_TRY(const auto safety, judge(record));
       sum.safety.add(safety);
       sum.modified = std::max(sum.modified, entry.modified);
       if (entry.path.ends_with('/') && entry.size == 0) // it stands for a folder

@@ -3,6 +3,7 @@
 #include "actors/collections/version_reads.hpp"
 #include "actors/content/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/core/evidence.hpp"
 
 namespace weir::api {
 
@@ -14,11 +15,12 @@ struct assessed_collection : collection_view {
 task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q);
 task<page<assessed_collection>> list_assessed_collections(const context& c, const collection_ops::list_request& q);
 
+void show_verdict(const assessment& safety, collection_entry_view& view);
 /// Returns the view of a file with the verdict of its content.
-result<collection_entry_view> assessed_entry(const records::reader& state, const collection_entry& entry);
-result<collection_entry_view> assessed_version(const records::reader& state, const collections::found_version& version);
+result<collection_entry_view> assessed_version(const records::reader& state, assessor& judge,
+                                               const collections::found_version& version);
 /// The files and folders of a listing, in the order of their paths.
-result<page<collection_entry_view>> assessed_page(const records::reader& state,
+result<page<collection_entry_view>> assessed_page(const records::reader& state, assessor& judge,
                                                   const collections::version_listing& found);
 
 struct folder_summary {
@@ -28,7 +30,7 @@ struct folder_summary {
   void describe(schema::builder& f);
 };
 /// Reads every file whose path starts with `prefix`.
-result<folder_summary> summarize_folder(const records::reader& state, const collection_id& id,
+result<folder_summary> summarize_folder(const records::reader& state, assessor& judge, const collection_id& id,
                                         const std::string& prefix, std::optional<unix_ms> as_of);
 
 } // namespace weir::api

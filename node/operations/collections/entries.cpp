@@ -25,15 +25,16 @@ result<page<collection_entry_view>> read_entries(const context& c, const list_re
   const collections::list_query query{collections::as_folder(q.path), q.recursive ? "" : "/", q.after, q.limit,
                                       q.search};
   WEIR_TRY(const auto found, collections::list_files(*r, parent.id, query, q.as_of));
-  WEIR_TRY(auto out, assessed_page(*r, found));
+  assessor judge{*r, evidence_for(c)};
+  WEIR_TRY(auto out, assessed_page(*r, judge, found));
   for (auto& item : out.items) {
     if (!q.totals || item.type != "folder")
       continue;
-    WEIR_TRY(const auto sum, summarize_folder(*r, parent.id, item.path, q.as_of));
+    WEIR_TRY(const auto sum, summarize_folder(*r, judge, parent.id, item.path, q.as_of));
     item.files = sum.files;
     item.size = sum.size;
     item.modified = sum.modified;
-    item.verdict = to_string(sum.safety.verdict);
+    show_verdict(sum.safety, item);
   }
   return out;
 }
@@ -46,7 +47,8 @@ result<collection_entry_view> get(const context& c, const collections::version_s
   const auto r = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto found, collections::select_version(*r, parent.id, q.path, q.version, q.as_of));
-  return assessed_version(*r, found);
+  assessor judge{*r, evidence_for(c)};
+  return assessed_version(*r, judge, found);
 }
 
 operations table() {

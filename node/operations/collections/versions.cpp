@@ -33,7 +33,8 @@ result<page<collection_entry_view>> read_versions(const context& c, const list_r
                                          q.exact,
                                          q.latest};
   WEIR_TRY(const auto found, collections::list_versions(*r, parent.id, query));
-  WEIR_TRY(auto out, assessed_page(*r, found));
+  assessor judge{*r, evidence_for(c)};
+  WEIR_TRY(auto out, assessed_page(*r, judge, found));
   out.next = found.next.empty() ? std::string{} : found.next_version + "/" + found.next;
   return out;
 }
@@ -56,7 +57,8 @@ task<folder_summary> summary(const context& c, const summary_request& q) {
   return c.run_blocking(pool_lane::read, [c, q]() -> result<folder_summary> {
     const auto r = c.newest();
     WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
-    return summarize_folder(*r, parent.id, collections::as_folder(q.path), q.as_of);
+    assessor judge{*r, evidence_for(c)};
+    return summarize_folder(*r, judge, parent.id, collections::as_folder(q.path), q.as_of);
   });
 }
 

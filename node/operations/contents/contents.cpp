@@ -3,9 +3,12 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/queue/offload_policy.hpp"
+#include "actors/support/types.hpp"
 #include "node/operations/contents/content_paths.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/core/call.hpp"
+
+#include <algorithm>
 
 namespace weir::api::content_ops {
 
@@ -13,9 +16,10 @@ result<content_with_placements> get(const context& c, const get_request& q) {
   WEIR_TRY(const auto r, c.view(q.at));
   WEIR_TRY(auto found, find_content(c.who, *r, q.id));
   WEIR_TRY(const auto places, places_of(*r, found.id));
-  WEIR_TRY(auto joined, deal_lookup{*r}.join(std::move(found)));
+  WEIR_TRY(auto joined, deal_lookup(*r, local_operator, evidence_for(c, q.at)).join(std::move(found)));
   WEIR_TRY(joined.paths, paths_of(*r, joined.id));
-  return content_with_placements{std::move(joined), places.readable()};
+  WEIR_TRY(auto old_versions, old_versions_of(*r, joined.id));
+  return content_with_placements{std::move(joined), places.readable(), std::move(old_versions)};
 }
 
 struct change_request : content_request {
@@ -28,14 +32,58 @@ struct change_request : content_request {
   }
 };
 
-task<content> change(const context& c, const change_request& q) {
-  WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(ask_time, c.node->actors.content, change_content{found.owner, found.id, q.copies.value_or(0), q.name});
+task<assessed_content> with_verdict(const context& c, task<content> change) {
+  WEIR_AWAIT(auto changed, std::move(change));
+  co_return assessed_content::of(c, std::move(changed));
 }
 
-task<content> offload(const context& c, const offload_request& q) {
+task<assessed_content> change(const context& c, const change_request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(slow_ask_time, c.node->actors.content, offload_content{found.owner, found.id, q.force});
+  return with_verdict(
+      c, c.ask(ask_time, c.node->actors.content, change_content{found.owner, found.id, q.copies.value_or(0), q.name}));
+}
+
+task<assessed_content> offload(const context& c, const offload_request& q) {
+  WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+  return with_verdict(c, c.ask(slow_ask_time, c.node->actors.content, offload_content{found.owner, found.id, q.force}));
+}
+
+struct check_request : content_request {
+  weir::cid piece;
+  void describe(schema::builder& f) {
+    content_request::describe(f);
+    f("piece", piece, "The CID of one of its pieces.");
+  }
+};
+
+struct piece_check {
+  bool readable = false;
+  std::string detail{};
+  assessment safety{};
+  void describe(schema::builder& f) {
+    f.named("PieceCheck");
+    f("readable", readable, "At least one provider returned the blocks.");
+    f("detail", detail, "Why none did.");
+    schema::describe_assessment(f, safety);
+  }
+};
+
+task<piece_check> check_piece(const context& c, const check_request& q) {
+  WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+  WEIR_CO_TRY(const auto places, places_of(*c.newest(), found.id));
+  if (std::ranges::count(places.parts, q.piece, &placement::piece) == 0
+      && (!places.old || places.old->piece != q.piece))
+    co_return fail(errc::not_found, "The content is not in this piece.", q.piece.text());
+  const auto own = found.terms.own ? found.id : content_id{};
+  WEIR_AWAIT_RESULT(const auto checked, c.ask(slow_ask_time, c.node->actors.copy_checker, atom::start_v, q.piece, own));
+  if (!checked && checked.error().code != errc::unreachable)
+    co_return checked.error();
+  WEIR_CO_TRY(const auto after, find_content(c.who, *c.newest(), q.id));
+  piece_check outcome{checked.ok()};
+  if (!checked)
+    outcome.detail = checked.error().message;
+  WEIR_CO_TRY(outcome.safety, assess(*c.newest(), after, evidence_for(c)));
+  co_return outcome;
 }
 
 /// Takes the candidates of the job kind `offload`, oldest first.
@@ -60,9 +108,9 @@ task<reclaimed_space> reclaim(const context& c, const reclaim_request& q) {
 }
 
 template <class Request, class Message>
-task<content> send(const context& c, const Request& q) {
+task<assessed_content> send(const context& c, const Request& q) {
   WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return c.ask(slow_ask_time, c.node->actors.content, Message{found.owner, found.id});
+  return with_verdict(c, c.ask(slow_ask_time, c.node->actors.content, Message{found.owner, found.id}));
 }
 
 operations table() {
@@ -78,6 +126,10 @@ operations table() {
       define<offload>("contents.offload", "POST /contents/{id}/offload", allow::writer,
                       "Delete the local copy of a fully replicated content.",
                       {.description = "Two operators, or the only one, must pass a retrieval check first."})
+          .owned_by(placement_of::copy_checker),
+      define<check_piece>("contents.check", "POST /contents/{id}/pieces/{piece}/check", allow::reader,
+                          "Run a retrieval check of one piece of a content with each of its providers.",
+                          {.description = "The results are recorded, and the response has the content's new verdict."})
           .owned_by(placement_of::copy_checker),
       define<reclaim>("contents.reclaim", "POST /contents/reclaim", allow::admin,
                       "Offload the oldest replicated contents until enough space is free."),

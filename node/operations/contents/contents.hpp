@@ -1,15 +1,18 @@
 #pragma once
 // The requests that read or change one content.
 #include "node/operations/contents/content_list.hpp"
+#include "node/operations/contents/content_paths.hpp"
 
 namespace weir::api::content_ops {
 
 struct content_with_placements : content_with_deals {
   std::vector<placement> placements;
+  std::vector<old_version_path> old_versions{};
   void describe(schema::builder& f) {
     content_with_deals::describe(f);
     f.named("ContentWithPlacements");
     f("placements", placements);
+    f("oldVersions", old_versions, "The old versions in collections that have it.");
   }
 };
 
@@ -23,7 +26,7 @@ struct get_request : content_request {
 };
 
 struct offload_request : content_request {
-  using response = content;
+  using response = assessed_content;
   bool force = false;
   void describe(schema::builder& f) {
     content_request::describe(f);
@@ -32,11 +35,11 @@ struct offload_request : content_request {
 };
 
 struct remove_request : content_request {
-  using response = content;
+  using response = assessed_content;
 };
 
 struct restore_request : content_request {
-  using response = content;
+  using response = assessed_content;
 };
 
 struct reclaimed_space {

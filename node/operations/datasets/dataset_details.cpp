@@ -1,13 +1,15 @@
 #include "node/operations/datasets/dataset_details.hpp"
 
 #include "actors/datasets/records/dataset_cleanup.hpp"
+#include "node/operations/core/evidence.hpp"
 
 namespace weir::api {
 
 namespace {
 
-result<dataset_details> read_dataset_details(const snapshot& state, const std::string& id) {
-  WEIR_TRY(const auto set, assessed_dataset::of(*state, id));
+result<dataset_details> read_dataset_details(const snapshot& state, const std::string& id,
+                                             const chain_evidence& chain) {
+  WEIR_TRY(const auto set, assessed_dataset::of(*state, id, chain));
   WEIR_TRY(const auto publication, state->find<dataset_publication>(set.id));
   WEIR_TRY(const auto options, datasets::options_of(*state, set.id));
   WEIR_TRY(const auto cars, datasets::index_replicas(*state, set));
@@ -51,7 +53,7 @@ void dataset_details::describe(schema::builder& f) {
 task<dataset_details> get_dataset(const context& c, const get_dataset_request& q) {
   const auto state = c.newest();
   WEIR_CO_TRY(const auto set, visible_dataset(c.who, *state, q.id));
-  const auto read = [state, id = set.id] { return read_dataset_details(state, id); };
+  const auto read = [state, id = set.id, chain = evidence_for(c)] { return read_dataset_details(state, id, chain); };
   WEIR_AWAIT(auto details, c.run_blocking(pool_lane::read, read));
   WEIR_AWAIT(details.source_missing, c.ask(datasets::source_missing_request{set.path}));
   co_return details;

@@ -1,9 +1,10 @@
 // The operations on the preparation of data sets.
 #include "node/operations/datasets/preparations.hpp"
 
-#include "actors/datasets/records/service_ids.hpp"
+#include "actors/replication/dataset_publisher.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
+#include "node/operations/core/evidence.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 
 namespace weir::schema {
@@ -29,7 +30,7 @@ result<page<assessed_dataset>> read_datasets(const context& c, const page_reques
   page<assessed_dataset> found;
   const auto take = [&](const dataset& set) -> status {
     if (c.who.sees(set.owner) && set.state != dataset_state::removed) {
-      WEIR_TRY(found.items.emplace_back(), assessed_dataset::of(*c.newest(), set.id));
+      WEIR_TRY(found.items.emplace_back(), assessed_dataset::of(*c.newest(), set.id, evidence_for(c)));
     }
     return status{};
   };

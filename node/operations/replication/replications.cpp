@@ -1,8 +1,9 @@
 // The operations on replications.
 #include "node/operations/replication/replications.hpp"
 
-#include "actors/datasets/records/service_ids.hpp"
+#include "actors/replication/replicator.hpp"
 #include "messages/types/units.hpp"
+#include "node/operations/core/evidence.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -22,7 +23,7 @@ result<page<replication_view>> read_all(const context& c, const list_replication
   std::ranges::stable_sort(all, {}, &replication::created);
   page<replication_view> found{{}, {}, state->at()};
   for (const auto& r : all) {
-    WEIR_TRY(found.items.emplace_back(), replication_view::of(*state, r));
+    WEIR_TRY(found.items.emplace_back(), replication_view::of(*state, r, evidence_for(c)));
   }
   return found;
 }
@@ -34,7 +35,9 @@ task<page<replication_view>> list(const context& c, const list_replications_requ
 task<replication_view> get(const context& c, const get_replication_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto found, visible_replication(c.who, *state, q.id));
-  return c.run_blocking(pool_lane::read, [state, found, q] { return replication_view::of(*state, found, !q.brief); });
+  return c.run_blocking(pool_lane::read, [state, found, q, chain = evidence_for(c)] {
+    return replication_view::of(*state, found, chain, !q.brief);
+  });
 }
 
 result<page<replicated_car_view>> read_cars(const context& c, const replicated_cars_request& q) {

@@ -215,7 +215,7 @@ TEST_F(webhooks, a_test_is_delivered_now_or_says_why_not) {
 
 TEST_F(webhooks, names_of_events_are_those_that_there_are) {
   EXPECT_TRUE(ffs::webhook_kinds({"job", "deal.failed", "alerts"}));
-  EXPECT_EQ(ffs::webhook_kinds({"alerts"})->size(), 9u);
+  EXPECT_EQ(ffs::webhook_kinds({"alerts"})->size(), 11u);
   for (auto* bad : {"jobs", "job.", "", "chain.reorg", "webhook.changed", "*"})
     EXPECT_EQ(ffs::webhook_kinds({bad}).error().code, errc::invalid_argument) << bad;
 }

@@ -14,6 +14,8 @@ std::map<std::string, std::string> unwatched_tables() {
       {"it has secrets", "idempotency user-keys cluster-invitations cluster-keys retrieval-servers retired-seeds"},
       {"`catalog.status` and `encryption.get` show it, after the event `archive.changed`", "archive-settings"},
       {"`warm.get` shows it, after the events `warm.changed` and `warm.set`", "warm-accounts warm-sets rent-budgets"},
+      {"verdicts and the summary show it, after the events `risk.*` and `piece.problem`",
+       "piece-risks source-failures"},
       {"it is an index", "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
                          "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
                          "pin-expiries serial-numbers numbered-objects content-versions"},

@@ -13,7 +13,7 @@ const header = readFileSync(join(dirname(fileURLToPath(import.meta.url)), '../..
 const policy = [...header.slice(header.indexOf('content_security_policy =')).split(';\n')[0].matchAll(/"([^"]*)"/g)].map((m) => m[1]).join('')
 const mimes = { '.html': 'text/html; charset=utf-8', '.js': 'text/javascript; charset=utf-8', '.css': 'text/css; charset=utf-8', '.svg': 'image/svg+xml' }
 
-const alertKinds = ['wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck']
+const alertKinds = ['risk.raised', 'wallet.low', 'deal.failed', 'deal.slashed', 'deal.unhealthy', 'deal.unresolved', 'content.degraded', 'content.lost', 'job.failed', 'job.stuck']
 
 class Problem extends Error {
   constructor(status, code, detail) {

@@ -105,6 +105,8 @@ export type CidWithDeals = {
   hotLeft: string[]
   deals: DealBrief[]
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
 
@@ -138,6 +140,8 @@ export type CidWithProposals = {
   selections: Selection[] // Which providers were selected, and why the others were not.
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
 
@@ -258,6 +262,16 @@ export type Collection = {
   tags: Tag[]
   oldVersions: number // The number of old versions and delete markers.
   oldVersionsSize: number // The sum of their sizes.
+  keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
+  warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
+  wouldRemove?: {
+    versions: number // The number of old versions and delete markers that were removed.
+    size: number // The sum of their sizes.
+    expired: number // The number of current files that lifecycle rules deleted.
+    next: number // When the rules will remove more; 0 if they will not.
+    held: number // The number of versions that are due and held back. They go when the reason has ended.
+    heldBecause?: string // The path of the first of them, and the reason.
+  } // After a change with `dryRun`: what its rules would remove at once.
 }
 
 export type CollectionEntry = {
@@ -271,6 +285,8 @@ export type CollectionEntry = {
   ownsContent: boolean // Removing the entry removes the content, unless another entry has it.
   metadata: Record<string, string>
   verdict?: string // The verdict of the file's content.
+  asOf?: number // With `verdict`: the time of the chain's newest head; 0 if unknown.
+  keptUntil?: number // With `verdict`: when providers would no longer have it; 0 if none has.
   offloaded: boolean // Only providers have the file.
   files: number // The number of files below a folder, in a listing with `totals`.
   mtime?: string // The file's own modification time, in seconds since 1970.
@@ -284,6 +300,7 @@ export type CollectionEntry = {
   lockedUntil: number
   legalHold: boolean
   tags: Tag[]
+  replacedEpoch?: number // The chain's epoch at `replaced`, if the node knew it.
 }
 
 export type CollectionPath = {
@@ -323,7 +340,11 @@ export type CollectionWithVerdict = {
   tags: Tag[]
   oldVersions: number // The number of old versions and delete markers.
   oldVersionsSize: number // The sum of their sizes.
+  keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
+  warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
 
@@ -362,6 +383,8 @@ export type Content = {
   storage: Storage
   ipfsIndexing: boolean
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
 export type ContentEncryption = {
@@ -409,6 +432,8 @@ export type ContentWithDeals = {
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   paths: CollectionPath[] // Its current paths in collections.
 }
 
@@ -449,8 +474,11 @@ export type ContentWithPlacements = {
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   paths: CollectionPath[] // Its current paths in collections.
   placements: Placement[]
+  oldVersions: OldVersionPath[] // The old versions in collections that have it.
 }
 
 export type Copy = {
@@ -570,6 +598,9 @@ export type DatasetDetails = {
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
   noStore: boolean
   ipns?: string // The IPNS name of a public data set's index.
   publicationProblem?: string // Why exporting a CAR or publishing the index fails.
@@ -638,6 +669,9 @@ export type DatasetWithVerdict = {
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
 }
 
 export type Deal = {
@@ -844,6 +878,8 @@ export type Explanation = {
   state: ContentState
   safe: boolean // Every copy is active, final and sound.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   sentences: string[]
   next: {
     what: string
@@ -905,6 +941,8 @@ export type FolderSummary = {
   offloaded: number // The number of files that only providers have.
   modified: number // When the newest file was stored.
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
 
@@ -932,6 +970,12 @@ export type Generation = {
   carSize: number
   content: string
   problem: Problem
+}
+
+export type HeldRelease = {
+  kind: string // piece, content, warm-copy, version, index or catalog-part.
+  subject: string // The CID, id or path of what is kept.
+  reason: string // What the release waits for.
 }
 
 export type HotConfig = {
@@ -1213,7 +1257,10 @@ export type NameCandidate = {
 
 export type NameSummary = {
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
+  provisional: boolean // The node has just started, and the verdict awaits the chain's head.
   files: number
   size: number
   contents: number // The number of contents that hold the data. The next six fields count them too.
@@ -1228,6 +1275,7 @@ export type NameSummary = {
   activeDeals?: number // With `cost`.
   cost?: string // With `cost`: the contents' share of the price of their current deals, in attoFIL.
   rent?: string // With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
+  parts?: string[] // With `parts`: the ids of the contents that hold the data.
 }
 
 export type NewS3Key = {
@@ -1276,6 +1324,13 @@ export type Node = {
   config?: Record<string, string> // The settings in force. Only for the operator.
 }
 
+export type OldVersionPath = {
+  collection: string // The id of the collection.
+  name: string // The name of the collection.
+  path: string
+  version: string // The id of the version.
+}
+
 export type Part = {
   number: number
   size: number
@@ -1300,6 +1355,15 @@ export type PeeringEntry = {
   connected: boolean
   failures: number // Failed dials since the last connection.
   problem: string // Why the last dial failed.
+}
+
+export type PieceCheck = {
+  readable: boolean // At least one provider returned the blocks.
+  detail: string // Why none did.
+  verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  problem: Problem // Why the data cannot become safe.
 }
 
 export type PieceWithContents = {
@@ -1685,6 +1749,8 @@ export type Replication = {
   urlPrefix: string
   urlTemplate: string
   verdict: Verdict | null // Whether all of its data is safe. Absent with `brief`.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
   problem: Problem
   total: number // CARs, with those that are only planned and those of the index, without those that are not allowed.
@@ -1860,6 +1926,8 @@ export type Sum = {
 export type Summary = {
   contents: Sum
   verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   safe: Sum // Contents whose deals are all active and sound.
   onTheirWay: Sum // Contents whose deals are being made or replaced.
   none: Sum // All other contents.

@@ -52,7 +52,7 @@ function Folder({ parent, path, asOf }: { parent: Collection; path: string; asOf
   const q = route.value.query.get('q') ?? ''
   const list = usePages<CollectionEntry>({
     path: `/collections/${parent.id}/entries`, params: { path, q, recursive: !!q, totals: !q, asOf: asOf || undefined }, key: (e) => e.path,
-    events: ['entry.', 'collection.', 'content.', 'deal.checked'],
+    events: ['entry.', 'collection.', 'content.', 'deal.checked', 'risk.'],
     keep: (e) => e.type === 'folder' || !e.path.endsWith('/'), // such an entry marks a folder
     compare: (a, b) => Number(a.type === 'file') - Number(b.type === 'file') || compareNames(a.path, b.path),
   })

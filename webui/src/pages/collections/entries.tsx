@@ -24,7 +24,7 @@ export function entryItem(e: Located, folder: string, asOf = 0): Item {
     key: path, name: path.slice(folder.length).replace(/(.)\/$/, '$1'),
     archive: { collection: parent.id, path: folder, name: path.slice(folder.length), asOf: asOf || undefined },
     target: `${nameForCommand(parent)}${asOf ? '@' + new Date(asOf).toISOString() : ''}/${path}`,
-    size: e.size, verdict: e.verdict,
+    size: e.size, verdict: e.verdict, asOf: e.asOf, keptUntil: e.keptUntil,
   }
   if (!isFile) return { ...common, kind: 'folder', href: folderLink(parent.id, path, asOf), data: '', files: e.files ?? 0, choices: () => (asOf ? [] : changes) }
   const isPruned = asOf > 0 && !!e.replaced && e.replaced <= asOf
