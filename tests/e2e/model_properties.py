@@ -211,7 +211,8 @@ class Properties:
     def expect_none(self, rule: str, find: Callable[[], list[str]]) -> None:
         def is_none() -> bool:
             self.observe()
-            self.site.api.post("/api/v1/store/gc")
+            for member in self.site.cluster.members:
+                member.api.post("/api/v1/store/gc")
             self.detail = find()
             return not self.detail
 
