@@ -143,7 +143,9 @@ struct rolling {
     WEIR_TRY(auto p, state.get<piece>(piece_id));
     WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
     auto t = tally(deals);
-    return with_copy[piece_id] = p.value.local || t.published + t.written_off > 0;
+    // Without a deal, the intact contents of a damaged piece are packed again, and so leave it.
+    const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
+    return with_copy[piece_id] = is_here || t.published + t.written_off > 0;
   }
 
   /// A data set's CAR that cannot be generated again can be lost even before it has a replication.

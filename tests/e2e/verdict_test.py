@@ -241,6 +241,22 @@ def a_damaged_only_copy_is_lost_and_no_provider_is_blamed(folder: pathlib.Path) 
         check(not blamed, f"blamed: {blamed}")
 
 
+def an_offloaded_content_is_lost_when_its_returned_piece_is_damaged(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, watch):
+        stored = add_safe(api, watch, "tax", data(1))
+        weir(api, "offload", "tax")
+        watch.wait_until_offloaded(folder)
+        set_providers(api, "max-piece=256")  # so the node fetches the piece for a repair that it cannot make
+        api.post("/api/v1/devnet/slash", {"deal": stored["deals"][0]["id"]})
+        step_until(api, "the piece", lambda: api.get("/api/v1/pieces")["items"][0]["local"], 5)
+        api.post("/api/v1/devnet/slash", {"deal": stored["deals"][1]["id"]})
+        step_until(api, "the end", lambda: not api.get("/api/v1/deals", state="active")["items"], 5)
+        spoil(list((folder / "node" / "pieces").iterdir()), data(1)[5000:5040])
+        api.post("/api/v1/store/check", {"repair": True})
+        step_until(api, "the loss", lambda: content(api, stored["id"])["verdict"] == "lost", 20)
+        watch.wait_for(event("content.lost", stored["id"]))
+
+
 def replicate(api: Api, source: pathlib.Path, *options: str) -> None:
     write_tree(source, {f"f{i}": data(i, 700_000) for i in range(4)})
     weir(api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "2MiB", "--watch", *options)
@@ -319,5 +335,6 @@ if __name__ == "__main__":
                a_damaged_only_copy_is_lost_and_no_provider_is_blamed,
                a_data_set_is_lost_while_neither_its_source_nor_a_deal_has_it,
                a_failed_read_of_a_data_set_starts_a_check_of_the_range_that_failed,
+               an_offloaded_content_is_lost_when_its_returned_piece_is_damaged,
                a_damaged_car_without_a_deal_is_lost_until_its_source_is_back,
                verify_checks_every_piece_of_a_data_set_and_of_a_split_file])
