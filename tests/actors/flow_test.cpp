@@ -150,6 +150,26 @@ TEST_F(flow, a_liar_and_a_vanished_provider_are_passed_over) {
   EXPECT_GE(events(event_kind::retrieval_failed).size(), 1u);
 }
 
+TEST_F(flow, a_piece_that_no_provider_returns_is_downloaded_again_with_back_off) {
+  const auto c = upload("hidden", random_bytes(50'000));
+  ASSERT_TRUE(close_global());
+  settle();
+  ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c.id, true}));
+  run();
+  for (auto& [id, holder] : providers->all)
+    holder.hides = true;
+  slash_one();
+  const auto failures_of_one_try = events(event_kind::retrieval_failed).size();
+  ASSERT_GT(failures_of_one_try, 0);
+  for (int i = 0; i < 100; ++i)
+    pass(10);
+  EXPECT_LT(events(event_kind::retrieval_failed).size(), 30 * failures_of_one_try);
+  for (auto& [id, holder] : providers->all)
+    holder.hides = false;
+  pass(epochs_per_day / 4);
+  EXPECT_EQ(events(event_kind::piece_restored).size(), 1);
+}
+
 TEST_F(flow, removing_keeps_blocks_that_another_content_holds) {
   auto data = random_bytes(1'500'000);
   auto a = upload("a", data);

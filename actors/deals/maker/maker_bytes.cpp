@@ -31,6 +31,7 @@ void maker_state::doubt_file(const deal& x) {
 
 void maker_state::nothing_wanted(plan_ptr p) {
   waiting.erase(p->key);
+  unrestorable_since.erase(p->key.piece);
   upkeep.clear_obstacle(p->key);
   if (!p->key.own.value.empty() || !p->what.problem.any()) {
     planned(p->key);
@@ -49,13 +50,19 @@ void maker_state::bring_back(plan_ptr p) {
         .then(
             [this, id](nothing) {
               restoring.erase(id);
+              unrestorable_since.erase(id);
               mark(id);
               wake_for_room();
             },
             [this, id, key, from_source](const caf::error& e) {
               restoring.erase(id);
-              if (!d.stopping->load())
-                put_off(key, from_source.code != errc::none ? from_source : from_caf(e));
+              if (d.stopping->load())
+                return;
+              put_off(key, from_source.code != errc::none ? from_source : from_caf(e));
+              // Each try can download the whole piece, so the delay grows with the time for which it has failed.
+              const auto now = d.clock->now();
+              const auto failing_for = now - unrestorable_since.try_emplace(id, now).first->second;
+              try_again_at(key, std::max(waiting[key], now + std::min(failing_for / 4, epochs_per_day / 4)));
             });
   };
   if (restoring.insert(id).second)

@@ -188,9 +188,10 @@ struct maker_state {
   budgets::upkeep_reserve upkeep;
   std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
-  std::set<promise_key> waiting_replicas; ///< lack deals, and are planned again when a replication changes
-  std::set<promise_key> blocked_replicas; ///< those of them that can ask no provider
-  std::set<promise_key> unpadded;         ///< whose padding has just failed
+  std::map<cid, epoch> unrestorable_since; ///< the first of the current series of failed downloads
+  std::set<promise_key> waiting_replicas;  ///< lack deals, and are planned again when a replication changes
+  std::set<promise_key> blocked_replicas;  ///< those of them that can ask no provider
+  std::set<promise_key> unpadded;          ///< whose padding has just failed
   std::map<std::string, room_queues<promise_key>> awaiting_room; ///< by replication
   std::map<promise_key, std::string> woken; ///< from `awaiting_room`: one CAR of a replication at a time
   datasets::car_padder_actor padder;
