@@ -87,10 +87,11 @@ bool verify_probe(const probe& p, bytes_view data) {
   bool verified = false;
   car_parser parser{[&](const cid&, bytes_view, const car_position&) -> status {
     verified = true; // the parser hashes a block before it hands it over
-    return fail(errc::cancelled);
+    return {};
   }};
-  (void)parser.feed(data); // always an error or incomplete: one block is all that is needed
-  return verified;
+  // The range can end inside a frame, or go on into another segment, so only a wrong hash counts against it.
+  const auto parsed = parser.feed(data);
+  return verified && (parsed || parsed.error().code != errc::corrupt);
 }
 
 } // namespace weir

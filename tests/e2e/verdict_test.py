@@ -328,8 +328,26 @@ def verify_checks_every_piece_of_a_data_set_and_of_a_split_file(folder: pathlib.
             check(found["difference"] == "unreadable" and piece in found["detail"], f"{name}: {found}")
 
 
+def a_check_of_a_data_set_verifies_more_than_the_first_block(folder: pathlib.Path) -> None:
+    (folder / "data").mkdir()
+    with devnet_node(folder, "--reference-root", folder / "data") as (_, api, _watch):
+        replicate(api, folder / "data" / "survey")
+        weir(api, "devnet", "clock", "still")
+        weir(api, "verify", "survey", folder / "data" / "survey")
+        car = next(api.everything("/api/v1/datasets/survey/generations"))
+        for path in provider_files(folder):
+            if car["pieceCid"] in path.name:
+                damaged = bytearray(path.read_bytes())
+                damaged[len(damaged.rstrip(b"\0")) - 10] ^= 1  # in the last block
+                path.chmod(0o600)
+                path.write_bytes(damaged)
+        found = weir(api, "verify", "survey", folder / "data" / "survey", expect=1)[0]
+        check(found["difference"] == "unreadable" and car["pieceCid"] in found["detail"], str(found))
+
+
 if __name__ == "__main__":
-    run_tests([every_verdict_has_its_dates, a_blocked_renewal_is_at_risk_until_it_is_made,
+    run_tests([every_verdict_has_its_dates, a_check_of_a_data_set_verifies_more_than_the_first_block,
+               a_blocked_renewal_is_at_risk_until_it_is_made,
                a_slow_renewal_is_safe_until_it_is_overdue, warm_copies_are_at_risk_when_their_funds_run_out,
                an_old_head_is_a_risk_and_a_weekend_is_none, a_failed_read_starts_a_check_of_the_block_that_failed,
                a_damaged_only_copy_is_lost_and_no_provider_is_blamed,
