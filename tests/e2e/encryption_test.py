@@ -230,7 +230,7 @@ def a_crash_before_the_record_leaves_no_files(folder: pathlib.Path) -> None:
         content = add(api, "crashing")
         with contextlib.suppress(OSError):
             close_buckets(api, [content])
-    check(len(local_files()) == 2, f"the files are {local_files()}")
+    check({name.split(".")[1] for name in local_files()} == {"plain", "cids", "new"}, f"the files are {local_files()}")
     with devnet_node(folder) as (_, api, _):
         await_active(api, [content])
         check_nothing_leaks(api, [content])

@@ -207,10 +207,12 @@ TEST_F(leftovers, that_are_not_here_are_fetched_back_for_it_and_let_go_again) {
   live(2);
   EXPECT_TRUE(events(event_kind::deal_renewed).empty());
   EXPECT_TRUE(places().parts.empty());
+  options.checks.scheduled = true; // the new piece's file stays until its deals have passed a check
   restart();
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);
   ASSERT_TRUE(close_global());
   settle();
+  live(2);
   EXPECT_EQ(get<content>(kept.id).state, content_state::active);
   EXPECT_FALSE(get<content>(kept.id).local);
   EXPECT_FALSE(blocks->has(kept.cid));

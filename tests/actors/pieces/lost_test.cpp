@@ -66,6 +66,10 @@ TEST_F(lost_piece, a_file_that_was_cut_off_does_not_keep_the_node_from_starting)
   fell();
   fs::resize_file(file(), fs::file_size(file()) / 2);
   start();
+  EXPECT_TRUE(fs::exists(file())) << "no provider has passed a check yet";
+  options.checks.scheduled = true;
+  restart();
+  live(2);
   EXPECT_FALSE(fs::exists(file())) << "providers have the whole piece";
   restart();
   ASSERT_TRUE(ask<content>(domain_tree.content, restore_content{{}, kept.id}));
@@ -152,7 +156,7 @@ TEST_F(lost_piece, one_that_was_damaged_serves_all_of_its_blocks_when_it_is_buil
   auto again = upload("again", data);
   ASSERT_TRUE(close_global());
   live(2);
-  ASSERT_EQ(get<content>(again.id).state, content_state::proposed) << "the piece has its deals already";
+  ASSERT_EQ(get<content>(again.id).state, content_state::packed) << "the proposals for the damaged file were withdrawn";
   ASSERT_EQ(all<piece>().size(), 1u);
   EXPECT_TRUE(blocks->has(kept.cid));
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);

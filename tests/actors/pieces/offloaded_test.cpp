@@ -11,6 +11,7 @@ struct offloaded : domain_fixture {
   cid piece_id;
 
   void place_and_offload(int provider_count) {
+    options.checks.scheduled = true; // a file goes only when the deals have passed a check
     add_providers(provider_count);
     start();
     auto c = upload("away", random_bytes(300'000), {}, 2);
@@ -38,6 +39,7 @@ TEST_F(offloaded, it_stays_for_the_new_provider_and_goes_when_all_are_active) {
     EXPECT_TRUE(fs::exists(file()));
     expect_everybody_got_it();
     settle();
+    live(2);
     EXPECT_EQ(deal_states()[deal_state::active], 2);
     EXPECT_FALSE(fs::exists(file()));
   }
@@ -62,6 +64,7 @@ TEST_F(offloaded, it_stays_while_its_deals_are_renewed) {
   EXPECT_TRUE(fs::exists(file()));
   expect_everybody_got_it();
   settle();
+  live(2);
   EXPECT_EQ(deal_states()[deal_state::active], 4);
   EXPECT_FALSE(fs::exists(file()));
 }

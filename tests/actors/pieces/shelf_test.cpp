@@ -72,7 +72,7 @@ TEST_F(piece_files, of_contents_that_were_removed_while_they_were_packed_go) {
   caf::anon_send(domain_tree.bucket_creator, close_bucket{{}, open, {}});
   for (int i = 0; i < 1000 && files() == 0; ++i)
     run_messages(1);
-  ASSERT_EQ(files(), 1u) << "it is built, and not yet a record";
+  ASSERT_EQ(files(), 2u) << "it is built and marked as new, and not yet a record";
   ASSERT_TRUE(all<piece>().empty());
   records::transaction_builder t;
   auto before = *records->snapshot()->get<content>(c.id);
@@ -95,8 +95,8 @@ TEST_F(piece_files, that_no_record_speaks_of_are_gone_after_a_start) {
   auto whole = all<piece>().at(0).cid;
   auto stray = *cid::parse("baga6ea4seaqao7s73y24kcutaosvacpdjgfe5pw76ooefnyqw4ynr3d2y6x2mpq");
   ASSERT_TRUE(block_index{records}.add(stray, {{kept.cid, 0, 10}}));
-  for (auto& name : {stray.text() + ".piece", whole.text() + ".piece.fetch", std::string{"build-nothing.part"},
-                     "build-" + get<content>(kept.id).bucket.value + ".part"})
+  for (auto& name : {stray.text() + ".piece", stray.text() + ".new", whole.text() + ".piece.fetch",
+                     std::string{"build-nothing.part"}, "build-" + get<content>(kept.id).bucket.value + ".part"})
     std::ofstream{providers->piece_folder / name} << "of a run that died";
   std::ofstream{providers->piece_folder / "notes.txt"} << "somebody's";
   restart();

@@ -10,7 +10,7 @@ namespace weir::test {
 namespace {
 
 struct invariants : warm_fixture {
-  static constexpr unix_ms today{5000};
+  unix_ms today{5000};
 
   /// Returns the rule that the transaction breaks.
   std::string broken_by(transaction_builder built) const {

@@ -1,6 +1,7 @@
 // A node without a network: bytes in and out, whose they are, and restarts.
 #include "node/cli/program/run.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
+#include "tests/support/temp_dir.hpp"
 
 #include <chrono>
 #include <fstream>
@@ -255,14 +256,16 @@ TEST_F(against_a_node, explains_and_removes) {
 
 /// Three small contents that share a segment, and one that has its own.
 struct with_a_piece : against_a_node {
+  weir::test::temp_dir source; ///< nothing in the node's own folder is stored
+
   with_a_piece() {
     node.post("/buckets", R"({"name":"b","maxCount":4})");
     auto into = R"(,"bucket":"b")";
     for (auto name : {"one", "two", "three"})
       ids.push_back(
           node.add(name, {{"x/" + std::string{name}, std::string(3000, name[1])}, {"same", "same"}}, into)["id"].text);
-    std::ofstream{folder / "big"} << big;
-    EXPECT_EQ(weir({"add", folder / "big", "--bucket", "b", "--wait", "packed", "--json"}), 0) << err.str();
+    std::ofstream{source / "big"} << big;
+    EXPECT_EQ(weir({"add", source / "big", "--bucket", "b", "--wait", "packed", "--json"}), 0) << err.str();
     ids.push_back((*json::parse(out.str()))["id"].text);
   }
   /// The status of `weir piece verify` over these lines.
@@ -300,8 +303,8 @@ TEST_F(with_a_piece, a_content_without_a_proof_does_not_hide_the_others) {
   auto first = node.get("/contents/" + ids[0]).json["pieces"].items[0].text;
   for (auto name : {"five", "six", "seven"})
     node.add(name, {{"x", name}}, R"(,"bucket":"b")");
-  std::ofstream{folder / "last"} << "last";
-  ASSERT_EQ(weir({"add", folder / "last", "--bucket", "b", "--wait", "packed", "--json"}), 0) << err.str();
+  std::ofstream{source / "last"} << "last";
+  ASSERT_EQ(weir({"add", source / "last", "--bucket", "b", "--wait", "packed", "--json"}), 0) << err.str();
   ASSERT_TRUE(std::filesystem::remove(folder / "pieces" / (first + ".piece")));
   EXPECT_EQ(weir({"piece", "prove", "--bucket", "b"}), 1);
   auto said = out.str();
