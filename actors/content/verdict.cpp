@@ -108,7 +108,7 @@ data_verdict verdict_of(const content& c) {
   if (has_holes(c) || (!c.local && (c.lost || c.state == failed)))
     return data_verdict::lost;
   // Its piece is damaged and has no deal. The intact contents of such a piece are packed again, and so have left it.
-  if (c.state == packed && c.problem.code == errc::corrupt)
+  if ((c.state == packed || c.lost) && c.problem.code == errc::corrupt)
     return data_verdict::lost;
   if (c.copies == 0 || c.use == content_use::stage || c.state == failed)
     return data_verdict::unprotected;

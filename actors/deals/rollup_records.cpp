@@ -157,7 +157,8 @@ struct rolling {
 
   result<bool> is_lost(const content& c, const content_places& places) {
     const bool only_in_piece = !c.local && is_only_in_piece(c, places);
-    if (c.local || (c.copies == 0 && !only_in_piece))
+    const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
+    if (is_here || (c.copies == 0 && !only_in_piece))
       return false;
     bool missing = false;
     for (auto& at : places.readable()) {

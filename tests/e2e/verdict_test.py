@@ -257,6 +257,19 @@ def an_offloaded_content_is_lost_when_its_returned_piece_is_damaged(folder: path
         watch.wait_for(event("content.lost", stored["id"]))
 
 
+def a_local_content_is_lost_when_it_is_damaged_after_its_last_deal(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, watch):
+        stored = add_safe(api, watch, "tax", data(1))
+        set_providers(api, "max-piece=256")  # so no deal is replaced
+        for deal in stored["deals"]:
+            api.post("/api/v1/devnet/slash", {"deal": deal["id"]})
+        step_until(api, "the end", lambda: not api.get("/api/v1/deals", state="active")["items"], 5)
+        spoil(list((folder / "node" / "pieces").iterdir()), data(1)[5000:5040])
+        api.post("/api/v1/store/check", {"repair": True})
+        step_until(api, "the loss", lambda: content(api, stored["id"])["verdict"] == "lost", 20)
+        watch.wait_for(event("content.lost", stored["id"]))
+
+
 def replicate(api: Api, source: pathlib.Path, *options: str) -> None:
     write_tree(source, {f"f{i}": data(i, 700_000) for i in range(4)})
     weir(api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "2MiB", "--watch", *options)
@@ -346,7 +359,8 @@ def a_check_of_a_data_set_verifies_more_than_the_first_block(folder: pathlib.Pat
 
 
 if __name__ == "__main__":
-    run_tests([every_verdict_has_its_dates, a_check_of_a_data_set_verifies_more_than_the_first_block,
+    run_tests([a_local_content_is_lost_when_it_is_damaged_after_its_last_deal,
+               every_verdict_has_its_dates, a_check_of_a_data_set_verifies_more_than_the_first_block,
                a_blocked_renewal_is_at_risk_until_it_is_made,
                a_slow_renewal_is_safe_until_it_is_overdue, warm_copies_are_at_risk_when_their_funds_run_out,
                an_old_head_is_a_risk_and_a_weekend_is_none, a_failed_read_starts_a_check_of_the_block_that_failed,
