@@ -1,8 +1,10 @@
 // The decisions of the release gate on versions of files.
 #include "actors/catalog/content_versions.hpp"
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/entry_content.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/content/version_release.hpp"
+#include "actors/deals/records/deal_records.hpp"
 
 #include <algorithm>
 
@@ -16,11 +18,13 @@ enum class version_safety : std::uint8_t { lost, unprotected, in_progress, at_ri
 struct rated_version {
   version_safety safety = version_safety::lost;
   bool local = false;
-  unix_ms kept_until{}; ///< by providers
+  unix_ms kept_until{};     ///< by providers
+  bool is_verified = false; ///< each of its pieces has a copy that has recently passed a retrieval check
 
   /// A version that is not safe itself may be unreadable unless it is on this node, and may have fewer deals.
   bool replaces(const rated_version& old) const {
-    return safety == version_safety::safe || (safety >= old.safety && local && kept_until >= old.kept_until);
+    return (safety == version_safety::safe && (local || is_verified))
+           || (safety >= old.safety && local && kept_until >= old.kept_until);
   }
 };
 
@@ -39,6 +43,19 @@ version_safety version_safety_of(data_verdict verdict) {
   }
 }
 
+/// After a long stop the records still call a version safe whose providers have gone meanwhile.
+result<bool> has_verified_pieces(const domain& env, const records::reader& state, const content_id& id) {
+  if (!env.is_chain_current())
+    return false;
+  WEIR_TRY(const auto places, places_of(state, id));
+  for (const auto& at : places.readable()) {
+    WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+    if (std::ranges::none_of(deals, [&env](const deal& d) { return is_verified_copy(d, env.clock->now()); }))
+      return false;
+  }
+  return true;
+}
+
 result<bool> has_safe_successor(const domain& env, const records::reader& state, const expiring_version& version) {
   if (version.newer.empty() || std::ranges::find(version.newer, version.entry.content) != version.newer.end())
     return true;
@@ -46,7 +63,8 @@ result<bool> has_safe_successor(const domain& env, const records::reader& state,
   const auto rate = [&](const content_id& id) -> result<rated_version> {
     WEIR_TRY(const auto record, content_of_entry(state, id));
     WEIR_TRY(const auto found, assess_content(record));
-    return rated_version{version_safety_of(found.verdict), record.local, found.dates.kept_until};
+    WEIR_TRY(const bool is_verified, record.local ? result<bool>{false} : has_verified_pieces(env, state, id));
+    return rated_version{version_safety_of(found.verdict), record.local, found.dates.kept_until, is_verified};
   };
   WEIR_TRY(const auto old, rate(version.entry.content));
   if (old.safety == version_safety::lost)

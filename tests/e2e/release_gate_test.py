@@ -8,6 +8,7 @@ from cluster_fixture import Cluster, eventually
 from datasets import running
 from harness import Api, check, devnet_node, run_tests, weir
 from replication_test import prepared, status
+from versions_test import Files
 from warm_test import DAY, WARM, Json, Site, data_of
 
 
@@ -54,6 +55,31 @@ def a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified(folder
         check(not held(node.api, "piece") and read(node.api, tax) == data_of("tax"), "the piece is still listed, or unreadable")
 
 
+def a_version_stays_after_a_long_stop_until_its_offloaded_successor_is_checked(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        node = cluster.node("a").restart()
+        cluster.members.append(node)
+        wallet = node.api.post("/api/v1/wallets", {"name": "default"})["addr"]
+        cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
+        files = Files(node.api, versions=True, keepWithin="30d", copies=2)
+        for name in ("old", "new"):
+            route = f"/api/v1/contents/{files.put('a', data_of(name))['content']}"
+            eventually(lambda route=route: node.api.get(route)["bucket"], "the bucket")
+            weir(node.api, "bucket", "close", "global")
+            eventually(lambda route=route: node.api.get(route)["verdict"] == "safe", "the deals")
+        node.api.post(f"{route}/offload", {})
+        holders = [deal["provider"] for deal in node.api.get(route)["deals"]]
+        node.stop()
+        cluster.control.post("/devnet/advance", {"epochs": 40 * DAY, "skip": True})
+        for holder in holders:
+            cluster.control.post(f"/devnet/providers/{holder}", {"hang": "on"})
+        node.restart(WEIR_DEVNET_CLOCK_OFFSET="40d")
+        files.api = node.api
+        eventually(lambda: len(files.versions(path="a", exact=1)) == 1
+                   or [item for item in held(node.api, "version") if "as safe" in item["reason"]], "the rule to be applied")
+        check(len(files.versions(path="a", exact=1)) == 2, "the only readable version is gone")
+
+
 def a_piece_file_that_the_records_do_not_know_stays(folder: pathlib.Path) -> None:
     with devnet_node(folder):
         pass
@@ -92,4 +118,5 @@ def the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back(folde
 
 if __name__ == "__main__":
     run_tests([a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified, a_piece_file_that_the_records_do_not_know_stays,
+               a_version_stays_after_a_long_stop_until_its_offloaded_successor_is_checked,
                the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back])
