@@ -24,6 +24,13 @@ bool has_risk(const std::vector<owner_risk>& among, const owner_risk& wanted) {
                              [&](const owner_risk& r) { return r.owner == wanted.owner && r.cause == wanted.cause; });
 }
 
+/// Whether the piece has active deals, and each has failed its last retrieval check.
+result<bool> has_failed_everywhere(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active || !d.keep_unsealed; });
+  return !deals.empty() && std::ranges::all_of(deals, [](const deal& d) { return d.check_problem.any(); });
+}
+
 /// Decides from the deals alone. Otherwise sets `next_change`.
 result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bool reports_checks) {
   WEIR_TRY(const auto deals, deals_of_piece(state, survey.found.piece));
@@ -67,8 +74,9 @@ void add_content(const content& c, const copy_outlook& outlook, bool reports_che
 result<risk_survey> survey_piece(const records::reader& state, const cid& piece_id, epoch now, bool after_failed_read) {
   risk_survey survey{{piece_id, now}};
   WEIR_TRY(const auto recorded, state.find<piece_risk>(piece_id));
+  WEIR_TRY(const bool is_unreadable, has_failed_everywhere(state, piece_id));
   const bool reports_checks =
-      after_failed_read
+      after_failed_read || is_unreadable
       || (recorded && std::ranges::count(recorded->value.owners, risk_cause::retrieval, &owner_risk::cause) > 0);
   WEIR_TRY(const bool is_possible, can_have_risk(state, survey, reports_checks));
   survey.read_contents = is_possible || recorded;

@@ -268,6 +268,8 @@ def a_local_content_is_lost_when_it_is_damaged_after_its_last_deal(folder: pathl
         api.post("/api/v1/store/check", {"repair": True})
         step_until(api, "the loss", lambda: content(api, stored["id"])["verdict"] == "lost", 20)
         watch.wait_for(event("content.lost", stored["id"]))
+        weir(api, "rm", stored["id"])
+        step_until(api, "an empty attention list", lambda: not api.get("/api/v1/summary")["attention"], 1)
 
 
 def replicate(api: Api, source: pathlib.Path, *options: str) -> None:
@@ -343,7 +345,7 @@ def verify_checks_every_piece_of_a_data_set_and_of_a_split_file(folder: pathlib.
 
 def a_check_of_a_data_set_verifies_more_than_the_first_block(folder: pathlib.Path) -> None:
     (folder / "data").mkdir()
-    with devnet_node(folder, "--reference-root", folder / "data") as (_, api, _watch):
+    with devnet_node(folder, "--reference-root", folder / "data") as (_, api, watch):
         replicate(api, folder / "data" / "survey")
         weir(api, "devnet", "clock", "still")
         weir(api, "verify", "survey", folder / "data" / "survey")
@@ -356,6 +358,7 @@ def a_check_of_a_data_set_verifies_more_than_the_first_block(folder: pathlib.Pat
                 path.write_bytes(damaged)
         found = weir(api, "verify", "survey", folder / "data" / "survey", expect=1)[0]
         check(found["difference"] == "unreadable" and car["pieceCid"] in found["detail"], str(found))
+        watch.wait_for(event("risk.raised", car["pieceCid"]))
 
 
 if __name__ == "__main__":

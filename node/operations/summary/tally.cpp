@@ -307,7 +307,7 @@ void tally::put(const piece& p) {
                                      p.cid.text(),
                                      p.cid.text(),
                                      {},
-                                     p.problem,
+                                     p.state == piece_state::retired ? problem{} : p.problem,
                                      "show",
                                      weight_of(p.problem, false, p.state == piece_state::degraded)});
 }
