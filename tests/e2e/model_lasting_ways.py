@@ -34,6 +34,7 @@ class LastingItem(Item):
     successor: "LastingItem | None" = None
     replaced_at: float = math.inf
     locked_until: int = 0
+    clock_lag: int = 0  # when it was written; its lock can last that much longer than its date says
     is_misdated: bool = False
     has_expired: bool = False  # a retention rule has allowed its removal
 

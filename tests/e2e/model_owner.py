@@ -84,6 +84,7 @@ class OwnerRun(Run):
         self.items[name] = self.last_item = item
         if isinstance(way, Version):
             item.is_misdated, item.locked_until = self.time.clock_error != 0, self.time.epoch_of(item.ref["lockedUntil"])
+            item.clock_lag = max(-self.time.clock_error, 0) if item.ref["lockedUntil"] else 0
             with self.properties.about("misdated", item):
                 error = self.time.epoch_of(item.ref["modified"]) - self.time.now
                 check(item.is_misdated or abs(error) <= DAY, f"its time is wrong by {error / DAY:.1f} days")
@@ -118,7 +119,7 @@ class OwnerRun(Run):
         self.time.catch_up_clock()
         self.properties.observe()
         for part in [part for part in self.items.values() if part.path == item.path or (item.data_set and part.data_set is item.data_set)]:
-            if part.locked_until > max(self.time.now - DAY, 0):
+            if part.locked_until + part.clock_lag > max(self.time.now - DAY, 0):
                 with contextlib.suppress(urllib.error.HTTPError):
                     check(part.locked_until < self.time.now + DAY or not part.way.remove(self.site, part), f"{part.name} was locked")
                 return
