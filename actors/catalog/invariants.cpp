@@ -173,8 +173,8 @@ private:
     return finding{invariant_violation{"lock-stays", id.value, "A locked version has this content."}};
   }
 
-  static const collection_entry& entry_in(const collection_entry& entry) { return entry; }
-  static const collection_entry& entry_in(const entry_version& version) { return version.entry; }
+  static collection_entry entry_in(collection_entry entry) { return entry; }
+  static collection_entry entry_in(const entry_version& version) { return version.entry; }
 
   template <class Record>
   result<finding> check_version(const mutation& m) {
@@ -185,7 +185,7 @@ private:
     WEIR_TRY(const auto record, read<Record>(m.key));
     if (!record)
       return finding{};
-    const auto& before = entry_in(*record);
+    const auto before = entry_in(*record);
     const auto lock = collections::lock_of(before.headers);
     if (!is_binding(lock, now_))
       return finding{};

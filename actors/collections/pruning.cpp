@@ -29,7 +29,8 @@ public:
       considered = plan.consider(std::move(v));
       return considered.ok();
     }));
-    WEIR_CHECK(considered);
+    if (!considered)
+      return considered.error();
     WEIR_CHECK(plan.settle_markers(true));
     return plan;
   }

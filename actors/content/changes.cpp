@@ -1,9 +1,9 @@
 // What owners ask of their contents, as transactions.
+#include "actors/content/changes.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/catalog/content_entries.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/changes.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"

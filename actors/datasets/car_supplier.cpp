@@ -141,7 +141,7 @@ struct car_supplier {
   }
 
   result<fs::path> cached(const piece& p) {
-    const auto path = cache_folder() / p.cid.text();
+    auto path = cache_folder() / p.cid.text();
     if (std::error_code code; std::erase(cache, path) == 0 || !fs::exists(path, code)) {
       WEIR_CHECK(make_folder(lists, 0700));
       WEIR_CHECK(make_folder(cache_folder(), 0700));

@@ -26,7 +26,7 @@ result<bool> has_running_deals(const records::reader& state, const cid& piece_id
 } // namespace
 
 result<std::vector<content>> movable_contents(const records::reader& state, const piece& p) {
-  const std::vector<content> none;
+  std::vector<content> none;
   WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
   if (p.state == piece_state::retired || !p.local || std::ranges::any_of(deals, awaits_bytes))
     return none;

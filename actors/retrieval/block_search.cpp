@@ -32,7 +32,7 @@ result<std::optional<content>> block_search::content_in_scope(const records::rea
 
 result<std::optional<block_holder>> block_search::holder_in_scope(const records::reader& state,
                                                                   const content_id& holder) const {
-  const std::optional<block_holder> none;
+  std::optional<block_holder> none;
   // An unpinned block may link to other owners' data, so only the operator may read everything below it.
   if (const auto owner = owner_of_unpinned(holder); !owner.value.empty())
     return scope_.includes_other(owner) ? std::optional{block_holder{owner, true}} : none;

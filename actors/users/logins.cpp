@@ -19,7 +19,7 @@ task<nothing> count_request(const request_context& c, const count_login_request&
 result<std::string> counted_client(const request_context& c, const log_in& q) {
   if (!q.client.empty())
     return q.client;
-  const std::string unknown = "unknown";
+  std::string unknown = "unknown";
   WEIR_CHECK(account_service::of(c).logins.begin_request(unknown, c.now()));
   return unknown;
 }

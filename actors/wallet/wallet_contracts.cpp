@@ -4,6 +4,8 @@
 #include "actors/warm/records/payer.hpp"
 #include "storage/ethereum/transaction.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 caf::typed_response_promise<cid> wallet_state::call(const call_contract& r) {

@@ -218,7 +218,7 @@ private:
   /// While rent runs, a day of it stays, because the available funds fall until the message is executed.
   static result<token_amount> withdrawable(const account& seen, const std::optional<token_amount>& wanted) {
     const auto most = std::max(seen.available - seen.rent_per_epoch * token_amount{epochs_per_day}, token_amount{});
-    const auto amount = wanted.value_or(most);
+    auto amount = wanted.value_or(most);
     if (amount.zero() || amount > most)
       return fail(errc::insufficient_funds,
                   usdfc_text(most) + " can be withdrawn. The rest is locked until its data sets have ended.",

@@ -30,7 +30,7 @@ stored_configuration decode_configuration(const raft_record& entry, std::uint64_
 } // namespace
 
 status raft_store::load() {
-  const auto damaged = fail(errc::corrupt, "The Raft log is damaged. Remove this member and join with a new folder.");
+  auto damaged = fail(errc::corrupt, "The Raft log is damaged. Remove this member and join with a new folder.");
   WEIR_CHECK(rows_.load([&](std::string_view key, std::string_view value) -> status {
     if (key == vote_row) {
       WEIR_TRY(vote_, records::decode<raft_vote>(value));

@@ -113,7 +113,7 @@ struct dataset_backend_builder {
     };
     if (!endpoint.url.empty())
       made.open_source = [open](const std::string& path) -> result<std::shared_ptr<datasets::remote_source>> {
-        WEIR_TRY(const std::shared_ptr<datasets::remote_source> store, open(path));
+        WEIR_TRY(std::shared_ptr<datasets::remote_source> store, open(path));
         return store;
       };
     const auto upload = get("http_hosting_service.upload"), folder = get("deal_preparation_worker.out_dir");

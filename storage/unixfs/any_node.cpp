@@ -8,7 +8,7 @@
 namespace weir::unixfs {
 
 result<cid> named_link(block_source& source, const cid& id, std::string_view name) {
-  const auto no_folder = fail(errc::invalid_path, "The path passes through a node that is not a folder.", id.text());
+  auto no_folder = fail(errc::invalid_path, "The path passes through a node that is not a folder.", id.text());
   if (id.codec() != codec::dag_pb)
     return no_folder;
   auto entry = tree_reader{source}.find(id, name);

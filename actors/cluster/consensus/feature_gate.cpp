@@ -204,11 +204,11 @@ bool writes_derived_record(const mutation& m) {
   return m.value && (m.table == table_id::piece_risks || m.table == table_id::source_failures);
 }
 
-error needs_upgrade(std::string what) {
+error needs_upgrade(const std::string& what) {
   return fail(errc::no_quorum,
               "This write needs a feature that some members of the cluster lack. Upgrade all members, or remove those "
               "that are gone. Nothing was written.",
-              std::move(what));
+              what);
 }
 
 } // namespace

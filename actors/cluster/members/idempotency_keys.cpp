@@ -95,7 +95,7 @@ private:
       return t;
     };
     for (;;) {
-      WEIR_AWAIT(const auto removal, run_blocking(pool_lane::read, scan));
+      WEIR_AWAIT(auto removal, run_blocking(pool_lane::read, scan));
       if (removal.empty())
         co_return nothing{};
       auto build = [&](const records::reader&) -> result<transaction_builder> { return removal; };

@@ -111,7 +111,8 @@ status upkeep_reserve::read_needs(const records::reader& state, const deal_polic
       added = add_needs(state, p.value, policy, now);
     return added.ok();
   }));
-  WEIR_CHECK(added);
+  if (!added)
+    return added;
   read_at_ = now;
   return {};
 }

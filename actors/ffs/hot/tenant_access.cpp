@@ -80,7 +80,7 @@ status check_tenant_dag(const std::shared_ptr<records::record_store>& records, b
 
 status check_tenant_import(const std::shared_ptr<records::record_store>& records, const instance_id& tenant,
                            const cid& root) {
-  const auto refusal =
+  auto refusal =
       fail(errc::forbidden, "The deals of this CID cannot be imported. Stage the data instead.", root.text());
   if (root.hash_code() == hash_code::identity) // the label of shared pieces is one, and its links could name any block
     return refusal;

@@ -11,8 +11,7 @@ namespace weir::libp2p {
 
 result<ip_range> ip_range::parse(std::string_view text) {
   constexpr std::string_view marker = "/ipcidr/";
-  const auto invalid =
-      fail(errc::malformed, "An IP range must have the form /ip4/10.0.0.0/ipcidr/8.", std::string{text});
+  auto invalid = fail(errc::malformed, "An IP range must have the form /ip4/10.0.0.0/ipcidr/8.", std::string{text});
   const auto marker_at = text.find(marker);
   const auto address = multiaddr::parse(text.substr(0, marker_at));
   if (!address || address->parts().size() != 1)

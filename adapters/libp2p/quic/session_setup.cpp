@@ -66,7 +66,7 @@ status session::create_connection() {
   offer.initial_max_data = initial_connection_window;
   offer.max_idle_timeout = duration_of(3 * limits.keepalive_interval);
 
-  const auto failed = fail(errc::internal, "ngtcp2 could not create a QUIC connection.");
+  auto failed = fail(errc::internal, "ngtcp2 could not create a QUIC connection.");
   const auto handlers = callbacks();
   ngtcp2_cid own_id{};
   if (issue_id(own_id, offer.stateless_reset_token) != 0)

@@ -31,7 +31,7 @@ struct der_buffer {
 } // namespace
 
 result<std::shared_ptr<tls_credentials>> tls_credentials::create(const identity& self) {
-  const auto failed = fail(errc::internal, "GnuTLS could not load the certificate for QUIC.");
+  auto failed = fail(errc::internal, "GnuTLS could not load the certificate for QUIC.");
   const pkey_ptr key{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256")};
   if (!key)
     return failed;

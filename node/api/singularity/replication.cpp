@@ -170,10 +170,10 @@ result<std::string> condition_text(const json::value& condition) {
                                                             {"in", "in"},  {"nin", "not in"}};
   const auto& items = condition.items;
   const auto op = operators.find(items.size() > 2 ? items[1].text : "eq");
-  const auto refusal = fail(errc::invalid_argument,
-                            "A condition must be [name, value] or [name, operator, value…] with one of the operators "
-                            "eq, ne, gt, gte, lt, lte, in and nin.",
-                            condition.dump().substr(0, 200));
+  auto refusal = fail(errc::invalid_argument,
+                      "A condition must be [name, value] or [name, operator, value…] with one of the operators "
+                      "eq, ne, gt, gte, lt, lte, in and nin.",
+                      condition.dump().substr(0, 200));
   if (items.size() < 2 || op == operators.end() || items[0].text.find_first_of(" ()!&|<>='\",") != std::string::npos)
     return refusal;
   std::string values;

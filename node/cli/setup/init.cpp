@@ -61,7 +61,7 @@ result<std::string> answer_to(context& c, const question& q) {
     c.err() << q.text << (q.suggestion.empty() ? "" : " [" + q.suggestion + "]") << "\n> " << std::flush;
     if (!std::getline(std::cin, line))
       return fail(errc::cancelled, "The input ended. Nothing was written.");
-    const auto answer = trim_spaces(line).empty() ? q.suggestion : std::string{trim_spaces(line)};
+    auto answer = trim_spaces(line).empty() ? q.suggestion : std::string{trim_spaces(line)};
     const auto checked = q.check(answer);
     if (checked)
       return answer;

@@ -67,7 +67,7 @@ result<std::string> csv_file_name(const std::string& name) {
                   "A spreadsheet would run the part of this name after ';' as a formula; rename the file or use "
                   "--format jsonl.",
                   name);
-  const auto text = starts_formula(name) ? "./" + name : name;
+  auto text = starts_formula(name) ? "./" + name : name;
   if (text.find_first_of(",;\" ") == text.npos && trim_spaces(text) == text)
     return text;
   std::string out{'"'};

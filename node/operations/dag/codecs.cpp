@@ -48,7 +48,7 @@ bool has_members(const ipld::value& value, int count) {
 }
 
 result<bytes> encode_pb_value(const ipld::value& value) {
-  const auto invalid =
+  auto invalid =
       fail(errc::invalid_argument, "A dag-pb node must have the form {Data?, Links: [{Hash, Name?, Tsize?}]}.");
   const auto* data = member_as<bytes>(value, "Data");
   const auto* links = member_as<ipld::list>(value, "Links");

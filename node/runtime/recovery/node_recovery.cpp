@@ -27,9 +27,9 @@ status remove_recovery_tree(const fs::path& path) {
 
 /// A node fills `blocks` when it starts, so a folder without that has been used by nothing but a recovery.
 status check_recovery_target(const data_folder& folder) {
-  const auto used = fail(errc::already_exists,
-                         "The data folder is that of a node. Recover into a new folder, or rehearse with --dry-run.",
-                         folder.root().string());
+  auto used = fail(errc::already_exists,
+                   "The data folder is that of a node. Recover into a new folder, or rehearse with --dry-run.",
+                   folder.root().string());
   if (!has_no_files(folder.blocks()) || !has_no_files(folder.pieces()) || !has_no_files(folder.devnet()))
     return used;
   if (!check_not_interrupted(folder.root()) || (has_no_files(folder.records()) && has_no_files(folder.keys())))
