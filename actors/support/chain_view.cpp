@@ -71,7 +71,8 @@ unix_ms chain_view::current_at() const {
 }
 
 std::chrono::milliseconds chain_view::age() const {
-  return std::chrono::milliseconds{options_.wall().value - current_at().value};
+  // A head from the future was seen with another clock, so it is no evidence either.
+  return std::chrono::milliseconds{std::abs(options_.wall().value - current_at().value)};
 }
 
 chain_evidence chain_view::evidence() const {

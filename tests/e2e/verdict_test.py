@@ -202,6 +202,8 @@ def an_old_head_is_a_risk_and_a_weekend_is_none(folder: pathlib.Path) -> None:
         finally:
             waiting.kill()
             waiting.wait()
+    with running(node) as (api, _):  # the last head was seen with a clock that was three days ahead
+        eventually(lambda: content(api, stored["id"])["verdict"] == "at-risk", "a head from the future to be no evidence")
 
 
 def a_failed_read_starts_a_check_of_the_block_that_failed(folder: pathlib.Path) -> None:
