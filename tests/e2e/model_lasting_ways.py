@@ -1,7 +1,9 @@
 """The ways in of the model test with time. They wait for no deal, because the funds or the providers may be gone."""
+import contextlib
 import dataclasses
 import math
 import shutil
+import urllib.error
 from typing import Any
 
 from cluster_fixture import eventually
@@ -96,6 +98,15 @@ class RenewedFfsCid(FfsCid):
         cold = {**self.config["cold"], "dealMinDuration": 519 * DAY, "renew": True, "renewThreshold": 21 * DAY}
         tenant.push(cid, {**self.config, "cold": cold})
         return cid
+
+    def remove(self, site: Site, item: Item) -> bool:
+        """The repair of a lost CID waits for its bytes, and a new config would wait behind it."""
+        tenant = self.tenant(site)
+        for job in tenant.get("/jobs", state="in_progress")["items"]:
+            if job["cid"] == item.ref:
+                with contextlib.suppress(urllib.error.HTTPError):  # it has ended meanwhile
+                    tenant.call("POST", f"{tenant.base}/jobs/{job['id']}/cancel", {})
+        return super().remove(site, item)
 
 
 class ScannedFile(DatasetFile):

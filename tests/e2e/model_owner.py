@@ -153,6 +153,7 @@ class OwnerRun(Run):
             SCANNED.scan_again(self.site, data_set)
 
     def delete_source(self) -> None:
+        self.properties.await_removals()
         item = self.pick(lambda item: any(copy.kind == "source" for copy in item.copies))
         (self.site.source.parent / item.data_set.name / item.name).unlink()
         self.properties.observe(destroyed=("source",))

@@ -71,6 +71,22 @@ class Properties:
         return {name: {copy for copy in copies if not copy.has_notice or (copy.piece, copy.number) not in self.given_up}
                 for name, copies in found.items()}
 
+    def await_removals(self) -> None:
+        """A warm piece stays on chain for some epochs after the node has ended its deal. The node relied on the copies that it had
+        then, so the model lets these removals finish before it destroys one of them."""
+        def is_done() -> bool:
+            ended = self.site.api.everything("/api/v1/deals", state="expired")
+            live = {(deal["piece"], deal["warm"]["dataSet"]) for deal in self.site.api.everything("/api/v1/deals", state="active")}
+            leaving = {(deal["piece"], deal["warm"]["dataSet"]) for deal in ended if deal["warm"]["rented"]} - live
+            return not any((copy.piece, copy.number) in leaving for copies in self.find().values() for copy in copies)
+
+        for _ in range(3):
+            if not self.time.has_chain or is_done():
+                break
+            self.time.advance(HOUR)
+            self.time.rest()
+        self.observe()
+
     def observe(self, destroyed: tuple[str, ...] = ()) -> None:
         """Finds the copies again. Those of the kinds in `destroyed` may have gone through the model's own fault."""
         def deleted(item: LastingItem) -> list[Copy]:

@@ -70,6 +70,7 @@ class YearsRun(OwnerRun):
             self.site.devnet.post(f"/devnet/providers/{provider}", setting)
 
     def flip_bit(self) -> None:
+        self.properties.await_removals()
         if self.site.flip_bit(self.pick(lambda item: any(copy.kind == "local" for copy in item.copies)).data):
             self.properties.observe(destroyed=("local",))
             self.findings(repair=True)
