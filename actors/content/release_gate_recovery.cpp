@@ -17,7 +17,7 @@ constexpr const char* awaits_current_chain = "The node's view of the chain is no
 
 /// The copies that providers have of a data set's content.
 struct replicated_copies {
-  std::uint32_t live = 0;  ///< of its best part, including those that are on their way
+  std::uint32_t live = 0;  ///< of its best part, including those in progress
   std::uint32_t sound = 0; ///< of its worst part
 };
 
@@ -78,7 +78,7 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
   for (const auto& other : indexes) {
     WEIR_TRY(const auto newer, state_.get<content>(other));
     WEIR_TRY(const auto mark, state_.get<dataset_content>(other));
-    // A recovery numbers the revisions anew, so the times must agree with them.
+    // A recovery renumbers the revisions, so the times must agree with them.
     const bool is_later =
         other == set->value.index_content || (mark.rev > old_mark.rev && newer.value.created > old.value.created);
     const bool is_in_catalog = !may_be_in_catalog || (catalog.is_current && mark.rev <= catalog.newest.through);
