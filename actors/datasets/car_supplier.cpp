@@ -9,6 +9,7 @@
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
 #include "actors/datasets/records/source_failures.hpp"
+#include "actors/deals/records/needs.hpp"
 #include "actors/pieces/files/car_states.hpp"
 #include "actors/pieces/files/plain_packs.hpp"
 #include "actors/support/prepare.hpp"
@@ -181,13 +182,20 @@ struct car_supplier {
       source_read = status{};
   }
 
-  /// A follower may lack a source that the leader has, so only its successes count.
+  /// A follower may lack a source that the leader has. So it only reports a failure, and the leader then tries itself.
   void record_source(caf::scheduled_actor* self, const cid& piece_id) {
     const auto outcome = std::exchange(source_read, std::nullopt);
-    if (!outcome || (!outcome->ok() && d.cluster && !d.cluster->leading))
+    if (!outcome)
       return;
-    const auto build = [piece_id, outcome](const records::reader& newest) {
-      return record_source_read(newest, piece_id, *outcome);
+    const auto follower = !outcome->ok() && d.cluster && !d.cluster->leading ? d.cluster->self : std::string{};
+    const auto build = [piece_id, outcome, follower](const records::reader& newest) -> result<transaction_builder> {
+      if (follower.empty())
+        return record_source_read(newest, piece_id, *outcome);
+      transaction_builder t;
+      if (has_working_source(newest, piece_id) && is_with_nobody(newest, piece_id).value_or(false))
+        t.say(event_kind::piece_problem, piece_id.text(), {},
+              {records::fact("message", outcome->error().message), records::fact("member", follower)});
+      return t;
     };
     d.commits.commit(self, build, [](const status&) {});
   }

@@ -102,6 +102,11 @@ private:
     const std::string named{group == "piece" ? std::string_view{e.subject} : fact_of(e, "piece")};
     if (e.kind == event_kind::warm_account_changed)
       return mark(warm_key);
+    if (e.kind == event_kind::piece_problem && !fact_of(e, "member").empty()) { // a follower could not read the source
+      doubted_sources_.insert(cid_of(named));
+      unread_sources_.insert(cid_of(named));
+      mark(sources_key);
+    }
     if (e.kind == event_kind::retrieval_failed)
       note_failed_read(named);
     if (group != "content")
@@ -197,7 +202,7 @@ private:
     const auto piece_id = unread_sources_.extract(unread_sources_.begin()).value();
     mark(sources_key);
     WEIR_CO_TRY(const bool depends, depends_on_source(*newest(), piece_id));
-    if (depends) {
+    if (doubted_sources_.erase(piece_id) != 0 || depends) {
       const supply_car request{.piece = piece_id, .regenerate = true};
       WEIR_AWAIT_RESULT(std::ignore, ask(supply_timeout, supplier_, request));
     }
@@ -270,6 +275,7 @@ private:
   std::map<std::string, unix_ms> failed_reads_;
   std::map<cid, epoch> source_reads_; ///< the last one, of each piece that depends on its source
   std::set<cid> unread_sources_;
+  std::set<cid> doubted_sources_; ///< those of them that a follower has failed to read
 };
 
 } // namespace
