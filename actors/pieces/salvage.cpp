@@ -17,13 +17,18 @@ using records::fact;
 
 namespace {
 
+/// The state follows the deals a moment later, so it can still be `proposed` when the last of them has ended.
+bool was_never_active(const content& c) {
+  return c.state >= content_state::packed && c.state < content_state::active;
+}
+
 /// In this piece alone, which keeps it no more, or never has: it can be packed as if it had not been. Maybe another one
 /// keeps it. What is lost under terms of its own is its job's.
 result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
   WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
   if (at.parts != 1 || at.part == old_part || managed || c.unverified)
     return false;
-  if (c.state == content_state::packed || (c.state == content_state::degraded && !c.terms.own))
+  if (was_never_active(c) || (c.state == content_state::degraded && !c.terms.own))
     return true;
   WEIR_TRY(auto old, state.find<placement>({c.id, old_part}));
   return old && c.state <= content_state::degraded;
@@ -101,7 +106,7 @@ result<transaction_builder> let_out(const records::reader& state, const cid& pie
     auto after = c->value;
     after.local = true; // it may have been lost with the file
     after.bucket = {};
-    if (after.state == content_state::packed) { // what was safe once stays where it is
+    if (was_never_active(after)) { // what was safe once stays where it is
       after.problem = {};
       after.failing_since = no_epoch;
       reach(after, content_state::stored, now, time);
