@@ -1,4 +1,4 @@
-// This file describes the formats of feature levels 1 and 2. It does not change when a format does.
+// This file describes the formats of feature levels 1 to 3. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/accounts/tables.hpp"
@@ -6,8 +6,10 @@
 #include "actors/cluster/objects/tables.hpp"
 #include "actors/cluster/objects/transfer_claims.hpp"
 #include "actors/collections/tables.hpp"
+#include "actors/content/piece_risks.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/datasets/records/source_failures.hpp"
 #include "actors/deals/budget/tables.hpp"
 #include "actors/encryption/archive_records.hpp"
 #include "actors/ipfs/records/tables.hpp"
@@ -30,12 +32,14 @@ struct level_limits {
 };
 
 constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, event_kind::client_changed},
-                                      level_limits{table_id::version_totals, event_kind::warm_set_changed}};
+                                      level_limits{table_id::version_totals, event_kind::warm_set_changed},
+                                      level_limits{table_id::source_failures, event_kind::risk_cleared}};
 static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
-static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149,
+static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149
+                  && static_cast<int>(limits_of_levels[2].event) == 152,
               "append new events to the enumeration");
 
-/// The last enumerator of each enumeration in records. It is the same at both levels.
+/// The last enumerator of each enumeration in records. It is the same at all these levels.
 constexpr std::tuple last_enumerators{
     errc::no_quorum,      content_state::removed,   content_use::stage,          bucket_state::complete,
     bucket_ready::closed, piece_state::retired,     deal_state::expired,         message_state::failed,
@@ -75,7 +79,7 @@ struct enumerator_check {
 };
 
 /// Returns false if the level's version cannot hold the record.
-template <class R, std::uint32_t Level1, std::uint32_t Level2>
+template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3>
 bool rewrite_for_level(std::string& value, std::uint64_t level) {
   auto record = records::decode<R>(value);
   if (!record)
@@ -90,11 +94,11 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
       return false;
   // The node writes its default at each start. Without this field the rule is read as one of an earlier release.
   if constexpr (std::same_as<R, collection_policy>)
-    if (record->collection == collection_policy::node_default)
+    if (level < 3 && record->collection == collection_policy::node_default)
       record->max_within_s = 0;
-  enumerator_check check{level == 1 ? Level1 : Level2};
+  enumerator_check check{std::array{Level1, Level2, Level3}.at(level - 1)};
   R::fields(std::as_const(*record), check);
-  if constexpr (R::version > (Level1 != 0 ? Level1 : Level2)) {
+  if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
     auto older = records::encode_as_version_without_loss(*record, check.version);
     if (!older)
       return false;
@@ -108,9 +112,9 @@ struct table_format {
   bool (*rewrite)(std::string& value, std::uint64_t level);
 };
 
-/// A record with its version at each level. 0 is for a table that level 1 lacks.
-template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1>
-constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2>};
+/// A record with its version at each level. 0 is for a table that the level lacks.
+template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2>
+constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2, Level3>};
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -188,7 +192,7 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<budgets::user_budget, 0, 1>,
                                    format_of<catalog_state, 0, 1>,
                                    format_of<collection_document, 0, 1>,
-                                   format_of<collection_policy, 0, 1>,
+                                   format_of<collection_policy, 0, 1, 2>,
                                    format_of<dataset_options, 0, 2>,
                                    format_of<entry_version, 0, 1>,
                                    format_of<records::pin_claim, 0, 1>,
@@ -197,7 +201,9 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<version_totals, 0, 1>,
                                    format_of<warm::account_record, 0, 1>,
                                    format_of<warm::rent_budget, 0, 1>,
-                                   format_of<warm::set_record, 0, 1>};
+                                   format_of<warm::set_record, 0, 1, 2>,
+                                   format_of<piece_risk, 0, 0, 1>,
+                                   format_of<datasets::source_failure, 0, 0, 1>};
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {
@@ -222,9 +228,9 @@ status restrict_to_level(transaction& t, std::uint64_t level) {
   if (level >= supported_feature_level || (t.mutations.empty() && t.events.empty()))
     return {};
   const auto& last = limits_of_levels.at(level - 1);
-  if (std::ranges::any_of(t.mutations, writes_derived_record))
+  const auto is_postponed = [&last](const mutation& m) { return m.table > last.table && writes_derived_record(m); };
+  if (std::erase_if(t.mutations, is_postponed) > 0)
     t.events.clear(); // they would announce a change that is not made, and cause the next attempt
-  std::erase_if(t.mutations, writes_derived_record);
   for (auto& m : t.mutations) {
     const auto* format = std::ranges::find(table_formats, m.table, &table_format::table);
     if (m.value && (m.table > last.table || (format != table_formats.end() && !format->rewrite(*m.value, level))))
