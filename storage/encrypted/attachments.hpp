@@ -1,5 +1,5 @@
 #pragma once
-// Attachments travel at the end of a plain CAR: its block offsets, and parts of
+// Attachments travel at the end of a plain CAR: its block offsets, its name list, and parts of
 // the catalog. They are raw blocks that no root links to, so the whole is still
 // one CARv1 and is encrypted with the data. The last block is a directory of
 // fixed size, so the size of the plain CAR is enough to find them.
@@ -18,6 +18,7 @@ namespace weir::encrypted {
 enum class attachment_kind : std::uint8_t {
   block_offsets = 1, ///< see block_offsets.hpp
   catalog = 2,       ///< an age file under the catalog's own identity
+  name_list = 3,     ///< see name_list.hpp
 };
 
 inline constexpr std::size_t max_attachments = 8;
