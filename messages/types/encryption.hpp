@@ -41,6 +41,35 @@ struct piece_cipher {
   }
 };
 
+/// The newest change that a user made. A recovery ranks histories by it.
+struct user_change {
+  epoch at = no_epoch; ///< no_epoch if there is none, and in the parts of earlier releases
+  unix_ms time{};
+  std::string lineage{}; ///< in which it was made
+  revision rev{};        ///< in that lineage
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("at", s.at);
+    v("time", s.time);
+    v("lineage", s.lineage);
+    v("revision", s.rev);
+  }
+};
+
+/// The state that a piece's name list was read from. It exists only if the list has all names of all its contents.
+struct listed_names {
+  std::string lineage{};
+  revision at{};
+
+  bool exists() const { return at.value != 0; }
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("lineage", s.lineage);
+    v("at", s.at);
+  }
+};
+
 /// Identifies a part of the catalog: the changes of the shared records after revision `after`, up to `through`.
 struct catalog_part {
   std::uint64_t generation = 0; ///< 0: there is no part. The first is 1, and each recovery starts another
@@ -49,7 +78,14 @@ struct catalog_part {
   revision through{};
   unix_ms time{};         ///< when the state at `through` was read
   std::uint64_t size = 0; ///< bytes in the piece
+  user_change changed{};
+  /// A base that fits no piece is written in segments. Each after the first is an increment that also has the next
+  /// rows.
+  std::uint32_t segment = 0;
+  std::string last_row{}; ///< the table's number and the key after which the next segment goes on; empty in the last
 
+  /// Whether this part and the earlier ones have all records.
+  bool is_complete() const { return last_row.empty(); }
   bool exists() const { return generation != 0; }
   bool is_base() const { return after.value == 0; }
   template <class Self, class V>
@@ -60,6 +96,9 @@ struct catalog_part {
     v("through", s.through);
     v("time", s.time);
     v("size", s.size);
+    v("changed", s.changed, 5); // the version of each record that holds a part
+    v("segment", s.segment, 5);
+    v("lastRow", s.last_row, 5);
   }
 };
 

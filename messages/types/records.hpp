@@ -191,7 +191,7 @@ struct bucket {
 
 /// A piece: an FRC-0058 aggregate of CARs, filled with zeros to its padded size.
 struct piece {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   weir::cid cid;                  ///< piece CID v1
   std::uint64_t padded_size = 0;  ///< power of two, bytes
   std::uint64_t payload_size = 0; ///< bytes before the filling, without the index
@@ -214,6 +214,7 @@ struct piece {
   bool encrypted = false;
   piece_cipher cipher{};  ///< of an encrypted piece
   catalog_part catalog{}; ///< the part of the catalog that it carries, if any
+  listed_names names{};
 
   /// What a provider downloads: exactly the unpadded bytes.
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
@@ -243,6 +244,7 @@ struct piece {
     v("catalogPart", s.catalog, 3);
     v("storage", s.providers.storage, 4);
     v("ipfsIndexing", s.providers.ipfs_indexing, 4);
+    v("nameList", s.names, 5);
   }
 };
 

@@ -114,6 +114,7 @@ enum class table_id : std::uint8_t {
   version_totals = 154,
   piece_risks = 170,
   source_failures = 171,
+  catalog_checks = 180,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -129,6 +129,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::archive_settings, "archive-settings"},
     {table_id::retired_seeds, "retired-seeds"},
     {table_id::catalog_state, "catalog-state"},
+    {table_id::catalog_checks, "catalog-checks"},
     {table_id::warm_accounts, "warm-accounts"},
     {table_id::warm_sets, "warm-sets"},
     {table_id::rent_budgets, "rent-budgets"},

@@ -207,7 +207,9 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {
-  return m.value && (m.table == table_id::piece_risks || m.table == table_id::source_failures);
+  return m.value
+         && (m.table == table_id::piece_risks || m.table == table_id::source_failures
+             || m.table == table_id::catalog_checks);
 }
 
 error needs_upgrade(const std::string& what) {

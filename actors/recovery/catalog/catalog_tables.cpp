@@ -231,7 +231,7 @@ bool is_in_catalog(table_id table) {
                                        cluster_keys,       cluster_state,      cluster_payments, replicas,
                                        member_health,      replicated_objects, pin_expiries,     pin_claims,
                                        preparation_leases, idempotency,        transfer_claims,  usage,
-                                       piece_risks};
+                                       piece_risks,        catalog_checks};
   return !records::table_name(table).empty() && std::ranges::find(excluded, table) == excluded.end();
 }
 

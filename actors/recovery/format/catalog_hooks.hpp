@@ -1,5 +1,6 @@
 #pragma once
 // What other features have to know of the catalog.
+#include "actors/encryption/archive_context.hpp"
 #include "actors/recovery/format/catalog_state.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -17,6 +18,14 @@ inline status require_new_base(const records::reader& state, records::transactio
   if (found)
     t.update(*found, found->value); // only parts that include this revision are extended
   return {};
+}
+
+/// Whether records can hold name lists, segments, forks and users' changes. Not in a cluster with older members.
+inline result<bool> has_history_fields(const records::reader& state, const archive_context& archive) {
+  if (archive.feature_level == nullptr)
+    return true;
+  WEIR_TRY(const auto level, archive.feature_level(state));
+  return level >= 4;
 }
 
 inline constexpr const char* catalog_local_table = "catalog";

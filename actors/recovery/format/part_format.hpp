@@ -1,6 +1,7 @@
 #pragma once
 // A part of the catalog: an age file for the catalog identity, which holds one compressed stream. The stream has a
 // header and then rows, each prefixed with its length. Both directions work in flat memory.
+#include "actors/recovery/format/catalog_state.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "storage/age/identity.hpp"
@@ -28,12 +29,13 @@ struct earlier_part {
 };
 
 struct part_header {
-  static constexpr std::uint32_t version = 1;
-  catalog_part part; ///< without `size`
+  static constexpr std::uint32_t version = 5; ///< follows 1, because `catalog_part` has the versions of `piece`
+  catalog_part part;                          ///< without `size`
   std::string network;
   std::vector<earlier_part> earlier; ///< from the base on; empty in a base
   bucket_id bucket;                  ///< of the piece that carries this part
   std::vector<placement> placements; ///< in that piece, whose CID they cannot name
+  std::vector<fork_point> forks{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -42,6 +44,7 @@ struct part_header {
     v("earlier", s.earlier);
     v("bucket", s.bucket);
     v("placements", s.placements);
+    v("forks", s.forks, 5);
   }
 };
 

@@ -316,5 +316,6 @@ WEIR_SCHEMA_TYPE(deal_kind)
 WEIR_SCHEMA_TYPE(warm_copy)
 WEIR_SCHEMA_TYPE(piece_cipher)
 WEIR_SCHEMA_TYPE(catalog_part)
+WEIR_SCHEMA_TYPE(listed_names)
 
 } // namespace weir::schema
