@@ -181,6 +181,13 @@ result<bool> provider_client::send(const find_piece& request) {
   return true;
 }
 
+result<bool> provider_client::send(const find_data_set& request) {
+  WEIR_TRY(const auto reply, query(request.url, set_path(request.set)));
+  if (reply.status != 200 && reply.status != 404)
+    return provider_error(reply, false);
+  return reply.status == 200;
+}
+
 result<std::string> provider_client::send(const add_pieces& request, const eth_address& service) {
   WEIR_CHECK(check_batch(request.pieces.size(), max_pieces_per_addition));
   auto body = body_with_permission(request.permission);

@@ -22,6 +22,7 @@ public:
   result<nothing> send(const ping& request);
   result<nothing> send(const upload_piece& request);
   result<bool> send(const find_piece& request);
+  result<bool> send(const find_data_set& request);
   /// `service` is the contract that a new set reports to.
   result<std::string> send(const add_pieces& request, const eth_address& service);
   result<nothing> send(const remove_pieces& request);

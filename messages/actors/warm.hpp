@@ -77,7 +77,8 @@ struct get_piece {
   std::uint64_t set = 0, id = 0;
   epoch at = no_epoch;
 };
-/// Up to 100 live pieces, including those whose removal is scheduled. None for a deleted set.
+/// Up to 100 live pieces, including those whose removal is scheduled. None for a deleted set. It works
+/// however many pieces were removed, and is cheapest when `first_id` is 0 or that of a live piece.
 struct list_pieces {
   using response = piece_page;
   std::uint64_t set = 0, first_id = 0;
@@ -101,7 +102,8 @@ struct list_stored_sets {
 // --- A provider, at its `provider_info::url`. Each request is sent once, and is safe to repeat with the same
 // permission.
 //   errc::unreachable, errc::timeout, errc::protocol   no valid answer; the request may have taken effect
-//   errc::overloaded     429, or too many requests are waiting here
+//   errc::overloaded     429, or too many requests are waiting here. After a `Retry-After` nothing is sent to that
+//                        provider until it has passed, and `limit` has the remaining seconds.
 //   errc::not_found      the provider does not know the set or the piece
 //   errc::precondition   409: the set has ended. Five of these or of not_found in a minute block this IP address.
 //   errc::deal_rejected  any other refusal, in the provider's words. A permission that the contract refuses ends so,
@@ -126,6 +128,12 @@ struct find_piece {
   using response = bool;
   std::string url;
   cid piece;
+};
+/// Whether the provider knows the set. It learns of a new one up to an epoch after the chain shows it.
+struct find_data_set {
+  using response = bool;
+  std::string url;
+  std::uint64_t set = 0;
 };
 /// Adds pieces to a set. With `set` 0 it also creates the set. The response is the provider's transaction hash.
 struct add_pieces {
@@ -156,7 +164,7 @@ struct request_message {
   std::variant<get_contracts, get_prices, list_providers, get_provider, get_account, get_permit_terms, list_data_sets,
                get_data_set, get_metadata, get_nonce_use, get_proven_periods, get_piece, list_pieces,
                get_scheduled_removals, get_rail, list_stored_sets, ping, upload_piece, find_piece, add_pieces,
-               remove_pieces, terminate_set>
+               remove_pieces, terminate_set, find_data_set>
       body;
 };
 struct response_message {
