@@ -115,6 +115,7 @@ enum class table_id : std::uint8_t {
   piece_risks = 170,
   source_failures = 171,
   catalog_checks = 180,
+  fee_charges = 185,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -133,6 +133,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::warm_accounts, "warm-accounts"},
     {table_id::warm_sets, "warm-sets"},
     {table_id::rent_budgets, "rent-budgets"},
+    {table_id::fee_charges, "fee-charges"},
 });
 
 } // namespace

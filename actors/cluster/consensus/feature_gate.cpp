@@ -96,6 +96,11 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, collection_policy>)
     if (level < 3 && record->collection == collection_policy::node_default)
       record->max_within_s = 0;
+  // Warm copies go on without the history of fees and the forecast.
+  if constexpr (std::same_as<R, warm::account_record>)
+    record->costs = {};
+  if constexpr (std::same_as<R, warm::set_record>)
+    record->fees.clear();
   enumerator_check check{std::array{Level1, Level2, Level3}.at(level - 1)};
   R::fields(std::as_const(*record), check);
   if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
@@ -209,7 +214,7 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
 bool writes_derived_record(const mutation& m) {
   return m.value
          && (m.table == table_id::piece_risks || m.table == table_id::source_failures
-             || m.table == table_id::catalog_checks);
+             || m.table == table_id::catalog_checks || m.table == table_id::fee_charges);
 }
 
 error needs_upgrade(const std::string& what) {

@@ -22,6 +22,8 @@ struct cost_estimate {
   std::map<address, share> providers;
   bool needs_approval = false;
   std::optional<token_amount> rent; ///< of warm copies, attoUSDFC per month, with the fees of the sets that they add
+  token_amount fees;                ///< of adding the warm copies and creating their sets
+  token_amount reserves;            ///< that the new sets lock
   weir::problem problem;            ///< too few providers: the sums cover only those that were found
 };
 

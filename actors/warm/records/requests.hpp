@@ -17,8 +17,9 @@ struct copy_plan {
   selection_answer answer;
   std::vector<deal> intents; ///< one for each chosen provider
   std::vector<set_record> new_sets;
-  error shortage{errc::none};     ///< a budget or the funds keep further copies from being made
-  std::set<owner_id> over_budget; ///< if they leave the piece, its other owners can have their copies
+  std::vector<fee_charge> charges; ///< the service commits them; each counts once its deal exists
+  error shortage{errc::none};      ///< a budget or the funds keep further copies from being made
+  std::set<owner_id> over_budget;  ///< if they leave the piece, its other owners can have their copies
 };
 
 /// Chooses providers and makes intents within the budgets and the funds. It commits none of them. The deal maker sends
@@ -42,6 +43,16 @@ struct read_account {
   using response = account_record;
   bool from_chain = false;
   bool with_providers = false; ///< also brings the records of the warm providers up to date
+};
+
+/// Reads the prices and the account, and checks one addition or removal against them. errc::insufficient_funds if the
+/// contracts would refuse it, or if the removal would stop the set's proofs. No budget applies.
+struct check_set_change {
+  static constexpr auto service = service_ids::warm_accounts;
+  using response = nothing;
+  std::string set; ///< the key of its record. An addition may be the one that creates it.
+  bool is_removal = false;
+  std::uint64_t pieces = 0, size = 0; ///< `size` is their sum, in bytes
 };
 
 /// Moves tokens between the wallet and Filecoin Pay. The response is the CID of the message.

@@ -18,11 +18,14 @@ struct provider_cost : cost_estimate::share {
 struct warm_estimate {
   token_amount rent, available;
   std::optional<token_amount> budget_left;
+  token_amount fees{}, locked{};
   void describe(schema::builder& f) {
     f.named("WarmEstimate");
     f("rent", rent, "In attoUSDFC per month, with the monthly fees of new data sets.");
     f("available", available, "The node's deposited funds that are not locked. Only the operator sees them.");
     f("budgetLeft", budget_left, "Per month, of the node's or the caller's rent budget, whichever has less left.");
+    f("fees", fees, "Paid once, for adding the pieces and creating data sets.");
+    f("locked", locked, "The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.");
   }
 };
 
