@@ -24,6 +24,7 @@ struct explanation {
   std::string next;                   ///< what happens next
   epoch next_at = no_epoch;           ///< at the latest, if that is known
   std::vector<piece_explanation> pieces;
+  std::string wait_reason{}; ///< set while it waits for other contents to share a fee; also one of `sentences`
 };
 
 /// errc::not_found when there is no such content. `core`: whether this node has

@@ -66,6 +66,10 @@ public:
   /// The warm copies of a piece that no content needs, or for which enough others are verified. It adds what it relied
   /// on to `t`, so that a new need or the loss of another copy conflicts.
   result<surplus_copies> warm_copies(const cid& piece_id, const warm_evidence& evidence, transaction_builder& t) const;
+  /// The claim that repacked contents with a target of `copies` have on the warm copies of their old piece.
+  /// `keeps_recovery` says that a recovery would find them in `replacement`, or would not find them in `old` either.
+  result<release_decision> repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
+                                          bool keeps_recovery, transaction_builder& t) const;
   /// The rented piece of a warm deal that has ended.
   result<release_decision> rented_piece(const deal& ended) const;
   /// A data set of warm storage, with all its deals.

@@ -8,7 +8,7 @@ namespace weir {
 
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   static constexpr const char* key = "node";
   bool encrypt = false;
   bool catalog = false;
@@ -16,6 +16,7 @@ struct archive_settings {
   std::string shown_seed{};         ///< id of the last seed whose words were shown or entered
   storage_choice storage = storage_choice::inherit;
   storage_choice catalog_storage = storage_choice::inherit; ///< of the catalog's own pieces; `inherit` is `storage`
+  epoch_delta warm_wait = 0;                                ///< 0: the default
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -26,6 +27,7 @@ struct archive_settings {
     v("shownSeed", s.shown_seed);
     v("storage", s.storage, 2);
     v("catalogStorage", s.catalog_storage, 2);
+    v("warmWait", s.warm_wait, 3);
   }
 };
 
@@ -71,6 +73,8 @@ inline result<archive_settings> effective_archive_settings(const records::reader
     settings.catalog = settings.catalog || archive->options.catalog.value_or(false);
     settings.storage = first_choice(settings.storage, archive->options.storage);
     settings.catalog_storage = first_choice(settings.catalog_storage, archive->options.catalog_storage);
+    if (settings.warm_wait == 0)
+      settings.warm_wait = archive->options.warm_wait;
   }
   return settings;
 }

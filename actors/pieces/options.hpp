@@ -10,6 +10,7 @@ struct piece_options {
   /// On a real network: pack only after the first asks, and keep to the providers' maximum as well as their minimum.
   bool follow_asks = false;
   bool approve_padding = false; ///< a piece that is mostly padding waits for the operator
+  bool dense = false;           ///< only the payload is paid for, so a plain piece is one CAR and not an aggregate
 };
 
 } // namespace weir

@@ -8,6 +8,8 @@
 //   contents of the same root  are in it once, whatever their size
 //   content over the largest   split in the order of its blocks over several
 //   piece                      pieces, each part a CAR of its own
+//
+// With `piece_options::dense`, each piece has one segment, in which spacers separate the contents.
 #include "actors/pieces/options.hpp"
 #include "messages/actors/pieces.hpp"
 #include "messages/types/records.hpp"
@@ -20,6 +22,7 @@ namespace weir {
 struct planned_block {
   cid id;
   std::uint64_t size = 0;
+  bool follows_spacer = false; ///< see storage/pieces/car_spacer.hpp
 };
 
 /// A content with its blocks, a parent before its children, each once.

@@ -3,6 +3,7 @@
 #include "actors/providers/selection/select.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
+#include "node/config/archive_settings.hpp"
 #include "node/config/auth_settings.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/config/heartbeat_settings.hpp"
@@ -39,27 +40,6 @@ status into_max_fee(token_amount& fee, text t) {
   if (fee.zero())
     return fail(errc::invalid_argument, "The fee limit must be above zero, as in 0.07FIL.", t);
   return {};
-}
-
-status into_catalog_interval(node_options& o, text t) {
-  WEIR_TRY(const auto interval, parse_duration(t));
-  if (interval <= 0 || interval > 365 * epochs_per_day)
-    return fail(errc::invalid_argument, "The interval must be above zero and at most 365d.", t);
-  o.archive.catalog_interval = interval;
-  return {};
-}
-
-status into_storage(storage_choice& choice, text t) {
-  if (t != "market" && t != "warm")
-    return fail(errc::invalid_argument, "The kind of storage must be market or warm.", t);
-  choice = t == "warm" ? storage_choice::warm : storage_choice::market;
-  return {};
-}
-
-std::string storage_text(storage_choice choice) {
-  if (choice == storage_choice::inherit)
-    return {};
-  return choice == storage_choice::warm ? "warm" : "market";
 }
 
 status into_budget(node_options& o, text t) {
@@ -229,6 +209,9 @@ constexpr auto all_settings = std::to_array<setting>({
     {"storage", "KIND", "market or warm: the kind of new copies; the node keeps this setting",
      "the stored setting, which is market at first",
      [](node_options& o, text t) { return into_storage(o.archive.storage, t); }},
+    {"warm-wait", "DURATION",
+     "how long warm data waits for more while its fee exceeds a year of its rent; the node keeps this setting",
+     "the stored setting, which is 5m at first", into_warm_wait},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
@@ -388,6 +371,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"catalog", flag(o.archive.catalog.value_or(false))},
       {"no-catalog", flag(!o.archive.catalog.value_or(true))},
       {"storage", storage_text(o.archive.storage)},
+      {"warm-wait", o.archive.warm_wait > 0 ? std::to_string(o.archive.warm_wait) + "epochs" : ""},
       {"catalog-storage", storage_text(o.archive.catalog_storage)},
       {"catalog-interval", o.archive.catalog_interval > 0 ? std::to_string(o.archive.catalog_interval) + "epochs" : ""},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});
