@@ -10,6 +10,7 @@ struct found_part {
   bool has_current_key = true; ///< a replaced seed may be in other hands, so its parts only fill gaps
   deal_id first_deal{};        ///< tells the original from a later copy of the same piece
   bool is_unrecorded = false;  ///< the records of the newest part do not know this one
+  std::vector<fork_point> forks{};
 };
 
 /// The part with the highest generation and revision. Of several lineages, the one that was written last wins.

@@ -2,6 +2,8 @@
 // What a recovery has found, and what it could not bring back.
 #include "messages/types/records.hpp"
 
+#include <map>
+
 namespace weir::recovery {
 
 struct warning {
@@ -22,6 +24,15 @@ struct unknown_piece {
   std::string problem; ///< why it could not be listed; it is then one content
 };
 
+struct history_summary {
+  std::string id;
+  std::uint64_t generation = 0;
+  unix_ms began{}, written{};
+  unix_ms changed{}; ///< by a user; 0 if it is unknown
+  bool is_chosen = false;
+  bool has_other_changes = false; ///< which the chosen history lacks
+};
+
 struct report {
   static constexpr std::size_t max_listed_lost = 10'000;
 
@@ -35,6 +46,14 @@ struct report {
   std::vector<cid> missing_parts;    ///< the pieces that carry them
   std::vector<address> missing_keys; ///< of wallet addresses that do not derive from the words
   std::vector<warning> warnings;
+
+  std::vector<history_summary> histories;
+  epoch kept_until = no_epoch; ///< when the first piece loses its last copy, unless the node pays again
+  unix_ms kept_until_time{};
+  std::uint64_t unreadable_count = 0;
+  std::vector<lost_content> unreadable;      ///< have active copies, which no provider returns
+  bool has_read_failures = false;            ///< data or a part of the catalog that had active copies cannot be read
+  std::map<std::string, std::string> limits; ///< the lost node's, by the name of the setting
 
   void warn(std::string code, std::string message) { warnings.push_back({std::move(code), std::move(message)}); }
 };

@@ -32,6 +32,7 @@ struct sources {
   std::function<result<warm::price_list>()> get_warm_prices;
   std::function<result<bytes>(const fetch_range&)> fetch;
   std::function<void(const std::string&)> progress;
+  std::function<result<warm::account>(const eth_address& payer)> get_warm_account{};
 };
 
 } // namespace weir::recovery

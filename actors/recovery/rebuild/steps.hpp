@@ -2,6 +2,7 @@
 // The steps that turn the replayed records of the lost node into those of a node that has no bytes yet. The chain
 // outranks the catalog. They run in the order of this file.
 #include "actors/recovery/rebuild/batch_writer.hpp"
+#include "actors/recovery/rebuild/histories.hpp"
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 #include "actors/recovery/rebuild/report.hpp"
 
@@ -16,7 +17,8 @@ struct step_context {
   batch_writer& writer;
   report& found;
   bool renew_unknown = false;
-  std::string node_tag{}; ///< of the node's own warm sets; empty if it is unknown
+  std::string node_tag{};    ///< of the node's own warm sets; empty if it is unknown
+  catalog_history history{}; ///< the chosen one
 
   /// A provider has the piece under a live deal.
   bool is_stored(const cid& piece_id) const { return pieces.all().contains(piece_id); }
@@ -34,6 +36,10 @@ status settle_deals(const step_context& c);
 status settle_indexes(const step_context& c);
 /// Warns of the IPNS keys and file lists that the records name and `folder` lacks, and deletes removed IPNS keys.
 status check_files(const step_context& c, const std::filesystem::path& folder);
+/// Reports until when the data is kept, and which contents no provider returns. `warm_payer` is the seed's account.
+status assess_urgency(const step_context& c, const eth_address& warm_payer);
+/// Marks the lost node's limits as inherited, and reports them.
+status inherit_limits(const step_context& c);
 /// Returns the number of keys to derive from the seed.
 result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key_line& line);
 /// Resets what depended on the lost machine, starts the next generation and pauses the payments.
