@@ -6,6 +6,20 @@
 
 namespace weir {
 
+/// A setting of the configuration that limits what the node spends, or with which providers.
+struct stored_limit {
+  std::string name, value;
+  bool is_inherited = false; ///< from a lost node; it applies until the configuration has this setting
+
+  friend bool operator==(const stored_limit&, const stored_limit&) = default;
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("name", s.name);
+    v("value", s.value);
+    v("isInherited", s.is_inherited);
+  }
+};
+
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
   static constexpr std::uint32_t version = 3;
@@ -17,6 +31,7 @@ struct archive_settings {
   storage_choice storage = storage_choice::inherit;
   storage_choice catalog_storage = storage_choice::inherit; ///< of the catalog's own pieces; `inherit` is `storage`
   epoch_delta warm_wait = 0;                                ///< 0: the default
+  std::vector<stored_limit> limits{};                       ///< sorted by name
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -28,6 +43,7 @@ struct archive_settings {
     v("storage", s.storage, 2);
     v("catalogStorage", s.catalog_storage, 2);
     v("warmWait", s.warm_wait, 3);
+    v("limits", s.limits, 3);
   }
 };
 

@@ -5,6 +5,7 @@
 #include "messages/types/storage_kind.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -24,7 +25,8 @@ struct archive_options {
   std::optional<bool> catalog{};
   epoch_delta catalog_interval = 0; ///< until changes that no piece has carried get their own; 0: not given
   storage_choice storage = storage_choice::inherit, catalog_storage = storage_choice::inherit; ///< inherit: not given
-  epoch_delta warm_wait = 0; ///< how long a small warm bucket waits for more contents; 0: not given
+  epoch_delta warm_wait = 0;                   ///< how long a small warm bucket waits for more contents; 0: not given
+  std::map<std::string, std::string> limits{}; ///< the configured budget, price caps and provider rules, by setting
 };
 
 /// What is needed, besides the keys, to generate an encrypted piece again and to read ranges of it. It holds no secret.
