@@ -20,7 +20,7 @@
 //   /devnet/out-of-sync   {"on": bool} or {"seconds": N} POST /devnet/datacap {"address", "bytes": N}
 //   POST /devnet/gateway       {"on"?: bool, "callsPerMinute"?: N, "lookBack"?: N}   see rpc/gateway.hpp
 //   GET  /devnet/warm          the Warm Storage contracts, providers, data sets and payers
-//   POST /devnet/warm          {"version"?, "tibPrice"?, "setPrice"?}   upgrades the contracts
+//   POST /devnet/warm          {"contracts"?, "version"?, "tibPrice"?, "setPrice"?}   upgrades the contracts
 //
 // The same listener serves an IPNI: see indexer.hpp.
 //

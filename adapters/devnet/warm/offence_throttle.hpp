@@ -19,6 +19,7 @@ public:
     hits_ = 0;
     blocked_until_ = now + block;
   }
+  void block_until(std::int64_t time) { blocked_until_ = time; }
   /// 0 if the client is not blocked.
   std::int64_t remaining_block(std::int64_t now) const { return blocked_until_ > now ? blocked_until_ - now : 0; }
   std::uint64_t total() const { return total_; }

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 namespace weir::devnet {
 
@@ -104,7 +105,9 @@ void warm_provider::add_data_set_routes() {
 
 const contracts::data_set* warm_provider::find_set(std::uint64_t id) const {
   const auto& set = contracts::row_of(state().sets, id);
-  return set.provider == id_ ? &set : nullptr;
+  const bool is_noticed =
+      std::cmp_less(set.created_at, head().value) || (head_noticed_at_ && loop_.now() >= *head_noticed_at_);
+  return set.provider == id_ && is_noticed && !is("lagging") ? &set : nullptr;
 }
 
 const contracts::data_set& warm_provider::require_set(std::uint64_t id) const {
@@ -152,7 +155,7 @@ http::response warm_provider::add_pieces(const http::request& request, const jso
   const auto pieces = requested_pieces(body);
   throttle_.record(throttle_time());
   if (throttle_.remaining_block(throttle_time()) > 0)
-    throw pdp_refusal{429, "too many requests for unavailable data sets"};
+    return blocked_answer();
   for (const auto& piece : pieces) // Curio discards the uploads at once
     shelf_.end_lease(*to_piece_cid_v1(piece));
   shelf_.keep_only(pieces_on_chain(false));
@@ -187,7 +190,8 @@ warm_provider::transaction_report warm_provider::report_on(std::string_view hash
     report.pieces = in.array(2).size();
   }
   (report.creates ? report.set : report.first_piece) = number;
-  return report;
+  const bool is_unnoticed = state().sets.contains(report.set) && find_set(report.set) == nullptr;
+  return is_unnoticed ? transaction_report{} : report;
 }
 
 http::response warm_provider::creation_status(const http::request& request, const json::value&) {

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 
 namespace weir::devnet {
 
@@ -56,6 +57,14 @@ result<std::vector<std::uint64_t>> sets_to_terminate(const contracts::contract_s
   return ids;
 }
 
+result<std::uint32_t> setting_number(const std::string& text) {
+  std::uint32_t number = 0;
+  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (failed != std::errc{} || end != text.data() + text.size())
+    return fail(errc::invalid_argument, "The value is not valid for this provider setting.", text, "a 32-bit number");
+  return number;
+}
+
 result<uint256> upgraded_price(const json::value& given, const token_amount& current) {
   if (given.is_null())
     return uint256::from_amount(current);
@@ -77,7 +86,8 @@ json::value describe_warm_provider(const contracts::contract_state& state, const
                        {"settings", json::object_of(settings)},
                        {"pieces", provider.shelf().count()},
                        {"uploads", provider.uploads()},
-                       {"offences", provider.offences()}});
+                       {"offences", provider.offences()},
+                       {"blockedRequests", provider.blocked_requests()}});
 }
 
 json::value describe_data_set(const contracts::contract_state& state, std::uint64_t id, const contracts::data_set& set,
@@ -102,6 +112,10 @@ json::value describe_data_set(const contracts::contract_state& state, std::uint6
                        {"activation", set.activation},
                        {"provenPeriods", proven},
                        {"rentPerEpoch", rent.decimal()},
+                       {"fees", (set.paid_fees + set.pending_fees).decimal()},
+                       {"additions", set.addition_calls},
+                       {"removals", set.removal_calls},
+                       {"nextPieceId", set.next_piece},
                        {"pieces", std::move(pieces)}});
 }
 
@@ -206,16 +220,27 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
   auto& provider = **found;
   auto local = provider.settings(), on_chain = chain_switches(state(), provider.id());
   std::vector<std::uint64_t> ending;
+  std::optional<std::uint32_t> block;
   owner_messages messages;
   for (const auto& [key, value] : changes) {
     if (key == "terminate") {
       WEIR_TRY(ending, sets_to_terminate(state(), provider.id(), value));
       continue;
     }
+    if (key == "block") {
+      WEIR_TRY(block, setting_number(value));
+      continue;
+    }
+    if (key == "skip-ids") {
+      WEIR_TRY(const std::uint64_t count, setting_number(value));
+      messages.push_back(contract_message(contracts::addresses().service, "devnetSkipPieceIds(uint256,uint256)",
+                                          {provider.id(), count}));
+      continue;
+    }
     if (!local.contains(key) && !on_chain.contains(key))
       return fail(errc::invalid_argument, "A warm provider has no setting with this name.", key,
-                  "approved, corrupt-retrieval, endorsed, hang, lose-answer, offline, parking, paused, refuse, serve, "
-                  "silent, terminate");
+                  "approved, block, corrupt-retrieval, endorsed, hang, lagging, lose-answer, offline, parking, paused, "
+                  "refuse, serve, silent, skip-ids, terminate");
     if (value != "on" && value != "off")
       return fail(errc::invalid_argument, "The value is not valid for this provider setting.", value, "on or off");
     const bool on = value == "on";
@@ -225,6 +250,8 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
       messages.push_back(switch_message(key, on, provider.id()));
   }
   WEIR_CHECK(provider.set(std::move(local)));
+  if (block)
+    provider.block(*block);
   for (auto id : ending)
     WEIR_CHECK(provider.send(contracts::addresses().service, ethereum::abi_call("terminateService(uint256)", {id})));
   return messages;
@@ -232,15 +259,27 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
 
 result<warm_network::owner_messages> warm_network::upgrade(const json::value& changes) const {
   for (const auto& [key, value] : changes.members)
-    if ((key != "version" && key != "tibPrice" && key != "setPrice") || !value.is_string()
+    if ((key != "contracts" && key != "version" && key != "tibPrice" && key != "setPrice") || !value.is_string()
         || value.text.size() > max_version_size)
-      return fail(errc::invalid_argument, "An upgrade takes the short strings `version`, `tibPrice` and `setPrice`.",
-                  key);
-  WEIR_TRY(const auto per_tib, upgraded_price(changes["tibPrice"], state().prices.per_tib_month));
-  WEIR_TRY(const auto per_set, upgraded_price(changes["setPrice"], state().prices.per_set_month));
-  const auto version = ethereum::abi_value::text(changes.has("version") ? changes["version"].text : state().version);
-  return owner_messages{contract_message(contracts::addresses().service, "devnetUpgrade(string,uint256,uint256)",
-                                         {version, per_tib, per_set})};
+      return fail(errc::invalid_argument,
+                  "An upgrade takes the short strings `contracts`, `version`, `tibPrice` and `setPrice`.", key);
+  const auto& service = contracts::addresses().service;
+  owner_messages messages;
+  auto version = state().version;
+  std::optional prices{state().prices};
+  if (changes.has("contracts")) {
+    version = changes["contracts"].text;
+    prices = contracts::prices_of_release(version);
+    if (!prices)
+      return fail(errc::invalid_argument, "The devnet does not have this release of the contracts.", version,
+                  "1.3.1 or 1.4.0");
+    messages.push_back(contract_message(service, "devnetInstallRelease(string)", {ethereum::abi_value::text(version)}));
+  }
+  WEIR_TRY(const auto per_tib, upgraded_price(changes["tibPrice"], prices->per_tib_month));
+  WEIR_TRY(const auto per_set, upgraded_price(changes["setPrice"], prices->per_set_month));
+  const auto shown = ethereum::abi_value::text(changes.has("version") ? changes["version"].text : version);
+  messages.push_back(contract_message(service, "devnetUpgrade(string,uint256,uint256)", {shown, per_tib, per_set}));
+  return messages;
 }
 
 result<json::value> warm_network::describe() {

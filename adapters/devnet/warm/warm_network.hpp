@@ -33,7 +33,7 @@ public:
   /// nothing.
   result<owner_messages> configure(std::string_view name,
                                    const std::vector<std::pair<std::string, std::string>>& changes);
-  /// The members `version`, `tibPrice` and `setPrice` are optional.
+  /// The members `contracts`, `version`, `tibPrice` and `setPrice` are optional.
   result<owner_messages> upgrade(const json::value& changes) const;
   /// The answer of GET /devnet/warm.
   result<json::value> describe();

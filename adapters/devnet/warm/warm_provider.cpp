@@ -17,6 +17,8 @@ constexpr std::size_t max_pdp_body = 256 << 10, max_hung_requests = 256;
 constexpr std::uint64_t provider_premium = 100'000;
 /// How long after an upload the automatic clock waits for the addition, so that it does not run the lease out.
 constexpr loop::milliseconds addition_wait{30'000};
+/// Curio notices a new set an epoch late. The automatic clock may not make that epoch soon, so this time will do too.
+constexpr loop::milliseconds watcher_lag{400};
 
 bool is_indexed_set(const contracts::data_set& set) {
   return std::ranges::any_of(set.metadata, [](const auto& entry) { return entry.key == "withIPFSIndexing"; });
@@ -121,12 +123,16 @@ void warm_provider::admit(const http::exchange_ptr& x, const http::handler& next
       hung_.erase(hung_.begin());
     return hung_.push_back(x);
   }
-  const auto blocked = throttle_.remaining_block(throttle_time());
-  if (blocked == 0 || !x->request().path.starts_with("/pdp/"))
+  if (throttle_.remaining_block(throttle_time()) == 0 || !x->request().path.starts_with("/pdp/"))
     return next(x);
+  x->respond(blocked_answer());
+}
+
+http::response warm_provider::blocked_answer() {
+  ++blocked_requests_;
   auto refusal = http::response::text(429, "too many requests for unavailable data sets\n");
-  refusal.fields.add("Retry-After", std::to_string(blocked));
-  x->respond(std::move(refusal));
+  refusal.fields.add("Retry-After", std::to_string(throttle_.remaining_block(throttle_time())));
+  return refusal;
 }
 
 void warm_provider::route(std::string_view verb, std::string_view pattern, json_handler handler) {
@@ -213,7 +219,8 @@ std::set<cid> warm_provider::pieces_on_chain(bool only_indexed) const {
   return pieces;
 }
 
-void warm_provider::on_chain_changed(bool spare_recent) {
+void warm_provider::on_chain_changed(bool clock_runs) {
+  head_noticed_at_ = clock_runs ? std::optional{loop_.now() + watcher_lag} : std::nullopt;
   if (url_.empty() || is("paused")) // a transaction that is held back keeps its pieces
     return;
   std::erase_if(not_added_, [this](const auto& row) { return loop_.now() - row.second >= addition_wait; });
@@ -221,7 +228,7 @@ void warm_provider::on_chain_changed(bool spare_recent) {
   const bool same_pieces = std::ranges::equal(now->sets, swept_->sets, [](const auto& a, const auto& b) {
     return a.second.pieces.shares_with(b.second.pieces);
   });
-  auto spared = [&](const cid& piece) { return spare_recent && not_added_.contains(piece); };
+  auto spared = [&](const cid& piece) { return clock_runs && not_added_.contains(piece); };
   if (!shelf_.expire_leases(head(), spared) && same_pieces)
     return;
   swept_ = now;

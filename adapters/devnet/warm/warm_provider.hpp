@@ -38,14 +38,17 @@ public:
   const piece_shelf& shelf() const { return shelf_; }
   std::uint64_t uploads() const { return uploads_done_; }
   std::uint64_t offences() const { return throttle_.total(); }
+  std::uint64_t blocked_requests() const { return blocked_requests_; }
+  /// Blocks the client, as after too many offences.
+  void block(std::int64_t seconds) { throttle_.block_until(throttle_time() + seconds); }
   /// An upload is under way, or ended a moment ago and its piece has not been added yet.
   bool expects_addition() const;
 
   /// Signs and sends a contract call, and returns the transaction's hash. errc::chain_error if it would revert.
   result<uint256> send(const eth_address& to, bytes_view call_data);
-  /// Deletes the pieces that nothing keeps any more. `spare_recent` keeps uploads of the last 30 real seconds, because
-  /// a running clock can pass two hours while the client prepares its next request.
-  void on_chain_changed(bool spare_recent);
+  /// Deletes the pieces that nothing keeps any more. While the clock runs it keeps uploads of the last 30 real seconds,
+  /// because two hours can pass while the client prepares its next request.
+  void on_chain_changed(bool clock_runs);
   /// The version 1 CIDs of the pieces in its sets.
   std::set<cid> pieces_on_chain(bool only_indexed) const;
 
@@ -73,6 +76,7 @@ private:
   status load_switches();
   void admit(const http::exchange_ptr& x, const http::handler& next);
   void route(std::string_view verb, std::string_view pattern, json_handler handler);
+  http::response blocked_answer();
   void require_willing() const;
   /// Sends the call, or holds it back while `paused`. Returns the hash as text.
   std::string submit(const eth_address& to, const bytes& call_data);
@@ -94,7 +98,7 @@ private:
 
   // pdp_data_sets.cpp
   void add_data_set_routes();
-  /// Null if the set is another provider's, or does not exist.
+  /// Null if the set is another provider's, does not exist, or is so new that the provider has not noticed it.
   const contracts::data_set* find_set(std::uint64_t id) const;
   const contracts::data_set& require_set(std::uint64_t id) const;
   std::string submit_addition(std::uint64_t set, const eth_address& listener, const json::value& body);
@@ -116,13 +120,15 @@ private:
   std::filesystem::path folder_;
   piece_shelf shelf_;
   switches switches_{{"serve", true},   {"corrupt-retrieval", false}, {"offline", false}, {"hang", false},
-                     {"refuse", false}, {"lose-answer", false},       {"paused", false},  {"parking", false}};
+                     {"refuse", false}, {"lose-answer", false},       {"paused", false},  {"parking", false},
+                     {"lagging", false}};
   offence_throttle throttle_;
   std::map<std::string, upload, std::less<>> uploads_;
-  std::uint64_t uploads_done_ = 0;
-  std::map<cid, loop::milliseconds> not_added_;       ///< recent uploads
-  std::map<std::uint64_t, std::string> terminations_; ///< transaction hashes, by set
-  contracts::shared_state swept_;                     ///< the state that the shelf was last compared with
+  std::uint64_t uploads_done_ = 0, blocked_requests_ = 0;
+  std::optional<loop::milliseconds> head_noticed_at_ = loop::milliseconds{0}; ///< none: with the next epoch
+  std::map<cid, loop::milliseconds> not_added_;                               ///< recent uploads
+  std::map<std::uint64_t, std::string> terminations_;                         ///< transaction hashes, by set
+  contracts::shared_state swept_; ///< the state that the shelf was last compared with
   std::vector<http::exchange_ptr> hung_;
   http::router routes_;
   std::unique_ptr<http::server> server_;

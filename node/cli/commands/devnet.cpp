@@ -69,6 +69,9 @@ std::vector<command> devnet_commands() {
        "",
        warm_storage_state,
        {control}},
+      api_command("devnet contracts VERSION", "POST /devnet/warm contracts", "1.4.0",
+                  as_line("the Warm Storage contracts are now {0}"), {control})
+          .with_summary("Switch the devnet's Warm Storage contracts and their prices to release 1.3.1 or 1.4.0."),
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
@@ -78,7 +81,8 @@ std::vector<command> devnet_commands() {
        "(epoch), slow (ms), download-tries. "
        "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood). "
        "The warm providers, warm1 to warm6, have the switches approved, endorsed, silent, serve, corrupt-retrieval, "
-       "offline, hang, refuse, lose-answer, paused and parking, and take terminate=SET or terminate=all.",
+       "offline, hang, refuse, lose-answer, paused, parking and lagging, and take terminate=SET, terminate=all, "
+       "block=SECONDS and skip-ids=COUNT.",
        "f01000 refuse='not today'",
        set_provider,
        {control}},

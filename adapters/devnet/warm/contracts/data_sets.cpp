@@ -115,6 +115,7 @@ void charge_from_reserve(frame& f, data_set& set) {
   const auto fees = std::min(set.pending_fees, set.reserve);
   set.reserve = set.reserve - fees;
   set.pending_fees = {};
+  set.paid_fees = set.paid_fees + fees;
   modify_rail_payment(f, set.rail, rate, fees);
 }
 
@@ -173,7 +174,7 @@ std::uint64_t create_data_set(frame& f, bytes_view extra_data) {
   set.rail = create_rail(f, set.payer, payee, id);
   set.reserve = state.prices.reserve;
   set.pending_fees = state.prices.create_fee;
-  set.last_proven = f.now();
+  set.created_at = set.last_proven = f.now();
   modify_rail_lockup(f, set.rail, lockup_period_of(f), set.reserve);
   return id;
 }
@@ -202,6 +203,7 @@ void authorize_addition(frame& f, std::uint64_t id, const std::vector<bytes>& pi
                     signature);
   const auto& prices = f.state->prices;
   set.pending_fees = set.pending_fees + prices.add_fee + prices.add_fee_per_piece * token_amount{pieces.size()};
+  ++set.addition_calls;
   update_rent(f, set);
 }
 
@@ -212,6 +214,7 @@ void authorize_removal(frame& f, std::uint64_t id, const std::vector<std::uint64
   require_signed_by(set.payer, ethereum::remove_pieces_digest(permission_domain(), set.client_id, pieces),
                     lone_signature(extra_data));
   set.pending_fees = set.pending_fees + f.state->prices.removal_fee;
+  ++set.removal_calls;
   refill_reserve(f, set);
 }
 

@@ -38,6 +38,24 @@ abi_values upgrade_service(frame& f, const abi_reader& in) {
   return {};
 }
 
+abi_values install_release(frame& f, const abi_reader& in) {
+  require_owner(f);
+  const auto prices = prices_of_release(in.text(0));
+  if (!prices)
+    revert_saying("The devnet does not have this release.");
+  f.state.edit().prices = *prices;
+  return {};
+}
+
+/// As if each set of the provider had got and lost that many pieces.
+abi_values skip_piece_ids(frame& f, const abi_reader& in) {
+  require_owner(f);
+  for (auto& [number, set] : f.state.edit().sets)
+    if (set.provider == number_at(in, 0))
+      set.next_piece += number_at(in, 1);
+  return {};
+}
+
 void add_owner_methods(method_table& table) {
   table.add("addApprovedProvider(uint256)", [](frame& f, const abi_reader& in) {
     require_owner(f);
@@ -54,6 +72,8 @@ void add_owner_methods(method_table& table) {
   });
   table.add("devnetSetSilent(uint256,bool)", set_provider_silent);
   table.add("devnetUpgrade(string,uint256,uint256)", upgrade_service);
+  table.add("devnetInstallRelease(string)", install_release);
+  table.add("devnetSkipPieceIds(uint256,uint256)", skip_piece_ids);
 }
 
 /// A set that does not exist is all zeros, except for its id.

@@ -24,8 +24,11 @@ eth_address address_from_hash(bytes_view data) {
   return out;
 }
 
+token_amount micro(std::uint64_t millionths) {
+  return token_amount{millionths * 1'000'000'000'000};
+}
+
 warm::price_list initial_prices() {
-  auto micro = [](std::uint64_t millionths) { return token_amount{millionths * 1'000'000'000'000}; };
   return {.per_tib_month = micro(2'500'000),
           .per_set_month = micro(24'000),
           .create_fee = micro(25'000),
@@ -67,6 +70,17 @@ const contract_addresses& addresses() {
                                       .token = address_from_hex("b3042734b608a1b16e9e86b374a3f3e389b4cdf0"),
                                       .multicall = address_from_hex("ca11bde05977b3631167028862be2a173976ca11")};
   return all;
+}
+
+std::optional<warm::price_list> prices_of_release(std::string_view version) {
+  auto prices = initial_prices();
+  if (version == "1.4.0") { // FilOz states these two. The other prices of that release are not known.
+    prices.per_set_month = micro(120'000);
+    prices.reserve = micro(500'000);
+  } else if (version != "1.3.1") {
+    return std::nullopt;
+  }
+  return prices;
 }
 
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods) {

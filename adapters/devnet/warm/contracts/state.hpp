@@ -79,7 +79,9 @@ struct data_set {
   uint256 client_id;
   warm::metadata metadata;
   token_amount pending_fees, reserve;
-  std::uint64_t end = 0, terminated_at = 0;
+  std::uint64_t created_at = 0, end = 0, terminated_at = 0;
+  token_amount paid_fees; ///< only reported, like the next two
+  std::uint64_t addition_calls = 0, removal_calls = 0;
 
   copy_on_write<std::map<std::uint64_t, set_piece>> pieces;
   std::vector<std::uint64_t> removals;
@@ -137,6 +139,9 @@ struct contract_addresses {
   eth_address service, endorsements, verifier, pay, registry, token, multicall;
 };
 const contract_addresses& addresses();
+
+/// The prices of a release of the service: "1.3.1" or "1.4.0".
+std::optional<warm::price_list> prices_of_release(std::string_view version);
 
 /// Registers the providers with ids from 1. All but the last are approved, and the first two are endorsed.
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods);

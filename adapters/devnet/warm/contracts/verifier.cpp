@@ -9,6 +9,8 @@ namespace weir::devnet::contracts {
 namespace {
 
 constexpr std::size_t max_queued_removals = 2000;
+/// On the real networks a scan runs out of gas somewhere between this many ids and 19,000.
+constexpr std::uint64_t max_scanned_ids = 7000;
 /// Epochs from a set's first piece to its first proving period.
 constexpr std::uint64_t activation_delay = 2;
 /// The running period does not cover a new piece, and a busy client may notice a period later that the next one does.
@@ -109,6 +111,28 @@ abi_value cid_struct(const cid& piece) {
   return abi_value::tuple({abi_value::blob(piece.data())});
 }
 
+/// The contract reads every id of a range, also those of removed pieces. Lotus reports a lack of gas as a revert
+/// without data.
+void require_gas_to_scan(std::uint64_t first_id, std::uint64_t end_id) {
+  if (end_id > first_id && end_id - first_id > max_scanned_ids)
+    throw revert{{}, "out of gas"};
+}
+
+/// The piece and the offset within it of each leaf. The real contract searches a tree, so this never lacks gas.
+abi_values pieces_of_leaves(frame& f, const abi_reader& in) {
+  const auto& set = row_of(f.state->sets, number_at(in, 0));
+  abi_values found;
+  for (auto leaf : in.u64s(1)) {
+    if (leaf >= set.leaves)
+      revert_saying("Leaf index out of bounds");
+    auto at = set.pieces->begin();
+    for (; leaf >= at->second.leaves; ++at)
+      leaf -= at->second.leaves;
+    found.push_back(abi_value::tuple({at->first, leaf}));
+  }
+  return {abi_value::array(found)};
+}
+
 /// The live pieces from an id on, less the first `skipped`. The limit is the third argument.
 abi_values piece_page_from(const data_set& set, std::uint64_t first_id, std::uint64_t skipped, const abi_reader& in) {
   const auto limit = number_at(in, 2);
@@ -122,6 +146,7 @@ abi_values piece_page_from(const data_set& set, std::uint64_t first_id, std::uin
     cids.push_back(cid_struct(at->second.piece));
     ids.emplace_back(at->first);
   }
+  require_gas_to_scan(first_id, at != set.pieces->end() ? at->first : set.next_piece);
   return {abi_value::array(cids), abi_value::array(ids), abi_value::boolean(at != set.pieces->end())};
 }
 
@@ -147,8 +172,11 @@ void add_piece_getters(method_table& table) {
             [](frame& f, const abi_reader& in) { return piece_page_from(live_set(f, in), number_at(in, 1), 0, in); });
   table.add("getActivePieces(uint256,uint256,uint256)",
             [](frame& f, const abi_reader& in) { return piece_page_from(live_set(f, in), 0, number_at(in, 1), in); });
-  table.add("getActivePieceCount(uint256)",
-            [](frame& f, const abi_reader& in) { return abi_values{live_set(f, in).pieces->size()}; });
+  table.add("getActivePieceCount(uint256)", [](frame& f, const abi_reader& in) {
+    require_gas_to_scan(0, live_set(f, in).next_piece);
+    return abi_values{live_set(f, in).pieces->size()};
+  });
+  table.add("findPieceIds(uint256,uint256[])", pieces_of_leaves);
   table.add("getScheduledRemovals(uint256)",
             [](frame& f, const abi_reader& in) { return abi_values{number_list(live_set(f, in).removals)}; });
 }
