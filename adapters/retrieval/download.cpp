@@ -12,6 +12,7 @@ namespace weir::retrieval {
 namespace {
 
 constexpr std::size_t chunks_per_sync = 8;
+constexpr std::chrono::seconds max_retry_wait{60};
 
 /// Trying again can help.
 bool passing(errc code) {
@@ -89,6 +90,9 @@ status download::open() {
 }
 
 void download::fill() {
+  if (what_.pauses && !over_ && !paused_ && !missing_.empty())
+    if (const auto wait = what_.pauses->remaining(what_.url); wait.count() > 0)
+      return wait > max_retry_wait ? finish(refused_range(429, what_.url)) : pause_for(wait);
   while (!over_ && !paused_ && !missing_.empty() && running_.size() < what_.parallel) {
     auto chunk = *missing_.begin();
     missing_.erase(missing_.begin());
@@ -109,7 +113,9 @@ void download::fetch(std::uint64_t chunk) {
   r.max_body = error_text_limit;
   r.stall_timeout = loop::milliseconds{15'000};
   http::call_events events;
-  events.head = [c, url = what_.url](const http::client_head& h) {
+  events.head = [c, url = what_.url, pauses = what_.pauses](const http::client_head& h) {
+    if (pauses)
+      pauses->note(url, h.status, h.fields);
     if (h.status != 206)
       c->problem = refused_range(h.status, url);
     c->busy = h.status == 429 || h.status >= 500;
@@ -163,11 +169,16 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
   }
   if (paused_)
     return;
-  paused_ = true;
-  timer_ = std::make_unique<loop::timer>(loop_);
   const auto pause = c->busy ? std::max(what_.first_pause, what_.busy_pause) : what_.first_pause;
   const retry_policy retries{.first = pause, .max = 64 * pause};
-  timer_->start(retries.delay_after(static_cast<unsigned>(failures_)), [self = shared_from_this()] {
+  pause_for(retries.delay_after(static_cast<unsigned>(failures_)));
+}
+
+void download::pause_for(loop::milliseconds time) {
+  paused_ = true;
+  if (!timer_)
+    timer_ = std::make_unique<loop::timer>(loop_);
+  timer_->start(time, [self = shared_from_this()] {
     self->paused_ = false;
     self->fill();
   });

@@ -11,6 +11,7 @@
 // unreachable, timeout, protocol (not 206 with exactly the range), not_found
 // (404), unauthenticated (401, 403), io, disk_full, cancelled.
 #include "adapters/http/client.hpp"
+#include "adapters/http/retry_after_gate.hpp"
 #include "storage/support/file.hpp"
 
 #include <atomic>
@@ -31,6 +32,8 @@ struct download_request {
   loop::milliseconds busy_pause{0};    ///< the same after a 429 or 5xx, if it is longer
   /// Stops with `cancelled` after so many bytes of this run; for tests and the devnet's faults.
   std::uint64_t break_off_after = UINT64_MAX;
+  /// If set, no range starts before a Retry-After has passed. One of more than a minute fails the download.
+  std::shared_ptr<http::retry_after_gate> pauses = {};
 };
 
 /// Loop thread only, but for `received`.
@@ -54,6 +57,7 @@ private:
   std::uint64_t chunks() const { return (what_.size + what_.chunk - 1) / what_.chunk; }
   std::uint64_t length_of(std::uint64_t chunk) const;
   void fill();
+  void pause_for(loop::milliseconds time);
   void fetch(std::uint64_t chunk);
   void on_data(range_call& c, bytes_view data);
   void on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s);

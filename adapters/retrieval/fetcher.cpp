@@ -97,11 +97,18 @@ struct fetcher_state {
     r.connect_timeout = options.connect_timeout;
     r.timeout = options.range_timeout;
     auto url = r.url;
+    if (pauses->remaining(url).count() > 0) {
+      if (goes_on(t, refused_range(429, url)))
+        ask_range(t, what, promise);
+      return;
+    }
     std::weak_ptr<trip> weak = t;
     t->call = client->fetch(std::move(r), [this, weak, what, promise, url](result<http::client_response> got) mutable {
       auto t = weak.lock();
       if (!t || !running.contains(t))
         return; // the actor has ended, and with it `this`
+      if (got)
+        pauses->note(url, got->status, got->fields);
       if (got && got->status == 206 && got->body.size() == what.length) {
         running.erase(t);
         promise.deliver(chunk{std::make_shared<const bytes>(to_bytes(as_bytes(got->body)))});
@@ -137,6 +144,7 @@ struct fetcher_state {
     r.into = what.into;
     r.parallel = options.parallel;
     r.busy_pause = options.busy_pause;
+    r.pauses = pauses;
     std::weak_ptr<trip> weak = t;
     // `done` may come before `start` is back: it is looked at on the loop's next round.
     auto started = download::start(*loop, *client, std::move(r), [this, weak, what, promise](status s) mutable {
@@ -172,6 +180,7 @@ struct fetcher_state {
   http::client* client = nullptr;
   fetcher_options options;
   std::set<trip_ptr> running;
+  std::shared_ptr<http::retry_after_gate> pauses = std::make_shared<http::retry_after_gate>();
 };
 
 fetcher_actor::behavior_type fetcher(fetcher_state::pointer self, loop::uv_loop* loop, http::client* client,

@@ -2,6 +2,7 @@
 
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/warm/contract_replies.hpp"
+#include "adapters/warm/piece_lister.hpp"
 #include "storage/ethereum/text.hpp"
 
 #include <algorithm>
@@ -14,7 +15,6 @@ namespace {
 using id_list = std::vector<std::uint64_t>;
 
 constexpr std::uint64_t mainnet_chain_id = 314;
-constexpr std::string_view checked_version = "1.3.";
 constexpr std::chrono::hours contracts_lifetime{1};
 constexpr std::uint64_t contract_page_size = 100, max_periods_per_request = 64;
 constexpr std::size_t max_listed_providers = 1'000, max_listed_sets = 100'000, max_listed_pieces = 1'000'000;
@@ -40,6 +40,7 @@ auto only(bytes_view reply) -> result<decltype((ethereum::abi_reader{reply}.*Rea
   return value;
 }
 constexpr auto only_word = &only<&ethereum::abi_reader::word>;
+constexpr auto only_number = &only<&ethereum::abi_reader::u64>;
 constexpr auto only_flag = &only<&ethereum::abi_reader::boolean>;
 constexpr auto only_address = &only<&ethereum::abi_reader::address>;
 constexpr auto only_text = &only<&ethereum::abi_reader::text>;
@@ -143,7 +144,7 @@ result<contracts> contract_reader::discover() {
   if (!version)
     return unexpected_reply("VERSION()", version.error());
   found.version = untrusted_text(*version, 32);
-  found.is_known_version = found.version.starts_with(checked_version);
+  found.is_known_version = found.version.starts_with("1.3.") || found.version.starts_with("1.4.");
 
   const std::pair<contract, const char*> getters[] = {{&contracts::view, "viewContractAddress()"},
                                                       {&contracts::verifier, "pdpVerifierAddress()"},
@@ -335,10 +336,23 @@ result<piece_state> contract_reader::read(const get_piece& request) {
 }
 
 result<piece_page> contract_reader::read(const list_pieces& request) {
-  const auto decode = [&request](bytes_view reply) { return decode_piece_page(reply, request.first_id); };
-  auto page = call(&contracts::verifier, "getActivePiecesByCursor(uint256,uint256,uint256)",
-                   {request.set, request.first_id, contract_page_size}, decode, request.at);
+  WEIR_TRY(const auto known, read(get_contracts{}));
+  const auto verifier = [&](auto name, auto& given) { return call_address(known.verifier, name, given, request.at); };
+  auto page = list_piece_page(verifier, request.set, request.first_id);
+  if (!page && page.error().code == errc::malformed)
+    return unexpected_reply("getActivePiecesByCursor", page.error());
   return reverted_with(page, "DataSetNotLive()") ? piece_page{} : page;
+}
+
+result<set_balance> contract_reader::read(const get_set_balance& request) {
+  WEIR_TRY(const auto found, call(&contracts::view, "getDataSet(uint256)", {request.set}, decode_set_balance));
+  const auto leaves = call(&contracts::verifier, "getDataSetLeafCount(uint256)", {request.set}, only_number);
+  if (found.first == 0 || reverted_with(leaves, "DataSetNotLive()"))
+    return fail(errc::not_found, "The data set does not exist.", std::to_string(request.set));
+  const auto rate = call(&contracts::payments, "getRail(uint256)", {found.first}, decode_rail_rate);
+  if (!leaves || (!rate && !reverted_with(rate, "RailInactiveOrSettled(uint256)")))
+    return leaves ? rate.error() : leaves.error();
+  return set_balance{found.second.reserve, found.second.pending_fees, rate.value_or({}), *leaves * 127 / 4};
 }
 
 result<rail_state> contract_reader::read(const get_rail& request) {

@@ -25,6 +25,7 @@ public:
   result<permit_terms> read(const get_permit_terms& request);
   result<std::vector<data_set>> read(const list_data_sets& request);
   result<data_set_state> read(const get_data_set& request);
+  result<set_balance> read(const get_set_balance& request);
   result<metadata> read(const get_metadata& request);
   result<nonce_use> read(const get_nonce_use& request);
   result<std::vector<bool>> read(const get_proven_periods& request);

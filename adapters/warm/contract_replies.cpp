@@ -207,6 +207,16 @@ result<piece_page> decode_piece_page(bytes_view reply, std::uint64_t first_id) {
   return page;
 }
 
+result<std::pair<std::uint64_t, set_balance>> decode_set_balance(bytes_view reply) {
+  const abi_reader in{reply};
+  return if_valid(in, std::pair{in.u64(0), set_balance{in.amount(11), in.amount(10), {}, 0}});
+}
+
+result<token_amount> decode_rail_rate(bytes_view reply) {
+  const abi_reader in{reply};
+  return if_valid(in, in.amount(5));
+}
+
 result<rail_state> decode_rail(bytes_view reply) {
   const abi_reader in{reply};
   return if_valid(

@@ -35,6 +35,9 @@ result<cid> decode_piece_cid(bytes_view reply);
 /// `getActivePiecesByCursor`. The ids must ascend from `first_id`, so that paging ends.
 result<piece_page> decode_piece_page(bytes_view reply, std::uint64_t first_id);
 /// `getRail`
+/// The rail, the reserve and the pending fees in the reply of `getDataSet`. The rail of a deleted set is 0.
+result<std::pair<std::uint64_t, set_balance>> decode_set_balance(bytes_view reply);
+result<token_amount> decode_rail_rate(bytes_view reply);
 result<rail_state> decode_rail(bytes_view reply);
 
 } // namespace weir::warm

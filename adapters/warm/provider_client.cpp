@@ -100,23 +100,45 @@ private:
 
 } // namespace
 
+status provider_client::check_pause(const std::string& url) const {
+  const auto seconds = options_.pauses->remaining(url).count();
+  if (seconds == 0)
+    return {};
+  return fail(errc::overloaded, "The provider has asked for a pause with Retry-After.", {}, std::to_string(seconds));
+}
+
 result<http::client_response> provider_client::exchange(const std::string& base, const std::string& path,
-                                                        http::client_request request) {
+                                                        http::client_request request, bool status_only) {
   const auto url = checked_service_url(base);
   if (url.empty())
     return fail(errc::unreachable, "The provider has no valid http or https URL.");
   request.url = url + path;
-  request.max_body = options_.max_reply;
-  auto reply = http_.fetch(std::move(request));
-  if (!reply && reply.error().code == errc::too_large)
-    return fail(errc::protocol, "The provider's reply is too large.", {}, reply.error().limit);
-  return reply;
+  request.max_body = status_only ? UINT64_MAX : options_.max_reply;
+  WEIR_CHECK(check_pause(url));
+  http::client_response reply;
+  const auto on_head = [&](const http::client_head& head) {
+    options_.pauses->note(url, head.status, head.fields);
+    reply = {head.status, head.fields, {}};
+  };
+  const auto on_data = [&](bytes_view data) {
+    reply.body += as_text(data);
+    return reply.body.size() <= options_.max_reply;
+  };
+  const auto done = http_.stream(std::move(request), {on_head, on_data});
+  if (reply.status >= 400)
+    WEIR_CHECK(check_pause(url));
+  if (done || (status_only && reply.status != 0))
+    return reply;
+  if (done.error().code == errc::too_large)
+    return fail(errc::protocol, "The provider's reply is too large.", {}, done.error().limit);
+  return done.error();
 }
 
-result<http::client_response> provider_client::query(const std::string& base, const std::string& path) {
+result<http::client_response> provider_client::query(const std::string& base, const std::string& path,
+                                                     bool status_only) {
   http::client_request request;
   request.timeout = options_.query_timeout;
-  return exchange(base, path, std::move(request));
+  return exchange(base, path, std::move(request), status_only);
 }
 
 result<http::client_response> provider_client::submit(const char* verb, const std::string& base,
@@ -182,7 +204,7 @@ result<bool> provider_client::send(const find_piece& request) {
 }
 
 result<bool> provider_client::send(const find_data_set& request) {
-  WEIR_TRY(const auto reply, query(request.url, set_path(request.set)));
+  WEIR_TRY(const auto reply, query(request.url, set_path(request.set), true)); // the body lists every piece
   if (reply.status != 200 && reply.status != 404)
     return provider_error(reply, false);
   return reply.status == 200;

@@ -1,6 +1,7 @@
 #pragma once
 // Sends the requests of messages/actors/warm.hpp that go to a provider: Curio's PDP API. Every function blocks.
 #include "adapters/http/blocking_client.hpp"
+#include "adapters/http/retry_after_gate.hpp"
 #include "messages/actors/warm.hpp"
 
 namespace weir::warm {
@@ -12,6 +13,8 @@ struct provider_options {
   loop::milliseconds upload_timeout{30 * 60'000};   ///< Curio's own limit
   loop::milliseconds upload_stall_timeout{300'000}; ///< it includes the wait for the provider's verdict
   std::size_t max_reply = 64 << 10;                 ///< bytes
+  /// Shared by all clients that are made from copies of these options.
+  std::shared_ptr<http::retry_after_gate> pauses = std::make_shared<http::retry_after_gate>();
 };
 
 /// For one thread at a time, except `cancel`.
@@ -32,9 +35,11 @@ public:
   void cancel() { http_.cancel(); }
 
 private:
-  result<http::client_response> exchange(const std::string& base, const std::string& path,
-                                         http::client_request request);
-  result<http::client_response> query(const std::string& base, const std::string& path);
+  status check_pause(const std::string& url) const;
+  /// With `status_only`, a body that is too large is cut off and is no error.
+  result<http::client_response> exchange(const std::string& base, const std::string& path, http::client_request request,
+                                         bool status_only = false);
+  result<http::client_response> query(const std::string& base, const std::string& path, bool status_only = false);
   result<http::client_response> submit(const char* verb, const std::string& base, const std::string& path,
                                        std::string body);
   status put_piece(const upload_piece& request, const std::string& path, std::uint64_t size);

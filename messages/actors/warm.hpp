@@ -55,6 +55,11 @@ struct get_data_set {
   std::uint64_t set = 0;
   epoch at = no_epoch;
 };
+/// errc::not_found for a set that never existed or was deleted.
+struct get_set_balance {
+  using response = set_balance;
+  std::uint64_t set = 0;
+};
 struct get_metadata {
   using response = metadata;
   std::uint64_t set = 0;
@@ -164,7 +169,7 @@ struct request_message {
   std::variant<get_contracts, get_prices, list_providers, get_provider, get_account, get_permit_terms, list_data_sets,
                get_data_set, get_metadata, get_nonce_use, get_proven_periods, get_piece, list_pieces,
                get_scheduled_removals, get_rail, list_stored_sets, ping, upload_piece, find_piece, add_pieces,
-               remove_pieces, terminate_set, find_data_set>
+               remove_pieces, terminate_set, find_data_set, get_set_balance>
       body;
 };
 struct response_message {

@@ -87,6 +87,13 @@ struct data_set_state {
   epoch activation = no_epoch; ///< proving period 0 starts after this epoch; none before proving begins
 };
 
+/// What a set is charged.
+struct set_balance {
+  token_amount reserve, pending_fees; ///< the fees are taken from the reserve with the next change of the rent
+  token_amount rent_per_epoch;        ///< at the prices of its last change
+  std::uint64_t size = 0;             ///< bytes
+};
+
 /// The number of proving periods that have closed at `head`. Period n ends with the epoch activation + (n + 1) *
 /// period.
 std::uint64_t closed_periods(epoch activation, std::int64_t period, epoch head);
