@@ -6,6 +6,7 @@
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/encrypted_pack.hpp"
 #include "actors/pieces/encrypted_plan.hpp"
+#include "actors/pieces/name_lister.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_privacy.hpp"
 #include "actors/pieces/piece_sizes.hpp"
@@ -15,6 +16,7 @@
 #include "storage/car/car_header.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/pieces/car_spacer.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -33,8 +35,9 @@ constexpr std::uint64_t bytes_together = 16 << 20;
 std::vector<block_index::entry> index_entries(const planned_piece& plan, const written_piece& written) {
   std::vector<block_index::entry> entries;
   for (std::size_t i = 0; i < plan.size(); ++i) {
-    auto at = written.segments[i].offset + car_header(plan[i].roots()).size();
+    auto at = written.segments[i].offset + car_header(header_roots(plan[i])).size();
     for (auto& b : plan[i].blocks) {
+      at += b.follows_spacer ? car_spacer_size : 0;
       auto before = car_frame_prefix_size(b.id, b.size);
       entries.push_back({b.id, at + before, b.size});
       at += before + b.size;
@@ -128,7 +131,7 @@ error piece_packer::blame(const build_pieces& order, const error& e) {
 
 status piece_packer::write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink) {
   car_writer car{sink};
-  WEIR_CHECK(car.start(s.roots()));
+  WEIR_CHECK(car.start(header_roots(s)));
   std::vector<bytes> blocks(blocks_together);
   for (std::span rest{s.blocks}; !rest.empty();) {
     WEIR_CHECK(go_on());
@@ -139,8 +142,11 @@ status piece_packer::write_segment(const planned_segment& s, const std::function
       size += next.size;
     }
     WEIR_CHECK(shelf_.blocks().get_hashed(ids, blocks)); // see rehashed_blocks.hpp
-    for (std::size_t i = 0; i < ids.size(); ++i)
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      if (rest[i].follows_spacer)
+        WEIR_CHECK(car.append(car_spacer_cid(), bytes(car_spacer_zeros)));
       WEIR_CHECK(car.append(*ids[i], blocks[i]));
+    }
     rest = rest.subspan(ids.size());
   }
   return s.zero_terminated ? sink(bytes{0}) : status{};
@@ -170,18 +176,18 @@ result<bool> piece_packer::needs_padding_approval(const bucket_id& id, const pie
   return options.approve_padding && !(source && source->value.allow_padding);
 }
 
-status piece_packer::pack_encrypted(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                                    built_pieces& out) {
-  if (!domain_.archive)
-    return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
+status piece_packer::pack_encrypted(const planned_piece& plan, const name_lister& names, const build_pieces& order,
+                                    const piece_options& options, built_pieces& out) {
   const auto& car = plan[0];
   written_piece written{.segments = {{.length = car.car_size}}};
   encrypted_pack_order wanted{order.bucket,
                               {car.car_size, [this, &car](const auto& sink) { return write_segment(car, sink); }},
                               index_entries(plan, written),
-                              {}};
+                              {},
+                              [&names, &car](const byte_sink& sink) { return names.write(car, sink); }};
+  wanted.placements.reserve(car.contents.size());
   add_placements(plan, written, wanted.placements);
-  WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, wanted, options));
+  WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, std::move(wanted), options));
   out.claims.push_back(std::move(pack.claim));
   written.id = pack.record.cid;
   written.padded_size = pack.record.padded_size;
@@ -190,6 +196,7 @@ status piece_packer::pack_encrypted(const planned_piece& plan, const build_piece
   auto made = make_piece(plan, written, order, domain_, approve);
   set_envelope(made, envelope_of(pack.record), pack.record.cipher.seed);
   made.catalog = pack.record.catalog;
+  made.names = names.origin_of(car);
   out.pieces.push_back(std::move(made));
   add_placements(plan, written, out.placements);
   return {};
@@ -199,26 +206,40 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
   const bool encrypt = std::ranges::any_of(order.contents, needs_encryption);
   if (encrypt && !std::ranges::all_of(order.contents, needs_encryption))
     return fail(errc::internal, "Encrypted and plain contents cannot share a piece.", order.bucket.value);
+  if (encrypt && !domain_.archive)
+    return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
   std::vector<content_blocks> contents;
+  contents.reserve(order.contents.size());
   cluster::temporary_blocks from_members{domain_, shelf_.ledger()};
-  for (auto& c : order.contents) {
-    WEIR_CHECK(from_members.borrow(c));
-    WEIR_TRY(auto blocks, list(c));
+  WEIR_TRY(const auto ordered, in_path_order(*domain_.look(), order.contents));
+  for (const auto* c : ordered) {
+    WEIR_CHECK(from_members.borrow(*c));
+    WEIR_TRY(auto blocks, list(*c));
     contents.push_back(std::move(blocks));
   }
+  std::optional<name_lister> names;
+  name_sizes reserved;
+  if (encrypt) {
+    WEIR_TRY(names, name_lister::create(domain_, order.bucket));
+    for (const auto& c : contents) {
+      WEIR_TRY(reserved[c.content], names->reserve(c, room_for_names(c, options)));
+    }
+  }
   built_pieces out;
-  out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
+  out.refused = encrypt ? too_large_to_encrypt(contents, options, reserved) : too_large_of(contents, options);
   if (!out.refused.empty())
     return out;
   std::map<content_id, std::uint32_t> copies;
   for (auto& c : order.contents)
     copies[c.id] = c.copies;
   for (auto& together : by_copies(std::move(contents), copies, options)) {
-    WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
+    WEIR_TRY(auto plan, encrypt ? plan_encrypted_pieces(std::move(together), options, reserved)
+                                : plan_pieces(std::move(together), options));
     for (auto& p : plan) {
-      const auto packed = encrypt ? pack_encrypted(p, order, options, out) : pack_piece(p, order, options, out);
+      const auto packed = encrypt ? pack_encrypted(p, *names, order, options, out) : pack_piece(p, order, options, out);
       if (!packed)
         return blame(order, packed.error());
+      p.clear();
     }
   }
   crash_point("piece.before_record");

@@ -2,6 +2,7 @@
 
 #include "actors/encryption/catalog_supplier.hpp"
 #include "storage/encrypted/block_offsets.hpp"
+#include "storage/encrypted/name_list.hpp"
 #include "storage/encrypted/piece_writer.hpp"
 
 #include <algorithm>
@@ -10,17 +11,29 @@ namespace weir {
 
 namespace {
 
-result<encrypted::attachment> offsets_attachment(const std::vector<block_index::entry>& blocks) {
-  std::vector<encrypted::block_offset> offsets;
-  offsets.reserve(blocks.size());
-  for (const auto& b : blocks)
-    offsets.push_back({b.block, b.offset, b.length});
-  WEIR_TRY(auto encoded, encrypted::encode_block_offsets(offsets));
-  return encrypted::attachment_of(encrypted::attachment_kind::block_offsets, std::move(encoded));
+status write_block_offsets(const std::vector<block_index::entry>& blocks, const byte_sink& out) {
+  bytes encoded;
+  encrypted::block_offsets_encoder encoder{encoded};
+  for (const auto& b : blocks) {
+    WEIR_CHECK(out(encoded));
+    encoded.clear();
+    WEIR_CHECK(encoder.add({b.block, b.offset, b.length}));
+  }
+  return out(encoded);
 }
 
-/// Asks for a part of the catalog for a plain CAR that has `plain_size` without it.
-result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, const encrypted_pack_order& order,
+/// Runs `produce` once to learn its size, so that its bytes need not be kept.
+result<segment_source> measured_source(std::function<status(const byte_sink&)> produce) {
+  std::uint64_t size = 0;
+  WEIR_CHECK(produce([&size](bytes_view data) {
+    size += data.size();
+    return status{};
+  }));
+  return segment_source{size, std::move(produce)};
+}
+
+/// Asks for a part of the catalog for a plain CAR that has `plain_size` without it. It takes the placements.
+result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, encrypted_pack_order& order,
                                                       std::uint64_t plain_size, const piece_limits& limits) {
   if (!archive.catalog)
     return std::optional<supplied_part>{};
@@ -29,7 +42,7 @@ result<std::optional<supplied_part>> catalog_part_for(const archive_context& arc
     return encrypted::max_attachment_size(std::max(encrypted::max_plain_size(padded), plain_size) - plain_size);
   };
   auto part = archive.catalog->part_for(
-      {order.bucket, order.placements, room_in_piece(padded_size), room_in_piece(limits.most)});
+      {order.bucket, std::move(order.placements), room_in_piece(padded_size), room_in_piece(limits.most)});
   // The packer reads these two codes as damage to a content.
   if (!part && (part.error().code == errc::not_found || part.error().code == errc::corrupt))
     return fail(errc::internal, "The catalog could not be added to the piece. " + part.error().message);
@@ -39,12 +52,16 @@ result<std::optional<supplied_part>> catalog_part_for(const archive_context& arc
 } // namespace
 
 result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& index, const archive_context& archive,
-                                            const encrypted_pack_order& order, const piece_options& options) {
+                                            encrypted_pack_order order, const piece_options& options) {
   WEIR_TRY(const auto keys, current_keys(archive));
   const piece_limits limits{options.min_piece, options.max_piece};
   encrypted_pack made;
-  std::vector<encrypted::attachment> attachments(1);
-  WEIR_TRY(attachments[0], offsets_attachment(order.blocks));
+  WEIR_TRY(auto offsets,
+           measured_source([&order](const byte_sink& out) { return write_block_offsets(order.blocks, out); }));
+  WEIR_TRY(auto names, measured_source(order.write_names));
+  std::vector<encrypted::attachment> attachments{
+      {encrypted::attachment_kind::block_offsets, std::move(offsets)},
+      {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(std::move(names), keys.catalog)}};
   WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
   WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits));
   if (part) {

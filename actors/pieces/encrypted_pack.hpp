@@ -13,6 +13,8 @@ struct encrypted_pack_order {
   segment_source car;                     ///< the data, without attachments
   std::vector<block_index::entry> blocks; ///< in the order of `car`
   std::vector<placement> placements;      ///< with an empty `piece`
+  /// Streams the name list without its HMAC. It is called twice.
+  std::function<status(const byte_sink&)> write_names;
 };
 
 struct encrypted_pack {
@@ -23,6 +25,6 @@ struct encrypted_pack {
 /// Blocks. The files and the block index are durable when it returns. Every call gives another piece CID, and the
 /// dropper deletes the files if the claim ends before the piece has a record. It returns the errors of `car` unchanged.
 result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& index, const archive_context& archive,
-                                            const encrypted_pack_order& order, const piece_options& options);
+                                            encrypted_pack_order order, const piece_options& options);
 
 } // namespace weir

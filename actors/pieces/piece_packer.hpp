@@ -10,6 +10,8 @@
 
 namespace weir {
 
+class name_lister;
+
 /// Long, synchronous. Errors name the content (value): errc::not_found or
 /// errc::corrupt for a block that is missing or damaged; errc::disk_full,
 /// errc::cancelled when the node stops.
@@ -25,8 +27,8 @@ private:
   result<content_blocks> list(const content& c);
   status pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
                     built_pieces& out);
-  status pack_encrypted(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                        built_pieces& out);
+  status pack_encrypted(const planned_piece& plan, const name_lister& names, const build_pieces& order,
+                        const piece_options& options, built_pieces& out);
   result<bool> needs_padding_approval(const bucket_id& id, const piece_options& options) const;
   status write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink);
   /// Names the content that cannot be packed for this.

@@ -14,20 +14,27 @@ error invalid_block_offsets() {
 
 } // namespace
 
+block_offsets_encoder::block_offsets_encoder(bytes& out) : out_{out} {
+  out_.push_back(block_offsets_version);
+}
+
+status block_offsets_encoder::add(const block_offset& block) {
+  if (block.id.empty() || block.offset < end_ || block.offset + block.size < block.offset)
+    return fail(errc::invalid_argument, "Block offsets must have CIDs, be in order and not overlap.",
+                std::to_string(block.offset));
+  out_.insert(out_.end(), block.id.data().begin(), block.id.data().end());
+  put_varint(out_, block.offset - end_);
+  put_varint(out_, block.size);
+  end_ = block.offset + block.size;
+  return {};
+}
+
 result<bytes> encode_block_offsets(std::span<const block_offset> blocks) {
   bytes out;
   out.reserve(block_offsets_size(blocks));
-  out.push_back(block_offsets_version);
-  std::uint64_t end = 0;
-  for (const auto& block : blocks) {
-    if (block.id.empty() || block.offset < end || block.offset + block.size < block.offset)
-      return fail(errc::invalid_argument, "Block offsets must have CIDs, be in order and not overlap.",
-                  std::to_string(block.offset));
-    out.insert(out.end(), block.id.data().begin(), block.id.data().end());
-    put_varint(out, block.offset - end);
-    put_varint(out, block.size);
-    end = block.offset + block.size;
-  }
+  block_offsets_encoder encoder{out};
+  for (const auto& block : blocks)
+    WEIR_CHECK(encoder.add(block));
   return out;
 }
 

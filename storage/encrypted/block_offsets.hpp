@@ -14,6 +14,19 @@ struct block_offset {
   friend bool operator==(const block_offset&, const block_offset&) = default;
 };
 
+/// Encodes one block at a time.
+class block_offsets_encoder {
+public:
+  /// Appends to `out`, which the caller may empty between the blocks.
+  explicit block_offsets_encoder(bytes& out);
+  /// errc::invalid_argument for a block that begins before the previous one ends.
+  status add(const block_offset& block);
+
+private:
+  bytes& out_;
+  std::uint64_t end_ = 0;
+};
+
 /// errc::invalid_argument unless the blocks are in the order of the CAR and do not overlap.
 result<bytes> encode_block_offsets(std::span<const block_offset> blocks);
 

@@ -12,13 +12,15 @@ namespace weir::encrypted {
 /// Bytes, including the line feed.
 inline constexpr std::size_t max_name_list_line = 1 << 20;
 inline constexpr std::uint64_t max_name_list_size = 256 << 20;
+/// More than the real lines that a list has room for.
+inline constexpr std::size_t max_listed_collections = 1 << 21;
 /// The most parts of one content.
 inline constexpr std::uint32_t max_listed_parts = 1 << 20;
 
 struct name_list_header {
   std::string node{};           ///< the tag of the node's warm data sets; empty if it has none
-  std::uint64_t generation = 0; ///< of the catalog; 0 if the node had none
-  std::string lineage{};        ///< likewise
+  std::uint64_t generation = 0; ///< of the catalog; 0 if it was off
+  std::string lineage{};        ///< empty if the node had none, or its store was just restored
   revision at{};                ///< the list has the records as they were at this revision
   unix_ms time{};
   epoch height = no_epoch;
@@ -36,7 +38,8 @@ struct listed_content {
   /// `created`, `use`, `terms.own`, `providers` and `allow_padding`.
   content record{};
   std::uint32_t part = 0, parts = 1;
-  cid root{}; ///< the first block of the part
+  cid root{};                ///< the first block of the part
+  bool has_all_names = true; ///< false if the piece had no room for some of its names
 };
 
 /// A path of the preceding content. With `sequence` 0 it is a current entry, and otherwise an old version. It can also

@@ -68,17 +68,19 @@ std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents
 std::vector<piece_batch> encrypted_batches_for(const std::vector<content_blocks>& contents,
                                                const std::map<content_id, std::uint64_t>& blocks,
                                                const piece_options& options) {
-  constexpr std::uint64_t block_offset_bytes = 40, car_root_bytes = 42, fixed_bytes = 512;
+  constexpr std::uint64_t block_offset_bytes = 40, car_root_bytes = 42, fixed_bytes = 1024 + typical_name_size;
   const auto room = std::max(encrypted::max_plain_size(options.max_piece), 2 * fixed_bytes) - fixed_bytes;
   piece_batch full{0, options.max_piece, options.max_piece / 128 * 127};
   std::vector<plain_measure> items;
   std::set<cid> seen;
   for (const auto& c : contents) {
-    if (!seen.insert(c.root).second)
+    if (!seen.insert(c.root).second) {
+      items.push_back({.names = typical_name_size});
       continue;
+    }
     const auto size = std::max<std::uint64_t>(c.blocks[0].size + blocks.at(c.content) * block_offset_bytes, 1);
     full.count += (size - 1) / room;
-    items.push_back({car_root_bytes, (size - 1) % room + 1, 0, 1});
+    items.push_back({car_root_bytes, (size - 1) % room + 1, 0, typical_name_size});
   }
   std::vector<piece_batch> batches;
   if (full.count != 0)

@@ -21,21 +21,25 @@ content_blocks blocks_to_encrypt(const std::string& name, std::uint64_t size, st
 }
 
 /// The padded size of the piece, from the attachment as it is really encoded.
-std::uint64_t encrypted_size_of(const planned_piece& plan) {
+std::uint64_t encrypted_size_of(const planned_piece& plan, const name_sizes& names = {}) {
   EXPECT_EQ(plan.size(), 1U);
   std::vector<encrypted::block_offset> offsets;
-  std::uint64_t end = car_header(plan[0].roots()).size();
+  std::uint64_t end = car_header(header_roots(plan[0])).size();
   for (const auto& b : plan[0].blocks) {
     end += car_frame_size(b.id, b.size);
     offsets.push_back({b.id, end - b.size, b.size});
   }
   EXPECT_EQ(end, plan[0].car_size);
   const auto attached = encrypted::attachment_frames_size(encrypted::encode_block_offsets(offsets)->size());
-  return *encrypted::planned_size(end + attached + encrypted::directory_frame_size);
+  std::uint64_t list_size = 350; // a real header and HMAC
+  for (const auto& part : plan[0].contents)
+    list_size += names.empty() ? 0 : names.at(part.content);
+  return *encrypted::planned_size(end + attached + encrypted::attachment_frames_size(list_size)
+                                  + encrypted::directory_frame_size);
 }
 
 TEST(encrypted_plan, nine_tenths_of_a_piece_fit_it) {
-  for (unsigned bits = 14; bits <= 35; bits += 3) {
+  for (unsigned bits = 17; bits <= 35; bits += 3) {
     const auto size = std::uint64_t{1} << bits;
     const auto plan =
         plan_encrypted_pieces({blocks_to_encrypt("a", size / 10 * 6), blocks_to_encrypt("b", size / 10 * 3)}, {});
@@ -77,19 +81,52 @@ TEST(encrypted_plan, the_same_bytes_are_in_a_piece_once) {
   EXPECT_EQ(car.blocks.size(), 4U);
 }
 
-TEST(encrypted_plan, a_header_stays_within_what_a_reader_accepts) {
+TEST(encrypted_plan, many_contents_share_a_piece_whose_header_a_reader_accepts) {
   std::vector<content_blocks> contents;
   contents.reserve(30'000);
   for (int i = 0; i < 30'000; ++i)
     contents.push_back(blocks_to_encrypt(std::to_string(i), 10));
   const auto plan = plan_encrypted_pieces(std::move(contents), {});
-  ASSERT_EQ(plan->size(), 4U);
-  for (const auto& planned : *plan) {
-    const auto header = car_header(planned[0].roots());
-    bytes_view body = header;
-    EXPECT_LE(take_varint(body).value_or(0), max_car_header);
-    EXPECT_EQ(decode_car_header(body).value_or({}), planned[0].roots());
+  ASSERT_EQ(plan->size(), 1U);
+  EXPECT_EQ(plan->front()[0].contents.size(), 30'000U);
+  EXPECT_EQ(encrypted_size_of(plan->front()), 4U << 20);
+  const auto header = car_header(header_roots(plan->front()[0]));
+  bytes_view body = header;
+  EXPECT_LE(take_varint(body).value_or(0), max_car_header);
+  EXPECT_EQ(decode_car_header(body).value_or({}).size(), 8192U);
+}
+
+TEST(encrypted_plan, every_part_has_room_for_the_most_names_that_a_content_may_have) {
+  const piece_options options{.max_piece = 64 << 10};
+  for (std::uint64_t block_size = 100; block_size < 63'000; block_size = block_size * 17 / 16) {
+    const auto large = blocks_to_encrypt("large", 200'000, block_size);
+    const name_sizes names{{large.content, room_for_names(large, options)}};
+    const auto plan = plan_encrypted_pieces({large}, options, names);
+    ASSERT_TRUE(plan) << block_size;
+    for (const auto& each : *plan)
+      EXPECT_LE(encrypted_size_of(each, names), options.max_piece) << block_size;
   }
+}
+
+TEST(encrypted_plan, equal_files_whose_names_fit_no_piece_are_spread_over_several) {
+  const piece_options options{.max_piece = 64 << 10};
+  std::vector contents(1000, blocks_to_encrypt("same", 10));
+  name_sizes names;
+  for (auto& c : contents) {
+    c.content.value = std::to_string(names.size());
+    names[c.content] = 500;
+  }
+  const auto plan = plan_encrypted_pieces(contents, options, names);
+  ASSERT_TRUE(plan);
+  EXPECT_LE(plan->size(), 11U);
+  std::size_t next = 0;
+  for (const auto& each : *plan) {
+    EXPECT_LE(encrypted_size_of(each, names), options.max_piece);
+    EXPECT_EQ(each[0].blocks.size(), 1U);
+    for (const auto& part : each[0].contents)
+      EXPECT_EQ(part.content.value, std::to_string(next++));
+  }
+  EXPECT_EQ(next, contents.size());
 }
 
 TEST(encrypted_plan, a_little_over_a_large_piece_becomes_two_pieces) {

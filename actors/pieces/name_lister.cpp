@@ -1,0 +1,172 @@
+#include "actors/pieces/name_lister.hpp"
+
+#include "actors/catalog/content_versions.hpp"
+#include "actors/encryption/archive_records.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/warm/records/tables.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir {
+
+namespace {
+
+using encrypted::listed_name;
+using encrypted::name_list_line;
+
+/// What the number and the root of a part can add to a content's line.
+constexpr std::uint64_t listed_part_size = 256;
+
+/// The delete marker that hides the path of an old version, if there is one.
+result<std::optional<entry_version>> marker_over(const records::reader& state, const collection_entry& old) {
+  std::optional<entry_version> marker;
+  WEIR_TRY(const auto current, state.find<collection_entry>({old.collection, old.path}));
+  const auto take_newest = [&marker](stored<entry_version> newest) {
+    if (newest.value.delete_marker)
+      marker = std::move(newest.value);
+    return false;
+  };
+  if (!current)
+    WEIR_CHECK(state.each<entry_version>(take_newest, {records::encode_prefix(old.collection, old.path), {}}));
+  return marker;
+}
+
+/// Visits the current entries of a content and then its old versions, until `visit` returns false.
+status each_name_of(const records::reader& state, const content_id& id,
+                    const std::function<result<bool>(const listed_name&)>& visit) {
+  WEIR_TRY(const auto entries, state.keys<records::content_entries>(id));
+  for (const auto& [of, parent, path] : entries) {
+    WEIR_TRY(auto entry, state.get<collection_entry>({parent, path}));
+    WEIR_TRY(const bool goes_on, visit({std::move(entry.value)}));
+    if (!goes_on)
+      return {};
+  }
+  WEIR_TRY(const auto versions, state.keys<records::content_versions>(id));
+  for (const auto& [of, parent, path, number] : versions) {
+    WEIR_TRY(const auto old, state.get<entry_version>({parent, path, number}));
+    WEIR_TRY(const auto marker, marker_over(state, old.value.entry));
+    WEIR_TRY(bool goes_on, visit(old.value));
+    if (goes_on && marker) {
+      WEIR_TRY(goes_on, visit(*marker));
+    }
+    if (!goes_on)
+      return {};
+  }
+  return {};
+}
+
+result<std::string> listed_collection_line(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(auto found, state.get<collection>(id));
+  WEIR_TRY(auto policy, collections::policy_of(state, id));
+  return name_list_line(encrypted::listed_collection{std::move(found.value), std::move(policy)});
+}
+
+status write_list_line(const result<std::string>& line, const byte_sink& out) {
+  return line ? out(as_bytes(*line)) : status{line.error()};
+}
+
+} // namespace
+
+result<std::vector<const content*>> in_path_order(const records::reader& state, const std::vector<content>& contents) {
+  std::vector<std::pair<std::string, const content*>> keyed;
+  keyed.reserve(contents.size());
+  for (const auto& c : contents) {
+    const auto prefix = records::encode_prefix(c.id);
+    auto& first = keyed.emplace_back("", &c).first;
+    // After the content, the keys of both indexes have the collection and the path.
+    for (const auto table : {records::content_entries::id, records::content_versions::id})
+      if (first.empty())
+        WEIR_CHECK(state.scan_raw(table, {prefix, {}}, [&](std::string_view key, std::string_view, revision) {
+          first = key.substr(prefix.size());
+          return false;
+        }));
+  }
+  std::ranges::sort(keyed);
+  std::vector<const content*> ordered;
+  ordered.reserve(keyed.size());
+  for (const auto& [key, c] : keyed)
+    ordered.push_back(c);
+  return ordered;
+}
+
+result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket) {
+  // The mark is read first, because it is cleared after the new generation is committed.
+  WEIR_TRY(const bool is_restored, recovery::has_restored_mark(*d.commits.records));
+  name_lister made;
+  made.state_ = d.look();
+  const auto& state = *made.state_;
+  made.header_ = {.at = state.at(), .time = d.world.wall(), .height = d.clock->now(), .bucket = bucket};
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  if (account)
+    made.header_.node = account->value.tag;
+  WEIR_TRY(const auto history, state.find<catalog_state>(catalog_state::key));
+  if (history && !is_restored)
+    made.header_.lineage = history->value.lineage;
+  WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
+  if (settings.catalog)
+    made.header_.generation = history ? history->value.generation : 1;
+  WEIR_TRY(made.may_record_, recovery::has_history_fields(state, *d.archive));
+  return made;
+}
+
+result<std::uint64_t> name_lister::reserve(const content_blocks& planned, std::uint64_t room) {
+  const auto& id = planned.content;
+  WEIR_TRY(const auto found, state_->find<content>(id));
+  if (!found)
+    return std::uint64_t{0};
+  const auto& c = found->value;
+  WEIR_TRY(const auto own_line,
+           name_list_line(encrypted::listed_content{.record = c, .root = c.cid, .has_all_names = false}));
+  std::uint64_t size = own_line.size() + (planned.blocks.size() == 1 ? 0 : listed_part_size);
+  std::size_t count = 0;
+  std::set<collection_id> counted;
+  WEIR_CHECK(each_name_of(*state_, id, [&](const listed_name& name) -> result<bool> {
+    auto& parent = collection_lines_[name.entry.collection];
+    if (parent.empty()) {
+      WEIR_TRY(parent, listed_collection_line(*state_, name.entry.collection));
+    }
+    const auto line = name_list_line(name, c);
+    const auto parent_size = counted.insert(name.entry.collection).second ? parent.size() : 0;
+    if (!line || size + parent_size + line->size() > room) {
+      truncated_[id] = count;
+      return false;
+    }
+    size += parent_size + line->size();
+    ++count;
+    return true;
+  }));
+  return size;
+}
+
+status name_lister::write(const planned_segment& car, const byte_sink& out) const {
+  WEIR_CHECK(write_list_line(name_list_line(header_), out));
+  std::set<collection_id> written;
+  for (const auto& part : car.contents) {
+    WEIR_TRY(auto found, state_->find<content>(part.content));
+    if (!found || found->value.state == content_state::removed)
+      continue;
+    const encrypted::listed_content item{std::move(found->value), part.part, part.parts, part.root,
+                                         !truncated_.contains(part.content)};
+    WEIR_CHECK(write_list_line(name_list_line(item), out));
+    auto left = item.has_all_names ? SIZE_MAX : truncated_.at(part.content);
+    WEIR_CHECK(each_name_of(*state_, part.content, [&](const listed_name& name) -> result<bool> {
+      if (left-- == 0)
+        return false;
+      if (written.insert(name.entry.collection).second)
+        WEIR_CHECK(out(as_bytes(collection_lines_.at(name.entry.collection))));
+      WEIR_CHECK(write_list_line(name_list_line(name, item.record), out));
+      return true;
+    }));
+  }
+  return {};
+}
+
+listed_names name_lister::origin_of(const planned_segment& car) const {
+  const auto is_truncated = [this](const planned_part& part) { return truncated_.contains(part.content); };
+  if (!may_record_ || std::ranges::any_of(car.contents, is_truncated))
+    return {};
+  return {header_.lineage, header_.at};
+}
+
+} // namespace weir
