@@ -48,6 +48,7 @@ long_slow_cases() {
 
 long_dashboard() { tests/webui/run.sh; }
 long_model() { WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py; }
+long_model_names() { seq 50 | xargs -P "$(nproc)" -I {} env WEIR_MODEL_SEEDS={} python3 tests/e2e/model_names_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py; }
 long_kills() { python3 tests/e2e/kill_test.py --all --random 200; }
 long_ffs_kills() { python3 tests/e2e/ffs_kill_test.py --all --random 200; }
@@ -65,7 +66,7 @@ long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
+  local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
     cluster_model_years years)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
