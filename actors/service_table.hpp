@@ -50,6 +50,7 @@
 
 // The catalog
 #include "actors/recovery/catalog/catalog_service.hpp"
+#include "actors/recovery/monitor/catalog_monitor.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -123,7 +124,9 @@ WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 // The catalog
 WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
              recovery::make_catalog_settings_service())
-WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger))
+WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
+WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
+             recovery::make_catalog_monitor(parts.chain, actors.warm_fetcher))
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

@@ -46,8 +46,11 @@ public:
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
     if (clustered())
       actors.archive->feature_level = cluster::feature_level_in;
+    const auto present = [clock = actors.clock, wall = this->parts.world.wall] {
+      return recovery::journal_moment{{}, clock->now(), wall()};
+    };
     actors.archive->catalog = recovery::make_part_supplier(this->parts.records, *actors.archive,
-                                                           this->parts.pieces.parent_path(), actors.stopping);
+                                                           this->parts.pieces.parent_path(), actors.stopping, present);
   }
 
   tree start() {

@@ -36,6 +36,8 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/summary", "ruo"},
     {"GET /api/v1/doctor", "o"},
     {"GET /api/v1/catalog", "o"},
+    {"POST /api/v1/catalog/write", "o"},
+    {"POST /api/v1/catalog/check", "ruo"},
     {"GET /api/v1/debug/services", "o"},
     {"GET /api/v1/estimate", "ruo"},
     {"GET /api/v1/resolve", "ruo"},

@@ -37,7 +37,7 @@ result<transaction_builder> record_marker(const domain& d, const records::reader
                                           const bucket_id& id) {
   using records::fact;
   const auto now = marker.created_at;
-  auto b = new_bucket({catalog_owner, marker_name, 0, 1}, {}, id, now, marker.created);
+  auto b = new_bucket({catalog_owner, marker.bucket_name, 0, 1}, {}, id, now, marker.created);
   b.encryption = encryption_choice::on;
   WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
   WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, d.archive.get(), settings.catalog_storage));

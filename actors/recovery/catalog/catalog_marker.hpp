@@ -7,6 +7,9 @@
 
 namespace weir::recovery {
 
+/// The `bucket_name` of a marker whose part has to be a base.
+inline constexpr const char* base_marker_bucket = "weir-catalog-base";
+
 /// Stores the marker's block, as an unfinished upload, and returns its record. It blocks.
 result<content> store_marker_block(block_ledger& ledger, const content_id& id, std::uint32_t copies, epoch now,
                                    unix_ms time);

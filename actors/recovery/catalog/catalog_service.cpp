@@ -2,7 +2,9 @@
 
 #include "actors/content/release_gate.hpp"
 #include "actors/recovery/catalog/catalog_marker.hpp"
+#include "actors/recovery/catalog/catalog_renewal.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
+#include "actors/recovery/catalog/user_changes.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/support/log.hpp"
 
@@ -18,22 +20,56 @@ constexpr const char* catalog_item = "catalog";
 /// Bounds the spending when new pieces keep turning out useless.
 constexpr epoch_delta min_marker_gap = epochs_per_day;
 
-result<transaction_builder> start_generation(const records::reader& state, const std::string& lineage) {
+/// A base is begun again when its next segment cannot be written. After this many, each segment waits for that gap.
+constexpr std::ptrdiff_t max_quick_bases = 2;
+
+result<transaction_builder> start_lineage(const records::reader& state, const archive_context& archive,
+                                          catalog_state next) {
   transaction_builder t;
   WEIR_TRY(const auto found, state.find<catalog_state>(catalog_state::key));
+  WEIR_TRY(const bool has_fields, has_history_fields(state, archive));
+  if (!has_fields)
+    next = {next.generation, next.lineage};
   if (!found)
-    t.create(catalog_state{1, lineage});
-  else if (found->value.lineage != lineage)
-    t.update(*found, catalog_state{found->value.generation + 1, lineage});
+    t.create(next);
+  else if (found->value.lineage != next.lineage)
+    t.update(*found, next);
   return t;
 }
 
+result<transaction_builder> write_off_unreadable_parts(const records::reader& state) {
+  transaction_builder t;
+  WEIR_TRY(const auto checks, state.list<catalog_check>());
+  for (const auto& check : checks)
+    if (auto after = check.value; !after.is_foreign && !std::exchange(after.is_written_off, true))
+      t.update(check, after);
+  return t;
+}
+
+/// Whether a copy of this data folder has written parts, whose revisions would mix with this node's.
+bool is_lineage_shared(const catalog_survey& survey) {
+  return std::ranges::any_of(survey.foreign, [&survey](const catalog_check& other) {
+    return other.part.exists() && other.part.lineage == survey.state->value.lineage;
+  });
+}
+
+struct dated_review : catalog_review {
+  user_change changed{};
+
+  /// The part that the node would write now.
+  catalog_part next_part(unix_ms now) const {
+    return {survey.state->value.generation, survey.state->value.lineage, {}, at, now, 0, changed};
+  }
+};
+
 class catalog_service final : public service {
 public:
-  explicit catalog_service(std::shared_ptr<block_ledger> ledger)
+  catalog_service(std::shared_ptr<block_ledger> ledger, deal_policy policy)
       : service{{.events = {event_kind::archive_changed, event_kind::bucket_complete, event_kind::bucket_problem,
-                            event_kind::piece_approved}}},
-        ledger_{std::move(ledger)} {}
+                            event_kind::piece_approved, event_kind::deal_published}}},
+        ledger_{std::move(ledger)}, policy_{std::move(policy)} {
+    serve(&catalog_service::write);
+  }
 
 private:
   status start(const records::reader&) override {
@@ -42,12 +78,47 @@ private:
   }
 
   void on_event(const event& e) override {
-    if (is_on_ || e.kind == event_kind::archive_changed)
+    if (e.kind == event_kind::deal_published)
+      note_deal(deal_uuid{e.subject});
+    else if (is_on_ || e.kind == event_kind::archive_changed)
       mark(catalog_item);
   }
 
+  void note_deal(const deal_uuid& id) {
+    const auto state = newest();
+    const auto published = state->get<deal>(id);
+    const auto end = published ? end_of_renewal(*state, published->value).value_or(no_epoch) : no_epoch;
+    if (end > renewed_until_) {
+      renewed_until_ = end;
+      mark(catalog_item);
+    }
+  }
+
+  task<catalog_write> write(const request_context&, const write_catalog_request&) {
+    WEIR_AWAIT_CHECK(await_pass(catalog_item));
+    if (!is_on_)
+      co_return fail(errc::precondition, "The catalog is off. Start the node once with --catalog.");
+    if (current_epoch() == no_epoch)
+      co_return fail(errc::out_of_sync, "The node has not reached its chain yet. Try again later.");
+    WEIR_AWAIT_CHECK(commit(write_off_unreadable_parts));
+    WEIR_AWAIT(auto review, read_review(present()));
+    if (review.survey.seed.empty())
+      co_return fail(errc::precondition, "The node has no seed. Run `weir wallet new` or `weir wallet restore`.");
+    const part_chain next{known_part{{{}, review.next_part(now()), {}}}};
+    if (find_rival(review.survey, next) != nullptr)
+      WEIR_AWAIT_CHECK(commit_next_generation(review, true));
+    requested_through_ = env().records().head();
+    WEIR_AWAIT_CHECK(await_pass(catalog_item));
+    co_return catalog_write{!review.is_up_to_date(), review.waiting_for};
+  }
+
+  journal_moment present() const { return {env().records().head(), current_epoch(), now()}; }
+
   /// Nearly every kind of event can mean a change, so the changes of one epoch are reviewed together.
   void on_tick(epoch now) override {
+    last_epoch_ = {env().records().head(), std::exchange(ticked_at_, now), service::now()};
+    if (last_epoch_.at == no_epoch)
+      last_epoch_.at = now;
     if (!is_on_)
       return;
     if (env().records().head() != reviewed_at_ || complete_at_ == no_epoch)
@@ -63,23 +134,36 @@ private:
     if (!is_on_ && !state)
       co_return nothing{};
     WEIR_CO_TRY(const bool is_restored, has_restored_mark(env().records()));
-    if (is_on_ && (!state || is_restored)) {
-      WEIR_AWAIT_CHECK(commit_generation());
-      WEIR_CO_CHECK(set_restored_mark(env().records(), false));
-    }
+    if (is_on_ && !state)
+      WEIR_AWAIT_CHECK(commit_generation(catalog_state{1, env().world.uuid()}));
     const auto began = current_epoch();
-    WEIR_AWAIT(const auto review, read_review());
+    WEIR_AWAIT(const auto review, read_review(last_epoch_));
+    if (is_on_ && (is_restored || is_lineage_shared(review.survey))) {
+      if (state)
+        WEIR_AWAIT_CHECK(commit_next_generation(review, false));
+      WEIR_CO_CHECK(set_restored_mark(env().records(), false));
+      mark(catalog_item);
+      co_return nothing{};
+    }
+    if (!has_read_renewals_) {
+      WEIR_AWAIT(const auto end, read_renewals());
+      renewed_until_ = std::max(renewed_until_, end);
+      has_read_renewals_ = true;
+    }
     note_progress(review, began);
     WEIR_AWAIT_CHECK(remove_obsolete_markers(&review));
     WEIR_AWAIT_CHECK(report(review.waiting_for));
-    const auto due = next_marker_at(review);
+    const auto renewal = can_add_marker(review) ? renewal_due_at(review, renewed_until_, policy_, began) : no_epoch;
+    const auto is_earlier = [](epoch a, epoch b) { return a != no_epoch && (b == no_epoch || a < b); };
+    const auto due = std::min(next_marker_at(review), renewal, is_earlier);
     if (due == no_epoch)
       co_return nothing{};
     if (due > current_epoch()) {
       mark_at(catalog_item, due);
       co_return nothing{};
     }
-    WEIR_AWAIT_RESULT(const auto added, add_marker(review.survey.wanted_copies()));
+    const bool is_renewal = renewal != no_epoch && renewal <= current_epoch();
+    WEIR_AWAIT_RESULT(const auto added, add_marker(review.survey.wanted_copies(), is_renewal));
     if (!added) {
       const problem why{added.error().code, "The catalog cannot be stored. " + added.error().message};
       WEIR_AWAIT_CHECK(report(why));
@@ -87,9 +171,20 @@ private:
     co_return added;
   }
 
-  task<nothing> commit_generation() const {
-    return commit(
-        [lineage = env().world.uuid()](const records::reader& state) { return start_generation(state, lineage); });
+  task<nothing> commit_generation(const catalog_state& next) const {
+    return commit([this, next](const records::reader& state) { return start_lineage(state, *env().archive, next); });
+  }
+
+  /// With `is_chosen`, the operator has preferred this history to another, which counts as its newest change.
+  task<nothing> commit_next_generation(const dated_review& review, bool is_chosen) const {
+    auto next = next_generation(review.survey.state->value, review.next_part(now()), env().world.uuid());
+    if (is_chosen)
+      next.changed = {current_epoch(), now(), next.lineage, review.at};
+    return commit_generation(next);
+  }
+
+  task<epoch> read_renewals() const {
+    return run_blocking(pool_lane::read, [state = newest()] { return last_end_of_renewals(*state); });
   }
 
   task<nothing> remove_obsolete_markers(const catalog_review* review) {
@@ -118,11 +213,12 @@ private:
     co_return nothing{};
   }
 
-  task<catalog_review> read_review() const {
-    return run_blocking(pool_lane::history,
-                        [store = env().commits.records, archive = env().archive, stopping = env().stopping] {
-                          return review_catalog(*store, *archive, *stopping);
-                        });
+  task<dated_review> read_review(journal_moment until) const {
+    return run_blocking(pool_lane::history, [d = env(), until]() -> result<dated_review> {
+      WEIR_TRY(auto review, review_catalog(d.records(), *d.archive, *d.stopping));
+      WEIR_TRY(auto changed, newest_user_change(d.records(), review.survey, until, *d.stopping));
+      return dated_review{std::move(review), std::move(changed)};
+    });
   }
 
   void note_progress(const catalog_review& review, epoch began) {
@@ -132,13 +228,32 @@ private:
       complete_at_ = began;
     carried_through_ = through;
     reviewed_at_ = review.at;
+    const bool lacks_nothing = !review.current.empty() && find_rival(review.survey, review.current) == nullptr
+                               && review.unchanged_until >= requested_through_;
+    if (lacks_nothing)
+      requested_through_ = {};
+  }
+
+  bool can_add_marker(const catalog_review& review) const {
+    return review.settings.catalog && !review.has_waiting_marker && !review.survey.seed.empty()
+           && complete_at_ != no_epoch;
   }
 
   /// no_epoch if no marker is needed. The journal has only wall-clock times, which survive a restart and a change of
   /// leader. `complete_at_` covers a chain that runs faster than the wall clock, as a devnet does.
   epoch next_marker_at(const catalog_review& review) const {
-    if (!review.settings.catalog || !review.pending_since || review.has_waiting_marker || review.survey.seed.empty()
-        || complete_at_ == no_epoch)
+    if (!can_add_marker(review))
+      return no_epoch;
+    if (requested_through_ != revision{} && requested_through_ <= review.at)
+      return current_epoch();
+    if (!review.unfinished.empty()) {
+      const auto is_attempt = [&review](const known_part& p) {
+        return p.part.is_base() && !p.part.is_complete() && review.is_of_next_base(p);
+      };
+      const bool is_quick = std::ranges::count_if(review.survey.parts, is_attempt) <= max_quick_bases;
+      return is_quick ? current_epoch() : review.last_marker_at + min_marker_gap;
+    }
+    if (!review.pending_since)
       return no_epoch;
     const auto interval = review.settings.catalog_interval;
     const auto age = std::max<std::int64_t>(now().value - review.pending_since->value, 0) / (1000 * epoch_seconds);
@@ -165,10 +280,14 @@ private:
   }
 
   /// After an error the block stays an unfinished upload, which the next start releases.
-  task<nothing> add_marker(std::uint32_t copies) {
+  task<nothing> add_marker(std::uint32_t copies, bool is_renewal) {
     const content_id id{env().world.uuid()};
-    WEIR_AWAIT(const auto marker, store_block(id, copies));
+    WEIR_AWAIT(auto marker, store_block(id, copies));
+    if (is_renewal)
+      marker.bucket_name = base_marker_bucket;
     WEIR_AWAIT_CHECK(commit_marker(marker));
+    if (requested_through_ <= reviewed_at_)
+      requested_through_ = {};
     WEIR_AWAIT_CHECK(finish_upload(id));
     co_return nothing{};
   }
@@ -180,13 +299,18 @@ private:
     spdlog::warn("catalog: {}", why.message);
     return commit([why](const records::reader&) -> result<transaction_builder> {
       transaction_builder t;
-      t.say(event_kind::catalog_problem, catalog_item, {},
-            {records::fact("code", std::string{to_string(why.code)}), records::fact("message", why.message)});
+      raise_catalog_problem(t, why);
       return t;
     });
   }
 
   std::shared_ptr<block_ledger> ledger_;
+  deal_policy policy_;
+  journal_moment last_epoch_; ///< the end of the epoch before the last tick, which dates the changes made in it
+  epoch ticked_at_ = no_epoch;
+  epoch renewed_until_ = no_epoch; ///< the last end of a deal that renews data
+  bool has_read_renewals_ = false;
+  revision requested_through_; ///< 0, or the head at a request to write that has no marker yet
   bool is_on_ = false, has_pending_changes_ = false;
   revision reviewed_at_, carried_through_;
   epoch complete_at_ = no_epoch; ///< when the catalog last had every change, or got a new part
@@ -196,8 +320,8 @@ private:
 
 } // namespace
 
-std::shared_ptr<service> make_catalog_service(std::shared_ptr<block_ledger> ledger) {
-  return std::make_shared<catalog_service>(std::move(ledger));
+std::shared_ptr<service> make_catalog_service(std::shared_ptr<block_ledger> ledger, const deal_policy& policy) {
+  return std::make_shared<catalog_service>(std::move(ledger), policy);
 }
 
 } // namespace weir::recovery

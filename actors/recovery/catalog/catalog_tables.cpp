@@ -1,6 +1,7 @@
 #include "actors/recovery/catalog/catalog_tables.hpp"
 
 #include "actors/datasets/records/replication_tables.hpp"
+#include "actors/ipfs/service_pins.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/types/queue.hpp"
 #include "storage/records/version_tables.hpp"
@@ -141,7 +142,54 @@ public:
     }
   }
 
+  result<bool> is_by_user(const mutation& m) {
+    using enum table_id;
+    switch (m.table) {
+    case collection_names:
+    case dataset_names:
+      return true;
+    case collection_policies:
+      return m.key == records::encode_key(collection_policy::node_default) ? result<bool>{false} : counts(m);
+    case collection_entries:
+    case collection_documents:
+    case users:
+    case user_keys:
+    case user_budgets:
+    case s3_keys:
+    case ipns_keys:
+      return counts(m);
+    case share_links:
+    case ffs_instances:
+    case replications:
+      return is_new(m);
+    case contents:
+      return is_content_changed_by_user(m);
+    default:
+      return false;
+    }
+  }
+
 private:
+  /// The node itself removes pruned versions, replaced pins, and contents that have terms of their own.
+  result<bool> is_content_changed_by_user(const mutation& m) {
+    if (!m.value)
+      return false;
+    WEIR_TRY(const auto now, records::decode<content>(*m.value));
+    if (now.owner == catalog_owner)
+      return false;
+    WEIR_TRY(const auto* state, before());
+    WEIR_TRY(const auto old, state->find<content>(now.id));
+    if (!old || old->value.name != now.name)
+      return true;
+    if (now.terms.own || now.use != content_use::promise || old->value.state == content_state::removed)
+      return false;
+    if (now.state != content_state::removed)
+      return old->value.copies != now.copies;
+    return std::ranges::none_of(transaction_.mutations, [](const mutation& other) {
+      return other.table == table_id::entry_versions || other.table == records::table_of<replaced_content>::id;
+    });
+  }
+
   result<const records::reader*> before() {
     if (!before_) {
       WEIR_TRY(before_, store_.view_at(revision{transaction_.rev.value - 1}));
@@ -242,6 +290,28 @@ result<bool> has_counted_change(const records::record_store& store, const record
     if (auto counts = counter.counts(m); !counts || *counts)
       return counts;
   return false;
+}
+
+result<bool> has_user_change(const records::record_store& store, const committed& transaction) {
+  const auto newest = store.snapshot();
+  change_counter counter{store, *newest, transaction};
+  for (const auto& m : transaction.mutations)
+    if (auto is_by_user = counter.is_by_user(m); !is_by_user || *is_by_user)
+      return is_by_user;
+  return false;
+}
+
+result<std::string> naming_fields(table_id table, const std::string& value) {
+  if (table == table_id::datasets) {
+    WEIR_TRY(const auto set, records::decode<dataset>(value));
+    return summary_of_fields(set.name, set.index);
+  }
+  if (table == table_id::ffs_cids) {
+    WEIR_TRY(const auto entry, records::decode<ffs::cid_entry>(value));
+    return summary_of_fields(entry.cold.content);
+  }
+  WEIR_TRY(const auto c, records::decode<content>(value));
+  return summary_of_fields(c.owner, c.name, c.cid);
 }
 
 } // namespace weir::recovery

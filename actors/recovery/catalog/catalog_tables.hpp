@@ -12,4 +12,11 @@ bool is_in_catalog(table_id table);
 result<bool> has_counted_change(const records::record_store& store, const records::reader& newest,
                                 const committed& transaction);
 
+/// Whether a user made the transaction. What an unattended node does, such as packing, pruning and storing its options,
+/// does not count. errc::compacted.
+result<bool> has_user_change(const records::record_store& store, const committed& transaction);
+
+/// The fields that say what a content, a data set or an FFS CID is called and what it holds.
+result<std::string> naming_fields(table_id table, const std::string& value);
+
 } // namespace weir::recovery

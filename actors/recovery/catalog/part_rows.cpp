@@ -41,36 +41,69 @@ status write_extra_file(extra_kind kind, const std::string& name, const std::fil
   return {};
 }
 
-status write_row_with_file(const row_source& from, const mutation& row, part_writer& out) {
-  if (from.stopping)
-    return fail(errc::cancelled, "The node is stopping.");
-  WEIR_CHECK(out.add(row));
+struct row_file {
+  extra_kind kind;
+  std::string name;
+  std::filesystem::path path;
+};
+
+result<std::optional<row_file>> file_of_row(const row_source& from, const mutation& row) {
   if (row.value && row.table == table_id::ipns_keys) {
     WEIR_TRY(const auto key, records::decode<ipns_key>(*row.value));
-    return write_extra_file(extra_kind::ipns_key, key.name, from.data / "ipns" / (key.name + ".key"), out);
+    return std::optional{row_file{extra_kind::ipns_key, key.name, from.data / "ipns" / (key.name + ".key")}};
   }
   if (row.value && row.table == table_id::generations) {
     WEIR_TRY(const auto car, records::decode<generation>(*row.value));
     const auto list = datasets::list_path(car.dataset, car.done() ? car.manifest : car.plan);
-    return write_extra_file(extra_kind::dataset_block, list.string(), from.data / "datasets" / list, out);
+    return std::optional{row_file{extra_kind::dataset_block, list.string(), from.data / "datasets" / list}};
   }
-  return {};
+  return std::optional<row_file>{};
+}
+
+/// Returns false, and writes nothing, if the part could outgrow `room`.
+result<bool> write_row_with_file(const row_source& from, const mutation& row, part_writer& out,
+                                 std::optional<std::uint64_t> room = {}) {
+  if (from.stopping)
+    return fail(errc::cancelled, "The node is stopping.");
+  WEIR_TRY(const auto file, file_of_row(from, row));
+  if (room) {
+    std::error_code is_missing;
+    const auto file_size = file ? std::filesystem::file_size(file->path, is_missing) : 0;
+    WEIR_TRY(const bool fits,
+             out.has_room_for(row.key.size() + row.value->size() + (is_missing ? 0 : file_size), *room));
+    if (!fits)
+      return false;
+  }
+  WEIR_CHECK(out.add(row));
+  if (file)
+    WEIR_CHECK(write_extra_file(file->kind, file->name, file->path, out));
+  return true;
 }
 
 } // namespace
 
-status write_base_rows(const row_source& from, part_writer& out) {
-  status written;
-  for (unsigned number = 1; written && number <= UINT8_MAX; ++number) {
+result<std::string> write_base_rows(const row_source& from, const row_range& range, part_writer& out,
+                                    std::optional<std::uint64_t> room) {
+  const unsigned first_table = range.after.empty() ? 0 : as_bytes(range.after).front();
+  std::string last;
+  result<bool> written{true};
+  const auto goes_on = [&] { return written && *written && (last.empty() || last != range.last); };
+  for (auto number = first_table; goes_on() && number <= UINT8_MAX; ++number) {
     const auto table = static_cast<table_id>(number);
     if (!is_in_catalog(table))
       continue;
-    WEIR_CHECK(from.state.scan_raw(table, {}, [&](std::string_view key, std::string_view value, revision) {
-      written = write_row_with_file(from, {table, std::string{key}, std::string{value}}, out);
-      return written.ok();
+    const records::scan_range rest{{}, number == first_table ? range.after.substr(1) : std::string{}};
+    WEIR_CHECK(from.state.scan_raw(table, rest, [&](std::string_view key, std::string_view value, revision) {
+      written = write_row_with_file(from, {table, std::string{key}, std::string{value}}, out,
+                                    last.empty() ? std::nullopt : room);
+      if (written && *written)
+        last = row_position(table, key);
+      return goes_on();
     }));
   }
-  return written;
+  if (!written)
+    return written.error();
+  return *written ? std::string{} : last;
 }
 
 status write_changed_rows(const row_source& from, std::span<const std::pair<table_id, std::string>> keys,

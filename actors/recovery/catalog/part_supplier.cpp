@@ -1,6 +1,7 @@
 #include "actors/recovery/catalog/part_supplier.hpp"
 
 #include "actors/encryption/archive_keys.hpp"
+#include "actors/recovery/catalog/catalog_marker.hpp"
 #include "actors/recovery/catalog/part_chain.hpp"
 #include "actors/recovery/catalog/part_rows.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
@@ -18,10 +19,19 @@ namespace {
 
 using optional_part = std::optional<supplied_part>;
 
+/// In a smaller piece, the records of each segment's own deals would use up much of the next segment.
+constexpr std::uint64_t min_segment_room = 16 << 10;
+constexpr std::size_t max_base_segments = 1000;
+/// Warm storage charges for each byte, and a replaced base stays for as long as the data beside it. So a base travels
+/// with warm data only if it has at most this size, or this fraction of the data's.
+constexpr std::uint64_t small_base_size = 64 << 10, warm_data_per_base_byte = 16;
+
 /// What the contents of a planned piece mean for the catalog.
 struct carrier_facts {
   bool is_marker = true;
   bool has_own_providers = false; ///< a tenant pays for it, or its owner has chosen who stores it
+  bool wants_base = false, is_warm = false;
+  std::uint64_t data_size = 0;
   std::uint32_t copies = 0;
   std::set<cid> replaced; ///< pieces that are retired when this one is recorded
 };
@@ -35,6 +45,9 @@ result<carrier_facts> examine_carrier(const records::reader& state, const catalo
     if (!c)
       continue;
     facts.has_own_providers = facts.has_own_providers || c->value.terms.own || !c->value.providers.only.empty();
+    facts.wants_base = facts.is_marker && c->value.bucket_name == base_marker_bucket;
+    facts.is_warm = c->value.providers.is_warm();
+    facts.data_size += c->value.dag_size / std::max(at.parts, 1U);
     facts.copies = std::max(facts.copies, c->value.copies);
     WEIR_TRY(const auto earlier, state.find<placement>({at.content, 0}));
     if (earlier)
@@ -44,10 +57,10 @@ result<carrier_facts> examine_carrier(const records::reader& state, const catalo
 }
 
 bool has_outgrown_base(const part_chain& chain) {
-  std::uint64_t increments = 0;
-  for (const auto& p : std::span{chain}.subspan(1))
-    increments += p.part.size;
-  return increments > chain.front().part.size;
+  std::uint64_t base = 0, increments = 0;
+  for (const auto& p : chain)
+    (p.is_of_base() ? base : increments) += p.part.size;
+  return increments > base;
 }
 
 /// A file without a name, which holds only ciphertext.
@@ -91,14 +104,16 @@ struct part_draft {
   row_source source;
   const age::identity& key;
   part_header header; ///< that of a base
-  std::uint64_t room = 0;
+  std::uint64_t room = 0, base_room = 0;
+  bool may_split = false; ///< a base may go on in further pieces
 
   /// Nothing if it does not fit.
-  result<optional_part> write(const part_header& chosen, const std::function<status(part_writer&)>& add_rows) const {
+  result<optional_part> write(const part_header& chosen, std::uint64_t limit,
+                              const std::function<status(part_writer&)>& add_rows) const {
     WEIR_TRY(const auto file, part_file::create(source.data));
     bool is_full = false;
     const auto sink = [&](bytes_view data) -> status {
-      is_full = file->size() + data.size() > room;
+      is_full = file->size() + data.size() > limit;
       return is_full ? status{fail(errc::too_large)} : file->append(data);
     };
     const auto written = [&]() -> status {
@@ -115,26 +130,53 @@ struct part_draft {
     return optional_part{std::move(made)};
   }
 
-  result<optional_part> base() const {
-    return write(header, [this](part_writer& out) { return write_base_rows(source, out); });
+  using changed_keys = std::vector<std::pair<table_id, std::string>>;
+
+  /// Writes the changed rows, and then those after the position `after` that fit.
+  result<optional_part> segment(part_header chosen, const changed_keys& changed, const std::string& after) const {
+    // The header comes first and names the last row, so a segment that is not the last is written twice. This leaves
+    // room for that row's key.
+    constexpr std::uint64_t key_room = 5 << 10;
+    std::string stopped_at;
+    const auto add_rows = [&](part_writer& out) -> status {
+      const auto limit = may_split && chosen.part.is_complete() ? std::optional{base_room - key_room} : std::nullopt;
+      WEIR_CHECK(write_changed_rows(source, changed, out));
+      WEIR_TRY(stopped_at, write_base_rows(source, {after, chosen.part.last_row}, out, limit));
+      return {};
+    };
+    if (auto whole = write(chosen, base_room, add_rows); !whole || stopped_at.empty())
+      return whole;
+    chosen.part.last_row = stopped_at;
+    return write(chosen, base_room, add_rows);
   }
 
-  /// Also nothing if the journal cannot list the changes.
+  result<optional_part> base() const { return segment(header, {}, {}); }
+
+  /// An increment, or the next segment if the chain is an unfinished base. Also nothing if the journal cannot list the
+  /// changes.
   result<optional_part> increment(const part_chain& chain) const {
+    const auto& last = chain.back().part;
     auto next = header;
-    next.part.after = chain.back().part.through;
+    next.part.after = last.through;
     next.earlier.assign(chain.begin(), chain.end());
-    const auto keys = store.changes_since(next.part.after, max_increment_rows);
+    auto keys = store.changes_since(next.part.after, max_increment_rows);
     if (!keys && (is_journal_gap(keys.error()) || keys.error().code == errc::too_large))
       return optional_part{};
     if (!keys)
       return keys.error();
-    return write(next, [&](part_writer& out) { return write_changed_rows(source, *keys, out); });
+    if (last.is_complete())
+      return write(next, room, [&](part_writer& out) { return write_changed_rows(source, *keys, out); });
+    next.part.segment = last.segment + 1;
+    std::erase_if(*keys, [&last](const auto& key) { return row_position(key.first, key.second) > last.last_row; });
+    return segment(std::move(next), *keys, last.last_row);
   }
 
   result<optional_part> after(const part_chain& chain) const {
-    if (chain.empty() || chain.size() >= max_chain_parts)
+    const auto increments = std::ranges::count_if(chain, [](const known_part& p) { return !p.is_of_base(); });
+    if (chain.empty() || static_cast<std::size_t>(increments) + 1 >= max_chain_parts)
       return base();
+    if (!chain.back().part.is_complete() && chain.size() >= max_base_segments)
+      return optional_part{};
     const bool prefers_base = has_outgrown_base(chain);
     auto first = prefers_base ? base() : increment(chain);
     if (!first || *first)
@@ -146,8 +188,10 @@ struct part_draft {
 class part_supplier final : public catalog_supplier {
 public:
   part_supplier(const std::shared_ptr<records::record_store>& store, archive_context archive,
-                std::filesystem::path data, std::shared_ptr<const std::atomic<bool>> stopping)
-      : store_{store}, archive_{std::move(archive)}, data_{std::move(data)}, stopping_{std::move(stopping)} {}
+                std::filesystem::path data, std::shared_ptr<const std::atomic<bool>> stopping,
+                std::function<journal_moment()> clock)
+      : store_{store}, archive_{std::move(archive)}, data_{std::move(data)}, stopping_{std::move(stopping)},
+        clock_{std::move(clock)} {}
 
   result<optional_part> part_for(const catalog_carrier& carrier) override {
     const auto store = store_.lock();
@@ -169,7 +213,7 @@ public:
   }
 
 private:
-  result<optional_part> write_part(const records::record_store& store, const records::reader& state,
+  result<optional_part> write_part(records::record_store& store, const records::reader& state,
                                    const catalog_carrier& carrier, const carrier_facts& facts) const {
     WEIR_TRY(auto survey, survey_catalog(state, archive_));
     if (!survey.state || (!facts.is_marker && facts.copies < std::max(survey.data_copies, 1U)))
@@ -185,11 +229,25 @@ private:
                        network_name(),
                        {},
                        carrier.bucket,
-                       carrier.placements};
+                       carrier.placements,
+                       survey.state->value.forks};
     WEIR_TRY(header.part.time, time_of_revision(store, state.at()));
+    auto now = clock_();
+    now.head = state.at();
+    WEIR_TRY(header.part.changed, newest_user_change(store, survey, now, *stopping_));
+    WEIR_TRY(const bool has_fields, has_history_fields(state, archive_));
+
     const auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
-    const part_draft draft{store, {state, data_, *stopping_}, keys.catalog, std::move(header), room};
-    auto part = draft.after(current_chain(survey));
+    part_draft draft{store, {state, data_, *stopping_}, keys.catalog, std::move(header), room, room};
+    draft.may_split = facts.is_marker && has_fields && room >= min_segment_room;
+    if (facts.is_warm && !facts.is_marker)
+      draft.base_room = std::min(room, std::max(small_base_size, facts.data_size / warm_data_per_base_byte));
+    auto chain = draft.may_split ? unfinished_base(survey) : part_chain{};
+    if (chain.empty() && !facts.wants_base)
+      chain = current_chain(survey);
+    auto part = draft.after(chain);
+    if (part && *part && !has_fields)
+      (*part)->part.changed = {};
     if (part && !*part && facts.is_marker)
       return fail(errc::too_large,
                   "The catalog does not fit into the largest piece. Raise --max-piece, or allow providers that take "
@@ -208,14 +266,16 @@ private:
   archive_context archive_;
   std::filesystem::path data_;
   std::shared_ptr<const std::atomic<bool>> stopping_;
+  std::function<journal_moment()> clock_;
 };
 
 } // namespace
 
 std::shared_ptr<catalog_supplier> make_part_supplier(const std::shared_ptr<records::record_store>& store,
                                                      const archive_context& archive, std::filesystem::path data,
-                                                     std::shared_ptr<const std::atomic<bool>> stopping) {
-  return std::make_shared<part_supplier>(store, archive, std::move(data), std::move(stopping));
+                                                     std::shared_ptr<const std::atomic<bool>> stopping,
+                                                     std::function<journal_moment()> clock) {
+  return std::make_shared<part_supplier>(store, archive, std::move(data), std::move(stopping), std::move(clock));
 }
 
 } // namespace weir::recovery

@@ -26,26 +26,40 @@ struct journal_cursor {
 result<std::optional<unix_ms>> advance_cursor(const records::record_store& store, revision& cursor,
                                               const std::atomic<bool>& stopping) {
   const auto newest = store.snapshot();
-  const auto end = newest->at();
-  while (cursor < end) {
-    if (stopping)
-      return fail(errc::cancelled, "The node is stopping.");
-    WEIR_TRY(const auto transactions, store.read_log(cursor));
-    if (transactions.empty())
-      break;
-    for (const auto& t : transactions) {
-      if (t->rev > end)
-        return std::optional<unix_ms>{};
-      WEIR_TRY(const bool counts, has_counted_change(store, *newest, *t));
-      if (counts)
-        return std::optional{t->time};
+  std::optional<unix_ms> found;
+  WEIR_CHECK(each_transaction(store, cursor, newest->at(), stopping, [&](const committed_ptr& t) -> result<bool> {
+    WEIR_TRY(const bool counts, has_counted_change(store, *newest, *t));
+    if (counts)
+      found = t->time;
+    else
       cursor = t->rev;
-    }
-  }
-  return std::optional<unix_ms>{};
+    return !counts;
+  }));
+  return found;
 }
 
 } // namespace
+
+status each_transaction(const records::record_store& store, revision after, revision until,
+                        const std::atomic<bool>& stopping,
+                        const std::function<result<bool>(const committed_ptr&)>& visit) {
+  while (after < until) {
+    if (stopping)
+      return fail(errc::cancelled, "The node is stopping.");
+    records::log_limits limits;
+    limits.count = std::min(limits.count, until.value - after.value);
+    WEIR_TRY(const auto transactions, store.read_log(after, limits));
+    if (transactions.empty())
+      break;
+    for (const auto& t : transactions) {
+      WEIR_TRY(const bool goes_on, t->rev <= until ? visit(t) : result<bool>{false});
+      if (!goes_on)
+        return {};
+      after = t->rev;
+    }
+  }
+  return {};
+}
 
 result<unix_ms> time_of_revision(const records::record_store& store, revision at) {
   const auto found = store.read_log(revision{at.value - 1}, {1, 1});
@@ -54,8 +68,8 @@ result<unix_ms> time_of_revision(const records::record_store& store, revision at
   return found && !found->empty() ? found->front()->time : unix_ms{};
 }
 
-result<std::optional<unix_ms>> first_change_after(records::record_store& store, const catalog_part& part,
-                                                  const std::atomic<bool>& stopping) {
+result<first_change> first_change_after(records::record_store& store, const catalog_part& part,
+                                        const std::atomic<bool>& stopping) {
   WEIR_TRY(const auto row, store.local_find(catalog_local_table, journal_cursor_key));
   auto cursor = records::decode<journal_cursor>(row.value_or("")).value_or({});
   if (cursor.lineage != part.lineage || cursor.through != part.through)
@@ -66,9 +80,9 @@ result<std::optional<unix_ms>> first_change_after(records::record_store& store, 
     const records::local_mutation saved{catalog_local_table, journal_cursor_key, records::encode(cursor)};
     (void)store.local_write({&saved, 1}, records::durability::lazy); // otherwise the next call reads the range again
   }
-  if (!found && is_journal_gap(found.error()))
-    return std::optional{unix_ms{}};
-  return found;
+  if (!found && !is_journal_gap(found.error()))
+    return found.error();
+  return first_change{found ? *found : std::optional{unix_ms{}}, cursor.unchanged_until};
 }
 
 } // namespace weir::recovery

@@ -9,12 +9,22 @@ namespace weir::recovery {
 /// When the transaction was committed. Time 0 if the journal no longer has it.
 result<unix_ms> time_of_revision(const records::record_store& store, revision at);
 
-/// The time of the first counted change after the part, or nothing if there is none. Time 0 if the journal cannot tell.
+/// Visits the transactions after `after`, up to `until`, while `visit` returns true.
+status each_transaction(const records::record_store& store, revision after, revision until,
+                        const std::atomic<bool>& stopping,
+                        const std::function<result<bool>(const committed_ptr&)>& visit);
+
+struct first_change {
+  std::optional<unix_ms> time; ///< nothing if there is none; 0 if the journal cannot tell
+  revision unchanged_until;
+};
+
+/// The first counted change after the part.
 ///
 /// It blocks. A local table keeps how far the journal was read, so each transaction is read once, and a journal that is
 /// compacted later does not look like a change.
-result<std::optional<unix_ms>> first_change_after(records::record_store& store, const catalog_part& part,
-                                                  const std::atomic<bool>& stopping);
+result<first_change> first_change_after(records::record_store& store, const catalog_part& part,
+                                        const std::atomic<bool>& stopping);
 
 /// Whether the error means that a range of the journal is gone or damaged.
 inline bool is_journal_gap(const error& e) {

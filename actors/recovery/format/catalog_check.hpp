@@ -5,33 +5,27 @@
 
 namespace weir {
 
-/// Of a piece with one of the node's own parts, or of a *foreign* piece: one that the node's addresses pay for and that
-/// it has no record of. Key: piece.
+/// Of one of the node's own parts that cannot be read back, or of a *foreign* piece: one that the node's addresses pay
+/// for, but that it has no record of. Key: piece.
 struct catalog_check {
   static constexpr std::uint32_t version = 5; ///< as `piece`, because both hold a `catalog_part`
   weir::cid piece;
   bool is_foreign = false;
-  epoch checked_at = no_epoch;
-  weir::problem problem{}; ///< of the last read
-  epoch failing_since = no_epoch;
-  bool is_written_off = false; ///< an own part is written again, and a foreign piece is no longer tried
-
-  // Of a foreign piece.
-  std::vector<deal_id> deals{};
-  bool opens = false; ///< with a key of this node's seed
-  catalog_part part{};
+  epoch since = no_epoch;      ///< when it first failed, or was found
+  weir::problem problem{};     ///< of an own part
+  bool is_written_off = false; ///< the own part is written again
+  catalog_part part{};         ///< of a foreign piece
+  bool is_plain = false;       ///< the foreign piece holds no names
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("piece", s.piece);
     v("isForeign", s.is_foreign);
-    v("checkedAt", s.checked_at);
+    v("since", s.since);
     v("problem", s.problem);
-    v("failingSince", s.failing_since);
     v("isWrittenOff", s.is_written_off);
-    v("deals", s.deals);
-    v("opens", s.opens);
     v("part", s.part);
+    v("isPlain", s.is_plain);
   }
 };
 

@@ -93,6 +93,7 @@ struct part_writer::state {
   z_stream stream{};
   bytes slice = bytes(zlib_slice_size);
   status outcome;
+  std::uint64_t flushed_in = 0, flushed_out = 0; ///< the totals when zlib last held nothing back
 };
 
 part_writer::part_writer(std::unique_ptr<state> created) : state_{std::move(created)} {}
@@ -115,6 +116,22 @@ status part_writer::add(const mutation& row) {
 
 status part_writer::add(extra_kind kind, std::string_view name, bytes_view data) {
   return state_->append(encode_item(kind, name, data));
+}
+
+result<bool> part_writer::has_room_for(std::uint64_t size, std::uint64_t room) {
+  auto& s = *state_;
+  const auto fits = [&] {
+    // These cover age's header and tags, the prefixes of the items, and zlib's growth of incompressible data.
+    constexpr std::uint64_t fixed_overhead = 1024, bytes_per_overhead_byte = 1024;
+    const auto compressed = s.flushed_out + (s.stream.total_in - s.flushed_in) + size;
+    return compressed + compressed / bytes_per_overhead_byte + fixed_overhead <= room;
+  };
+  if (fits())
+    return true;
+  WEIR_CHECK(s.deflate_all({}, Z_SYNC_FLUSH));
+  s.flushed_in = s.stream.total_in;
+  s.flushed_out = s.stream.total_out;
+  return fits();
 }
 
 status part_writer::finish() {

@@ -64,6 +64,8 @@ public:
   /// A record or an index entry as the store has it, or its deletion.
   status add(const mutation& row);
   status add(extra_kind kind, std::string_view name, bytes_view data);
+  /// Whether the finished file is sure to have at most `room` bytes, if items with `size` bytes of data are added.
+  result<bool> has_room_for(std::uint64_t size, std::uint64_t room);
   status finish();
 
 private:

@@ -80,8 +80,11 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
                          {"exact", flag(rules.exact)},
                          {"summary", flag(rules.summary)},
                          {"cost", flag(rules.cost)},
-                         {"parts", flag(rules.parts)}};
+                         {"parts", flag(rules.parts)},
+                         {"names", flag(rules.names)}};
   const auto answer = c.node().get("/resolve" + query_text(parameters));
+  if (auto fewer = rules; !answer && answer.error().value == "names" && std::exchange(fewer.names, false))
+    return resolve_name(c, text, fewer); // the node is of an earlier release
   if (!answer)
     return lacks_resolve_route(answer.error()) ? resolve_in_client(c, text, rules) : answer.error();
   const auto& a = *answer;

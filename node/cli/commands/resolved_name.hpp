@@ -11,7 +11,7 @@ struct name_rules {
   bool own = false; ///< only the names of the caller, or of --owner
   bool exact = false, summary = false, cost = false;
   bool quiet = false; ///< does not note the other objects of the same name
-  bool parts = false;
+  bool parts = false, names = false;
 };
 
 struct resolved_name {

@@ -7,6 +7,7 @@ namespace weir::cli {
 std::vector<command> list_commands();
 std::vector<command> download_commands();
 std::vector<command> status_commands();
+std::vector<command> catalog_commands();
 std::vector<command> local_copy_commands();
 std::vector<command> verify_commands();
 

@@ -21,6 +21,14 @@ void print_recovery_state(context& c, const json::value& catalog, const std::str
       c.line(label + check["detail"].text);
 }
 
+void print_names_state(context& c, const json::value& names) {
+  if (!names.is_object())
+    return;
+  c.line(fill("  names     {detail}", names)
+         + (names["keptUntil"].is_null() ? "" : fill(" They are kept until {keptUntil:minute}.", names))
+         + (names["fix"].text.empty() ? "" : " " + names["fix"].text));
+}
+
 bool has_summary(const resolved_name& name) {
   return !name.is_dag() || name.kind == "ffs";
 }
@@ -81,6 +89,7 @@ int print_summary(context& c, const resolved_name& name) {
     c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
   if (is_rented)
     c.line("  rent      " + usdfc_of(s["rent"]) + " a month, without the price of the data sets: see `weir warm`");
+  print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
   return 0;
 }
@@ -123,7 +132,8 @@ result<resolved_name> resolve_with_summary(context& c, bool with_cost) {
   WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.whole_name = true}));
   if (!has_summary(name))
     return name;
-  return resolve_name(c, c.argument(0), {.whole_name = true, .summary = true, .cost = with_cost, .quiet = true});
+  return resolve_name(c, c.argument(0),
+                      {.whole_name = true, .summary = true, .cost = with_cost, .quiet = true, .names = with_cost});
 }
 
 result<int> show_status(context& c) {
@@ -138,6 +148,9 @@ result<int> show_status(context& c) {
   WEIR_TRY(const auto verdict, waits ? await_verdict(c) : std::string{"safe"});
   WEIR_TRY(const auto name, resolve_with_summary(c, true));
   WEIR_TRY(const int printed, has_summary(name) ? print_summary(c, name) : show_content_status(c, name.id));
+  if (name.kind == "content" && !c.json())
+    if (const auto named = resolve_name(c, c.argument(0), {.whole_name = true, .quiet = true, .names = true}))
+      print_names_state(c, named->answer["summary"]["names"]);
   return verdict == "safe" ? printed : 1;
 }
 

@@ -23,7 +23,7 @@ constexpr std::size_t parallel_comparisons = 8, ids_per_request = 100;
 
 struct difference {
   std::string path;
-  std::string kind; ///< not-stored, only-stored, differs, unsafe or unreadable
+  std::string kind; ///< not-stored, only-stored, differs, unsafe, unreadable or unnamed
   std::string detail{};
 };
 
@@ -76,6 +76,23 @@ public:
       differences_.push_back(found);
     good_ = failed_paths_.contains("") ? 0 : good_ - std::min<std::uint64_t>(good_, failed_paths_.size());
     return fatal_;
+  }
+
+  /// With the catalog on, has the node read it back, and asks whether the seed words would recover the names.
+  status check_names(const resolved_name& name) {
+    if (!differences_.empty() || !name.answer["summary"].has("names"))
+      return {};
+    WEIR_CHECK(c_.node().send("POST", "/catalog/check"));
+    WEIR_TRY(const auto now, resolve_name(c_, c_.argument(0), {.quiet = true, .names = true}));
+    const auto& names = now.answer["summary"]["names"];
+    // Data without deals was not compared, unless it has arrived since.
+    const bool has_new_data = names["waiting"].u64() > name.answer["summary"]["names"]["waiting"].u64();
+    if (names["missing"].u64().value_or(0) == 0 && !has_new_data)
+      return {};
+    differences_.push_back({"", "unnamed", fill("{detail} {fix}", names)});
+    for (const auto& path : names["examples"].items)
+      c_.note("The providers lack the name " + printable(path.text));
+    return {};
   }
 
   const std::vector<difference>& differences() const { return differences_; }
@@ -259,7 +276,7 @@ int report(context& c, const folder_comparison& compared) {
   }
   auto text = counted(compared.good_files(), "file") + " equal and safe";
   for (const auto& [kind, count] : counts)
-    text += "; " + std::to_string(count) + " " + kind;
+    text += kind == "unnamed" ? "; names not recoverable" : "; " + std::to_string(count) + " " + kind;
   c.print(json::object({{"verified", counts.empty()},
                         {"files", compared.good_files()},
                         {"differences", compared.differences().size()}}),
@@ -273,7 +290,7 @@ int report(context& c, const folder_comparison& compared) {
 
 result<int> run(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c));
-  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true}));
+  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true, .names = true}));
   if (name.answer.is_null())
     return fail(errc::unsupported, "The node is too old to verify a folder. Upgrade it.");
   if (const auto& safest = name.answer["summary"]["example"].text; name.kind == "content") {
@@ -288,6 +305,7 @@ result<int> run(context& c) {
                 c.argument(1));
   if (c.given().get("from") != "provider")
     WEIR_CHECK(compared.probe_providers(name));
+  WEIR_CHECK(compared.check_names(name));
   return report(c, compared);
 }
 
@@ -296,7 +314,8 @@ result<int> run(context& c) {
 std::vector<command> verify_commands() {
   return {{"verify NAME[@TIME][/PATH] DIR",
            "Compare a local folder or file with what is stored, and list the differences. The exit status is 0 only "
-           "if every file is equal and safe. Modes and times are not compared.",
+           "if every file is equal and safe and, with the catalog on, the seed words would recover its name. Modes and "
+           "times are not compared.",
            "photos ~/Pictures",
            verify_command::run,
            {{"from", "SOURCE", "read every stored byte from this source, even if the CIDs are equal", false,

@@ -62,6 +62,7 @@ constexpr std::array command_groups{
     key_commands,
     store_commands,
     kubo_import_commands,
+    catalog_commands,
     recovery_commands,
     demo_commands,
     doctor_commands,

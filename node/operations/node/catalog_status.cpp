@@ -1,9 +1,13 @@
 #include "node/operations/node/catalog_status.hpp"
 
 #include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "messages/types/times.hpp"
+#include "node/operations/core/evidence.hpp"
 #include "storage/filecoin/address_text.hpp"
+
+#include <algorithm>
 
 namespace weir::api {
 
@@ -11,13 +15,9 @@ namespace {
 
 using recovery::catalog_review;
 
-bool is_catalog_up_to_date(const catalog_review& r) {
-  return !r.pending_since && !r.retrievable.empty() && !r.current.empty() && r.retrievable.back().is_current
-         && r.retrievable.back().part.through >= r.current.back().part.through;
-}
-
-recovery_check check_catalog(const catalog_review& r) {
-  recovery_check check{"catalog", "warning", "Nothing is recoverable from the seed words yet.", {}};
+recovery_check check_catalog(const catalog_review& r, std::optional<unix_ms> kept_until) {
+  const auto unreadable = std::ranges::find_if(r.current, [](const auto& p) { return p.read_problem.any(); });
+  recovery_check check{"catalog", "warning", "No part of the catalog is recoverable from the seed words yet.", {}};
   if (!r.retrievable.empty())
     check.detail = "Recoverable as of " + time_text(r.retrievable.back().part.time.value / 1000) + ".";
   if (!r.settings.catalog) {
@@ -26,14 +26,20 @@ recovery_check check_catalog(const catalog_review& r) {
     check.fix = "Start the node once with --catalog.";
   } else if (r.waiting_for.any()) {
     check.fix = r.waiting_for.message;
+  } else if (unreadable != r.current.end()) {
+    check.detail += " " + recovery::unreadable_part_text(unreadable->piece, unreadable->read_problem);
+    check.fix = "If its providers do not return, run `weir catalog write`.";
   } else if (r.retrievable.empty()) {
     check.fix = r.current.empty() && !r.has_waiting_marker
-                    ? "Add data and let its bucket be packed. The catalog follows within --catalog-interval."
+                    ? "Add data and let its bucket be packed. The catalog follows within --catalog-interval, or after "
+                      "`weir catalog write`."
                     : "Wait until a deal of the catalog's piece is active and has passed a retrieval check.";
   } else {
     check.status = "ok";
     check.detail +=
-        is_catalog_up_to_date(r) ? " No name or setting has changed since." : " Later changes are not recoverable yet.";
+        r.is_up_to_date() ? " No name or setting has changed since." : " Later changes are not recoverable yet.";
+    if (kept_until)
+      check.detail += " The names are kept until " + time_text(kept_until->value / 1000) + ".";
   }
   return check;
 }
@@ -64,16 +70,35 @@ recovery_check check_paying_address(const catalog_review& r) {
   return {"payer", "ok", "The paying address " + name + " derives from the seed.", {}};
 }
 
-catalog_view view_of_catalog(const catalog_review& r) {
+std::optional<recovery_check> check_history(const catalog_review& r, epoch now) {
+  if (const auto* rival = recovery::find_rival(r.survey, r.retrievable))
+    return recovery_check{"history", "warning",
+                          recovery::foreign_piece_text(*rival) + " A recovery may take that history.",
+                          recovery::foreign_piece_fix};
+  for (const auto& other : r.survey.foreign)
+    if (now < other.since + recovery::foreign_warning_time)
+      return recovery_check{
+          "history", "warning", recovery::foreign_piece_text(other.piece),
+          "Make sure that only one node runs. `weir recover --dry-run` shows what the providers have."};
+  return std::nullopt;
+}
+
+catalog_view view_of_catalog(const catalog_review& r, const chain_evidence& chain) {
   catalog_view view;
   view.enabled = r.settings.catalog;
   if (!r.retrievable.empty())
     view.recoverable_as_of = r.retrievable.back().part.time;
-  view.up_to_date = is_catalog_up_to_date(r);
+  view.up_to_date = r.is_up_to_date();
   view.interval = r.settings.catalog_interval;
   for (const auto& p : r.retrievable)
     view.pieces.push_back(p.piece);
-  view.checks = {check_catalog(r), check_seed_words(r), check_paying_address(r)};
+  if (const auto end = chain.time_of(r.kept_until); end.value != 0)
+    view.kept_until = end;
+  if (!r.retrievable.empty() && r.retrievable.back().is_current)
+    view.through = r.retrievable.back().part.through;
+  view.checks = {check_catalog(r, view.kept_until), check_seed_words(r), check_paying_address(r)};
+  if (auto history = check_history(r, chain.head))
+    view.checks.push_back(*std::move(history));
   return view;
 }
 
@@ -81,7 +106,7 @@ catalog_view view_of_catalog(const catalog_review& r) {
 
 void recovery_check::describe(schema::builder& f) {
   f.named("RecoveryCheck");
-  f("name", name).one_of("catalog seed-words payer payments");
+  f("name", name).one_of("catalog seed-words payer payments history");
   f("status", status).one_of("ok warning skipped");
   f("detail", detail);
   f("fix", fix, "Empty unless the status is `warning`.");
@@ -97,16 +122,18 @@ void catalog_view::describe(schema::builder& f) {
   f("interval", interval, "Epochs until changes that no piece has carried get their own.");
   f("pieces", pieces, "The pieces that carry those parts, from the base on.");
   f("checks", checks);
+  f("keptUntil", kept_until, "When providers would no longer have all of those parts, if the node did nothing more.");
+  f("revision", through, "Of those records. 0 if they are not of the present history.");
 }
 
 task<catalog_view> read_catalog_status(const context& c, const no_request&) {
   const auto& actors = c.node->actors;
   return c.run_blocking(
       pool_lane::read,
-      [store = c.node->commits.records, archive = actors.archive,
-       stopping = actors.stopping]() -> result<catalog_view> {
+      [store = c.node->commits.records, archive = actors.archive, stopping = actors.stopping,
+       chain = evidence_for(c)]() -> result<catalog_view> {
         WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
-        auto view = view_of_catalog(review);
+        auto view = view_of_catalog(review, chain);
         WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
         if (pause)
           view.checks.push_back({"payments", "warning", "Payments are paused, so nothing is repaired or renewed.",
@@ -118,6 +145,20 @@ task<catalog_view> read_catalog_status(const context& c, const no_request&) {
 operation catalog_status_operation() {
   return define<read_catalog_status>("catalog.status", "GET /catalog", allow::admin,
                                      "Show as of when the seed words would recover the node, and what is in the way.");
+}
+
+operation catalog_write_operation() {
+  return define<recovery::write_catalog_request>(
+      "catalog.write", "POST /catalog/write", allow::admin, "Store the changes that the catalog lacks now.",
+      {.description = "Their piece is subject to the budget and to approval. If a recovery would prefer another "
+                      "node's history, this one's becomes the newest."});
+}
+
+operation catalog_check_operation() {
+  return define<recovery::check_catalog_request>(
+      "catalog.check", "POST /catalog/check", allow::reader,
+      "Read the catalog back from its providers, and look for parts of other nodes.",
+      {.description = "The results are recorded, and decide which names count as recoverable."});
 }
 
 } // namespace weir::api

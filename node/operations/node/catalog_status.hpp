@@ -16,6 +16,8 @@ struct catalog_view {
   epoch_delta interval = 0;
   std::vector<cid> pieces;
   std::vector<recovery_check> checks;
+  std::optional<unix_ms> kept_until;
+  revision through;
   void describe(schema::builder& f);
 };
 
@@ -23,5 +25,7 @@ struct catalog_view {
 task<catalog_view> read_catalog_status(const context& c, const no_request& = {});
 
 operation catalog_status_operation();
+operation catalog_write_operation();
+operation catalog_check_operation();
 
 } // namespace weir::api

@@ -81,7 +81,11 @@ result<node_view> get(const context& c, const no_request&) {
 
 operations table() {
   return {define<get>("node", "GET /node", allow::reader, "Show the node's version, network, resources and settings."),
-          doctor_operation(), service_status_operation(), catalog_status_operation()};
+          doctor_operation(),
+          service_status_operation(),
+          catalog_status_operation(),
+          catalog_write_operation(),
+          catalog_check_operation()};
 }
 
 } // namespace node_ops

@@ -7,6 +7,7 @@
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "node/operations/core/evidence.hpp"
+#include "node/operations/resolve/name_recovery.hpp"
 
 #include <array>
 #include <map>
@@ -84,7 +85,10 @@ public:
   summary_builder(const context& c, const records::reader& state, bool with_cost)
       : c_{c}, state_{state}, with_cost_{with_cost}, prices_{state}, assess_{state, evidence_for(c)} {}
 
-  result<name_summary> run(const resolved_name& found, bool with_parts) {
+  result<name_summary> run(const resolved_name& found, bool with_parts, bool with_names) {
+    if (with_names) {
+      WEIR_TRY(names_, name_recovery_check::open(c_, state_, found));
+    }
     summary_.safety = assess_.empty_group();
     if (found.kind == "content")
       WEIR_CHECK(add_safest(found.contents));
@@ -100,6 +104,12 @@ public:
       WEIR_CHECK(prices_.write_to(summary_));
     if (with_parts && found.kind != "collection")
       summary_.parts.emplace(counted_.begin(), counted_.end());
+    if (names_ && found.kind != "collection")
+      for (const auto& id : counted_)
+        WEIR_CHECK(names_->add_content(id));
+    if (names_) {
+      WEIR_TRY(summary_.names, names_->finish());
+    }
     return summary_;
   }
 
@@ -139,6 +149,8 @@ private:
   status add_entry(const collection_entry& entry) {
     summary_.files += entry.path.ends_with('/') ? 0 : 1;
     summary_.size += entry.size;
+    if (names_)
+      WEIR_CHECK(names_->add_entry(entry));
     return add_content(entry.content);
   }
 
@@ -200,14 +212,15 @@ private:
   price_share prices_;
   assessor assess_;
   std::set<content_id> counted_;
+  std::unique_ptr<name_recovery_check> names_;
   name_summary summary_;
 };
 
 } // namespace
 
 result<name_summary> summarize_name(const context& c, const records::reader& state, const resolved_name& found,
-                                    bool with_cost, bool with_parts) {
-  return summary_builder{c, state, with_cost}.run(found, with_parts);
+                                    const resolve_name_request& q) {
+  return summary_builder{c, state, q.cost}.run(found, q.parts, q.names);
 }
 
 } // namespace weir::api

@@ -4,9 +4,9 @@
 
 namespace weir::api {
 
-/// Reads every content of `found`, and with `with_cost` every content that shares a piece with one. So it runs on the
+/// Reads every content of `found`, and with `q.cost` every content that shares a piece with one. So it runs on the
 /// pool. errc::not_found for a path that a collection does not have.
 result<name_summary> summarize_name(const context& c, const records::reader& state, const resolved_name& found,
-                                    bool with_cost, bool with_parts);
+                                    const resolve_name_request& q);
 
 } // namespace weir::api

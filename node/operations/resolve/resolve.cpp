@@ -35,6 +35,7 @@ void name_summary::describe(schema::builder& f) {
   f("cost", cost, "With `cost`: the contents' share of the price of their current deals, in attoFIL.").omit_empty();
   f("rent", rent, "With `cost`: their share of the rent of warm copies, in attoUSDFC per month.").omit_empty();
   f("parts", parts, "With `parts`: the ids of the contents that hold the data.").omit_empty();
+  f("names", names, "With `names`, if the catalog is on.").omit_empty();
 }
 
 void resolved_name::describe(schema::builder& f) {
@@ -60,6 +61,7 @@ void resolve_name_request::describe(schema::builder& f) {
   f("summary", summary, "Add the size and the verdict. For a collection they cover only PATH at TIME.");
   f("cost", cost, "Add the summary with its deals and their price.");
   f("parts", parts, "Add the summary with the ids of its contents, unless the name means a collection.");
+  f("names", names, "Add the summary, and whether the seed words would recover the names.");
 }
 
 namespace resolve_ops {
@@ -68,8 +70,8 @@ result<resolved_name> read_name(const context& c, const resolve_name_request& q)
   const auto state = c.newest();
   WEIR_TRY(auto found, look_up_name(c, *state, q));
   found.encoded_path = encoded_unless_utf8(found.path);
-  if (q.summary || q.cost || q.parts) {
-    WEIR_TRY(found.summary, summarize_name(c, *state, found, q.cost, q.parts));
+  if (q.summary || q.cost || q.parts || q.names) {
+    WEIR_TRY(found.summary, summarize_name(c, *state, found, q));
   }
   return found;
 }

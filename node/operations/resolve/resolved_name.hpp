@@ -14,6 +14,15 @@ struct name_candidate {
   void describe(schema::builder& f);
 };
 
+struct name_recovery {
+  bool recoverable = false;
+  std::uint64_t missing = 0, waiting = 0;
+  std::vector<std::string> examples;
+  std::optional<unix_ms> kept_until;
+  std::string detail, fix;
+  void describe(schema::builder& f);
+};
+
 struct name_summary {
   assessment safety;
   std::uint64_t files = 0, size = 0, contents = 0, local = 0;
@@ -22,6 +31,7 @@ struct name_summary {
   std::optional<std::uint64_t> pieces, active_deals;
   std::optional<token_amount> cost, rent;
   std::optional<std::vector<content_id>> parts;
+  std::optional<name_recovery> names;
   void describe(schema::builder& f);
 };
 
@@ -38,7 +48,7 @@ struct resolve_name_request {
   using response = resolved_name;
   std::string name, prefer;
   owner_id owner;
-  bool whole_name = false, own = false, exact = false, summary = false, cost = false, parts = false;
+  bool whole_name = false, own = false, exact = false, summary = false, cost = false, parts = false, names = false;
   void describe(schema::builder& f);
 };
 

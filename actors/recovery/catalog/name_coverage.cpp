@@ -1,0 +1,195 @@
+#include "actors/recovery/catalog/name_coverage.hpp"
+
+#include "actors/catalog/old_place.hpp"
+#include "actors/recovery/catalog/catalog_tables.hpp"
+#include "actors/recovery/catalog/pending_changes.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+/// What a recovery would take from the providers now.
+struct recovery_reach {
+  revision through{};
+  bool uses_lists = false; ///< those of the current lineage
+};
+
+recovery_reach reach_of_recovery(const catalog_survey& survey, const part_chain& chain) {
+  if (!survey.state || find_rival(survey, chain) != nullptr)
+    return {};
+  const auto& state = survey.state->value;
+  if (chain.empty()) {
+    const auto is_broken = [](const known_part& p) { return p.read_problem.any(); };
+    const bool is_original = state.generation == 1 && state.recovered_at == revision{};
+    return {{}, is_original && std::ranges::none_of(survey.parts, is_broken)};
+  }
+  const auto& newest = chain.back().part;
+  if (newest.lineage == state.lineage)
+    return {newest.through, true};
+  // A recovered node has no part of its own yet, and a second recovery would repeat the first.
+  const bool is_source = !state.forks.empty() && state.forks.back().lineage == newest.lineage
+                         && state.forks.back().through <= newest.through;
+  return {is_source ? state.recovered_at : revision{}, false};
+}
+
+/// Whether one of the paths is the other, or a folder that holds it.
+bool do_paths_overlap(std::string_view a, std::string_view b) {
+  if (a.size() > b.size())
+    std::swap(a, b);
+  return b.starts_with(a) && (a.empty() || a.size() == b.size() || a.ends_with('/') || b[a.size()] == '/');
+}
+
+/// Whether the mutation deletes a name that a recovery from name lists would show in the folder, or in its place.
+bool deletes_name_in(const mutation& m, const collection& now, const std::string& path) {
+  if (m.value && m.table == table_id::collections && m.key == records::encode_key(now.id))
+    return records::decode<collection>(*m.value).value_or({}).name != now.name;
+  if (m.value)
+    return false;
+  if (m.table == records::table_of<collection_name>::id)
+    return m.key.starts_with(records::encode_prefix(now.owner, now.name));
+  if (m.table != table_id::collection_entries)
+    return false;
+  const auto key = records::decode_key<records::table_of<collection_entry>::key_type>(m.key);
+  return key && std::get<0>(*key) == now.id && do_paths_overlap(std::get<1>(*key), path);
+}
+
+} // namespace
+
+result<bool> is_packing_recoverable(const records::reader& state, const catalog_survey& survey, const piece& p,
+                                    revision placed) {
+  const auto chain = retrievable_chain(survey);
+  const auto reach = reach_of_recovery(survey, chain);
+  if (placed <= reach.through)
+    return true;
+  const bool is_in_chain = std::ranges::any_of(chain, [&p](const known_part& part) { return part.piece == p.cid; });
+  if (!reach.uses_lists || (!is_in_chain && p.names.lineage != survey.state->value.lineage))
+    return false;
+  return is_found_by_words(state, survey, p);
+}
+
+name_coverage::name_coverage(const records::record_store& store, const records::reader& state,
+                             const catalog_review& review, const std::atomic<bool>& stopping)
+    : store_{&store}, state_{&state}, survey_{&review.survey}, stopping_{&stopping} {
+  const auto reach = reach_of_recovery(review.survey, review.retrievable);
+  through_ = unchanged_until_ = reach.through;
+  uses_lists_ = reach.uses_lists;
+  if (reach.through == revision{})
+    return;
+  through_time_ = review.retrievable.back().part.time;
+  if (review.is_chain_retrievable())
+    unchanged_until_ = std::max(through_, review.unchanged_until);
+}
+
+result<name_coverage::piece_facts> name_coverage::facts_of(const cid& id) {
+  if (const auto known = pieces_.find(id); known != pieces_.end())
+    return known->second;
+  WEIR_TRY(const auto p, state_->get<piece>(id));
+  WEIR_TRY(const bool is_found, is_found_by_words(*state_, *survey_, p.value));
+  piece_facts facts{p.value.bucket};
+  if (is_found && uses_lists_) {
+    if (p.value.names.lineage == survey_->state->value.lineage)
+      facts.listed_at = p.value.names.at;
+    const auto part = std::ranges::find(survey_->parts, id, &known_part::piece);
+    facts.has_placements = facts.listed_at != revision{} || (part != survey_->parts.end() && part->is_retrievable);
+  }
+  return pieces_[id] = facts;
+}
+
+/// `named_at` is the revision that gave the content the name in question.
+result<bool> name_coverage::covers(const content_id& id, revision named_at) {
+  WEIR_TRY(const auto record, state_->find<content>(id));
+  if (!record)
+    return false;
+  std::vector<records::stored<placement>> places;
+  WEIR_CHECK(state_->each<placement>([&places](records::stored<placement> at) { places.push_back(std::move(at)); },
+                                     {records::encode_prefix(id), {}}));
+  const bool is_name_in_catalog = through_ != revision{} && named_at <= unchanged_until_;
+  bool is_listed = !places.empty(), is_located = is_listed;
+  for (const auto& at : places) {
+    WEIR_TRY(const auto p, facts_of(at.value.piece));
+    const bool was_packed_here = record->value.bucket == p.bucket;
+    if (at.value.part == old_part) { // it comes last, and holds all of the content
+      WEIR_TRY(const bool was_there, was_placed_in(id, at.value.piece));
+      is_listed = is_listed && places.size() > 1;
+      is_located = (is_located && places.size() > 1) || was_there || at.rev <= through_;
+      break;
+    }
+    is_listed = is_listed && was_packed_here && p.listed_at != revision{} && named_at <= p.listed_at;
+    is_located =
+        is_located && (at.rev <= through_ || (p.has_placements && (was_packed_here || at.rev <= unchanged_until_)));
+  }
+  has_used_catalog_ = has_used_catalog_ || is_name_in_catalog;
+  return is_name_in_catalog ? is_located : is_listed && named_at != revision{};
+}
+
+/// Whether the catalog has the content in that piece.
+result<bool> name_coverage::was_placed_in(const content_id& id, const cid& piece_id) const {
+  const auto before = store_->view_at(unchanged_until_);
+  if (!before)
+    return false;
+  WEIR_TRY(const auto at, (*before)->find<placement>({id, 0}));
+  return at && at->value.piece == piece_id;
+}
+
+/// The revision that gave the record its present name, or any that the catalog covers. A later one if the journal
+/// cannot tell.
+result<revision> name_coverage::last_renaming(table_id table, const std::string& key) const {
+  WEIR_TRY(const auto now, state_->find_raw(table, key));
+  if (!now)
+    return state_->at();
+  WEIR_TRY(const auto name, naming_fields(table, now->value));
+  auto since = now->rev;
+  while (since > unchanged_until_) {
+    const auto earlier = store_->view_at(revision{since.value - 1});
+    const auto before = earlier ? (*earlier)->find_raw(table, key) : earlier.error();
+    if (!before || !*before || naming_fields(table, (*before)->value).value_or({}) != name)
+      break;
+    since = (*before)->rev;
+  }
+  return since;
+}
+
+result<bool> name_coverage::covers_folder(const collection_id& id, const std::string& path) {
+  WEIR_TRY(const auto now, state_->get<collection>(id));
+  if (now.rev <= unchanged_until_) // each change of an entry writes its collection
+    return true;
+  bool is_intact = true;
+  const auto read = [&]() -> status {
+    if (unchanged_until_ != revision{}) {
+      WEIR_TRY(const auto earlier, store_->view_at(unchanged_until_));
+      WEIR_TRY(const auto before, earlier->find<collection>(id));
+      is_intact = !before || before->value.name == now.value.name;
+    }
+    return each_transaction(*store_, unchanged_until_, now.rev, *stopping_, [&](const committed_ptr& t) {
+      const auto deletes = [&](const mutation& m) { return deletes_name_in(m, now.value, path); };
+      is_intact = is_intact && std::ranges::none_of(t->mutations, deletes);
+      return result<bool>{is_intact};
+    });
+  };
+  const auto outcome = read();
+  if (!outcome && !is_journal_gap(outcome.error()))
+    return outcome.error();
+  return outcome.ok() && is_intact;
+}
+
+result<bool> name_coverage::covers_entry(const collection_entry& entry, std::optional<unix_ms> as_of) {
+  WEIR_TRY(const auto now, state_->find<collection_entry>({entry.collection, entry.path}));
+  if (now && now->value.content == entry.content && now->value.modified == entry.modified)
+    return covers(entry.content, now->rev);
+  const bool is_in_catalog = unchanged_until_ >= state_->at() || (as_of && entry.modified < through_time_);
+  return is_in_catalog ? covers_data(entry.content) : result<bool>{false};
+}
+
+result<bool> name_coverage::covers_content(const content_id& id) {
+  WEIR_TRY(const auto named_at, last_renaming(table_id::contents, records::encode_key(id)));
+  return covers(id, named_at);
+}
+
+result<bool> name_coverage::covers_record(table_id table, const std::string& key) {
+  WEIR_TRY(const auto named_at, last_renaming(table, key));
+  return named_at <= unchanged_until_;
+}
+
+} // namespace weir::recovery

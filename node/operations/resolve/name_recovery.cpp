@@ -1,0 +1,104 @@
+#include "node/operations/resolve/name_recovery.hpp"
+
+#include "actors/content/entry_content.hpp"
+#include "actors/datasets/dataset_requests.hpp"
+#include "node/operations/core/evidence.hpp"
+#include "storage/datasets/name_escape.hpp"
+
+namespace weir::api {
+
+void name_recovery::describe(schema::builder& f) {
+  f.named("NameRecovery");
+  f("recoverable", recoverable, "The seed words would bring all of it back under its present names.");
+  f("missing", missing, "The number of names that providers lack. Deletions that they lack count as one.");
+  f("waiting", waiting, "The number of further names whose data has no active deals yet.");
+  f("examples", examples, "The first 20 of the missing names.");
+  f("keptUntil", kept_until, "When the catalog's deals end, if the names rest on it.");
+  f("detail", detail);
+  f("fix", fix);
+}
+
+result<std::unique_ptr<name_recovery_check>> name_recovery_check::open(const context& c, const records::reader& state,
+                                                                       const resolved_name& name) {
+  const auto& actors = c.node->actors;
+  WEIR_TRY(const auto settings, effective_archive_settings(state, actors.archive.get()));
+  if (!settings.catalog || name.kind == "pin" || name.kind == "cid")
+    return std::unique_ptr<name_recovery_check>{};
+  WEIR_TRY(auto review, recovery::review_catalog(*c.node->commits.records, state, *actors.archive, *actors.stopping));
+  return std::make_unique<name_recovery_check>(c, state, name, std::move(review));
+}
+
+name_recovery_check::name_recovery_check(const context& c, const records::reader& state, const resolved_name& name,
+                                         recovery::catalog_review review)
+    : c_{c}, state_{state}, name_{name}, review_{std::move(review)},
+      coverage_{*c.node->commits.records, state, review_, *c.node->actors.stopping}, assess_{state, evidence_for(c)} {}
+
+status name_recovery_check::count(bool is_covered, const content_id& id, const std::string& label) {
+  constexpr std::size_t max_examples = 20;
+  if (is_covered)
+    return {};
+  WEIR_TRY(const auto record, content_of_entry(state_, id));
+  WEIR_TRY(const auto safety, assess_(record));
+  const bool waits = safety.verdict == data_verdict::in_progress || safety.verdict == data_verdict::unprotected;
+  ++(waits ? found_.waiting : found_.missing);
+  if (!waits && !label.empty() && found_.examples.size() < max_examples)
+    found_.examples.push_back(datasets::escape_name(label));
+  return {};
+}
+
+status name_recovery_check::add_entry(const collection_entry& entry) {
+  WEIR_TRY(const bool is_covered, coverage_.covers_entry(entry, name_.time));
+  return count(is_covered, entry.content, entry.path);
+}
+
+status name_recovery_check::add_content(const content_id& id) {
+  WEIR_TRY(const bool is_covered, name_.kind == "content" ? coverage_.covers_content(id) : coverage_.covers_data(id));
+  return count(is_covered, id, {});
+}
+
+result<bool> name_recovery_check::covers_name() {
+  if (name_.kind == "collection")
+    return coverage_.covers_folder(collection_id{name_.id}, name_.path);
+  if (name_.kind == "ffs")
+    return coverage_.covers_record(table_id::ffs_cids,
+                                   records::encode_key(std::tuple{ffs::instance_of(name_.owner), name_.cid}));
+  if (name_.kind != "dataset")
+    return true;
+  WEIR_TRY(const auto set, datasets::visible_dataset(c_.who, state_, name_.id));
+  return coverage_.covers_record(table_id::datasets, records::encode_key(set.id));
+}
+
+result<name_recovery> name_recovery_check::finish() {
+  WEIR_TRY(const bool has_name, covers_name());
+  const auto* rival = recovery::find_rival(review_.survey, review_.retrievable);
+  const auto files = found_.missing;
+  found_.missing += has_name ? 0 : 1;
+  found_.recoverable = found_.missing == 0 && found_.waiting == 0;
+  if (found_.missing == 0) {
+    found_.detail = found_.recoverable ? "The names are recoverable from the seed words."
+                                       : "The names are not recoverable until the data has its deals.";
+    if (found_.recoverable && coverage_.has_used_catalog() && review_.kept_until != no_epoch)
+      found_.kept_until = evidence_for(c_).time_of(review_.kept_until);
+    return found_;
+  }
+  found_.detail = "The names are not recoverable from the seed words: ";
+  if (rival != nullptr)
+    found_.detail += "a recovery may take the history of another node.";
+  else if (name_.kind != "collection")
+    found_.detail += "no readable part of the catalog has this name and its data.";
+  else if (files > 0)
+    found_.detail += "the providers lack " + std::to_string(files) + " of them.";
+  else
+    found_.detail += "the providers do not know of a deletion or a rename.";
+  if (!c_.who.admin)
+    found_.fix = "Ask the operator to run `weir catalog write`.";
+  else if (rival != nullptr)
+    found_.fix = recovery::foreign_piece_fix;
+  else if (review_.waiting_for.any())
+    found_.fix = review_.waiting_for.message + " Then run `weir catalog write`.";
+  else
+    found_.fix = "Run `weir catalog write`, and wait until its piece is stored.";
+  return found_;
+}
+
+} // namespace weir::api

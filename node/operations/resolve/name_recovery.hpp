@@ -1,0 +1,37 @@
+#pragma once
+// Whether the seed words would bring back what a name means, under that name.
+#include "actors/recovery/catalog/name_coverage.hpp"
+#include "node/operations/resolve/resolved_name.hpp"
+
+namespace weir::api {
+
+/// Applies `name_coverage` to the parts of one name. Every function blocks.
+class name_recovery_check {
+public:
+  /// Null if the catalog is off. The arguments must outlive it.
+  static result<std::unique_ptr<name_recovery_check>> open(const context& c, const records::reader& state,
+                                                           const resolved_name& name);
+  name_recovery_check(const context& c, const records::reader& state, const resolved_name& name,
+                      recovery::catalog_review review);
+  name_recovery_check(const name_recovery_check&) = delete;
+  name_recovery_check& operator=(const name_recovery_check&) = delete;
+
+  status add_entry(const collection_entry& entry);
+  /// A content of a name that is no collection.
+  status add_content(const content_id& id);
+  result<name_recovery> finish();
+
+private:
+  status count(bool is_covered, const content_id& id, const std::string& label);
+  result<bool> covers_name();
+
+  const context& c_;
+  const records::reader& state_;
+  const resolved_name& name_;
+  recovery::catalog_review review_;
+  recovery::name_coverage coverage_;
+  assessor assess_;
+  name_recovery found_;
+};
+
+} // namespace weir::api
