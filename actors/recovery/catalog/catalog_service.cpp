@@ -177,7 +177,12 @@ private:
 
   /// With `is_chosen`, the operator has preferred this history to another, which counts as its newest change.
   task<nothing> commit_next_generation(const dated_review& review, bool is_chosen) const {
-    auto next = next_generation(review.survey.state->value, review.next_part(now()), env().world.uuid());
+    auto last = review.next_part(now());
+    // A copy of this folder has used the same revisions for changes that this node lacks.
+    for (const auto& other : review.survey.foreign)
+      if (const auto& theirs = other.part.changed; theirs.lineage == last.lineage && theirs.time != last.changed.time)
+        last.through = std::min(last.through, revision{theirs.rev.value - 1});
+    auto next = next_generation(review.survey.state->value, last, env().world.uuid());
     if (is_chosen)
       next.changed = {current_epoch(), now(), next.lineage, review.at};
     return commit_generation(next);

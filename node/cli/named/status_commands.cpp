@@ -3,6 +3,7 @@
 #include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/contents.hpp"
 #include "node/cli/commands/resolved_name.hpp"
+#include "node/cli/commands/wait.hpp"
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/patience.hpp"
@@ -79,6 +80,8 @@ int print_summary(context& c, const resolved_name& name) {
   const auto count = [&](const char* member, const char* noun) { return counted(s[member].u64().value_or(0), noun); };
   c.line(title_of(name));
   c.line("  verdict   " + verdict_text(s));
+  if (s["inProgress"].u64().value_or(0) > 0)
+    print_bucket_wait(c, s["example"].text);
   if (!s["problem"]["message"].text.empty())
     c.line(fill("  problem   {problem.code}: {problem.message}", s));
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
@@ -108,8 +111,10 @@ result<std::string> await_verdict(context& c) {
         summary["provisional"].boolean() || summary["problem"]["code"].text == to_string(errc::out_of_sync);
     if (const auto& verdict = summary["verdict"].text; verdict != "in-progress" && verdict != "at-risk" && !awaits_head)
       return std::optional{verdict};
-    if (shown.empty())
+    if (shown.empty()) {
+      flush_warm_buckets(c);
       c.note("Waiting until it is safe. `weir explain` shows what for, and `weir bucket close global` packs it now.");
+    }
     const auto& problem = summary["problem"]["message"].text;
     const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)
