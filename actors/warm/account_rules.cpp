@@ -1,7 +1,9 @@
 #include "actors/warm/account_rules.hpp"
 
+#include "actors/warm/forecast.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/filecoin/message.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
 #include <algorithm>
@@ -23,8 +25,24 @@ result<problem> account_problem(const records::reader& state, const account_reco
                    std::string{"The funds of warm storage have run out. No copy can be added, "
                                "and the providers may delete the data."}
                        + fix};
-  if (account.top_up_by != no_epoch && account.top_up_by - account.read_at <= funds_warning)
+  const auto& costs = account.costs;
+  const auto for_new_prices = prorated(costs.rent_rise, costs.lockup_epochs);
+  if (account.available < for_new_prices)
+    return problem{
+        errc::insufficient_funds,
+        std::string{
+            "The prices of warm storage have risen, and the free funds do not cover that. Additions and removals wait."}
+            + fix};
+  if (costs.runs_out_at != no_epoch && costs.runs_out_at - account.read_at <= funds_warning)
     return problem{errc::insufficient_funds, std::string{"The funds of warm storage run out within 30 days."} + fix};
+  if (account.available < for_new_prices + costs.next_refill)
+    return problem{errc::insufficient_funds,
+                   std::string{"The free funds of warm storage do not cover the next refill of a data set's reserve "
+                               "for fees. Additions and removals stop when that reserve is used up."}
+                       + fix};
+  if (account.lockup_allowance < for_new_prices + costs.next_refill || account.rent_allowance < costs.rent_rise)
+    return problem{errc::insufficient_funds, "The allowance of the warm storage service is nearly used up. Any deposit "
+                                             "renews it, also `weir wallet deposit 0USDFC`."};
   std::uint64_t unknown = 0;
   WEIR_CHECK(state.each<set_record>(
       [&unknown](const stored<set_record>& s) { unknown += s.value.end == no_epoch ? s.value.unknown_pieces : 0; }));
@@ -33,6 +51,17 @@ result<problem> account_problem(const records::reader& state, const account_reco
   return problem{errc::precondition, "The node's data sets hold " + std::to_string(unknown)
                                          + " pieces that it has no record of, as after a restore from an old backup. "
                                            "They are kept and paid for. `weir recover` reads them."};
+}
+
+result<token_amount> gas_of_last_message(const records::reader& state, const address& payer) {
+  filecoin::message last;
+  WEIR_CHECK(state.each<chain_message>([&](const stored<chain_message>& m) {
+    if (m.value.from != payer || m.value.nonce < last.nonce)
+      return;
+    if (const auto sent = filecoin::decode_signed_message(m.value.signed_message))
+      last = sent->msg;
+  }));
+  return filecoin::max_cost(last) - last.value;
 }
 
 problem provider_problem(const provider_info& entry, const error& ping) {
@@ -46,14 +75,13 @@ problem provider_problem(const provider_info& entry, const error& ping) {
 
 } // namespace
 
-result<transaction_builder> record_account(const records::reader& state, const account_reading& reading) {
-  using records::fact;
-  transaction_builder t;
+result<funds_snapshot> assess_account(const records::reader& state, const account_reading& reading) {
   WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
   const auto before = known && known->value.payer == reading.payer ? known->value : account_record{};
   const auto& seen = reading.seen;
   const token_amount month{epochs_per_month};
-  auto after = before;
+  funds_snapshot funds{before, reading.prices, reading.balances, reading.proving_period};
+  auto& after = funds.account;
   after.payer = reading.payer;
   after.tag = before.tag.empty() ? reading.new_tag : before.tag;
   after.read_at = reading.at;
@@ -72,12 +100,26 @@ result<transaction_builder> record_account(const records::reader& state, const a
   after.tib_price = reading.prices.per_tib_month;
   after.set_price = reading.prices.per_set_month;
   after.contract_version = reading.contract_version;
+  WEIR_TRY(after.costs, assess_costs(state, funds));
+  after.costs.message_gas = before.costs.message_gas;
+  if (reading.has_sent) {
+    WEIR_TRY(after.costs.message_gas, gas_of_last_message(state, after.payer));
+  }
   WEIR_TRY(after.problem, account_problem(state, after));
+  return funds;
+}
+
+result<transaction_builder> record_account(const records::reader& state, const account_record& after) {
+  using records::fact;
+  transaction_builder t;
+  WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
+  const auto before = known ? known->value : account_record{};
   if (records::encode(after) == records::encode(before))
     return t;
   known ? t.update(*known, after) : t.create(after);
   const auto summary = [](const account_record& a) {
-    return std::tuple{a.payer, a.tokens, a.funds, a.rent, a.top_up_by, a.rent_allowance, a.problem.message};
+    return std::tuple{a.payer,          a.tokens,           a.funds,     a.rent,      a.top_up_by,
+                      a.rent_allowance, a.lockup_allowance, a.tib_price, a.set_price, a.problem.message};
   };
   if (summary(after) != summary(before))
     t.say(event_kind::warm_account_changed, "account", {}, {fact("funds", after.funds), fact("rent", after.rent)});

@@ -1,8 +1,7 @@
 #pragma once
 // The records of the account and of the warm providers, from what the chain shows. Plain logic.
 #include "actors/support/committer.hpp"
-#include "actors/warm/records/tables.hpp"
-#include "messages/types/warm.hpp"
+#include "actors/warm/funds.hpp"
 
 namespace weir::warm {
 
@@ -16,9 +15,14 @@ struct account_reading {
   account seen;
   price_list prices;
   std::string contract_version;
+  set_balances balances{};
+  epoch_delta proving_period = epochs_per_day;
+  bool has_sent = false; ///< a message of the account has ended since the last reading
 };
 
-result<transaction_builder> record_account(const records::reader& state, const account_reading& reading);
+/// The account after this reading, with its costs and its problem.
+result<funds_snapshot> assess_account(const records::reader& state, const account_reading& reading);
+result<transaction_builder> record_account(const records::reader& state, const account_record& after);
 
 /// The allowance that goes with a deposit. It is finite: the service may charge a month's rent, and lock an amount, of
 /// at most the funds after the deposit, besides what it uses now. An allowance that is higher already stays.

@@ -1,13 +1,11 @@
 #include "actors/warm/copy_planner.hpp"
 
-#include "actors/deals/budget/piece_shares.hpp"
-#include "actors/deals/budget/tables.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/providers/provider_choices.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "actors/warm/records/payer.hpp"
-#include "storage/ethereum/text.hpp"
 
 #include <algorithm>
 
@@ -15,10 +13,18 @@ namespace weir::warm {
 
 namespace {
 
-/// The rent of this many epochs must be available too, because it accrues while the copies are being added.
-constexpr std::uint64_t rent_margin = epochs_per_day;
 /// A provider whose set was ended for missing proofs gets no new one for this long.
 constexpr epoch_delta avoid_after_silence = 30 * epochs_per_day;
+
+/// A part of the catalog only travels with the owners' data, so it takes no share of what they cause.
+budgets::owner_amounts divide_among_owners(const budgets::piece_shares& shares, const token_amount& amount,
+                                           std::uint32_t copy) {
+  auto divided = shares.divide(amount, copy);
+  if (const auto of_catalog = divided.extract(recovery::catalog_owner))
+    for (auto& [owner, share] : divided)
+      share = share + of_catalog.mapped().divided_by(divided.size());
+  return divided;
+}
 
 class copy_planner {
 public:
@@ -92,7 +98,7 @@ private:
 
   set_record set_for(const provider& p) {
     for (const auto& s : sets_)
-      if (s.provider == p.id && s.payer == facts_.account.payer && s.is_open() && s.indexed == wants_indexing_)
+      if (s.provider == p.id && s.payer == facts_.account.payer && s.takes_pieces() && s.indexed == wants_indexing_)
         return s;
     std::array<std::uint8_t, 12> random{};
     facts_.world.random(random);
@@ -125,99 +131,108 @@ private:
     for (; plan_.intents.size() > count; plan_.intents.pop_back(), plan_.answer.chosen.pop_back())
       plan_.answer.rejections.push_back(
           {plan_.answer.chosen.back().id, why.code, "The copy would exceed a budget or the funds.", {}, {}});
+    std::erase_if(plan_.charges, [this](const fee_charge& charge) {
+      return std::ranges::find(plan_.intents, charge.deal, &deal::uuid) == plan_.intents.end();
+    });
     plan_.shortage = std::move(why);
-  }
-
-  /// Whether the set's own fee is paid already.
-  bool is_rented(const std::string& set_id) const {
-    const auto found = std::ranges::find(sets_, set_id, &set_record::id);
-    return found != sets_.end() && found->data_set != 0;
   }
 
   /// The problem of a shared piece is shown to all its owners, so it names none of them.
   error over_budget(const owner_id& owner, const token_amount& limit) const {
     if (owner.value.empty())
       return fail(errc::over_budget, "The missing warm copies would exceed the node's budget of " + usdfc_text(limit)
-                                         + " a month. Raise it with `weir warm budget`.");
-    return fail(
-        errc::over_budget,
-        "The missing warm copies would exceed the rent budget of an owner of this data. The operator can set it "
-        "with `weir warm budget AMOUNT --owner "
-            + (request_.own.value.empty() ? "OWNER" : owner.value) + "`.");
+                                         + " a month for rent and fees. Raise it with `weir warm budget`.");
+    return fail(errc::over_budget, "The missing warm copies would exceed the rent budget of an owner of this data, "
+                                   "which fees count against too. The operator can set it "
+                                   "with `weir warm budget AMOUNT --owner "
+                                       + (request_.own.value.empty() ? "OWNER" : owner.value) + "`.");
   }
 
-  /// A repair is always allowed. New copies leave room for the repairs of other pieces, so that those fit.
-  status keep_to_budgets() {
-    WEIR_TRY(const auto shares, budgets::piece_shares::load(state_, request_.what.cid, request_.own, false));
-    auto owners = shares.divide(plan_.intents[0].warm.rent, 1);
+  /// What one more copy adds to the budgets.
+  struct copy_cost {
+    token_amount of_node, owner_rent, owner_fees;
+  };
+
+  /// Adds the copy's set to `usage`. The successor of a full set is not caused by the owner who happens to come next.
+  copy_cost cost_of(const deal& copy, budget_usage& usage, bool are_all_limited) const {
+    const auto& prices = facts_.prices;
+    copy_cost cost{copy.warm.rent + addition_fees(prices, 1), copy.warm.rent, owner_fees_per_copy(prices)};
+    if (!usage.rented_sets.insert(copy.warm.set).second)
+      return cost;
+    const auto creation = facts_.balances.contains(copy.warm.set) ? token_amount{} : prices.create_fee;
+    cost.of_node = cost.of_node + prices.per_set_month + creation;
+    if (++usage.open_sets > default_warm_copies && are_all_limited)
+      cost.owner_rent = cost.owner_rent + prices.per_set_month;
+    const auto is_full = [&copy](const set_record& s) {
+      return s.provider == copy.provider && s.is_open() && !s.takes_pieces();
+    };
+    if (std::ranges::none_of(sets_, is_full))
+      cost.owner_fees = cost.owner_fees + creation;
+    return cost;
+  }
+
+  /// Of the node and of the piece's owners.
+  result<budgets::owner_amounts> limits_of(const budgets::piece_shares& shares) const {
+    auto owners = shares.divide({}, 1);
     owners[{}];
-    std::map<owner_id, token_amount> limits;
+    budgets::owner_amounts limits;
     for (const auto& [owner, share] : owners) {
       WEIR_TRY(const auto limit, rent_limit_of(state_, owner, facts_.is_warm_node));
       if (limit)
         limits[owner] = *limit;
     }
+    return limits;
+  }
+
+  /// A replacement is always allowed, and its fees count only for the node. New copies leave room for the repairs of
+  /// other pieces, so that those fit.
+  status keep_to_budgets() {
+    WEIR_TRY(const auto shares, budgets::piece_shares::load(state_, request_.what.cid, request_.own, false));
+    WEIR_TRY(const auto limits, limits_of(shares));
     if (limits.empty())
       return {};
-    WEIR_TRY(auto used, rent_in_use(state_, facts_.prices.per_set_month, limits.size() > limits.count({})));
+    WEIR_TRY(auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));
+    WEIR_TRY(auto replaced, replaced_copies(state_, request_.what.cid));
+    auto& used = usage.used;
     for (const auto& [owner, rent] : request_.kept_free)
       used[owner] = used[owner] + rent;
+    const auto is_limited = [&](const auto& share) { return limits.contains(share.first); };
     for (std::uint32_t i = 0; i < plan_.intents.size(); ++i) {
-      const auto& copy = plan_.intents[i].warm;
-      auto charges = shares.divide(copy.rent, request_.lasting + i + 1);
-      charges[{}] = is_rented(copy.set) ? copy.rent : copy.rent + facts_.prices.per_set_month;
+      const auto number = request_.lasting + i + 1;
+      const auto cost =
+          cost_of(plan_.intents[i], usage, std::ranges::all_of(divide_among_owners(shares, {}, number), is_limited));
+      auto rents = shares.divide(cost.owner_rent, number), fees = divide_among_owners(shares, cost.owner_fees, number);
+      rents[{}] = cost.of_node;
+      fees[{}] = {};
       std::set<owner_id> exceeded;
-      for (const auto& [owner, charge] : charges) {
-        used[owner] = used[owner] + charge;
-        if (limits.contains(owner) && i >= request_.repairs && (used[owner] > limits[owner] || limits[owner].zero()))
+      for (const auto& [owner, rent] : rents) {
+        used[owner] = used[owner] + rent;
+        if (!limits.contains(owner) || i < request_.repairs || number <= replaced[owner])
+          continue;
+        used[owner] = used[owner] + fees[owner];
+        if (!fees[owner].zero())
+          plan_.charges.push_back({owner, plan_.intents[i].uuid, facts_.now, fees[owner]});
+        if (used[owner] > limits.at(owner) || limits.at(owner).zero())
           exceeded.insert(owner);
       }
       if (exceeded.empty())
         continue;
       const auto first = *exceeded.begin();
-      if (!first.value.empty() && shares.is_needed_by_others(exceeded, request_.lasting + i + 1))
+      if (!first.value.empty() && shares.is_needed_by_others(exceeded, number))
         plan_.over_budget = std::move(exceeded);
-      keep_first(i, over_budget(first, limits[first]));
+      keep_first(i, over_budget(first, limits.at(first)));
       break;
     }
     return {};
   }
 
-  struct demand {
-    token_amount rent, once;
-    std::set<std::string> sets;
-  };
-
-  void add_demand(demand& sum, const warm_copy& copy) const {
-    const auto& prices = facts_.prices;
-    sum.rent = sum.rent + copy.rent;
-    sum.once = sum.once + prices.add_fee + prices.add_fee_per_piece;
-    if (!is_rented(copy.set) && sum.sets.insert(copy.set).second) {
-      sum.rent = sum.rent + prices.per_set_month;
-      sum.once = sum.once + prices.reserve;
-    }
-  }
-
-  error check_funds(const demand& sum) const {
-    const auto& account = facts_.account;
-    const auto lockup = static_cast<std::uint64_t>(facts_.prices.lockup_epochs);
-    const auto locked = sum.once + (sum.rent * token_amount{lockup}).divided_by(epochs_per_month);
-    const auto needed = locked + ((sum.rent + account.rent) * token_amount{rent_margin}).divided_by(epochs_per_month);
-    if (account.is_in_debt(facts_.now) || account.available < needed) {
-      const auto payer = ethereum::address_text(eth_address::from_filecoin(account.payer).value_or({}));
-      return fail(errc::insufficient_funds, "The warm copies need " + rounded_usdfc_text(needed)
-                                                + " of free funds. Send USDFC and a little FIL to " + payer
-                                                + ", and run `weir wallet deposit 10USDFC`.");
-    }
-    if (account.rent_allowance < sum.rent || account.lockup_allowance < locked)
-      return fail(errc::insufficient_funds, "The allowance of the warm storage service is used up. Any deposit renews "
-                                            "it, also `weir wallet deposit 0USDFC`.");
-    return fail(errc::none);
-  }
-
   /// The account may have been read before the newest copies reached the chain, so those count as well.
   status keep_to_funds() {
-    demand sum;
+    set_additions additions;
+    const auto add = [&additions](const deal& d) {
+      ++additions[d.warm.set].pieces;
+      additions[d.warm.set].size += d.warm.size;
+    };
     WEIR_CHECK(state_.each<deal>([&](const stored<deal>& row) {
       const auto& d = row.value;
       if (!d.is_warm() || !is_good(d.state))
@@ -225,18 +240,17 @@ private:
       const auto published =
           std::ranges::find(d.life, static_cast<std::uint8_t>(deal_state::published), &moment::state);
       if (d.state < deal_state::published || (published != d.life.end() && published->at > facts_.account.read_at))
-        add_demand(sum, d.warm);
-      else if (!is_rented(d.warm.set))
-        sum.sets.insert(d.warm.set);
+        add(d);
     }));
-    for (std::size_t i = 0; i < plan_.intents.size(); ++i) {
-      add_demand(sum, plan_.intents[i].warm);
-      if (auto why = check_funds(sum); why.code != errc::none) {
-        for (auto rest = i + 1; rest < plan_.intents.size(); ++rest)
-          add_demand(sum, plan_.intents[rest].warm);
-        keep_first(i, check_funds(sum));
-      }
+    std::size_t affordable = 0;
+    status covered;
+    for (const auto& intent : plan_.intents) {
+      add(intent);
+      covered = check_additions(facts_, additions, facts_.now);
+      affordable += covered ? 1 : 0;
     }
+    if (!covered)
+      keep_first(affordable, covered.error());
     return {};
   }
 
@@ -252,42 +266,6 @@ private:
 
 result<copy_plan> make_plan(const records::reader& state, const plan_copies& request, const planning_facts& facts) {
   return copy_planner{state, request, facts}.run();
-}
-
-result<std::optional<token_amount>> rent_limit_of(const records::reader& state, const owner_id& owner,
-                                                  bool is_warm_node) {
-  using limit = std::optional<token_amount>;
-  WEIR_TRY(const auto budget, state.find<rent_budget>(budget_key(owner)));
-  if (budget || owner.value.empty())
-    return budget ? limit{budget->value.limit} : limit{};
-  WEIR_TRY(const auto in_fil, state.find<budgets::user_budget>(owner));
-  WEIR_TRY(const auto tenant, state.find<ffs::instance>(ffs::instance_of(owner)));
-  const bool is_limited = in_fil || (tenant && (!is_warm_node || !tenant->value.limits.spend.zero()));
-  return is_limited ? limit{token_amount{}} : limit{};
-}
-
-result<std::map<owner_id, token_amount>> rent_in_use(const records::reader& state, const token_amount& set_price,
-                                                     bool by_owner) {
-  std::map<std::pair<cid, content_id>, std::vector<token_amount>> rents;
-  std::set<std::string> sets;
-  token_amount total;
-  WEIR_CHECK(state.each<deal>([&](const stored<deal>& row) {
-    const auto& d = row.value;
-    if (!d.is_warm() || !is_good(d.state) || d.written_off)
-      return;
-    total = total + (sets.insert(d.warm.set).second ? d.warm.rent + set_price : d.warm.rent);
-    if (by_owner)
-      rents[{d.piece, d.content}].push_back(d.warm.rent);
-  }));
-  std::map<owner_id, token_amount> used;
-  for (const auto& [of, copies] : rents) {
-    WEIR_TRY(const auto shares, budgets::piece_shares::load(state, of.first, of.second, false));
-    for (std::uint32_t i = 0; i < copies.size(); ++i)
-      for (const auto& [owner, share] : shares.divide(copies[i], i + 1))
-        used[owner] = used[owner] + share;
-  }
-  used[{}] = total;
-  return used;
 }
 
 } // namespace weir::warm

@@ -32,6 +32,7 @@ public:
         limits_{std::move(limits)} {
     serve(&warm_account_service::on_plan);
     serve(&warm_account_service::on_read);
+    serve(&warm_account_service::on_check_change);
     serve(&warm_account_service::on_move_funds);
     serve(&warm_account_service::on_set_budget);
   }
@@ -69,6 +70,7 @@ private:
     if (!in_use && !(has_sent_ && key == account_item))
       co_return nothing{};
     if (key == providers_item) {
+      WEIR_AWAIT_CHECK(delete_all_charges({}, current_epoch() - fee_window));
       WEIR_AWAIT_CHECK(refresh_providers());
       mark_at(key, current_epoch() + 6 * one_hour);
       co_return nothing{};
@@ -86,6 +88,31 @@ private:
     co_return key;
   }
 
+  task<set_balances> read_balances(eth_address payer) const {
+    WEIR_CO_TRY(const auto sets, newest()->list<set_record>());
+    set_balances balances;
+    for (const auto& row : sets) {
+      const auto& set = row.value;
+      if (!set.is_open() || set.payer != payer.to_filecoin())
+        continue;
+      auto id = set.data_set;
+      if (id == 0) { // its creation may have landed without being final
+        WEIR_CO_TRY(const auto nonce, parse_word(set.id));
+        WEIR_AWAIT(const auto creation, call(get_nonce_use{payer, nonce}));
+        id = creation.set;
+      }
+      if (id == 0)
+        continue;
+      WEIR_AWAIT_RESULT(const auto balance, call(get_set_balance{id}));
+      if (balance)
+        balances[set.id] = *balance;
+      else if (balance.error().code != errc::not_found)
+        co_return balance.error();
+    }
+    co_return balances;
+  }
+
+  /// Afterwards `funds_` has this reading or a later one.
   task<account_reading> refresh_account() {
     WEIR_AWAIT(const auto key, present_key());
     const auto payer = ethereum::address_of(*key);
@@ -93,16 +120,19 @@ private:
     const auto number = ++readings_;
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     reading.contract_version = at.version;
+    reading.proving_period = at.proving_period;
+    reading.has_sent = has_sent_;
     WEIR_AWAIT(reading.prices, call(get_prices{}));
+    // The sets come first, so a change that lands in between is counted twice and not left out.
+    WEIR_AWAIT(reading.balances, read_balances(payer));
     WEIR_AWAIT(reading.seen, call(get_account{payer}));
-    prices_ = reading.prices;
-    const auto build = [this, &reading, number](const records::reader& state) -> result<transaction_builder> {
-      // A later reading may have overtaken it. Until that is committed, the caller would find no record at all.
-      WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
-      if (known && number < recorded_reading_)
-        return transaction_builder{};
-      recorded_reading_ = std::max(recorded_reading_, number);
-      return record_account(state, reading);
+    if (number > newest_number_) { // else a later reading has overtaken it
+      newest_number_ = number;
+      newest_reading_ = reading;
+    }
+    const auto build = [this](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(funds_, assess_account(state, newest_reading_));
+      return record_account(state, funds_.account);
     };
     WEIR_AWAIT_CHECK(commit(build));
     co_return reading;
@@ -144,15 +174,14 @@ private:
 
   task<copy_plan> plan_from_records(const plan_copies& q) const {
     const auto state = newest();
-    WEIR_TRY(const auto account, state->get<account_record>(account_record::key));
     WEIR_TRY(const bool is_warm_node, resolves_to_warm(*state, env().archive.get(), storage_choice::inherit));
-    const planning_facts facts{account.value, *prices_, limits_, is_warm_node, current_epoch(), env().world};
+    const planning_facts facts{funds_, limits_, is_warm_node, current_epoch(), env().world};
     return run_blocking(pool_lane::read, [state, q, facts] { return make_plan(*state, q, facts); });
   }
 
   task<copy_plan> on_plan(const request_context& /* c */, const plan_copies& q) {
     WEIR_CO_TRY(const auto known, newest()->find<account_record>(account_record::key));
-    if (!prices_ || !known || is_older(known->value.read_at, fresh_reading)) {
+    if (!known || is_older(funds_.account.read_at, fresh_reading)) {
       WEIR_AWAIT_CHECK(refresh_account());
     }
     if (is_older(providers_read_at_, 6 * one_hour)) {
@@ -168,7 +197,23 @@ private:
       WEIR_AWAIT_CHECK(refresh_providers());
       WEIR_AWAIT(plan, plan_from_records(q));
     }
+    const auto charge = [&plan](const records::reader& /* state */) -> result<transaction_builder> {
+      transaction_builder t;
+      for (const auto& each : plan.charges)
+        t.put(each);
+      return t;
+    };
+    WEIR_AWAIT_CHECK(commit(charge));
     co_return plan;
+  }
+
+  task<nothing> on_check_change(const request_context& /* c */, const check_set_change& q) {
+    WEIR_AWAIT_CHECK(refresh_account());
+    const set_change change{q.pieces, q.size};
+    const set_additions additions{{q.set, change}};
+    WEIR_CO_CHECK(q.is_removal ? check_removal(funds_, q.set, change, current_epoch())
+                               : check_additions(funds_, additions, current_epoch()));
+    co_return nothing{};
   }
 
   task<account_record> on_read(const request_context& /* c */, const read_account& q) {
@@ -186,7 +231,7 @@ private:
     if (q.with_providers && is_older(providers_read_at_, one_hour)) {
       WEIR_AWAIT_CHECK(refresh_providers());
     }
-    co_return known ? known->value : account_record{};
+    co_return read ? funds_.account : known->value;
   }
 
   /// The message that an earlier request with this id became. The balances have changed since, so they are not checked.
@@ -216,8 +261,9 @@ private:
   }
 
   /// While rent runs, a day of it stays, because the available funds fall until the message is executed.
-  static result<token_amount> withdrawable(const account& seen, const std::optional<token_amount>& wanted) {
-    const auto most = std::max(seen.available - seen.rent_per_epoch * token_amount{epochs_per_day}, token_amount{});
+  result<token_amount> withdrawable(const account& seen, const std::optional<token_amount>& wanted) const {
+    const auto kept = seen.rent_per_epoch * token_amount{epochs_per_day} + held_for_removals(funds_);
+    const auto most = std::max(seen.available - kept, token_amount{});
     auto amount = wanted.value_or(most);
     if (amount.zero() || amount > most)
       return fail(errc::insufficient_funds,
@@ -261,14 +307,31 @@ private:
     return c.commit([&q](const records::reader& state) { return store_budget(state, q); }, {.patient = false});
   }
 
+  task<nothing> delete_all_charges(owner_id owner, epoch before) const {
+    bool is_done = false;
+    const auto build = [&](const records::reader& state) {
+      auto t = delete_charges(state, owner, before);
+      is_done = t && t->empty();
+      return t;
+    };
+    while (!is_done) {
+      WEIR_AWAIT_CHECK(commit(build));
+    }
+    co_return nothing{};
+  }
+
   task<nothing> remove_owned(const owner_id& owner) override {
-    return commit([owner](const records::reader& state) { return store_budget(state, {owner, {}}); });
+    const auto build = [owner](const records::reader& state) { return store_budget(state, {owner, {}}); };
+    WEIR_AWAIT_CHECK(delete_all_charges(owner, never));
+    WEIR_AWAIT_CHECK(commit(build));
+    co_return nothing{};
   }
 
   selection_limits limits_;
-  std::optional<price_list> prices_;
+  account_reading newest_reading_;
+  funds_snapshot funds_;
   epoch providers_read_at_ = no_epoch;
-  std::uint64_t readings_ = 0, recorded_reading_ = 0;
+  std::uint64_t readings_ = 0, newest_number_ = 0;
   bool has_sent_ = false; ///< a message of the account has ended since it was last read
   bool knows_sets_ = false;
 };

@@ -6,6 +6,7 @@
 #include "actors/pieces/piece_room.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/warm/records/copies.hpp"
+#include "actors/warm/records/costs.hpp"
 #include "storage/encrypted/outer_layout.hpp"
 
 #include <set>
@@ -99,8 +100,20 @@ struct estimator {
   const estimate_settings& settings;
   std::vector<provider> known;
   cost_estimate sum;
-  warm::account_record account{};
+  warm::price_list prices{};
   std::set<address> with_set{}; ///< the warm providers whose set's fee is paid anyway
+
+  /// The pieces may be ready at different times, so each counts with a call of its own.
+  void add_warm_copies(const address& provider, std::uint64_t count, std::uint64_t size) {
+    sum.rent = sum.rent.value_or(token_amount{}) + warm::monthly_rent(prices.per_tib_month, count * size);
+    sum.fees = sum.fees + warm::addition_fees(prices, 1) * token_amount{count};
+    sum.warm_copies += count;
+    if (!with_set.insert(provider).second)
+      return;
+    ++sum.new_sets;
+    sum.rent = *sum.rent + prices.per_set_month;
+    sum.fees = sum.fees + prices.create_fee;
+  }
 
   void add(const piece_batch& batch, const deal_terms& terms, std::uint32_t copies, bool padding_allowed) {
     const auto unpadded = warm::stored_size(batch.padded_size, batch.payload, batch.is_aggregate || !terms.warm);
@@ -121,8 +134,7 @@ struct estimator {
       sum.cost = sum.cost + cost;
       sum.upload_bytes += batch.count * unpadded;
       if (terms.warm)
-        sum.rent = sum.rent.value_or(token_amount{}) + warm::monthly_rent(account.tib_price, batch.count * unpadded)
-                   + (with_set.insert(p.id).second ? account.set_price : token_amount{});
+        add_warm_copies(p.id, batch.count, unpadded);
     }
     if (answer.chosen.size() < copies) {
       auto why = lack_of_providers(answer, copies, copies);
@@ -168,9 +180,10 @@ result<cost_estimate> estimate_batches(const records::reader& state, std::span<c
                                        const estimate_settings& settings) {
   estimator e{state, settings, {}, {}};
   WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) { e.known.push_back(p.value); }));
-  WEIR_CHECK(state.each<warm::account_record>([&](const stored<warm::account_record>& a) { e.account = a.value; }));
+  WEIR_CHECK(state.each<warm::account_record>(
+      [&](const stored<warm::account_record>& a) { e.prices = warm::prices_of(a.value); }));
   WEIR_CHECK(state.each<warm::set_record>([&](const stored<warm::set_record>& s) {
-    if (s.value.is_open() && s.value.data_set != 0)
+    if (s.value.takes_pieces() && (s.value.data_set != 0 || !s.value.fees.empty()))
       e.with_set.insert(s.value.provider);
   }));
   WEIR_TRY(auto sizer, piece_sizer::load(state, settings.pieces, settings.limits, settings.now));

@@ -23,8 +23,8 @@ struct cost_estimate {
   bool needs_approval = false;
   std::optional<token_amount> rent; ///< of warm copies, attoUSDFC per month, with the fees of the sets that they add
   token_amount fees;                ///< of adding the warm copies and creating their sets
-  token_amount reserves;            ///< that the new sets lock
-  weir::problem problem;            ///< too few providers: the sums cover only those that were found
+  std::uint64_t warm_copies = 0, new_sets = 0;
+  weir::problem problem; ///< too few providers: the sums cover only those that were found
 };
 
 struct estimate_settings {

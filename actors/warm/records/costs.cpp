@@ -23,6 +23,19 @@ price_list prices_of(const account_record& account) {
           costs.removal_fee, costs.termination_fee, costs.reserve,    costs.reserve_threshold, costs.lockup_epochs};
 }
 
+account_costs costs_with_prices(const price_list& prices) {
+  account_costs costs;
+  costs.create_fee = prices.create_fee;
+  costs.add_fee = prices.add_fee;
+  costs.add_fee_per_piece = prices.add_fee_per_piece;
+  costs.removal_fee = prices.removal_fee;
+  costs.termination_fee = prices.termination_fee;
+  costs.reserve = prices.reserve;
+  costs.reserve_threshold = prices.reserve_threshold;
+  costs.lockup_epochs = prices.lockup_epochs;
+  return costs;
+}
+
 token_amount addition_fees(const price_list& prices, std::uint64_t pieces) {
   return fees_of(prices, {.additions = calls_for(pieces, max_pieces_per_addition), .added_pieces = pieces});
 }

@@ -11,6 +11,7 @@ inline constexpr epoch_delta fee_window = 30 * epochs_per_day;
 /// The prices at the last reading of the account. None before the first, and in a cluster below feature level 4.
 result<std::optional<price_list>> recorded_prices(const records::reader& state);
 price_list prices_of(const account_record& account);
+account_costs costs_with_prices(const price_list& prices);
 
 /// The fees of adding pieces to one set, or of removing them, in as few calls as a provider accepts.
 token_amount addition_fees(const price_list& prices, std::uint64_t pieces);

@@ -70,6 +70,10 @@ void print_estimate(context& c, const json::value& e) {
     c.line("cost      " + fil_of(e["cost"]) + " for " + epochs_text(e["duration"].i64().value_or(0)) + ", without gas");
   if (e.has("warm"))
     c.line("rent      " + usdfc_of(e["warm"]["rent"]) + " a month");
+  if (e["warm"].has("fees")) {
+    c.line("fees      up to " + usdfc_of(e["warm"]["fees"]) + ", once");
+    c.line("locked    " + usdfc_of(e["warm"]["locked"]) + " of the deposit");
+  }
   for (const auto& p : e["providers"].items)
     c.line(fill(has_market_cost ? "  {id}  {cost:fil}" : "  {id}", p));
   if (e["warm"].has("budgetLeft"))

@@ -21,6 +21,14 @@ void print_warm_account(context& c, const json::value& a) {
   c.line(fill("account     {ethAddress} ({address})", a));
   print_warm_funds(c, a);
   c.line("rent        " + usdfc_of(a["rent"]) + " a month");
+  if (a.has("monthlyCost")) {
+    c.line("fees        " + usdfc_of(a["recentFees"]) + " in the last 30 days");
+    c.line("forecast    " + usdfc_of(a["monthlyCost"]) + " a month, of which " + usdfc_of(a["monthlyFees"])
+           + " are fees");
+    c.line("reserves    " + usdfc_of(a["reserves"]) + "; the next refill takes " + usdfc_of(a["nextRefill"]));
+    if (a["messageGas"].text != "0")
+      c.line("gas         up to " + fil_of(a["messageGas"]) + " for the last message");
+  }
   if (a["topUpBy"].i64().value_or(-1) >= 0) {
     c.line("top up by   " + day_column("", "topUpBy", began).cell(a));
     c.line("kept until  " + day_column("", "keptUntil", began).cell(a));
@@ -57,7 +65,7 @@ result<int> deposit_funds(context& c, const api_request& request) {
 
 result<int> set_warm_budget(context& c, const api_request& request) {
   if (const auto& amount = c.argument(0); amount != "none" && amount != "0" && !is_usdfc_amount(amount))
-    return fail(errc::usage, "Write the monthly rent as in 5USDFC, or `none`.", amount);
+    return fail(errc::usage, "Write the monthly budget as in 5USDFC, or `none`.", amount);
   return as_line("The budget is {0}.")(c, request);
 }
 
@@ -75,6 +83,14 @@ void print_warm_wallet(context& c) {
   c.line("");
   c.line(fill("Warm storage is paid by {ethAddress} ({address}):", *account));
   print_warm_funds(c, *account);
+}
+
+void print_warm_forecast(context& c) {
+  const auto account = c.node().get("/warm");
+  if (account && account->has("monthlyCost") && (*account)["topUpBy"].i64().value_or(-1) >= 0)
+    c.line("  account   " + usdfc_of((*account)["monthlyCost"])
+           + " a month for the whole node, with sets and fees; top up by "
+           + day_column("", "topUpBy", chain_began(c)).cell(*account));
 }
 
 result<int> withdraw_funds(context& c, const api_request& request) {

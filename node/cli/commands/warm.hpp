@@ -10,6 +10,9 @@ std::string usdfc_of(const json::value& atto);
 /// Prints the 0x address and its funds, if the node uses warm storage.
 void print_warm_wallet(context& c);
 
+/// A line of `weir status`. Prints nothing unless the caller may read the account and rent runs.
+void print_warm_forecast(context& c);
+
 /// `weir wallet withdraw`: an amount in USDFC comes out of warm storage, any other out of the market's escrow.
 result<int> withdraw_funds(context& c, const api_request& request);
 

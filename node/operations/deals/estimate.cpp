@@ -5,7 +5,9 @@
 #include "actors/deals/budget/budget.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
-#include "actors/warm/copy_planner.hpp"
+#include "actors/warm/budget_usage.hpp"
+#include "actors/warm/funds.hpp"
+#include "actors/warm/records/requests.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"
@@ -76,21 +78,36 @@ result<std::vector<content>> contents_of(const context& c, const estimate_reques
   return contents;
 }
 
+/// What the copies add to the budget of their owner, who pays the monthly price only of sets beyond the usual ones.
+token_amount warm_cost_to_owner(const cost_estimate& cost, const warm::price_list& prices, std::uint64_t open_sets) {
+  const auto usual_sets =
+      std::min(cost.new_sets, default_warm_copies - std::min<std::uint64_t>(open_sets, default_warm_copies));
+  return *cost.rent - prices.per_set_month * token_amount{usual_sets} + prices.create_fee * token_amount{cost.new_sets}
+         + warm::owner_fees_per_copy(prices) * token_amount{cost.warm_copies};
+}
+
 status add_warm_estimate(const context& c, const records::reader& state, estimate_view& view) {
   WEIR_TRY(const auto account, state.get<warm::account_record>(warm::account_record::key));
   WEIR_TRY(const bool is_warm_node,
            warm::resolves_to_warm(state, c.node->actors.archive.get(), storage_choice::inherit));
-  warm_estimate made{*view.rent, c.who.admin ? account.value.available : token_amount{}, {}};
+  warm_estimate made{*view.rent, c.who.admin ? account.value.available : token_amount{}, {}, view.fees};
+  const auto prices = warm::prices_of(account.value);
+  made.locked = warm::prorated(made.rent, prices.lockup_epochs) + prices.reserve * token_amount{view.new_sets};
+  bool exceeds_budget = false;
   for (const auto& owner : {owner_id{}, c.who.owner}) {
     WEIR_TRY(const auto limit, warm::rent_limit_of(state, owner, is_warm_node));
     if (!limit)
       continue;
-    WEIR_TRY(auto used, warm::rent_in_use(state, account.value.set_price, !owner.value.empty()));
-    made.budget_left = std::min(made.budget_left.value_or(*limit), std::max(*limit - used[owner], token_amount{}));
+    const bool is_node = owner.value.empty();
+    WEIR_TRY(auto usage, warm::read_budget_usage(state, prices, account.value.read_at, !is_node));
+    const auto left = std::max(*limit - usage.used[owner], token_amount{});
+    made.budget_left = std::min(made.budget_left.value_or(left), left);
+    exceeds_budget |= left < (is_node ? made.rent + made.fees : warm_cost_to_owner(view, prices, usage.open_sets));
   }
-  if (!view.obstacle && made.budget_left && made.budget_left->zero())
-    view.obstacle = {errc::over_budget,
-                     "The rent budget is used up. The operator can raise it with `weir warm budget`."};
+  if (!view.obstacle && exceeds_budget)
+    view.obstacle = {
+        errc::over_budget,
+        "The rent and fees exceed what is left of the budget. The operator can raise it with `weir warm budget`."};
   view.in_warm_storage = std::move(made);
   return {};
 }

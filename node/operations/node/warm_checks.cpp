@@ -24,6 +24,11 @@ setup_check check_warm_contracts(const result<warm::contracts>& at) {
 }
 
 setup_check check_warm_gas(const warm::account_record& account, const std::string& payer) {
+  if (!account.fil.zero() && account.fil < account.costs.message_gas)
+    return {"warm-gas", check_status::warning,
+            payer + " has " + account.fil.fil() + ", and its last message needed " + account.costs.message_gas.fil()
+                + ".",
+            "Send a little FIL to " + payer + "."};
   if (!account.fil.zero())
     return {"warm-gas", check_status::ok, payer + " has " + account.fil.fil() + "."};
   return {"warm-gas", account.funds.zero() ? check_status::failed : check_status::warning,
@@ -39,7 +44,11 @@ setup_check check_warm_funds(const warm::account_record& account, const std::str
   if (account.available.zero() || account.is_in_debt(account.read_at))
     return {name, check_status::failed, detail, fix};
   if (account.problem.code == errc::insufficient_funds)
-    return {name, check_status::warning, detail + " The funds run out within 30 days.", fix};
+    return {name, check_status::warning, detail + " " + account.problem.message, fix};
+  const auto first_sets = (account.set_price + account.costs.reserve) * token_amount{default_warm_copies};
+  if (account.rent.zero() && account.available <= first_sets)
+    return {name, check_status::warning,
+            detail + " The first two copies need more than " + warm::rounded_usdfc_text(first_sets) + ".", fix};
   return {name, check_status::ok, detail};
 }
 
@@ -47,7 +56,8 @@ setup_check check_warm_allowance(const warm::account_record& account) {
   constexpr std::string_view name = "warm-allowance";
   const auto detail = "The service may charge " + warm::rounded_usdfc_text(account.rent_allowance)
                       + " more a month, and lock " + warm::rounded_usdfc_text(account.lockup_allowance) + " more.";
-  if (account.rent_allowance > account.set_price && account.lockup_allowance > account.set_price)
+  if (account.rent_allowance > account.set_price
+      && account.lockup_allowance > account.set_price + account.costs.reserve)
     return {name, check_status::ok, detail};
   return {name, account.rent.zero() ? check_status::failed : check_status::warning,
           detail + " That is too little for another data set.", "Each `weir wallet deposit` raises the allowance."};

@@ -6,6 +6,8 @@
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/warm/records/copies.hpp"
+#include "actors/warm/records/costs.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/resolve/name_recovery.hpp"
 
@@ -33,6 +35,7 @@ public:
     std::set<cid> pieces;
     token_amount cost, all_rent;
     std::uint64_t active = 0;
+    WEIR_TRY(const auto prices, warm::recorded_prices(state_));
     for (const auto& [key, weight] : weights_) {
       const auto& [piece_id, own_terms] = key;
       pieces.insert(piece_id);
@@ -41,7 +44,7 @@ public:
       for (const auto& d : deals)
         if (d.content == own_terms && is_good(d.state) && d.start < d.end) {
           price = price + d.price_per_epoch * token_amount{static_cast<std::uint64_t>(d.end - d.start)};
-          rent = rent + d.warm.rent;
+          rent = rent + (prices ? warm::monthly_rent(prices->per_tib_month, d.warm.size) : d.warm.rent);
           active += d.state == deal_state::active ? 1 : 0;
         }
       std::uint64_t total = weight;

@@ -1,7 +1,7 @@
 // Warm Storage: the account, its data sets, deposits, withdrawals and the budgets for rent.
 #include "actors/accounts/users.hpp"
 #include "actors/ffs/instances.hpp"
-#include "actors/warm/copy_planner.hpp"
+#include "actors/warm/budget_usage.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "actors/warm/records/requests.hpp"
 #include "actors/warm/records/storage_rules.hpp"
@@ -33,7 +33,7 @@ struct rent_budget_view {
     f.named("RentBudget");
     f("owner", owner, "Empty for the whole node.");
     f("limit", limit, "In attoUSDFC per month.");
-    f("used", used);
+    f("used", used, "A month of rent, and the fees of the last 30 days.");
   }
 };
 
@@ -42,6 +42,7 @@ struct account_view : warm::account_record {
   std::string eth_text;
   std::vector<set_view> sets;
   std::vector<rent_budget_view> budgets;
+  token_amount monthly_cost;
   void describe(schema::builder& f) {
     f.named("WarmAccount");
     f("storage", storage, "The node's default kind of copies.");
@@ -53,10 +54,10 @@ struct account_view : warm::account_record {
     f("tokens", tokens, "In the wallet.");
     f("funds", funds, "Deposited, including the locked funds.");
     f("available", available, "The part of `funds` that is not locked.");
-    f("rent", rent, "Per month.");
+    f("rent", rent, "Per month, including `rentRise`.");
     f("rentAllowance", rent_allowance, "The further rent per month that the service may charge.");
     f("lockupAllowance", lockup_allowance, "The further funds that the service may lock.");
-    f("topUpBy", top_up_by, "The epoch at which the available funds run out, or -1.");
+    f("topUpBy", top_up_by, "The epoch at which the available funds run out at `monthlyCost`, or -1.");
     f("keptUntil", kept_until, "The epoch until which the locked funds pay after that, or -1.");
     f("tibPrice", tib_price, "Per TiB and month.");
     f("setPrice", set_price, "Per data set and month.");
@@ -64,6 +65,13 @@ struct account_view : warm::account_record {
     f("problem", problem);
     f("sets", sets, "The data sets that have not been settled.");
     f("budgets", budgets);
+    f("monthlyCost", monthly_cost, "The forecast for 30 days: `rent` and `monthlyFees`.");
+    f("monthlyFees", costs.monthly_fees, "The fees for 30 days if the recent additions and removals go on.");
+    f("recentFees", costs.recent_fees, "The fees of the last 30 days, at the current prices.");
+    f("rentRise", costs.rent_rise, "The part of `rent` that higher prices add with the next change of each data set.");
+    f("reserves", costs.reserves, "The locked funds from which the data sets pay fees.");
+    f("nextRefill", costs.next_refill, "The available funds that the next refill of reserves takes.");
+    f("messageGas", costs.message_gas, "The most attoFIL that the account's last message could cost.");
   }
 };
 
@@ -77,6 +85,12 @@ struct get_request {
 result<account_view> view_of(const records::reader& state, const archive_context* archive,
                              const warm::account_record& account) {
   account_view view{account};
+  view.rent = account.rent + account.costs.rent_rise;
+  view.monthly_cost = view.rent + account.costs.monthly_fees;
+  if (account.costs.runs_out_at != no_epoch) {
+    view.top_up_by = account.costs.runs_out_at;
+    view.kept_until = view.top_up_by + account.costs.lockup_epochs;
+  }
   WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, archive, storage_choice::inherit));
   view.storage = is_warm ? storage_choice::warm : storage_choice::market;
   WEIR_TRY(const auto payer, eth_address::from_filecoin(account.payer));
@@ -89,10 +103,10 @@ result<account_view> view_of(const records::reader& state, const archive_context
   if (budgets.empty())
     return view;
   const bool has_owners = budgets.size() > 1 || budgets[0].value.owner != warm::node_budget_key;
-  WEIR_TRY(auto used, warm::rent_in_use(state, account.set_price, has_owners));
+  WEIR_TRY(auto usage, warm::read_budget_usage(state, warm::prices_of(account), account.read_at, has_owners));
   for (const auto& b : budgets) {
     const auto owner = b.value.owner == warm::node_budget_key ? owner_id{} : b.value.owner;
-    view.budgets.push_back({owner, b.value.limit, used[owner]});
+    view.budgets.push_back({owner, b.value.limit, usage.used[owner]});
   }
   return view;
 }
@@ -129,7 +143,7 @@ struct budget_request {
   std::string amount;
   owner_id owner;
   void describe(schema::builder& f) {
-    f("amount", amount, "The most rent per month, as in 5USDFC, or `none`.").required();
+    f("amount", amount, "The most rent and fees per month, as in 5USDFC, or `none`.").required();
     f("owner", owner, "A user, or ffs/ID for an FFS instance. The default is the whole node.");
   }
 };
@@ -149,7 +163,7 @@ task<empty_object> set_budget(const context& c, const budget_request& q) {
 operations table() {
   return {
       define<get>("warm.get", "GET /warm", allow::admin,
-                  "Show the account of warm storage: its funds, its rent, how long they last, and its data sets.")
+                  "Show the account of warm storage: its funds, its costs, how long they last, and its data sets.")
           .owned_by(service_ids::warm_accounts),
       define<move_funds<true>>("warm.deposit", "POST /warm/deposit", allow::admin,
                                "Deposit USDFC for warm storage, and allow the service to charge up to the funds.",
@@ -159,7 +173,7 @@ operations table() {
                                 "Withdraw USDFC that is not locked.", {.status = 202})
           .owned_by(service_ids::warm_accounts),
       define<set_budget>("warm.budget", "PUT /warm/budget", allow::admin,
-                         "Limit the monthly rent of the node, a user or an FFS instance.")
+                         "Limit the monthly rent and fees of the node, a user or an FFS instance.")
           .owned_by(service_ids::warm_accounts),
   };
 }

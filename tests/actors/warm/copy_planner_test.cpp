@@ -1,6 +1,7 @@
 // The providers, sets and nonces of new warm copies, and the budgets and funds that limit them.
 #include "actors/warm/copy_planner.hpp"
 
+#include "actors/catalog/old_place.hpp"
 #include "actors/deals/budget/tables.hpp"
 #include "actors/ipfs/records/public_roots.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
@@ -108,6 +109,64 @@ TEST_F(warm_copy_planner, a_user_with_a_budget_in_fil_needs_one_for_rent) {
   EXPECT_EQ(plan().intents.size(), 1U);
   add_copy(3);
   EXPECT_EQ(plan(1).intents.size(), 0U);
+}
+
+TEST_F(warm_copy_planner, an_owner_is_charged_the_fees_of_a_copy_that_lands_for_30_days) {
+  facts.prices.create_fee = token_amount{100};
+  facts.prices.add_fee = token_amount{20};
+  facts.prices.removal_fee = token_amount{3};
+  save(warm::rent_budget{stored_content.owner, token_amount{2 * (copy_rent + 123) - 1}});
+  EXPECT_TRUE(plan(2, 2).charges.empty());
+  const auto made = plan();
+  ASSERT_EQ(made.intents.size(), 1U);
+  ASSERT_EQ(made.charges.size(), 1U);
+  const auto used_at = [this](epoch at) {
+    return warm::read_budget_usage(*store->snapshot(), facts.prices, at, true).value_or({}).used[stored_content.owner];
+  };
+  save(made.charges[0]);
+  EXPECT_EQ(used_at(now), token_amount{});
+  auto copy = made.intents[0];
+  save(copy);
+  EXPECT_EQ(used_at(now), token_amount{copy_rent + 123});
+  copy.state = deal_state::failed;
+  save(copy);
+  EXPECT_EQ(used_at(now), token_amount{});
+  copy.state = deal_state::expired;
+  copy.warm.data_set = 1;
+  save(copy);
+  apply(warm::delete_charges(*store->snapshot(), {}, now));
+  apply(warm::delete_charges(*store->snapshot(), owner_id{"an"}, warm::never));
+  EXPECT_EQ(used_at(now), token_amount{123});
+  EXPECT_EQ(used_at(now + warm::fee_window), token_amount{});
+  apply(warm::delete_charges(*store->snapshot(), stored_content.owner, warm::never));
+  EXPECT_EQ(used_at(now), token_amount{});
+}
+
+TEST_F(warm_copy_planner, a_further_set_counts_for_its_owners_unless_one_has_no_budget) {
+  save(warm::rent_budget{stored_content.owner, token_amount{3 * copy_rent + set_rent - 1}});
+  EXPECT_EQ(plan(3).intents.size(), 2U);
+  for (std::uint8_t number = 1; number <= 3; ++number) {
+    save(set_at(number));
+    add_copy(number);
+  }
+  const auto used = [this] {
+    return warm::read_budget_usage(*store->snapshot(), facts.prices, now, true).value_or({}).used[stored_content.owner];
+  };
+  EXPECT_EQ(used(), token_amount{3 * copy_rent + set_rent});
+  add_content("b", 2);
+  EXPECT_EQ(used(), token_amount{3 * copy_rent / 2});
+}
+
+TEST_F(warm_copy_planner, a_repacked_piece_passes_the_budgets_with_as_many_copies_as_it_had) {
+  save(warm::rent_budget{warm::node_budget_key, {}});
+  save(warm::rent_budget{stored_content.owner, {}});
+  const auto repacked = std::exchange(held, piece_number(2));
+  add_copy(1);
+  save(placement{stored_content.id, old_part, 1, held.cid, 0, 0, 1000, stored_content.cid});
+  held = repacked;
+  EXPECT_EQ(plan().intents.size(), 1U);
+  add_content("new", 2, "ann");
+  EXPECT_EQ(plan().intents.size(), 0U);
 }
 
 TEST_F(warm_copy_planner, the_funds_must_also_cover_the_copies_on_their_way) {
