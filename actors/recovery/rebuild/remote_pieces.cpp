@@ -1,5 +1,6 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
@@ -19,10 +20,9 @@ result<bytes> fetch_piece_front(const encrypted::range_reader& outer, const remo
   return front;
 }
 
-const encrypted::attachment_entry* catalog_entry_of(const remote_piece& p) {
+const encrypted::attachment_entry* find_attachment_of(const remote_piece& p, encrypted::attachment_kind kind) {
   const auto& entries = p.directory.entries;
-  const auto found =
-      std::ranges::find(entries, encrypted::attachment_kind::catalog, &encrypted::attachment_entry::kind);
+  const auto found = std::ranges::find(entries, kind, &encrypted::attachment_entry::kind);
   return found == entries.end() ? nullptr : &*found;
 }
 
@@ -138,6 +138,7 @@ status remote_pieces::probe_piece(remote_piece& p) {
   p.tried_deals = p.deals.size();
   p.tried_keys = keys_.size();
   p.kind = piece_kind::unreadable;
+  p.list_problem.clear();
   std::set<std::string> labels;
   for (const auto& d : p.deals)
     if (d.id != deal_id{} && p.kind != piece_kind::encrypted && labels.insert(d.label).second)
@@ -151,7 +152,7 @@ status remote_pieces::probe_piece(remote_piece& p) {
   const auto directory = plain ? encrypted::read_directory(*plain, p.envelope.plain_size) : plain.error();
   p.problem = directory || directory.error().code == errc::not_found ? "" : directory.error().message;
   p.directory = directory.value_or({p.envelope.plain_size, {}});
-  const auto* entry = catalog_entry_of(p);
+  const auto* entry = find_attachment_of(p, encrypted::attachment_kind::catalog);
   if (entry == nullptr)
     return {};
   const auto header = read_header(p);
@@ -255,7 +256,7 @@ status remote_pieces::read_with(const remote_piece& p, std::span<const seed_keys
     identities.push_back(each.catalog);
   WEIR_TRY(const auto plain, open_plain(p));
   const auto produce = [&](const byte_sink& out) {
-    return encrypted::read_attachment(plain, *catalog_entry_of(p), out);
+    return encrypted::read_attachment(plain, *find_attachment_of(p, encrypted::attachment_kind::catalog), out);
   };
   return read_part(produce, identities, visitor);
 }
@@ -284,6 +285,39 @@ result<part_header> remote_pieces::read_header(remote_piece& p) {
   if (found)
     return *std::move(found);
   return outcome ? fail(errc::internal, "A part of the catalog has no header.") : outcome.error();
+}
+
+status remote_pieces::read_list(const remote_piece& p, const encrypted::name_list_visitor& visitor) {
+  WEIR_TRY(const auto plain, open_plain(p));
+  const auto produce = [&](const byte_sink& out) {
+    return encrypted::read_attachment(plain, *find_attachment_of(p, encrypted::attachment_kind::name_list), out);
+  };
+  return encrypted::read_name_list(produce, {&std::ranges::find(keys_, p.seed, &seed_keys::seed)->catalog, 1}, visitor);
+}
+
+void remote_pieces::probe_list(remote_piece& p) {
+  if (p.list || !p.list_problem.empty() || find_attachment_of(p, encrypted::attachment_kind::name_list) == nullptr)
+    return;
+  from_.progress("Reading the name list of piece " + p.id.text());
+  piece_list found;
+  encrypted::name_list_visitor visitor;
+  visitor.header = [&found](const encrypted::name_list_header& header) {
+    found = {header};
+    return status{};
+  };
+  visitor.content = [&found](const encrypted::listed_content& listed) {
+    if (listed.record.owner != catalog_owner) {
+      found.added_at = std::max(found.added_at, listed.record.created_at);
+      found.added = std::max(found.added, listed.record.created);
+    }
+    return status{};
+  };
+  const auto outcome = read_list(p, visitor);
+  found.has_current_key = p.seed == current_keys().seed;
+  if (outcome)
+    p.list = std::move(found);
+  else
+    p.list_problem = "Its name list cannot be used: " + outcome.error().message;
 }
 
 } // namespace weir::recovery

@@ -7,6 +7,7 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "actors/recovery/rebuild/provider_pool.hpp"
 #include "storage/encrypted/attachments.hpp"
+#include "storage/encrypted/name_list.hpp"
 
 namespace weir::recovery {
 
@@ -15,6 +16,13 @@ enum class piece_kind : std::uint8_t {
   plain,
   encrypted,
   foreign, ///< encrypted for another key
+};
+
+/// The summary of an authentic name list.
+struct piece_list : encrypted::name_list_header {
+  epoch added_at = no_epoch;    ///< when a user added its newest content
+  unix_ms added{};              ///< likewise
+  bool has_current_key = false; ///< and not that of a replaced seed, which may be in other hands
 };
 
 struct remote_piece {
@@ -29,8 +37,10 @@ struct remote_piece {
   std::string seed{};
   encrypted::envelope envelope{};
   encrypted::attachment_directory directory{};
-  catalog_part part{};          ///< does not exist if the piece has none, or if it cannot be read
-  bool has_current_key = false; ///< the part opens with the key of the words, and not only with a replaced seed's
+  catalog_part part{};              ///< does not exist if the piece has none, or if it cannot be read
+  bool has_current_key = false;     ///< the part opens with the key of the words, and not only with a replaced seed's
+  std::optional<piece_list> list{}; ///< set by `probe_list`
+  std::string list_problem{};       ///< why the piece's name list counts as absent
 
   // Of a piece with only warm copies, whose root comes from its providers.
   std::size_t root_witnesses = 0; ///< the providers that sent this root
@@ -58,6 +68,10 @@ public:
   /// Streams the piece's part. errc::unreachable if no provider has it intact; the piece then counts as without one.
   status read(remote_piece& p, const part_visitor& visitor);
   result<part_header> read_header(remote_piece& p);
+  /// Downloads and authenticates the piece's name list, once. `probe` does not, because all lists can be gigabytes.
+  void probe_list(remote_piece& p);
+  /// Streams the list. After `probe_list` has accepted it, every item is authentic: the piece's root fixes the bytes.
+  status read_list(const remote_piece& p, const encrypted::name_list_visitor& visitor);
   /// The verified plain CAR of an encrypted piece. Each range comes from the first provider that has it intact.
   result<encrypted::range_reader> open_plain(const remote_piece& p);
 

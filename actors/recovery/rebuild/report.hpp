@@ -1,6 +1,7 @@
 #pragma once
 // What a recovery has found, and what it could not bring back.
 #include "messages/types/records.hpp"
+#include "storage/encrypted/name_list.hpp"
 
 #include <map>
 
@@ -31,6 +32,10 @@ struct history_summary {
   unix_ms changed{}; ///< by a user; 0 if it is unknown
   bool is_chosen = false;
   bool has_other_changes = false; ///< which the chosen history lacks
+/// What came from name lists because the catalog lacked it.
+struct listed_totals {
+  std::uint64_t pieces = 0, contents = 0;
+  encrypted::name_list_header newest{}; ///< of the last list whose names were used
 };
 
 struct report {
@@ -45,6 +50,8 @@ struct report {
   std::vector<unknown_piece> unknown;
   std::vector<cid> missing_parts;    ///< the pieces that carry them
   std::vector<address> missing_keys; ///< of wallet addresses that do not derive from the words
+  listed_totals listed;
+  std::vector<std::string> rebuilt_datasets; ///< their names
   std::vector<warning> warnings;
 
   std::vector<history_summary> histories;
