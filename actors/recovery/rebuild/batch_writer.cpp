@@ -2,17 +2,6 @@
 
 namespace weir::recovery {
 
-namespace {
-
-constexpr std::size_t full_batch_bytes = 2 << 20;
-
-/// With an overhead, which also bounds the number of mutations in a batch.
-std::size_t batched_size(const mutation& m) {
-  return 64 + m.key.size() + (m.value ? m.value->size() : 0);
-}
-
-} // namespace
-
 status batch_writer::add_row(const mutation& row) {
   if (size_ + batched_size(row) > full_batch_bytes)
     WEIR_CHECK(commit());

@@ -5,6 +5,13 @@
 
 namespace weir::recovery {
 
+inline constexpr std::size_t full_batch_bytes = 2 << 20;
+
+/// With an overhead, which also bounds the number of mutations in a batch.
+inline std::size_t batched_size(const mutation& m) {
+  return 64 + m.key.size() + (m.value ? m.value->size() : 0);
+}
+
 class batch_writer {
 public:
   batch_writer(records::record_store& store, unix_ms time) : store_{store}, time_{time} {}

@@ -24,13 +24,13 @@ public:
     auto after = before;
     after.local = false;
     WEIR_TRY(auto places, places_of(state, before.id));
-    if (places.old && !is_stored(places.parts))
+    if (places.old && !c_.is_stored(places.parts))
       WEIR_CHECK(undo_repacking(state, after, places));
     if (after.owner != catalog_owner) {
       if (!is_complete(places.parts))
         give_up(after, places.parts);
-      count(after, is_stored(places.parts));
-    } else if (!is_stored(places.parts)) { // the marker of a part that never reached a provider
+      count(after, c_.is_stored(places.parts));
+    } else if (!c_.is_stored(places.parts)) { // the marker of a part that never reached a provider
       reach(after, content_state::removed, c_.chain.head, c_.chain.time);
     }
     c_.writer.batch().put(after, &before);
@@ -43,11 +43,6 @@ public:
 private:
   static bool is_complete(const std::vector<placement>& parts) {
     return !parts.empty() && parts.size() == parts.front().parts;
-  }
-
-  bool is_stored(const std::vector<placement>& parts) const {
-    return is_complete(parts)
-           && std::ranges::all_of(parts, [this](const placement& at) { return c_.is_stored(at.piece); });
   }
 
   /// The new piece never reached a provider, so the old one has to be renewed.

@@ -1,7 +1,6 @@
-// A part has the final values of the rows that changed in its time. Without an earlier part, a row can lack its index
-// entries and the records that it refers to.
+#include "actors/recovery/rebuild/gap_repair.hpp"
+
 #include "actors/catalog/content_versions.hpp"
-#include "actors/recovery/rebuild/steps.hpp"
 #include "storage/records/content_order.hpp"
 
 namespace weir::recovery {
@@ -40,6 +39,46 @@ status index_again(batch_writer& writer) {
   });
 }
 
+result<bool> is_dangling_entry(const records::reader& state, const collection_entry& entry) {
+  WEIR_TRY(const auto found, state.find<content>(entry.content));
+  if (!found || found->value.state == content_state::removed)
+    return true;
+  return lacks_record<collection>(state, entry.collection);
+}
+
+result<bool> is_dangling_version(const records::reader& state, const entry_version& old) {
+  return old.delete_marker ? lacks_record<collection>(state, old.entry.collection)
+                           : is_dangling_entry(state, old.entry);
+}
+
+/// Counts the old versions. The newest of a path that has neither an entry nor a delete marker becomes its entry.
+status repair_versions(batch_writer& writer, version_totals& totals) {
+  const auto state = writer.state();
+  std::string path;
+  const auto count = [&](const entry_version& version) -> status {
+    ++totals.versions;
+    totals.size += version.entry.size;
+    totals.last_sequence = std::max(totals.last_sequence, version.sequence);
+    if (std::exchange(path, version.entry.path) == version.entry.path || version.delete_marker)
+      return {};
+    WEIR_TRY(const bool lacks_entry, lacks_record<collection_entry>(*state, {totals.collection, path}));
+    if (lacks_entry)
+      collections::version_writer{totals, writer.batch()}.restore(version, nullptr);
+    return writer.commit_if_full();
+  };
+  totals.versions = totals.size = 0;
+  status counted;
+  const auto visit = [&](const records::stored<entry_version>& old) {
+    counted = count(old.value);
+    return counted.ok();
+  };
+  WEIR_CHECK(state->each<entry_version>(visit, {records::encode_prefix(totals.collection), {}}));
+  WEIR_CHECK(counted);
+  return writer.commit();
+}
+
+} // namespace
+
 status rebuild_indexes(batch_writer& writer) {
   using enum table_id;
   for (const auto table : {piece_contents, piece_deals, bucket_contents, cid_contents, content_order, content_entries,
@@ -54,72 +93,7 @@ status rebuild_indexes(batch_writer& writer) {
   return index_again<ffs::cid_entry>(writer);
 }
 
-result<bool> is_dangling_entry(const records::reader& state, const collection_entry& entry) {
-  WEIR_TRY(const auto found, state.find<content>(entry.content));
-  if (!found || found->value.state == content_state::removed)
-    return true;
-  return lacks_record<collection>(state, entry.collection);
-}
-
-result<bool> is_dangling_version(const records::reader& state, const entry_version& old) {
-  return old.delete_marker ? lacks_record<collection>(state, old.entry.collection)
-                           : is_dangling_entry(state, old.entry);
-}
-
-/// Counts the old versions again. A path without an entry gets the delete marker that it lacks.
-status repair_versions(batch_writer& writer, const records::reader& state, const collection_id& id) {
-  WEIR_TRY(const auto before, collections::totals_of(state, id));
-  version_totals totals{id, before.last_sequence};
-  std::vector<std::pair<std::string, unix_ms>> unmarked;
-  std::string path;
-  const auto count = [&](const records::stored<entry_version>& old) {
-    const auto& version = old.value;
-    ++totals.versions;
-    totals.size += version.entry.size;
-    totals.last_sequence = std::max(totals.last_sequence, version.sequence);
-    const bool is_newest = std::exchange(path, version.entry.path) != version.entry.path;
-    if (is_newest && !version.delete_marker && lacks_record<collection_entry>(state, {id, path}).value_or(false))
-      unmarked.emplace_back(path, version.replaced);
-  };
-  WEIR_CHECK(state.each<entry_version>(count, {records::encode_prefix(id), {}}));
-  if (totals.last_sequence == 0)
-    return {};
-  writer.batch().put(totals);
-  for (const auto& [deleted, time] : unmarked) {
-    collections::version_writer{totals, writer.batch()}.add_marker(deleted, time, true);
-    WEIR_CHECK(writer.commit());
-  }
-  WEIR_TRY(auto policy, collections::policy_of(state, id));
-  if (policy.versioning == versioning_state::off) { // its record was in a missing part
-    policy.versioning = versioning_state::on;
-    writer.batch().put(policy);
-  }
-  return {};
-}
-
-/// Counts the entries again, and restores the row that finds the collection by its name.
-status repair_collection(batch_writer& writer, const records::reader& state, collection repaired) {
-  repaired.entries = repaired.size = 0;
-  const auto count = [&repaired](const records::stored<collection_entry>& entry) {
-    ++repaired.entries;
-    repaired.size += entry.value.size;
-  };
-  WEIR_CHECK(state.each<collection_entry>(count, {records::encode_prefix(repaired.id), {}}));
-  writer.batch().put(repaired);
-  WEIR_CHECK(repair_versions(writer, state, repaired.id));
-  WEIR_TRY(const auto first, writer.state()->find<collection_name>({repaired.owner, repaired.name, ""}));
-  WEIR_TRY(const auto later, state.find<collection_name>({repaired.owner, repaired.name, repaired.id.value}));
-  if (later || (first && first->value.id == repaired.id))
-    return {};
-  writer.batch().put(collection_name{repaired.owner, repaired.name, first ? repaired.id.value : "", repaired.id});
-  return writer.commit();
-}
-
-} // namespace
-
-status repair_gaps(const step_context& c) {
-  auto& writer = c.writer;
-  WEIR_CHECK(rebuild_indexes(writer));
+status erase_dangling_records(batch_writer& writer) {
   WEIR_CHECK(writer.erase_each<placement>([](const records::reader& state, const placement& at) -> result<bool> {
     WEIR_TRY(const bool lacks_content, lacks_record<content>(state, at.content));
     return lacks_content ? result<bool>{true} : lacks_record<piece>(state, at.piece);
@@ -130,12 +104,35 @@ status repair_gaps(const step_context& c) {
   }));
   WEIR_CHECK(writer.erase_each<collection_entry>(is_dangling_entry));
   WEIR_CHECK(writer.erase_each<entry_version>(is_dangling_version));
-  WEIR_CHECK(writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
+  return writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
     return lacks_record<collection>(state, name.id);
-  }));
-  return writer.for_each<collection>([&writer](const records::reader& state, const collection& record) {
-    return repair_collection(writer, state, record);
   });
+}
+
+status repair_collection(batch_writer& writer, collection repaired) {
+  WEIR_TRY(auto totals, collections::totals_of(*writer.state(), repaired.id));
+  WEIR_CHECK(repair_versions(writer, totals));
+  const auto state = writer.state();
+  repaired.entries = repaired.size = 0;
+  const auto count = [&](const records::stored<collection_entry>& entry) {
+    ++repaired.entries;
+    repaired.size += entry.value.size;
+    const auto sequence = collections::sequence_in(collections::version_id_of(entry.value));
+    totals.last_sequence = std::max(totals.last_sequence, sequence.value_or(0));
+  };
+  WEIR_CHECK(state->each<collection_entry>(count, {records::encode_prefix(repaired.id), {}}));
+  writer.batch().put(repaired);
+  if (totals.last_sequence != 0) {
+    WEIR_TRY(auto policy, collections::policy_of(*state, repaired.id));
+    if (policy.versioning == versioning_state::off) // its record was in a missing part
+      policy.versioning = versioning_state::on;
+    writer.batch().put(totals).put(policy);
+  }
+  WEIR_TRY(const auto first, state->find<collection_name>({repaired.owner, repaired.name, ""}));
+  WEIR_TRY(const auto later, state->find<collection_name>({repaired.owner, repaired.name, repaired.id.value}));
+  if (!later && (!first || first->value.id != repaired.id))
+    writer.batch().put(collection_name{repaired.owner, repaired.name, first ? repaired.id.value : "", repaired.id});
+  return writer.commit();
 }
 
 } // namespace weir::recovery

@@ -1,5 +1,5 @@
-// A part cannot name the piece that carries it, nor the pieces that were built after it. Their records are made here
-// from the chain, from the part's header and from the roots of their CARs.
+// A part cannot name the piece that carries it, nor the pieces that were built after it. For those without a usable
+// name list, the records are made here from the chain, from the part's header and from the roots of their CARs.
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
@@ -13,25 +13,6 @@ namespace weir::recovery {
 
 namespace {
 
-piece record_of_remote_piece(const step_context& c, const remote_piece& remote) {
-  piece p;
-  p.cid = remote.id;
-  p.padded_size = remote.padded_size;
-  p.payload_size = p.unpadded_size();
-  p.root = remote.root.empty() ? remote.id : remote.root;
-  p.copies = 0;
-  p.local = false;
-  p.segments = 1;
-  p.created_at = std::min(c.chain.head, remote.deals.front().start);
-  p.created = c.chain.time;
-  if (remote.kind == piece_kind::encrypted)
-    set_envelope(p, remote.envelope, remote.seed);
-  p.catalog = remote.part;
-  if (remote.has_only_warm_copies())
-    p.providers.storage = storage_choice::warm;
-  return p;
-}
-
 /// Places the contents of one piece.
 class piece_adopter {
 public:
@@ -41,7 +22,7 @@ public:
   /// A piece that the catalog knows gets only the placements of a bucket that was not complete yet.
   status adopt(bool is_known) {
     const auto header = remote_.part.exists() ? c_.pieces.read_header(remote_) : fail(errc::not_found);
-    if (header) {
+    if (header && !header->placements.empty()) {
       record_.bucket = header->bucket;
       for (const auto& at : header->placements) {
         WEIR_CHECK(add_named(at, is_known));
@@ -183,6 +164,25 @@ result<bool> was_stored_again(const records::reader& state, const piece& known, 
 }
 
 } // namespace
+
+piece record_of_remote_piece(const step_context& c, const remote_piece& remote) {
+  piece p;
+  p.cid = remote.id;
+  p.padded_size = remote.padded_size;
+  p.payload_size = p.unpadded_size();
+  p.root = remote.root.empty() ? remote.id : remote.root;
+  p.copies = 0;
+  p.local = false;
+  p.segments = 1;
+  p.created_at = remote.deals.empty() ? c.chain.head : std::min(c.chain.head, remote.deals.front().start);
+  p.created = c.chain.time;
+  if (remote.kind == piece_kind::encrypted)
+    set_envelope(p, remote.envelope, remote.seed);
+  p.catalog = remote.part;
+  if (!remote.deals.empty() && remote.has_only_warm_copies())
+    p.providers.storage = storage_choice::warm;
+  return p;
+}
 
 void add_unknown_content(const step_context& c, placement at) {
   const auto& remote = c.pieces.all().at(at.piece);

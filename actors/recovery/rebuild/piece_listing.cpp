@@ -77,6 +77,16 @@ bool is_same_listing(const std::vector<placement>& a, const std::vector<placemen
 } // namespace
 
 result<std::vector<placement>> list_piece(remote_pieces& pieces, const remote_piece& p) {
+  if (p.list) { // the header of its CAR has only the first roots
+    std::vector<placement> found;
+    encrypted::name_list_visitor visitor;
+    visitor.content = [&](const encrypted::listed_content& listed) {
+      found.push_back({{}, 0, 1, p.id, 0, 0, p.directory.data_size, listed.root});
+      return status{};
+    };
+    if (pieces.read_list(p, visitor) && !found.empty())
+      return found;
+  }
   if (p.kind == piece_kind::encrypted) {
     WEIR_TRY(const auto plain, pieces.open_plain(p));
     std::vector<placement> found;

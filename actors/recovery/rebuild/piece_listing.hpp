@@ -1,5 +1,5 @@
 #pragma once
-// Lists the roots in a piece that the catalog does not describe, from the headers of its CARs.
+// Lists the roots in a piece that the catalog does not describe, from its name list or the headers of its CARs.
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 
 namespace weir::recovery {

@@ -51,8 +51,8 @@ public:
     from_.progress("Adopting the deals");
     batch_writer writer{*store_, from_.time};
     const step_context c{from_, search_, pieces_, writer, found_, options_.renew_unknown, node.tag()};
-    if (!plan_.missing.empty())
-      WEIR_CHECK(repair_gaps(c));
+    WEIR_CHECK(adopt_name_lists(c, plan_.pieces));
+    WEIR_CHECK(adopt_datasets(c, folder_));
     WEIR_CHECK(adopt_pieces(c));
     WEIR_CHECK(settle_contents(c));
     WEIR_CHECK(settle_deals(c));

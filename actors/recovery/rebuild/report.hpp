@@ -32,6 +32,8 @@ struct history_summary {
   unix_ms changed{}; ///< by a user; 0 if it is unknown
   bool is_chosen = false;
   bool has_other_changes = false; ///< which the chosen history lacks
+};
+
 /// What came from name lists because the catalog lacked it.
 struct listed_totals {
   std::uint64_t pieces = 0, contents = 0;

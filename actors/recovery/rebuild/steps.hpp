@@ -6,6 +6,7 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 #include "actors/recovery/rebuild/report.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace weir::recovery {
@@ -22,11 +23,19 @@ struct step_context {
 
   /// A provider has the piece under a live deal.
   bool is_stored(const cid& piece_id) const { return pieces.all().contains(piece_id); }
+  /// These are all parts of a content, and providers have each.
+  bool is_stored(const std::vector<placement>& parts) const {
+    return !parts.empty() && parts.size() == parts.front().parts
+           && std::ranges::all_of(parts, [this](const placement& at) { return is_stored(at.piece); });
+  }
 };
 
-/// After a missing part: builds the indexes again, and removes the records that refer to missing ones.
-status repair_gaps(const step_context& c);
-/// Records the pieces that the catalog lacks, and places contents in them. No piece is left without a content.
+/// Adds the contents and names that only the name lists have. `applied` carry the parts that were replayed, in order.
+/// After a missing part, it also repairs the indexes and totals, and removes the records that refer to missing ones.
+status adopt_name_lists(const step_context& c, std::span<const cid> applied);
+/// Rebuilds the data sets, scans and replications that the catalog lacks. Their file lists go below `folder`.
+status adopt_datasets(const step_context& c, const std::filesystem::path& folder);
+/// Records the other pieces that the catalog lacks, and places contents in them. No piece is left without a content.
 status adopt_pieces(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
 status settle_contents(const step_context& c);
@@ -45,6 +54,8 @@ result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key
 /// Resets what depended on the lost machine, starts the next generation and pauses the payments.
 status start_generation(const step_context& c);
 
+/// The record of a piece that is only with providers, and has no contents yet.
+piece record_of_remote_piece(const step_context& c, const remote_piece& remote);
 /// Adds a content of the operator that is named by its CID, and lies at `at`.
 void add_unknown_content(const step_context& c, placement at);
 

@@ -1,0 +1,326 @@
+#!/usr/bin/env python3
+"""What is newer than the catalog comes back from the name lists of its pieces and the indexes of its data sets."""
+import contextlib
+import pathlib
+import random
+from collections.abc import Iterator
+
+from accounts_test import As, create, key_of, refused
+from cluster_fixture import Cluster
+from harness import Api, check, run_tests, same_trees, weir, write_tree
+from pinning_service_test import same
+from recovery import (Json, advance_to, are_deals_settled, lose, market_deals, provider_files, providers_by_piece, recover,
+                      seed_words, start_recovered, warnings)
+from versions_test import Files
+from warm_devnet import WarmDevnet
+from warm_test import DAY, WARM, Site, data_of
+
+CATALOG = ("--encrypt", "--catalog")
+
+
+class World(Site):
+    """A funded node. Its collections have two copies and its catalog three, so their pieces carry no part."""
+
+    def __init__(self, cluster: Cluster, folder: pathlib.Path) -> None:
+        cluster.members.append(cluster.node("old").restart())
+        super().__init__(cluster.members[0].api, WarmDevnet(cluster.control, ""))
+        self.cluster, self.folder = cluster, folder
+        if "warm" in cluster.options:
+            self.deposit("50USDFC")
+        else:
+            self.net.fund(self.api.post("/api/v1/wallets", {"name": "default"})["addr"], "1000FIL")
+        self.words = seed_words(self.api)
+        if "--catalog" in cluster.options:
+            self.add("first", copies=3)
+            self.settle()
+
+    def contents(self) -> list[Json]:
+        return [c for c in self.api.everything("/api/v1/contents") if c["state"] != "removed" and c["owner"] != "weir/catalog"]
+
+    def pieces(self) -> set[str]:
+        return {piece["cid"] for piece in self.api.everything("/api/v1/pieces")}
+
+    def settle(self) -> None:
+        for content in self.contents():
+            if content["state"] in ("stored", "in_bucket"):
+                self.until(lambda content=content: self.content(content)["bucket"], "the bucket", 1)
+        for bucket in self.api.everything("/api/v1/buckets"):
+            if bucket["ready"] == "open" and bucket["count"]:
+                self.close_bucket(next(c for c in self.contents() if c["bucket"] == bucket["id"]))
+        self.until(lambda: all(c["state"] == "active" for c in self.contents()) and are_deals_settled(self.api), "the deals")
+
+    def write_catalog(self) -> set[str]:
+        """Returns the pieces that carry the new part."""
+        before = self.pieces()
+        weir(self.api, "catalog", "write")
+        self.until(lambda: self.api.get("/api/v1/catalog")["upToDate"] and are_deals_settled(self.api), "the catalog")
+        return self.pieces() - before
+
+    def destroy(self, *pieces: str) -> None:
+        for piece in pieces:
+            for file in provider_files(self.cluster, piece):
+                file.write_bytes(bytes(file.stat().st_size))
+
+    def come_back(self, name: str = "new") -> Json:
+        lose(self.cluster)
+        report = recover(self.cluster, self.words, "--data", self.folder / name)
+        self.api = start_recovered(self.cluster, name).api
+        same(self.api.post("/api/v1/store/check", {})["records"], [])
+        return report
+
+    def check_renewal(self) -> None:
+        """Each piece of the users' data gets as many new deals as it has copies, and none before that."""
+        before = market_deals(self.cluster)
+        wanted = {piece: c["copies"] for c in self.contents() for piece in self.content(c)["pieces"]}
+        same({piece: len(providers_by_piece(before)[piece]) for piece in wanted}, wanted)
+        weir(self.api, "resume")
+        self.settle()
+        advance_to(self.cluster, max(deal["EndEpoch"] for deal in before.values()) - 10 * DAY)
+
+        def renewed() -> dict[str, int]:
+            holders = providers_by_piece({n: deal for n, deal in market_deals(self.cluster).items() if n not in before})
+            return {piece: len(holders[piece]) for piece in wanted}
+        self.until(lambda: all(count >= wanted[piece] for piece, count in renewed().items()), "the renewals")
+        same(renewed(), wanted)
+
+
+@contextlib.contextmanager
+def world(folder: pathlib.Path, *options: str) -> Iterator[World]:
+    with Cluster(folder, 0, *options) as cluster:
+        yield World(cluster, folder)
+
+
+def describe(api: Api) -> Json:
+    """Every collection with its settings, totals, versions and bytes."""
+    found = {}
+    for each in api.everything("/api/v1/collections"):
+        files = Files(api, each["id"])
+        settings = api.get(files.base)
+        found[each["id"]] = [[settings[name] for name in ("owner", "name", "entries", "size", "versioning", "objectLock", "copies",
+                                                          "oldVersions", "oldVersionsSize")]]
+        for row in files.versions():
+            fields = ("path", "content", "version", "etag", "modified", "replaced", "lockMode", "lockedUntil", "legalHold", "tags")
+            found[each["id"]].append([*(row[name] for name in fields),
+                                      row["deleteMarker"] or hash(files.read(row["path"], f"&version={row['version']}"))])
+    return found
+
+
+def move(files: Files, source: str, target: str) -> None:
+    files.api.post(f"{files.base}/move", {"from": source, "to": target})
+
+
+def check_newer_files(w: World) -> None:
+    kept, plain = Files(w.api, "kept", copies=2), Files(w.api, "plain", copies=2)
+    kept.put("a", b"before versions")
+    kept.change(versioning="on")
+    for files, path in ((kept, "b"), (kept, "back"), (plain, "removed")):
+        files.put(path, data_of(path, 2000))
+    w.settle()
+    kept.delete("back")
+    plain.delete("removed")
+    w.write_catalog()
+
+    ann = create(w.api, "ann", admin=True)
+    locked = Files(ann, objectLock=True, lockMode="compliance", lockDays=30, copies=2)
+    for number, (files, path) in enumerate(((kept, "a"), (kept, "a"), (kept, "b"), (kept, "back"), (locked, "a"), (locked, "gone"))):
+        files.put(path, data_of(str(number), 2000))
+    ann.request("PATCH", f"{locked.base}/entry", {"path": "gone", "legalHold": True, "tags": [{"name": "case", "value": "7"}]})
+    locked.delete("gone")
+    plain.put("split", data_of("split", 2_500_000))
+    w.settle()
+    kept.put("a", b"in a later piece")
+    w.add("named", copies=2)
+    w.settle()
+    expected, usage = describe(w.api), w.api.get("/api/v1/users/ann")["usage"]
+    contents = sorted((c["id"], c["owner"], c["name"], c["copies"]) for c in w.contents())
+
+    report = w.come_back()
+    same((report["listedContents"], report["lost"], report["unknownPieces"], warnings(report)), (9, [], [], {"recovered-users"}))
+    w.settle()
+    same(describe(w.api), expected)
+    same(sorted((c["id"], c["owner"], c["name"], c["copies"]) for c in w.contents()), contents)
+    same([w.api.get("/api/v1/users/ann")[field] for field in ("usage", "admin")], [usage, False])
+    refused(401, As(w.api, ann.token), "GET", "/contents")
+    refused(403, w.api, "DELETE", f"/contents/{Files(key_of(w.api, 'ann')).versions()[0]['content']}")
+
+
+def newer_files_come_back_and_are_renewed(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG, "--max-piece", "1MiB") as w:
+        check_newer_files(w)
+        w.check_renewal()
+
+
+def newer_warm_files_survive_two_recoveries(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG, *WARM, "--max-piece", "1MiB") as w:
+        check_newer_files(w)
+        weir(w.api, "resume")
+        w.write_catalog()
+        Files(w.api, "kept").put("a", b"after the recovery")
+        w.settle()
+        w.check_no_piece_twice()
+        expected = describe(w.api)
+        report = w.come_back("third")
+        same((report["listedContents"], report["lost"], warnings(report)), (1, [], set()))
+        w.settle()
+        same(describe(w.api), expected)
+
+
+def names_survive_two_recoveries_without_a_catalog(folder: pathlib.Path) -> None:
+    with world(folder, "--encrypt") as w:
+        Files(w.api, versioning="on", copies=2)
+        for name in ("second", "third"):
+            Files(w.api).put("a", data_of(name))
+            w.settle()
+            expected = describe(w.api)
+            report = w.come_back(name)
+            same((describe(w.api), report["unknownPieces"], warnings(report)), (expected, [], {"no-catalog"}))
+            weir(w.api, "resume")
+
+
+def a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG, "--max-piece", "1MiB") as w:
+        files = Files(w.api, copies=2)
+        rotated = files.put("log", b"monday")
+        files.put("large", b"still small")
+        w.settle()
+        files.put("draft", b"renamed before it is packed")
+        w.write_catalog()
+        move(files, "draft", "final")
+        move(files, "log", "log.1")
+        files.put("log", b"tuesday")
+        w.settle()
+        large = files.put("large", data_of("large", 2_500_000))
+        w.settle()
+        w.destroy(w.content({"id": large["content"]})["pieces"][1])
+
+        report = w.come_back()
+        files = Files(w.api)
+        same({path: files.read(path) for path in files.paths()},
+             {"final": b"renamed before it is packed", "large": b"still small", "log": b"tuesday"})
+        same([lost["id"] for lost in report["lost"]], [large["content"]])
+        check("replaced-files" in warnings(report), str(report))
+        same(w.read_from_provider({"id": rotated["content"]}), b"monday")
+
+
+def lists_fill_a_missing_part_and_later_removals_stay(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG) as w:
+        for number in range(20):  # a base that the increments do not outgrow
+            w.api.post("/api/v1/collections", {"name": str(number), "description": random.Random(number).randbytes(500).hex()})
+        w.write_catalog()
+        files, dropped = Files(w.api, copies=2), Files(w.api, "dropped", copies=2)
+        w.write_catalog()
+        kept = Files(w.api, "kept", versioning="on", copies=2)
+        bobs = Files(create(w.api, "bob"), copies=2)
+        for each, path in ((files, "stays"), (files, "removed"), (files, "moved"), (kept, "a"), (dropped, "b"), (bobs, "c")):
+            each.put(path, data_of(path, 2000))
+        w.settle()
+        missing = w.write_catalog()
+        files.delete("removed")
+        move(files, "moved", "elsewhere")
+        kept.put("a", b"second")
+        w.api.request("DELETE", f"{dropped.base}?force=1")
+        w.settle()
+        w.write_catalog()
+        expected = describe(w.api)
+        w.destroy(*missing)
+
+        report = w.come_back()
+        same((set(report["missingParts"]), report["lost"]), (missing, []))
+        same(describe(w.api), expected)
+
+
+def the_lists_of_another_history_are_not_used(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG) as w:
+        old = Files(w.api, copies=2)
+        w.write_catalog()
+        recover(w.cluster, w.words, "--data", folder / "second")
+        second = start_recovered(w.cluster, "second").api
+        w.api = second
+        weir(second, "resume")
+        w.write_catalog()
+        w.api = old.api
+        theirs = old.put("theirs", data_of("theirs"))
+        w.settle()
+        w.api = second
+        Files(second).put("ours", data_of("ours"))
+        w.settle()
+
+        report = w.come_back()
+        check("unused-name-lists" in warnings(report) and len(report["unknownPieces"]) == 1, str(report))
+        same(Files(w.api).paths(), ["ours"])
+        check(theirs["cid"] in {c["name"] for c in w.contents()}, "the other history's file was not kept")
+
+
+def prepare(w: World, files: dict[str, bytes], *options: str) -> None:
+    write_tree(w.folder / "source", files)
+    weir(w.api, "prep", *options, "--watch")
+
+
+def replicate(w: World) -> None:
+    weir(w.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", "2", "--allow-padding")
+    w.settle()
+
+
+def check_dataset(w: World, copy: str) -> Json:
+    found, = w.api.everything("/api/v1/datasets")
+    w.until(lambda: weir(w.api, "rep", "status", found["id"])[0]["state"] == "completed", "the replication")
+    weir(w.api, "get", found["id"], "-o", w.folder / copy)
+    check(same_trees(w.folder / "source", w.folder / copy), "the files of the data set differ")
+    return found
+
+
+@contextlib.contextmanager
+def dataset_world(folder: pathlib.Path, *options: str, small_files: int = 3) -> Iterator[World]:
+    (folder / "source").mkdir()
+    with world(folder, "--reference-root", str(folder / "source"), *options) as w:
+        files = {f"many/{number:0200}": b"%d" % number for number in range(small_files)}
+        prepare(w, {**files, "a/empty": b"", "large": data_of("large", 300_000)}, "start", "--name", "survey", "--path",
+                str(folder / "source"), "--deal-size", "256KiB", "--preserve-mtime")
+        yield w
+
+
+def a_data_set_is_rebuilt_from_an_index_of_several_cars_and_renewed(folder: pathlib.Path) -> None:
+    with dataset_world(folder, *CATALOG, small_files=500) as w:
+        replicate(w)
+        before, = w.api.everything("/api/v1/datasets")
+        check(len(w.content(next(c for c in w.contents() if c["cid"] == before["index"]))["pieces"]) > 1, "the index has one CAR")
+        report = w.come_back()
+        found = check_dataset(w, "copy")
+        same((report["rebuiltDatasets"], report["unknownPieces"], warnings(report)), ([found["name"]], [], {"rebuilt-dataset"}))
+        same(*([each[field] for field in ("index", "files", "bytes", "generated", "owner")] for each in (found, before)))
+        w.check_renewal()
+
+
+def the_newest_index_of_a_plain_warm_data_set_is_used(folder: pathlib.Path) -> None:
+    with dataset_world(folder, *WARM) as w:
+        replicate(w)
+        prepare(w, {"large": b"changed", "added": b"added"}, "rescan", "survey")
+        w.until(lambda: weir(w.api, "rep", "status", "survey")[0]["state"] == "completed", "the replication")
+        w.come_back()
+        weir(w.api, "resume")
+        check_dataset(w, "copy")
+        w.check_no_piece_twice()
+
+
+def a_known_data_set_gets_its_later_replication_and_scan(folder: pathlib.Path) -> None:
+    with dataset_world(folder, *CATALOG) as w:
+        w.write_catalog()
+        replicate(w)
+        same(warnings(w.come_back()), {"rebuilt-dataset"})
+        weir(w.api, "resume")
+        w.write_catalog()
+        prepare(w, {"added": data_of("added", 300_000)}, "rescan", "survey")
+        w.settle()
+        report = w.come_back("third")
+        same((report["rebuiltDatasets"], report["unknownPieces"], warnings(report)), (["survey"], [], set()))
+        found = check_dataset(w, "copy")
+        prepare(w, {}, "rescan", "survey")  # the rebuilt manifests give the same index
+        same(w.api.get("/api/v1/datasets/survey")["index"], found["index"])
+
+
+if __name__ == "__main__":
+    run_tests([newer_files_come_back_and_are_renewed, newer_warm_files_survive_two_recoveries,
+               names_survive_two_recoveries_without_a_catalog, a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept,
+               lists_fill_a_missing_part_and_later_removals_stay, the_lists_of_another_history_are_not_used,
+               a_data_set_is_rebuilt_from_an_index_of_several_cars_and_renewed, the_newest_index_of_a_plain_warm_data_set_is_used,
+               a_known_data_set_gets_its_later_replication_and_scan])
