@@ -36,7 +36,7 @@ piece_sizer::size_range piece_sizer::best_range(const deal_terms& terms, std::ui
 
 piece_options piece_sizer::for_packing(const deal_terms& terms, std::uint32_t copies) const {
   if (terms.warm) // the providers take any size, and zeros are not sent
-    return {.max_piece = std::min(options_.max_piece, max_warm_piece)};
+    return {.max_piece = std::min(options_.max_piece, max_warm_piece), .dense = true};
   // Where padding costs nothing, leave room for more copies later.
   auto wanted = options_.follow_asks ? copies : std::max(copies, default_copies);
   return best_range(terms, wanted, options_.min_piece).options;

@@ -1,5 +1,6 @@
 #include "actors/pieces/plan.hpp"
 
+#include "actors/pieces/dense_plan.hpp"
 #include "actors/pieces/piece_room.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/pieces/piece_file.hpp"
@@ -148,7 +149,7 @@ result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> conte
     if (auto why = look_at_sizes(c, room_in(options.max_piece)))
       return *std::move(why);
     auto parts = cut(std::move(c), room_in(options.max_piece));
-    if (parts.size() == 1 && parts[0].car_size < shared_below)
+    if (!options.dense && parts.size() == 1 && parts[0].car_size < shared_below)
       shared.add(std::move(parts[0]), segments);
     else
       std::move(parts.begin(), parts.end(), std::back_inserter(segments));
@@ -157,13 +158,15 @@ result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> conte
     shared.flush(segments);
   for (auto& s : segments) {
     same.join(s);
-    if (segments.size() > 1)
+    if (!options.dense && segments.size() > 1)
       terminate_if_full(s, options);
   }
   return fill_pieces(std::move(segments), options);
 }
 
 std::vector<planned_piece> fill_pieces(std::vector<planned_segment> segments, const piece_options& options) {
+  if (options.dense)
+    return fill_dense_pieces(std::move(segments), options);
   std::vector<planned_piece> full;
   piece_room room{options};
   for (auto& s : segments) {

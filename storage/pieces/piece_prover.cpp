@@ -1,8 +1,10 @@
 #include "storage/pieces/piece_prover.hpp"
 
+#include "storage/car/car_file.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/pieces/car_spacer.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/file.hpp"
@@ -91,6 +93,34 @@ status prove_in_car(bytes_view car, content_proof& out) {
   return {};
 }
 
+/// The blocks to show of a content in a dense CAR, where they lie between two spacers. Empty for any other CAR.
+result<std::vector<placed_block>> blocks_after_spacer(const fs::path& file, std::uint64_t length, const cid& root) {
+  const auto spacer = car_spacer_cid();
+  std::vector<placed_block> found;
+  std::uint64_t size = 0;
+  bool is_dense = false, follows_spacer = false;
+  const auto is_too_long = [&] { // tiny blocks are mostly framing
+    return size > shown_whole_below || (!found.empty() && found.back().offset - found[0].offset > max_shown_bytes / 2);
+  };
+  const auto scanned = scan_car(file, {0, length, std::nullopt}, [&](const car_entry& frame) -> status {
+    const bool is_spacer = frame.id == spacer;
+    is_dense = is_dense || is_spacer;
+    if (!is_dense || (is_spacer && !found.empty()) || is_too_long())
+      return fail(errc::cancelled);
+    if (!found.empty() || (follows_spacer && frame.id == root)) {
+      found.push_back({frame.id, frame.offset, frame.size});
+      size += frame.size;
+    }
+    follows_spacer = is_spacer;
+    return {};
+  });
+  if (is_dense && (found.empty() || (!scanned && scanned.error().code != errc::cancelled)))
+    return fail(errc::corrupt, "The content cannot be found in the piece file.", root.text());
+  if (is_too_long())
+    found.resize(1);
+  return found;
+}
+
 } // namespace
 
 result<piece_prover> piece_prover::open(fs::path file, const cid& piece, std::uint64_t padded_size,
@@ -138,13 +168,27 @@ result<content_proof> piece_prover::prove(std::uint64_t offset, std::uint64_t le
   out.piece_size = padded_size_;
   out.root = root;
   WEIR_CHECK(prove_segment(offset, out));
-  if (length > max_searched_segment)
+  std::vector<placed_block> spaced;
+  if (!whole_) {
+    WEIR_TRY(spaced, blocks_after_spacer(file_, length, root));
+  }
+  if (spaced.empty() && length > max_searched_segment)
     return out;
   WEIR_TRY(auto fd, open_descriptor(file_, O_RDONLY));
-  bytes car(length);
-  WEIR_TRY(auto got, read_at(fd.get(), car, offset, file_));
-  if (got != length)
-    return fail(errc::corrupt, "The piece file is truncated.", piece_.text());
+  const auto read = [&](std::uint64_t from, std::uint64_t size) -> result<bytes> {
+    bytes data(size);
+    WEIR_TRY(auto got, read_at(fd.get(), data, offset + from, file_));
+    if (got != size)
+      return fail(errc::corrupt, "The piece file is truncated.", piece_.text());
+    return data;
+  };
+  if (!spaced.empty()) { // no other content is shown, so `segment_roots` stays empty
+    WEIR_TRY(out.place, prove_places_in({length, read}, padded_size_, std::move(spaced)));
+    if (!verify(out))
+      return fail(errc::corrupt, "The piece file does not match the piece CID.", piece_.text());
+    return out;
+  }
+  WEIR_TRY(const auto car, read(0, length));
   WEIR_CHECK(prove_in_car(car, out));
   return out;
 }

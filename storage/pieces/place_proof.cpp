@@ -33,20 +33,24 @@ const shown_bytes* first_shown(const std::vector<shown_bytes>& shown, std::uint6
 }
 
 struct prover {
-  bytes_view car;
+  const car_ranges& car;
   const std::vector<shown_bytes>& shown;
   std::vector<piece_node>& nodes;
 
-  void walk(std::uint64_t offset, std::uint64_t padded) {
+  status walk(std::uint64_t offset, std::uint64_t padded) {
     auto begin = unpadded_size_of(offset), end = unpadded_size_of(offset + padded);
     if (!first_shown(shown, begin, end)) {
-      auto from = std::min<std::uint64_t>(begin, car.size()), to = std::min<std::uint64_t>(end, car.size());
-      nodes.push_back(from == to ? zero_root(padded)
-                                 : extended_to(commp_of(car.subspan(from, to - from)), padded).root);
+      commp_stream hashed;
+      for (auto at = begin, to = std::min(end, car.size); at < to; at += max_shown_bytes) {
+        WEIR_TRY(const auto data, car.read(at, std::min(to - at, max_shown_bytes)));
+        hashed.update(data);
+      }
+      nodes.push_back(begin >= car.size ? zero_root(padded) : extended_to(hashed.finish(), padded).root);
     } else if (padded > quad_padded) {
-      walk(offset, padded / 2);
-      walk(offset + padded / 2, padded / 2);
+      WEIR_CHECK(walk(offset, padded / 2));
+      WEIR_CHECK(walk(offset + padded / 2, padded / 2));
     }
+    return {};
   }
 };
 
@@ -76,12 +80,12 @@ bool lies_in(const placed_block& b, std::uint64_t end) {
 
 /// The quads of all blocks, joined where they meet. Empty blocks need none:
 /// their CID says all.
-result<std::vector<shown_bytes>> quads_of(bytes_view car, std::uint64_t end, std::vector<placed_block> blocks) {
+result<std::vector<shown_bytes>> quads_of(const car_ranges& car, std::uint64_t end, std::vector<placed_block> blocks) {
   std::sort(blocks.begin(), blocks.end(), [](auto& a, auto& b) { return a.offset < b.offset; });
   std::vector<std::pair<std::uint64_t, std::uint64_t>> ranges;
   std::uint64_t sum = 0;
   for (auto& b : blocks) {
-    if (!lies_in(b, car.size()))
+    if (!lies_in(b, car.size))
       return fail(errc::invalid_argument, "A block is outside the segment.", b.id.text());
     if (b.length == 0)
       continue;
@@ -97,7 +101,7 @@ result<std::vector<shown_bytes>> quads_of(bytes_view car, std::uint64_t end, std
     if ((sum += to - from) > max_shown_bytes)
       return fail(errc::too_large, "The proof would include too many bytes.", std::to_string(sum),
                   std::to_string(max_shown_bytes));
-    auto data = to_bytes(car.subspan(from, std::min<std::uint64_t>(to, car.size()) - from));
+    WEIR_TRY(auto data, car.read(from, std::min(to, car.size) - from));
     data.resize(to - from);
     out.push_back({from, std::move(data)});
   }
@@ -130,13 +134,21 @@ status check_shape(const place_proof& proof, std::uint64_t end) {
 } // namespace
 
 result<place_proof> prove_places(bytes_view car, std::uint64_t padded_size, std::vector<placed_block> blocks) {
-  if (!valid_piece_size(padded_size) || car.size() > unpadded_size_of(padded_size) || blocks.empty())
+  const auto read = [car](std::uint64_t offset, std::uint64_t length) -> result<bytes> {
+    return to_bytes(car.subspan(offset, length));
+  };
+  return prove_places_in({car.size(), read}, padded_size, std::move(blocks));
+}
+
+result<place_proof> prove_places_in(const car_ranges& car, std::uint64_t padded_size,
+                                    std::vector<placed_block> blocks) {
+  if (!valid_piece_size(padded_size) || car.size > unpadded_size_of(padded_size) || blocks.empty())
     return fail(errc::invalid_argument,
                 "A placement proof requires at least one block and a segment size that holds the CAR.",
                 std::to_string(padded_size));
   place_proof out;
   WEIR_TRY(out.shown, quads_of(car, unpadded_size_of(padded_size), blocks));
-  prover{car, out.shown, out.nodes}.walk(0, padded_size);
+  WEIR_CHECK((prover{car, out.shown, out.nodes}.walk(0, padded_size)));
   out.blocks = std::move(blocks);
   return out;
 }

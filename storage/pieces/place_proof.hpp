@@ -9,6 +9,7 @@
 #include "messages/types/result.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
+#include <functional>
 #include <vector>
 
 namespace weir {
@@ -42,6 +43,14 @@ inline constexpr std::uint64_t max_shown_bytes = 4 << 20;
 /// `car` are the segment's bytes, which zeros fill up to `padded_size`.
 /// errc::invalid_argument for blocks that do not lie in it, errc::too_large.
 result<place_proof> prove_places(bytes_view car, std::uint64_t padded_size, std::vector<placed_block> blocks);
+
+/// A CAR that is not in memory. `read` returns exactly the range, which is at most `max_shown_bytes` long.
+struct car_ranges {
+  std::uint64_t size = 0;
+  std::function<result<bytes>(std::uint64_t offset, std::uint64_t length)> read;
+};
+/// Like `prove_places`. It reads the whole CAR once.
+result<place_proof> prove_places_in(const car_ranges& car, std::uint64_t padded_size, std::vector<placed_block> blocks);
 
 /// errc::invalid_argument when it does not hold for this segment;
 /// errc::corrupt when a block is not what its CID says. True when the blocks
