@@ -2,18 +2,21 @@
 
 #include "actors/buckets/bucket_remover.hpp"
 #include "actors/buckets/draft.hpp"
+#include "actors/buckets/warm_wait.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <deque>
+#include <set>
 
 namespace weir {
 
 namespace {
 
-using creator_impl = bucket_creator_actor::extend<follows_log>::extend_with<bucket_remover_actor>;
+using creator_impl =
+    bucket_creator_actor::extend<follows_log>::extend_with<bucket_remover_actor>::extend_with<assignment_barrier_actor>;
 using bucket_promise = caf::typed_response_promise<bucket>;
 
 constexpr std::size_t contents_per_transaction = 128, buckets_per_transaction = 128;
@@ -60,6 +63,8 @@ struct creator_state {
   void work() {
     if (busy || d.clock->now() == no_epoch)
       return;
+    for (; !barriers.empty() && barriers.front().first <= taken; barriers.pop_front())
+      barriers.front().second.deliver(nothing{});
     if (!wishes.empty()) {
       auto wish = std::move(wishes.front());
       wishes.pop_front();
@@ -77,9 +82,12 @@ struct creator_state {
     auto batch = std::make_shared<std::vector<content_id>>(unassigned.begin(),
                                                            unassigned.begin() + static_cast<std::ptrdiff_t>(n));
     unassigned.erase(unassigned.begin(), unassigned.begin() + static_cast<std::ptrdiff_t>(n));
+    taken += n;
     auto fill_all = [batch](bucket_draft& draft) -> status {
+      std::set<content_id> seen; // a draft does not see its own assignments
       for (auto& id : *batch)
-        WEIR_CHECK(draft.assign(id));
+        if (seen.insert(id).second)
+          WEIR_CHECK(draft.assign(id));
       return {};
     };
     run(fill_all, [batch](const status& s) {
@@ -88,6 +96,23 @@ struct creator_state {
       else
         spdlog::error("bucket_creator: cannot assign {} contents to a bucket: {}", batch->size(), to_string(s.error()));
     });
+  }
+
+  /// Reads the records, because the events of the newest contents may still be on their way.
+  caf::result<nothing> await_assignments() {
+    constexpr std::size_t max_barriers = 1024;
+    if (barriers.size() >= max_barriers)
+      return to_caf(fail(errc::overloaded, "Too many requests wait for contents to be assigned. Try again later."));
+    std::set<content_id> known{unassigned.begin(), unassigned.end()};
+    for (const auto& [due, id] : later)
+      known.insert(id);
+    for (const auto& key : d.look()->keys<records::bucket_contents>(bucket_id{}).value_or({}))
+      if (!known.contains(std::get<1>(key)))
+        unassigned.push_back(std::get<1>(key));
+    auto promise = self->make_response_promise<nothing>();
+    barriers.emplace_back(taken + unassigned.size(), promise);
+    work();
+    return promise;
   }
 
   struct wish {
@@ -150,6 +175,8 @@ struct creator_state {
   std::deque<content_id> unassigned;
   std::deque<std::pair<epoch, content_id>> later; ///< requeued ones, by the epoch at which they are tried again
   std::deque<wish> wishes;
+  std::uint64_t taken = 0; ///< contents that have left `unassigned`
+  std::deque<std::pair<std::uint64_t, caf::typed_response_promise<nothing>>> barriers; ///< each ends at that `taken`
   bool time_came = false, busy = false, fresh = true;
 };
 
@@ -170,6 +197,7 @@ creator_impl::behavior_type bucket_creator(self_of<creator_impl, creator_state> 
       [self](atom::remove, const close_bucket& which) {
         return self->state.want([id = which.id](bucket_draft& draft) { return draft.remove(id); });
       },
+      [self](atom::flush) { return self->state.await_assignments(); },
       [self](const tick& t) { self->state.hear(t); },
       [self](atom::wake) { self->state.work(); },
   };

@@ -1,6 +1,7 @@
 #include "actors/buckets/draft.hpp"
 
 #include "actors/accounts/limits.hpp"
+#include "actors/buckets/warm_wait.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/options.hpp"
@@ -88,7 +89,7 @@ result<bucket_draft::draft*> bucket_draft::bucket_for(const content& c) {
     if (removed)
       return &make(successor_of(*removed));
   }
-  // Warm buckets close within minutes, which would pad market data. So the global one has only the node's kind.
+  // Warm buckets close while they are small, which would pad market data. So the global one has only the node's kind.
   WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, set_.archive, c.providers.storage));
   WEIR_TRY(const bool is_warm_node, warm::resolves_to_warm(state_, set_.archive, storage_choice::inherit));
   if (is_warm != is_warm_node) {
@@ -127,8 +128,10 @@ status bucket_draft::decide_storage(content& c, bucket& into) const {
     return {};
   if (c.providers.storage == storage_choice::inherit && c.state < content_state::packed)
     c.providers.storage = storage_choice::warm;
-  if (c.providers.is_warm() && into.every == 0)
-    into.due_at = std::min(into.due_at, set_.now + warm::bucket_delay);
+  if (c.providers.is_warm() && into.every == 0) {
+    WEIR_TRY(const auto wait, warm_wait_for(state_, set_.archive, into.size));
+    into.due_at = std::min(into.due_at, set_.now + wait);
+  }
   return {};
 }
 

@@ -1,11 +1,13 @@
 #include "actors/content/explain.hpp"
 
+#include "actors/buckets/warm_wait.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/plain_copies.hpp"
 #include "actors/pieces/wanted_part.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/units.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -62,6 +64,13 @@ status explain_bucket(const records::reader& state, explanation& e, epoch now) {
            "schedule "
            + wait_text(b.due_at, now) + ".";
   e.next_at = b.due_at;
+  WEIR_TRY(const auto wait, warm_wait_for(state, nullptr, b.size));
+  if (e.content.providers.is_warm() && b.every == 0 && wait > warm::bucket_delay) {
+    e.wait_reason = "The fee for storing " + size_text(b.size)
+                    + " exceeds a year of its rent, so it waits for more data. It is packed " + wait_text(b.due_at, now)
+                    + ", or at once by `weir bucket flush`.";
+    e.sentences.push_back(e.wait_reason);
+  }
   return {};
 }
 
@@ -237,7 +246,8 @@ status explain_old_place(const records::reader& state, explanation& e, const pla
     why = "piece " + old.piece.text() + " is not encrypted";
   e.sentences.push_back("The content is being repacked, because " + why + "; "
                         + count_of(tally(p.deals).active, "active deal")
-                        + " of that piece will keep it until its new deals are active.");
+                        + " of that piece will keep it until its new deals are "
+                        + (p.piece.providers.is_warm() ? "as safe and as recoverable." : "active."));
   const bool packed = !e.pieces.empty();
   e.pieces.push_back(std::move(p));
   if (packed && !has_all_copies(e.content))

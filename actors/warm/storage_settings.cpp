@@ -9,13 +9,16 @@ namespace {
 
 class storage_settings_service : public service {
   status start(const records::reader& /* state */) override {
-    cluster::when_caught_up(self(), env(), [this] { mark("storage"); });
+    cluster::when_caught_up(self(), env(), [this] {
+      mark("storage");
+      mark("warm-wait");
+    });
     return {};
   }
 
-  /// A cluster refuses the commit until all its members know Warm Storage.
-  task<nothing> reconcile(const std::string& /* key */) override {
-    return commit([given = env().archive->options](const records::reader& state) -> result<transaction_builder> {
+  /// A cluster refuses the commit until all its members know the setting, so the newer one has its own item.
+  task<nothing> reconcile(const std::string& key) override {
+    return commit([key, given = env().archive->options](const records::reader& state) -> result<transaction_builder> {
       transaction_builder t;
       WEIR_TRY(const auto stored_settings, state.find<archive_settings>(archive_settings::key));
       const auto before = stored_settings ? stored_settings->value : archive_settings{};
@@ -23,6 +26,8 @@ class storage_settings_service : public service {
       if (given.storage != storage_choice::market || before.storage == storage_choice::warm)
         after.storage = first_choice(given.storage, before.storage);
       after.catalog_storage = first_choice(given.catalog_storage, before.catalog_storage);
+      if (key == "warm-wait" && given.warm_wait > 0)
+        after.warm_wait = given.warm_wait;
       if (after == before)
         return t;
       stored_settings ? t.update(*stored_settings, after) : t.create(after);

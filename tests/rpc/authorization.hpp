@@ -181,6 +181,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/buckets", "ruo"},
     {"POST /api/v1/buckets", "suo"},
     {"GET /api/v1/buckets/{id}", "ruo"},
+    {"POST /api/v1/buckets/flush", "suo"},
     {"POST /api/v1/buckets/{id}/close", "suo"},
     {"DELETE /api/v1/buckets/{id}", "suo"},
     // collections

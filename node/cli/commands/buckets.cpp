@@ -72,6 +72,7 @@ std::vector<command> bucket_commands() {
                   {providers_option, exclude_providers_option, storage_option, encrypt_option, no_encrypt_option}),
       api_command("bucket close BUCKET", "buckets.close", "global",
                   for_open_bucket(as_line("{id}  is closed and will be packed")), {of_owner}),
+      api_command("bucket flush", "buckets.flush", "", as_line("Buckets closed: {closed}")),
       api_command("bucket rm BUCKET", "buckets.remove", "photos", for_open_bucket(remove_bucket),
                   {of_owner, dry_run_option}),
       api_command("bucket ls", "buckets.list", "",

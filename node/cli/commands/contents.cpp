@@ -2,6 +2,7 @@
 #include "node/cli/commands/contents.hpp"
 
 #include "adapters/json/writer.hpp"
+#include "node/cli/commands/wait.hpp"
 
 #include <algorithm>
 
@@ -89,6 +90,8 @@ void show_status(context& c, const json::value& content) {
   c.line(fill("  size     {size:size}, ", content) + (content["local"].boolean() ? "stored locally" : "offloaded"));
   if (!content["bucket"].text.empty())
     c.line("  bucket   " + content["bucket"].text);
+  if (content["state"].text == "in_bucket")
+    print_bucket_wait(c, content["id"].text, "  waiting  ");
   for (const auto& piece : content["pieces"].items)
     c.line("  piece    " + piece.text);
   if (content["problem"]["code"].text != "none")

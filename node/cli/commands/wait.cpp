@@ -136,12 +136,12 @@ void flush_warm_buckets(context& c, const std::string& content) {
   (void)c.node().send("POST", "/buckets/flush", one_member("content", content));
 }
 
-void print_bucket_wait(context& c, const std::string& content) {
+void print_bucket_wait(context& c, const std::string& content, const std::string& label) {
   if (content.empty())
     return;
   const auto explained = c.node().get("/contents/" + coded(content) + "/explain").value_or({});
   if (const auto& reason = explained["waitReason"].text; !reason.empty())
-    c.line("  waiting   " + reason);
+    c.line(label + reason);
 }
 
 result<json::value> wait_for_state(context& c, progress& bar, const std::string& id, const std::string& state) {

@@ -15,6 +15,6 @@ result<json::value> wait_for_state(context& c, progress& bar, const std::string&
 void flush_warm_buckets(context& c, const std::string& content = {});
 
 /// Prints a line of `weir status` if the content waits for others to share a fee.
-void print_bucket_wait(context& c, const std::string& content);
+void print_bucket_wait(context& c, const std::string& content, const std::string& label = "  waiting   ");
 
 } // namespace weir::cli

@@ -42,6 +42,7 @@ struct explanation_view : explanation {
     f("next", step);
     f("rejections", rejections, "Why providers were not selected.");
     f("deals", deals);
+    f("waitReason", wait_reason, "Why the content waits for more data before it is packed; empty if it does not.");
     f.rpc_only_from_here();
     f("nextText", next);
     f("nextAt", next_at);

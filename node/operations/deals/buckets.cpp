@@ -1,8 +1,10 @@
 // Buckets: the global ones, and those that users create.
 #include "node/operations/deals/buckets.hpp"
 #include "actors/buckets/bucket_remover.hpp"
+#include "actors/buckets/warm_wait.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/contents/uploads.hpp"
+#include "node/operations/contents/views.hpp"
 
 namespace weir::api {
 
@@ -87,6 +89,45 @@ task<bucket> close(const context& c, const close_request& q) {
   return c.ask(ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
 }
 
+struct flush_request {
+  std::string content;
+  void describe(schema::builder& f) { f("content", content, "Only the bucket of the content with this id."); }
+};
+
+struct flush_response {
+  std::uint64_t closed = 0;
+  void describe(schema::builder& f) {
+    f.named("FlushedBuckets");
+    f("closed", closed, "The number of buckets that were closed.");
+  }
+};
+
+result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::reader& r, const std::string& id) {
+  if (id.empty())
+    return waiting_warm_buckets(r, who.admin ? owner_id{} : who.owner);
+  WEIR_TRY(const auto waiting, find_content(who, r, id));
+  WEIR_TRY(const auto b, r.find<bucket>(waiting.bucket));
+  const bool waits =
+      waiting.state == content_state::in_bucket && waiting.providers.is_warm() && b && b->value.every == 0;
+  return waits ? std::vector{b->value} : std::vector<bucket>{};
+}
+
+task<flush_response> flush(const context& c, const flush_request& q) {
+  const auto creator = c.node->actors.bucket_creator;
+  WEIR_AWAIT_CHECK(c.ask(ask_time, caf::actor_cast<assignment_barrier_actor>(creator), atom::flush_v));
+  const auto find = [who = c.who, r = c.newest(), id = q.content] { return buckets_to_flush(who, *r, id); };
+  WEIR_AWAIT(const auto waiting, c.run_blocking(pool_lane::read, find));
+  flush_response response;
+  for (const auto& b : waiting) {
+    const close_bucket request{b.owner, b.id, {}, false};
+    WEIR_AWAIT_RESULT(const auto closed, c.ask(ask_time, creator, request));
+    if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
+      co_return closed.error();
+    response.closed += closed ? 1 : 0;
+  }
+  co_return response;
+}
+
 struct remove_request {
   std::string id;
   void describe(schema::builder& f) { f("id", id, "Bucket id."); }
@@ -106,6 +147,9 @@ operations table() {
           .owned_by(placement_of::bucket_creator),
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
       define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
+          .owned_by(placement_of::bucket_creator),
+      define<flush>("buckets.flush", "POST /buckets/flush", allow::writer,
+                    "Pack the warm buckets in which your contents wait for more data. A schedule still applies.")
           .owned_by(placement_of::bucket_creator),
       define<remove>("buckets.remove", "DELETE /buckets/{id}", allow::writer,
                      "Close a bucket and open no successor. Its contents stay, and are packed now.")

@@ -1,0 +1,39 @@
+#include "actors/buckets/warm_wait.hpp"
+
+#include "actors/encryption/archive_records.hpp"
+#include "actors/warm/records/costs.hpp"
+#include "actors/warm/records/storage_rules.hpp"
+
+namespace weir {
+
+result<epoch_delta> warm_wait_for(const records::reader& state, const archive_context* archive, std::uint64_t size) {
+  WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
+  if (settings.warm_wait <= warm::bucket_delay)
+    return warm::bucket_delay;
+  WEIR_TRY(const auto prices, warm::recorded_prices(state));
+  const bool is_small = prices && warm::exceeds_year_of_rent(*prices, warm::addition_fees(*prices, 1), size);
+  return is_small ? settings.warm_wait : warm::bucket_delay;
+}
+
+result<std::vector<bucket>> waiting_warm_buckets(const records::reader& state, const owner_id& owner) {
+  std::vector<bucket> open, found;
+  WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& b) {
+    if (b.value.ready == bucket_ready::open && b.value.every == 0
+        && (owner.value.empty() || b.value.global() || b.value.owner == owner))
+      open.push_back(b.value);
+  }));
+  for (auto& b : open) {
+    WEIR_TRY(const auto keys, state.keys<records::bucket_contents>(b.id));
+    for (const auto& key : keys) {
+      WEIR_TRY(const auto c, state.get<content>(std::get<1>(key)));
+      if (c.value.state == content_state::in_bucket && c.value.providers.is_warm()
+          && (owner.value.empty() || c.value.owner == owner)) {
+        found.push_back(std::move(b));
+        break;
+      }
+    }
+  }
+  return found;
+}
+
+} // namespace weir
