@@ -65,6 +65,7 @@
 #include "actors/risks/risk_service.hpp"
 
 // Warm Storage
+#include "actors/warm/repacking.hpp"
 #include "actors/warm/warm_services.hpp"
 
 // Jobs, providers and FFS
@@ -150,11 +151,13 @@ WEIR_SERVICE(risks, options.core && parts.world.chain, risks::make_risk_service(
 
 // Warm Storage
 WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
-                                || options.archive.catalog_storage != storage_choice::inherit,
+                                || options.archive.catalog_storage != storage_choice::inherit
+                                || options.archive.warm_wait > 0,
              warm::make_settings_service())
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain, actors.wallet}, options.limits))
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain, actors.wallet}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
+WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf, actors.restorer))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain, actors.wallet}, shelf, options.deals))
 

@@ -32,7 +32,7 @@ bool has_given_up_copies(const content& c) {
 
 const char* why_all_copies_stay(const content& c, std::uint32_t part) {
   if (part == old_part)
-    return "A content is being repacked, and its new copies are not active yet.";
+    return "A content is being repacked, and its new copies are not yet as safe and as recoverable as these.";
   if (c.unverified)
     return "A content was imported and never read.";
   if (c.state == content_state::failed)
@@ -168,6 +168,20 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
   if (!found.permits.empty()) // so that a content which joins the piece, or the dropping of its file, conflicts
     t.update(p, p.value);
   return found;
+}
+
+result<release_decision> release_gate::repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
+                                                      bool keeps_recovery, transaction_builder& t) const {
+  WEIR_TRY(const auto p, state_.get<piece>(replacement));
+  WEIR_TRY(auto deals, deals_of_piece(state_, replacement));
+  std::erase_if(deals, [](const deal& d) { return d.is_warm() && d.end != open_end; }); // its set was terminated
+  const auto kept = copies_to_keep(deals_for({}, deals), p.value.providers, std::max(copies, 1U), env_.clock->now());
+  if (kept.empty() || p.value.state == piece_state::retired || !env_.is_chain_current()
+      || (!keeps_recovery && old != replacement))
+    return release_decision{}; // `warm_copies` lists the old piece as held
+  t.must_be_unchanged(p);
+  WEIR_CHECK(require_evidence(state_, kept, {}, t));
+  return release_decision{.permit = release_permit{release_reason::replaced}};
 }
 
 result<release_decision> release_gate::rented_piece(const deal& ended) const {

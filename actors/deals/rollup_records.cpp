@@ -91,6 +91,10 @@ struct rolling {
     if (!places.old || places.parts.empty())
       return false;
     WEIR_TRY(auto left, tally_of(places.old->piece, {}));
+    WEIR_TRY(auto deals, deals_of_piece(state, places.old->piece));
+    // Warm copies would be removed at once, so the release gate decides: see actors/warm/repacking.hpp.
+    if (std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::active; }))
+      return false;
     WEIR_TRY(auto parts, tallies_of(c, {places.parts, {}}));
     return left.activated + left.written_off == 0
            || station(content_state::packed, std::max(c.copies, 1U), parts) == content_state::active;

@@ -43,7 +43,7 @@ struct leaver_state {
     };
     d.commits.commit(self, build, [this, id, left, promise, who = *held](const status& s) mutable {
       if (!s || !*left)
-        release(who);
+        cancel_repacking(d, *shelf, who);
       else
         spdlog::info("repacking {} contents of piece {}", who.size(), id.text());
       s ? promise.deliver(*left) : promise.deliver(to_caf(s.error()));
@@ -57,37 +57,8 @@ struct leaver_state {
     WEIR_TRY(auto who, leavers_of(*state, id, renewal));
     if (constexpr std::size_t max_leavers = 16'384; who.size() > max_leavers) // one transaction moves them all
       who.clear();
-    for (auto& one : who) {
-      WEIR_TRY(auto c, state->get<content>(one));
-      WEIR_TRY(bool whole, hold_blocks(*shelf, c.value, [this] { return go_on(); }));
-      if (whole && !c.value.local)
-        WEIR_CHECK(note_borrowed(d.records(), one, true));
-      if (whole)
-        continue;
-      release(who);
-      return std::set<content_id>{};
-    }
-    return who;
-  }
-
-  /// They stay in their piece, which keeps the blocks of those that are here.
-  void release(const std::set<content_id>& who) {
-    auto state = d.look();
-    for (auto& id : who)
-      if (auto done = release(*state, id); !done)
-        spdlog::warn("content {}: cannot release the duplicate copies of its blocks: {}", id.value,
-                     to_string(done.error()));
-  }
-  status release(const records::reader& state, const content_id& id) {
-    WEIR_TRY(auto c, state.get<content>(id));
-    if (c.value.local)
-      return shelf->release_packed(state, id);
-    WEIR_TRY([[maybe_unused]] auto dropped, shelf->ledger().release(id));
-    return note_borrowed(d.records(), id, false);
-  }
-
-  status go_on() const {
-    return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+    WEIR_TRY(const bool whole, hold_for_repacking(d, *shelf, who));
+    return whole ? std::move(who) : std::set<content_id>{};
   }
 
   static constexpr const char* name = "piece_leaver";
@@ -104,7 +75,41 @@ leaver_actor::behavior_type leaver(self_of<leaver_actor, leaver_state> self, dom
   return {[self](atom::start, const cid& id, bool renewal) { return self->state.let_leave(id, renewal); }};
 }
 
+result<bool> hold_leaver(const domain& d, piece_shelf& shelf, const content_id& id) {
+  const auto go_on = [&d] { return d.stopping->load() ? fail(errc::cancelled, "The node is stopping.") : status{}; };
+  WEIR_TRY(const auto c, d.look()->get<content>(id));
+  WEIR_TRY(const bool whole, hold_blocks(shelf, c.value, go_on));
+  if (whole && !c.value.local)
+    WEIR_CHECK(note_borrowed(d.records(), id, true));
+  return whole;
+}
+
+status release_leaver(const domain& d, piece_shelf& shelf, const content_id& id) {
+  const auto state = d.look();
+  WEIR_TRY(const auto c, state->get<content>(id));
+  if (c.value.local)
+    return shelf.release_packed(*state, id);
+  WEIR_TRY([[maybe_unused]] auto dropped, shelf.ledger().release(id));
+  return note_borrowed(d.records(), id, false);
+}
+
 } // namespace
+
+result<bool> hold_for_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who) {
+  for (auto next = who.begin(); next != who.end(); ++next)
+    if (auto whole = hold_leaver(d, shelf, *next); !whole || !*whole) {
+      cancel_repacking(d, shelf, {who.begin(), next});
+      return whole;
+    }
+  return true;
+}
+
+void cancel_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who) {
+  for (const auto& id : who)
+    if (auto done = release_leaver(d, shelf, id); !done)
+      spdlog::warn("content {}: cannot release the duplicate copies of its blocks: {}", id.value,
+                   to_string(done.error()));
+}
 
 result<std::set<content_id>> leftovers_of(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(auto p, state.get<piece>(piece_id));

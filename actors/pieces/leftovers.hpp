@@ -34,6 +34,12 @@ result<std::set<content_id>> leftovers_of(const records::reader& state, const ci
 /// without any of them no deals are made of it any more.
 result<transaction_builder> pack_anew(const records::reader& state, const cid& piece, const std::set<content_id>& who);
 
+/// Verifies and references the blocks of packed contents, so that they outlive their piece's file. Returns false, and
+/// holds nothing, if one of the contents is not whole here. It blocks.
+result<bool> hold_for_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who);
+/// Undoes that for the contents that have stayed in their piece.
+void cancel_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who);
+
 /// The flag: its deals are to be renewed.
 using leaver_actor = caf::typed_actor<caf::replies_to<atom::start, cid, bool>::with<bool>>;
 

@@ -1,4 +1,5 @@
 // The service that ends the deals of warm copies which are no longer needed. An item is a piece.
+#include "actors/catalog/old_place.hpp"
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
@@ -6,6 +7,7 @@
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/recovery/catalog/part_chain.hpp"
 #include "actors/support/held_releases.hpp"
+#include "actors/warm/repacking.hpp"
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "actors/warm/warm_services.hpp"
@@ -21,7 +23,7 @@ public:
       : service_base{{.events = {event_kind::deal_activated, event_kind::deal_active, event_kind::deal_checked,
                                  event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
                                  event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
-                                 event_kind::archive_changed},
+                                 event_kind::archive_changed, event_kind::content_packed, event_kind::piece_placed},
                       .parallel = 4},
                      {}},
         shelf_{std::move(shelf)}, supplier_{std::move(supplier)} {}
@@ -42,13 +44,26 @@ private:
   /// A mark for epoch 0 waits for the first tick.
   void mark_piece(const cid& id) { mark_at(id.text(), epoch{0}); }
 
+  void mark_replaced_by(const cid& id) {
+    for (const auto& [old, pieces] : replacements_)
+      if (pieces.contains(id))
+        mark_piece(old);
+  }
+
   void on_event(const event& e) override {
     const auto state = newest();
     has_sets_ = has_sets_ || has_sets(*state);
     if (!has_sets_)
       return;
     if (to_string(e.kind).starts_with("deal.")) {
-      mark_piece(cid_of(fact_of(e, "piece")));
+      const auto id = cid_of(fact_of(e, "piece"));
+      mark_piece(id);
+      mark_replaced_by(id);
+    } else if (e.kind == event_kind::piece_placed) {
+      mark_replaced_by(cid_of(e.subject));
+    } else if (e.kind == event_kind::content_packed) {
+      if (const auto old = state->find<placement>({content_id{e.subject}, old_part}); old && *old)
+        mark_piece((*old)->value.piece);
     } else if (e.kind == event_kind::piece_retired) {
       mark_piece(cid_of(e.subject));
     } else if (to_string(e.kind).starts_with("content.") && e.kind != event_kind::content_active) {
@@ -129,11 +144,33 @@ private:
     co_return read.ok();
   }
 
+  /// Ends the claims of repacked contents on their old piece.
+  task<nothing> finish_repacking(cid id) {
+    const auto find = [d = env(), id] { return find_moved_contents(d, *d.look(), id); };
+    WEIR_AWAIT(const auto moved, run_blocking(pool_lane::read, find));
+    replacements_.erase(id);
+    if (!moved.replacements.empty())
+      replacements_[id] = moved.replacements;
+    const auto build = [&](const records::reader& state) { return finish_moves(env(), state, id, moved); };
+    WEIR_CO_TRY(const auto tried, build(*newest()));
+    if (tried.empty())
+      co_return nothing{};
+    for (const auto& replacement : moved.replacements) {
+      WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), replacement));
+      WEIR_AWAIT_CHECK(await_current_sets(deals));
+    }
+    WEIR_AWAIT_CHECK(commit(build));
+    crash_point("repacking.finished");
+    mark_piece(id);
+    co_return nothing{};
+  }
+
   task<nothing> review_piece(cid id) {
     WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
     if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); })) {
       failed_reads_.erase(id);
+      replacements_.erase(id);
       if (env().held)
         env().held->set({"warm-copy", id.text(), {}});
       co_return nothing{};
@@ -153,6 +190,11 @@ private:
         WEIR_AWAIT_CHECK(await_current_sets(deals));
         WEIR_AWAIT_CHECK(commit(build));
       }
+      if (outcome.is_waiting) {
+        WEIR_AWAIT_CHECK(finish_repacking(id));
+      } else {
+        replacements_.erase(id);
+      }
     }
     if (!outcome.permits.empty())
       crash_point("warm.released");
@@ -165,6 +207,7 @@ private:
   std::shared_ptr<piece_shelf> shelf_;
   car_supplier_actor supplier_;
   std::map<cid, epoch> failed_reads_;
+  std::map<cid, std::set<cid>> replacements_; ///< by old piece
   std::set<cid> waiting_pieces_;
   bool has_sets_ = false;
 };
