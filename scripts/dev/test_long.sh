@@ -63,11 +63,12 @@ run_model_years() { # MEMBERS SEEDS: five years for each seed, one seed on each 
 long_model_years() { run_model_years 1 100; }
 long_cluster_model_years() { run_model_years 3 20; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
+long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
   local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
-    cluster_model_years years)
+    cluster_model_years years warm_year)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do
