@@ -204,6 +204,44 @@ TEST_F(stored_catalog, a_base_that_fits_no_piece_raises_the_alert) {
   EXPECT_NE(fact_of(alerts[0], "message").find("does not fit"), std::string::npos);
 }
 
+TEST_F(stored_catalog, a_base_in_segments_counts_once_all_are_retrievable) {
+  options.archive.encrypt = false;
+  options.pieces.min_piece = 256;
+  options.pieces.max_piece = 32 << 10;
+  start_with_seed();
+  for (int i = 0; i < 100; ++i)
+    upload(to_hex(random_bytes(300)), random_bytes(10));
+  pack("last");
+  settle();
+  pass(interval);
+  for (int i = 0; i < 20 && review().current.empty(); ++i)
+    pass(1);
+  const auto chain = review().current;
+  ASSERT_GE(chain.size(), 3U);
+  expect_chain_equals_store();
+  for (const auto& part : chain) {
+    EXPECT_TRUE(review().retrievable.empty());
+    make_retrievable(get<piece>(part.piece));
+  }
+  EXPECT_TRUE(review().is_up_to_date());
+  EXPECT_EQ(markers().size(), chain.size());
+}
+
+TEST_F(stored_catalog, a_part_has_the_epoch_of_the_last_change_by_a_user) {
+  start_with_seed();
+  const auto c = pack("before");
+  make_retrievable(piece_of(c));
+  const auto renamed_at = chain->head;
+  rename(c, "after");
+  pass(100);
+  options.archive.catalog_interval = interval - 1;
+  restart();
+  pass(1);
+  pass(interval);
+  ASSERT_EQ(markers().size(), 1U);
+  EXPECT_EQ(piece_of(markers()[0]).catalog.changed.at, renamed_at);
+}
+
 TEST_F(stored_catalog, deleting_a_user_forces_a_base) {
   start_with_seed();
   commit(transaction_builder{}.put(accounts::user{.name = owner_id{"ada"}}));
