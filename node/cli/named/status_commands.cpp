@@ -90,8 +90,11 @@ int print_summary(context& c, const resolved_name& name) {
   const bool is_rented = s.has("rent") && s["rent"].text != "0";
   if (!is_rented || s["cost"].text != "0")
     c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
-  if (is_rented)
-    c.line("  rent      " + usdfc_of(s["rent"]) + " a month, without the price of the data sets: see `weir warm`");
+  if (is_rented) {
+    c.line("  rent      " + usdfc_of(s["rent"])
+           + " a month, without fees and the price of the data sets: see `weir warm`");
+    print_warm_forecast(c);
+  }
   print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
   return 0;
