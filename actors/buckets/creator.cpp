@@ -101,6 +101,8 @@ struct creator_state {
   /// Reads the records, because the events of the newest contents may still be on their way.
   caf::result<nothing> await_assignments() {
     constexpr std::size_t max_barriers = 1024;
+    if (d.clock->now() == no_epoch)
+      return to_caf(fail(errc::precondition, "The node has not seen the chain yet, so it cannot close a bucket."));
     if (barriers.size() >= max_barriers)
       return to_caf(fail(errc::overloaded, "Too many requests wait for contents to be assigned. Try again later."));
     std::set<content_id> known{unassigned.begin(), unassigned.end()};

@@ -130,7 +130,8 @@ status bucket_draft::decide_storage(content& c, bucket& into) const {
     c.providers.storage = storage_choice::warm;
   if (c.providers.is_warm() && into.every == 0) {
     WEIR_TRY(const auto wait, warm_wait_for(state_, set_.archive, into.size));
-    into.due_at = std::min(into.due_at, set_.now + wait);
+    const bool is_repair = c.state == content_state::degraded;
+    into.due_at = std::min(into.due_at, set_.now + (is_repair ? warm::bucket_delay : wait));
   }
   return {};
 }

@@ -113,7 +113,9 @@ private:
 
   /// Once: it may take days.
   void say_what_it_waits_for() {
-    if (!std::exchange(told_, true))
+    if (std::exchange(told_, true))
+      return;
+    if (now_["storage"].text != "warm" || !flush_warm_buckets(c_, id_))
       bar_.show("waiting for the bucket to close; `weir bucket close " + now_["bucket"].text + "` packs it now");
   }
 
@@ -132,8 +134,9 @@ private:
 
 } // namespace
 
-void flush_warm_buckets(context& c, const std::string& content) {
-  (void)c.node().send("POST", "/buckets/flush", one_member("content", content));
+bool flush_warm_buckets(context& c, const std::string& content) {
+  const auto answer = c.node().send("POST", "/buckets/flush", one_member("content", content));
+  return answer && (*answer)["closed"].u64().value_or(0) > 0;
 }
 
 void print_bucket_wait(context& c, const std::string& content, const std::string& label) {
@@ -146,7 +149,6 @@ void print_bucket_wait(context& c, const std::string& content, const std::string
 
 result<json::value> wait_for_state(context& c, progress& bar, const std::string& id, const std::string& state) {
   patience node{[&](const std::string& text) { bar.show(text); }};
-  flush_warm_buckets(c, id);
   follower f{c, bar, node, id, state};
   for (;;) {
     auto there = f.follow();

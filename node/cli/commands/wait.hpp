@@ -11,8 +11,8 @@ namespace weir::cli {
 result<json::value> wait_for_state(context& c, progress& bar, const std::string& id, const std::string& state);
 
 /// Packs the warm buckets in which the caller's contents wait, or only the bucket of `content`. If the node refuses,
-/// as it does for a reader, they are packed when they are due.
-void flush_warm_buckets(context& c, const std::string& content = {});
+/// as it does for a reader, they are packed when they are due. Returns whether a bucket was closed.
+bool flush_warm_buckets(context& c, const std::string& content = {});
 
 /// Prints a line of `weir status` if the content waits for others to share a fee.
 void print_bucket_wait(context& c, const std::string& content, const std::string& label = "  waiting   ");
