@@ -5,6 +5,7 @@
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/records/provider_record.hpp"
 #include "actors/warm/records/copies.hpp"
+#include "actors/warm/records/costs.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/belongings.hpp"
@@ -56,6 +57,8 @@ public:
     return {};
   }
 
+  const fee_counts& paid() const { return paid_; }
+
 private:
   status move_to(deal_state to) {
     reach(d_, to, seen_.now, seen_.time);
@@ -72,8 +75,11 @@ private:
   status on_landed(const landing& at) {
     const bool is_new = d_.state != deal_state::published;
     note_landing(d_, at, seen_);
-    if (is_new)
+    if (is_new) {
+      ++paid_.added_pieces;
+      paid_.additions += at.ends_batch ? 1 : 0;
       WEIR_CHECK(say_deal(state_, t_, event_kind::deal_published, d_));
+    }
     return at.is_final ? move_to(deal_state::activated) : status{};
   }
 
@@ -180,6 +186,7 @@ private:
   transaction_builder& t_;
   const deal* before_ = nullptr;
   deal d_;
+  fee_counts paid_;
 };
 
 result<bool> is_account_in_debt(const records::reader& state) {
@@ -216,6 +223,44 @@ result<transaction_builder> judge_copies(const records::reader& state, const set
     if (found)
       WEIR_CHECK(judge.judge(*found));
   }
+  if (judge.paid().added_pieces != 0)
+    return with_fees(state, seen.set, judge.paid(), seen.now, std::move(t));
+  return t;
+}
+
+result<transaction_builder> with_fees(const records::reader& state, const std::string& set_id, const fee_counts& paid,
+                                      epoch now, transaction_builder t) {
+  WEIR_TRY(const auto prices, recorded_prices(state));
+  if (!prices) // a cluster with older members cannot store fees either
+    return t;
+  WEIR_TRY(const auto before, state.get<set_record>(set_id));
+  auto after = before.value;
+  record_fees(after, paid, now);
+  t.update(before, after);
+  return t;
+}
+
+std::optional<set_record> own_set_record(const data_set& listed, const metadata& entries,
+                                         const account_record& account) {
+  const auto has = [&entries](const metadata_entry& wanted) {
+    return std::ranges::find(entries, wanted) != entries.end();
+  };
+  if (!has({source_key, source_value}) || !has({node_key, account.tag}))
+    return std::nullopt;
+  set_record made;
+  made.id = word_text(listed.client_id);
+  made.payer = account.payer;
+  made.provider = listed.provider_account.to_filecoin();
+  made.payee = listed.payee.to_filecoin();
+  made.indexed = has({indexing_key, ""});
+  return made;
+}
+
+result<transaction_builder> record_found_set(const records::reader& state, const set_record& found) {
+  transaction_builder t;
+  WEIR_TRY(const auto known, state.find<set_record>(found.id));
+  if (!known)
+    say_set(found, t.create(found));
   return t;
 }
 
@@ -277,6 +322,8 @@ result<transaction_builder> judge_set(const records::reader& state, const set_ob
     after.rail = listing->rail;
     after.end = listing->end;
     after.pieces = listing->pieces.size();
+    if (!listing->pieces.empty()) // restored and recovered records have not counted them all
+      after.intents = std::max(after.intents, listing->pieces.rbegin()->first + 1);
     after.unknown_pieces = unknown_pieces;
     after.proven_at = listing->proven_at;
     after.unproven_since = listing->unproven_since;

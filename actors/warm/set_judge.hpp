@@ -17,6 +17,7 @@ struct landing {
   std::uint64_t piece_id = 0;
   bool is_final = false;
   bool is_overdue = false; ///< not there, and past its time limit
+  bool ends_batch = false; ///< it is the last piece of its addition
 };
 
 /// What a complete reading of a set adds.
@@ -57,6 +58,15 @@ result<transaction_builder> adopt_piece(const records::reader& state, const set_
 
 result<transaction_builder> judge_set(const records::reader& state, const set_observation& seen,
                                       std::uint64_t unknown_pieces);
+
+/// Adds paid calls to the record of the set.
+result<transaction_builder> with_fees(const records::reader& state, const std::string& set_id, const fee_counts& paid,
+                                      epoch now, transaction_builder t = {});
+
+/// The record for a set of the account, if its metadata names this node.
+std::optional<set_record> own_set_record(const data_set& listed, const metadata& entries,
+                                         const account_record& account);
+result<transaction_builder> record_found_set(const records::reader& state, const set_record& found);
 
 /// Closes a set that has no deal that counts or may still count, and no unknown piece. It reads every deal.
 result<transaction_builder> close_if_unused(const records::reader& state, const std::string& set_id, epoch now);

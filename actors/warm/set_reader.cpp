@@ -11,7 +11,6 @@ namespace {
 /// The chain node's "latest" state is that before the newest tipset, and it may lag a little.
 constexpr epoch_delta state_lag = 2;
 constexpr std::uint64_t max_periods_back = 64;
-constexpr std::size_t max_set_pieces = 1'000'000;
 
 class set_reader {
 public:
@@ -40,6 +39,11 @@ public:
   }
 
 private:
+  struct added_batch {
+    nonce_use use;
+    piece_page page; ///< includes its pieces
+  };
+
   template <class Request>
   task<typename Request::response> call(Request request) const {
     return ask_warm(q_.self, q_.chain, std::move(request));
@@ -72,18 +76,40 @@ private:
     co_return nothing{};
   }
 
-  task<landing> landing_at(deal d, epoch at) const {
+  task<landing> landing_at(deal d, epoch at) {
     if (d.warm.nonce.empty()) { // it was adopted from a listing
       WEIR_AWAIT(const auto found, call(get_piece{d.warm.data_set, d.warm.piece_id, at}));
       const bool is_there = found.live && found.piece == d.warm.piece;
       co_return landing{is_there ? d.warm.data_set : 0, d.warm.piece_id, at != no_epoch};
     }
-    WEIR_CO_TRY(const auto nonce, parse_word(d.warm.nonce));
-    WEIR_AWAIT(const auto use, call(get_nonce_use{payer_, nonce, at}));
-    co_return landing{use.next_piece_id != 0 ? use.set : 0, use.next_piece_id - 1, at != no_epoch};
+    const std::pair key{d.warm.nonce, at};
+    if (!batches_.contains(key)) {
+      added_batch batch;
+      WEIR_CO_TRY(const auto nonce, parse_word(d.warm.nonce));
+      WEIR_AWAIT(batch.use, call(get_nonce_use{payer_, nonce, at}));
+      if (batch.use.next_piece_id != 0) {
+        WEIR_AWAIT(batch.page, call(list_pieces{batch.use.set, first_id_of_batch(batch.use), at}));
+      }
+      batches_[key] = std::move(batch);
+    }
+    co_return landing_in(batches_[key], d, at != no_epoch);
   }
 
-  task<landing> find_landing(deal d) const {
+  /// Several permissions can have the nonce, so only the CID shows whether the one that used it had this piece.
+  landing landing_in(const added_batch& batch, const deal& d, bool is_final) const {
+    landing found;
+    for (const auto& listed : batch.page.pieces) {
+      const auto has_it = [&](const deal& other) {
+        return other.uuid != d.uuid && other.warm.data_set == batch.use.set && other.warm.piece_id == listed.id
+               && other.warm.piece == listed.piece;
+      };
+      if (listed.id < batch.use.next_piece_id && listed.piece == d.warm.piece && std::ranges::none_of(q_.deals, has_it))
+        found = {batch.use.set, listed.id, is_final, false, listed.id + 1 == batch.use.next_piece_id};
+    }
+    return found;
+  }
+
+  task<landing> find_landing(deal d) {
     if (d.state == deal_state::published && knows_finality()) {
       WEIR_AWAIT(const auto final_landing, landing_at(d, q_.finalized));
       if (final_landing.data_set != 0)
@@ -147,16 +173,10 @@ private:
   }
 
   task<nothing> read_pieces(set_listing* into) const {
-    for (std::optional<std::uint64_t> first = 0; first;) {
-      WEIR_AWAIT(const auto page, call(list_pieces{seen_.data_set, *first}));
-      for (const auto& listed : page.pieces)
-        into->pieces[listed.id] = listed.piece;
-      if (into->pieces.size() > max_set_pieces || (page.next && *page.next <= *first))
-        co_return fail(errc::protocol, "The chain node's list of a data set's pieces does not end.");
-      first = page.next;
-    }
     WEIR_AWAIT(const auto removals, call(get_scheduled_removals{seen_.data_set}));
     into->being_removed.insert(removals.begin(), removals.end());
+    // After the removals: one that takes effect in between would otherwise look like a piece that stays.
+    WEIR_AWAIT(into->pieces, list_set_pieces(q_.self, q_.chain, seen_.data_set, 0));
     co_return nothing{};
   }
 
@@ -203,9 +223,24 @@ private:
   set_query q_;
   eth_address payer_;
   set_observation seen_;
+  std::map<std::pair<std::string, epoch>, added_batch> batches_; ///< by nonce and state
 };
 
 } // namespace
+
+task<std::map<std::uint64_t, cid>> list_set_pieces(caf::scheduled_actor* self, chain_actor chain,
+                                                   std::uint64_t data_set, std::uint64_t first_id) {
+  std::map<std::uint64_t, cid> pieces;
+  for (std::optional first = first_id; first;) {
+    WEIR_AWAIT(const auto page, ask_warm(self, chain, list_pieces{data_set, *first}));
+    for (const auto& listed : page.pieces)
+      pieces[listed.id] = listed.piece;
+    if (pieces.size() > max_set_pieces || (page.next && *page.next <= *first))
+      co_return fail(errc::protocol, "The chain node's list of a data set's pieces does not end.");
+    first = page.next;
+  }
+  co_return pieces;
+}
 
 task<set_observation> observe_set(set_query query) {
   set_reader reader{std::move(query)};

@@ -5,6 +5,17 @@
 
 namespace weir::warm {
 
+inline constexpr std::size_t max_set_pieces = 1'000'000;
+
+/// The live pieces from an id on, by id.
+task<std::map<std::uint64_t, cid>> list_set_pieces(caf::scheduled_actor* self, chain_actor chain,
+                                                   std::uint64_t data_set, std::uint64_t first_id);
+
+/// The lowest id that a piece of this addition can have. The contract records only where it ends.
+inline std::uint64_t first_id_of_batch(const nonce_use& use) {
+  return use.next_piece_id - std::min<std::uint64_t>(use.next_piece_id, max_pieces_per_addition);
+}
+
 struct set_query {
   caf::scheduled_actor* self = nullptr;
   chain_actor chain;

@@ -34,7 +34,7 @@ std::shared_ptr<service> make_settings_service();
 /// `warm.problem`.
 std::shared_ptr<service> make_account_service(service_handles handles, selection_limits limits);
 
-/// Uploads the pieces of intended copies and sends their permissions, one piece at a time for each data set.
+/// Uploads the pieces of intended copies and sends their permissions, one batch at a time for each data set.
 std::shared_ptr<service> make_upload_service(service_handles handles, std::shared_ptr<piece_shelf> shelf,
                                              deal_policy policy);
 

@@ -1,5 +1,8 @@
 // The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
 #include "actors/content/release_gate.hpp"
+#include "actors/encryption/archive_records.hpp"
+#include "actors/warm/records/requests.hpp"
+#include "actors/warm/removal_batch.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
@@ -14,7 +17,7 @@ constexpr std::size_t deals_per_transaction = 256;
 /// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
 constexpr epoch_delta request_interval = 30;
 
-using piece_permits = std::map<std::uint64_t, release_permit>;
+using piece_permits = std::vector<std::pair<std::uint64_t, release_permit>>;
 
 class warm_set_service : public service_base {
 public:
@@ -25,7 +28,8 @@ private:
   struct followed_set {
     std::set<deal_uuid> deals;
     epoch list_at{0};
-    epoch requested_at = no_epoch;
+    epoch requested_at = no_epoch, removed_at = no_epoch;
+    std::optional<std::uint64_t> last_removal; ///< its first id. A repetition has no further fee.
     std::map<deal_uuid, unix_ms> overdue_since;
     unix_ms closed_since{};
   };
@@ -60,7 +64,8 @@ private:
     if (e.kind == event_kind::warm_account_changed) {
       const auto account = newest()->get<account_record>(account_record::key);
       const bool is_in_debt = account && account->value.is_in_debt(account->value.read_at);
-      if (std::exchange(was_in_debt_, is_in_debt) == is_in_debt)
+      const bool has_more = account && std::exchange(funds_, account->value.funds) < account->value.funds;
+      if (std::exchange(was_in_debt_, is_in_debt) == is_in_debt && !has_more)
         return;
     } else if (e.kind != event_kind::payments_resumed) {
       return on_deal_event(e);
@@ -103,27 +108,13 @@ private:
   }
 
   task<nothing> adopt_set(const data_set& listed, const metadata& entries, const account_record& account) {
-    const auto has = [&entries](const metadata_entry& wanted) {
-      return std::ranges::find(entries, wanted) != entries.end();
-    };
-    if (!has({source_key, source_value}) || !has({node_key, account.tag})) {
+    const auto made = own_set_record(listed, entries, account);
+    if (!made) {
       foreign_.insert(listed.id);
       return nothing{};
     }
-    set_record made;
-    made.id = word_text(listed.client_id);
-    made.payer = account.payer;
-    made.provider = listed.provider_account.to_filecoin();
-    made.payee = listed.payee.to_filecoin();
-    made.indexed = has({indexing_key, ""});
-    const auto build = [made](const records::reader& state) -> result<transaction_builder> {
-      transaction_builder t;
-      WEIR_TRY(const auto known, state.find<set_record>(made.id));
-      if (!known)
-        say_set(made, t.create(made));
-      return t;
-    };
-    return commit(build).map([this, id = made.id](nothing) {
+    const auto build = [made](const records::reader& state) { return record_found_set(state, *made); };
+    return commit(build).map([this, id = made->id](nothing) {
       list_again(id);
       return nothing{};
     });
@@ -242,16 +233,11 @@ private:
       WEIR_AWAIT_CHECK(commit(build));
     }
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(seen->set));
-    WEIR_CO_TRY(const auto surplus, removable_pieces(*seen, *deals));
+    WEIR_AWAIT(const auto surplus, pieces_to_remove(set.value, seen, deals));
     const bool is_ending = set.value.end != no_epoch;
     // The provider usually settles an ended set. After two periods it is taken to be gone.
     const bool needs_settling = is_ending && !set.value.settled && seen->now > set.value.end + 2 * seen->period;
     if (is_ending ? !needs_settling : set.value.is_open() ? surplus.empty() : !ending.permit)
-      co_return nothing{};
-    // A debtor's rent cannot change, not even fall. With a removal scheduled, the provider could not begin the next
-    // proving period, and no piece of the set would be proven until a deposit.
-    WEIR_CO_TRY(const auto funds, newest()->find<account_record>(account_record::key));
-    if (!is_ending && set.value.is_open() && funds && funds->value.is_in_debt(seen->now + 2 * seen->period))
       co_return nothing{};
     auto& known = sets_[seen->set];
     known.list_at = std::min(known.list_at, seen->now + (is_ending ? epochs_per_day : 5));
@@ -270,39 +256,66 @@ private:
     co_return nothing{};
   }
 
-  /// The ids of the set's pieces whose deals have ended, as far as the gate gives them up.
-  result<piece_permits> removable_pieces(const set_observation& seen, const std::vector<deal>& deals) const {
-    piece_permits surplus;
-    const auto state = newest();
-    for (const auto& d : deals) {
-      if (is_good(d.state) || !d.warm.rented || seen.listing->being_removed.contains(d.warm.piece_id))
-        continue;
-      WEIR_TRY(const auto decision, release_gate(env(), *state).rented_piece(d));
-      if (decision.permit)
-        surplus.emplace(d.warm.piece_id, *decision.permit);
-    }
-    for (const auto& d : deals)
+  /// The next batch of the pieces whose deals have ended, as far as the gate gives them up and the funds allow it.
+  task<piece_permits> pieces_to_remove(set_record set, const set_observation* seen, const std::vector<deal>* deals) {
+    auto kept = seen->listing->being_removed;
+    for (const auto& d : *deals)
       if (is_good(d.state) && d.warm.rented)
-        surplus.erase(d.warm.piece_id);
-    return surplus;
+        kept.insert(d.warm.piece_id);
+    std::map<std::uint64_t, release_permit> permits;
+    std::vector<dead_piece> dead;
+    for (const auto& d : *deals) {
+      if (!set.is_open() || !d.warm.rented || kept.contains(d.warm.piece_id))
+        continue;
+      WEIR_CO_TRY(const auto decision, release_gate(env(), *newest()).rented_piece(d));
+      if (decision.permit && permits.emplace(d.warm.piece_id, *decision.permit).second)
+        dead.push_back({d.warm.piece_id, d.warm.size, d.life.empty() ? d.created_at : d.life.back().at});
+    }
+    piece_permits batch;
+    if (dead.empty())
+      co_return batch;
+    WEIR_AWAIT(const auto prices, call(get_prices{}));
+    WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
+    auto& known = sets_[set.id];
+    removal_facts facts{prices, seen->listing->being_removed.size(), seen->now, seen->period};
+    if (known.removed_at != no_epoch)
+      facts.wait_until = known.removed_at + settings.warm_wait;
+    if (facts.wait_until > seen->now)
+      known.list_at = std::min(known.list_at, facts.wait_until);
+    check_set_change change{set.id, true};
+    for (const auto& p : removal_batch(dead, facts)) {
+      batch.emplace_back(p.id, permits.at(p.id));
+      ++change.pieces;
+      change.size += p.size;
+    }
+    if (batch.empty())
+      co_return batch;
+    WEIR_AWAIT_RESULT(const auto covered, ask(change));
+    if (!covered && covered.error().code != errc::insufficient_funds)
+      co_return covered.error();
+    co_return covered ? batch : piece_permits{};
   }
 
-  task<nothing> remove(set_record set, piece_permits permits) const {
-    std::vector<std::uint64_t> ids;
-    for (const auto& [id, permit] : permits)
-      ids.push_back(id);
+  task<nothing> remove(set_record set, piece_permits permits) {
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     WEIR_AWAIT(const auto key, key_of(set.payer));
     WEIR_CO_TRY(const auto client_id, parse_word(set.id));
     WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
-    for (std::span<const std::uint64_t> rest = ids; !rest.empty();) {
-      const auto batch = rest.first(std::min(rest.size(), max_pieces_per_removal));
-      rest = rest.subspan(batch.size());
-      remove_pieces request{holder.value.service_url, set.data_set, {batch.begin(), batch.end()}, {}};
-      request.permission = ethereum::permit_removal(*key, at, client_id, request.ids);
-      WEIR_AWAIT_CHECK(call(request));
-      crash_point("warm.removing");
+    remove_pieces request{holder.value.service_url, set.data_set, {}, {}};
+    fee_counts paid;
+    for (const auto& [id, permit] : permits) {
+      request.ids.push_back(id);
+      ++paid.removed_pieces;
     }
+    request.permission = ethereum::permit_removal(*key, at, client_id, request.ids);
+    WEIR_AWAIT_CHECK(call(request));
+    crash_point("warm.removing");
+    if (std::exchange(sets_[set.id].last_removal, request.ids[0]) == request.ids[0])
+      co_return nothing{};
+    paid.removals = 1;
+    sets_[set.id].removed_at = current_epoch();
+    const auto build = [&](const records::reader& state) { return with_fees(state, set.id, paid, current_epoch()); };
+    WEIR_AWAIT_CHECK(commit(build));
     co_return nothing{};
   }
 
@@ -363,6 +376,7 @@ private:
   std::map<std::string, followed_set> sets_; ///< those that are not settled
   std::set<std::uint64_t> foreign_;          ///< sets of the account that belong to another program or node
   std::optional<bool> was_in_debt_;
+  token_amount funds_;
 };
 
 } // namespace

@@ -1,23 +1,30 @@
-// The service that takes a warm copy from `intended` to `proposed`. An item is a data set.
-#include "actors/deals/records/deal_records.hpp"
+// The service that takes warm copies from `intended` to `proposed`, in batches. An item is a data set.
 #include "actors/deals/records/needs.hpp"
 #include "actors/pieces/files/plain_packs.hpp"
 #include "actors/pieces/files/shelf.hpp"
+#include "actors/warm/addition_reader.hpp"
+#include "actors/warm/addition_records.hpp"
+#include "actors/warm/records/requests.hpp"
 #include "actors/warm/warm_service_base.hpp"
-#include "messages/support/log.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
+
+#include <ranges>
 
 namespace weir::warm {
 
 namespace {
 
-/// From the first permission until the copy is given up. It can still reach the chain later.
-constexpr epoch_delta landing_limit = 2 * one_hour;
 /// A permission that has not reached the chain is sent again after this long.
 constexpr epoch_delta resend_after = 30;
 constexpr unsigned min_tries = 3;
 constexpr retry_policy upload_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
+/// An upload waits this long for the others of its batch. The provider deletes it after two hours.
+constexpr std::chrono::minutes max_gathering{30};
+/// After an addition to a missing or ended set. Five of those in a minute get this IP address blocked.
+constexpr std::chrono::milliseconds pause_after_offence{30'000};
+/// A copy waits this much longer for a provider that has sent a Retry-After. Curio's block lasts five minutes.
+constexpr std::chrono::minutes retry_after_grace{10};
 
 class warm_upload_service : public service_base {
 public:
@@ -31,18 +38,23 @@ public:
 
 private:
   struct progress {
-    epoch sent_at = no_epoch;
-    unsigned failures = 0; ///< in a row
-    unix_ms failing_since{};
+    epoch sent_at = no_epoch, uploaded_at = no_epoch;
+    unix_ms upload_time{}, failing_since{};
+    unsigned failures = 0;          ///< in a row
+    bool is_behind_failure = false; ///< the provider has failed another copy while this one waited
   };
-  /// The copies of a set that are not on chain yet, the oldest first.
-  using waiting_copies = std::map<std::pair<unix_ms, deal_uuid>, progress>;
-
-  struct attempt {
-    deal copy;
+  struct set_queue {
+    addition_reader reader;
+    std::map<std::pair<unix_ms, deal_uuid>, progress> copies{}; ///< not on chain yet, the oldest first
+    std::uint64_t known_data_set = 0;                           ///< the provider has said that it knows this one
+    unix_ms quiet_until{};
+  };
+  struct batch {
     set_record set;
-    std::string url;
+    std::string url, nonce;
     std::uint64_t data_set = 0; ///< 0 creates the set
+    std::vector<deal> copies;
+    std::set<std::string> under_way; ///< the nonces that were sent a moment ago
   };
 
   status start(const records::reader& state) override {
@@ -50,141 +62,161 @@ private:
   }
 
   void note(const deal& d) {
-    if (!d.is_warm())
-      return;
-    if (d.state <= deal_state::proposed)
-      waiting_[d.warm.set].try_emplace({d.created, d.uuid});
-    else if (d.state == deal_state::published)
-      created_.insert(d.warm.set);
-    if (waiting_.contains(d.warm.set))
+    if (d.is_warm() && d.state <= deal_state::proposed)
+      sets_.try_emplace(d.warm.set, set_queue{{self(), handles().chain}}).first->second.copies[{d.created, d.uuid}];
+    if (sets_.contains(d.warm.set))
       mark_at(d.warm.set, epoch{0});
   }
 
   void on_event(const event& e) override {
     if (e.kind == event_kind::payments_resumed) {
-      for (const auto& [set, copies] : waiting_)
+      for (const auto& [set, queue] : sets_)
         mark(set);
     } else if (const auto d = newest()->get<deal>(deal_uuid{e.subject})) {
       note(d->value);
+      const auto queue = sets_.find(d->value.warm.set);
+      if (queue != sets_.end() && d->value.state == deal_state::failed && d->value.problem.code != errc::cancelled)
+        for (auto& [key, state] : queue->second.copies)
+          state.is_behind_failure = true;
     }
   }
 
-  /// One pass sends at most one piece, so that the sets take turns.
+  progress& progress_of(const deal& copy) { return sets_.at(copy.warm.set).copies.at({copy.created, copy.uuid}); }
+  std::chrono::milliseconds since(unix_ms time) const { return std::chrono::milliseconds{now().value - time.value}; }
+
+  /// A member below feature level 4 takes each nonce for that of one piece.
+  bool may_batch() const {
+    const auto level_in = env().archive->feature_level;
+    return level_in == nullptr || level_in(*newest()).value_or(0) >= 4;
+  }
+
+  /// One pass uploads at most one new piece, so that the sets take turns.
   task<nothing> reconcile(const std::string& key) override {
-    if (is_paused() || !waiting_.contains(key))
+    if (is_paused() || !sets_.contains(key))
       co_return nothing{};
-    WEIR_CO_TRY(const auto next, next_copy(key));
-    if (!next)
+    WEIR_CO_TRY(const auto set, newest()->get<set_record>(key));
+    WEIR_CO_TRY(const auto to, newest()->get<provider>(set.value.provider));
+    batch next{set.value, to.value.service_url, {}, 0, {}, {}};
+    WEIR_CO_TRY(const auto due, due_copies(next));
+    if (sets_.at(key).copies.empty() && !next.set.takes_pieces())
+      sets_.erase(key);
+    if (due.empty())
       co_return nothing{};
-    auto& state = waiting_.at(key).at({next->created, next->uuid});
-    WEIR_AWAIT_CHECK(deliver(*next, &state));
-    mark(key);
+    WEIR_AWAIT_CHECK(choose_copies(&next, due));
+    if (!next.copies.empty()) {
+      WEIR_AWAIT_CHECK(advance(next));
+    }
     co_return nothing{};
   }
 
-  result<std::optional<deal>> next_copy(const std::string& key) {
-    auto& copies = waiting_.at(key);
+  /// The oldest copies that were never sent, or not lately.
+  result<std::vector<waiting_copy>> due_copies(batch& next) {
+    auto& copies = sets_.at(next.set.id).copies;
     const auto state = newest();
-    for (auto at = copies.begin(); at != copies.end();) {
+    std::vector<waiting_copy> due;
+    for (auto at = copies.begin(); at != copies.end() && due.size() < max_pieces_per_addition;) {
       WEIR_TRY(const auto found, state->find<deal>(at->first.second));
-      if (!found || found->value.state > deal_state::proposed) {
+      if (!found || found->value.state > deal_state::proposed || found->value.warm.data_set != 0) {
         at = copies.erase(at);
         continue;
       }
       auto& sent_at = (at++)->second.sent_at;
-      if (found->value.state == deal_state::intended)
-        return std::optional{found->value};
-      if (sent_at == no_epoch)
+      if (found->value.state == deal_state::proposed && sent_at == no_epoch)
         sent_at = current_epoch();
-      if (current_epoch() - sent_at >= resend_after)
-        return std::optional{found->value};
-      mark_at(key, sent_at + resend_after);
-      WEIR_TRY(const auto set, state->get<set_record>(key));
-      if (set.value.data_set == 0 && !created_.contains(key)) // this copy creates the set, and the others wait for it
-        return std::optional<deal>{};
+      if (sent_at != no_epoch && current_epoch() - sent_at < resend_after) {
+        next.under_way.insert(found->value.warm.nonce);
+        mark_at(next.set.id, sent_at + resend_after);
+        continue;
+      }
+      WEIR_TRY(auto waiting, describe_waiting_copy(*state, found->value, may_batch()));
+      const auto is_twin = [&found](const waiting_copy& other) { return other.copy.piece == found->value.piece; };
+      if (waiting && std::ranges::none_of(due, is_twin))
+        due.push_back(*std::move(waiting));
     }
-    if (copies.empty())
-      waiting_.erase(key);
-    return std::optional<deal>{};
+    return due;
   }
 
-  task<nothing> deliver(deal copy, progress* state) {
-    attempt a{copy, {}, {}, 0};
-    WEIR_CO_TRY(const auto set, newest()->get<set_record>(copy.warm.set));
-    WEIR_CO_TRY(const auto to, newest()->get<provider>(copy.provider));
-    WEIR_CO_TRY(const auto payer, eth_address::from_filecoin(copy.client));
-    WEIR_CO_TRY(const auto nonce, parse_word(copy.warm.nonce));
-    WEIR_CO_TRY(const auto set_id, parse_word(copy.warm.set));
-    a.set = set.value;
-    a.url = to.value.service_url;
-    WEIR_AWAIT(const auto use, call(get_nonce_use{payer, nonce}));
-    if (use.set != 0) {
-      WEIR_AWAIT_CHECK(accept(copy, state));
-      co_return nothing{};
+  /// A batch that was permitted before goes first, and gets no new members: they would have to wait for finality if
+  /// the earlier permission won.
+  task<nothing> choose_copies(batch* next, std::vector<waiting_copy> due) {
+    using enum copy_standing::kind;
+    WEIR_AWAIT(const auto seen, sets_.at(next->set.id).reader.read(next->set, due, env().clock->finalized()));
+    std::map<std::string, std::vector<deal>> repeated;
+    for (std::size_t i = 0; i < due.size(); ++i) {
+      const auto& copy = due[i].copy;
+      const auto standing = seen.standings[i];
+      if (standing.is == landed || standing.is == listed) {
+        const auto assign = [&](const records::reader& state) {
+          return assign_listed_piece(state, copy.uuid, seen.data_set, standing.piece_id, {current_epoch(), now()});
+        };
+        auto recorded = standing.is == landed ? accept(copy) : commit(assign);
+        WEIR_AWAIT_CHECK(std::move(recorded));
+      } else if (standing.is == undecided) {
+        mark_at(next->set.id, current_epoch() + 5);
+      } else if (standing.is == bound) {
+        repeated[due[i].held_nonce].push_back(copy);
+      } else if (next->copies.empty() || may_batch()) {
+        next->copies.push_back(copy);
+      }
     }
-    WEIR_CO_TRY(const auto obstacle, obstacle_to(a, *state));
-    if (obstacle.any()) {
-      WEIR_AWAIT_CHECK(give_up(copy, deal_state::failed, obstacle));
-      co_return nothing{};
-    }
-    a.data_set = a.set.data_set;
-    if (a.data_set == 0) { // an id that is not final will do: the permission names the set by the client's id
-      WEIR_AWAIT(const auto creation, call(get_nonce_use{payer, set_id}));
-      a.data_set = creation.set;
-    }
-    WEIR_AWAIT(const auto permission, permit(a));
-    WEIR_AWAIT_RESULT(const auto sent, upload_and_submit(a, permission));
-    WEIR_AWAIT_CHECK(conclude(copy, state, sent));
+    next->data_set = seen.data_set;
+    next->nonce = seen.next_nonce;
+    if (!repeated.empty())
+      std::tie(next->nonce, next->copies) = *repeated.begin();
     co_return nothing{};
   }
 
-  bool has_failed_for_long(progress& state) const {
-    if (state.failures++ == 0)
-      state.failing_since = now();
-    return state.failures >= min_tries
-           && std::chrono::milliseconds{now().value - state.failing_since.value} >= policy_.patience;
+  /// Uploads the next piece of the batch, or sends the permission for those that are uploaded.
+  task<nothing> advance(batch next) {
+    const auto is_uploaded = [this](const deal& copy) { return progress_of(copy).uploaded_at != no_epoch; };
+    const auto missing = std::ranges::find_if_not(next.copies, is_uploaded);
+    const bool must_wait = next.data_set == 0 ? !next.under_way.empty() : next.under_way.contains(next.nonce);
+    const bool is_upload =
+        missing != next.copies.end()
+        && (must_wait || missing == next.copies.begin()
+            || (progress_of(*missing).failures == 0 && since(progress_of(next.copies[0]).upload_time) < max_gathering));
+    if (!is_upload && must_wait)
+      co_return nothing{};
+    next.copies = is_upload ? std::vector<deal>(1, *missing) : std::vector<deal>(next.copies.begin(), missing);
+    WEIR_AWAIT(const bool has_cancelled, cancel_obstructed(&next));
+    if (has_cancelled)
+      co_return nothing{};
+    auto step = is_upload ? upload(next.url, next.copies[0]) : submit(next);
+    WEIR_AWAIT_RESULT(const auto done, std::move(step));
+    if (!done) {
+      WEIR_AWAIT_CHECK(conclude_failure(next.copies, done.error()));
+    } else if (is_upload) {
+      mark(next.set.id);
+    }
+    co_return nothing{};
   }
 
-  /// A reason to cancel the copy, for which its provider is not blamed.
-  result<problem> obstacle_to(const attempt& a, progress& state) const {
-    const auto records = newest();
-    if (!a.set.is_open())
-      return problem{errc::cancelled, "Its data set has ended."};
-    WEIR_TRY(const auto p, records->get<piece>(a.copy.piece));
-    WEIR_TRY(const bool wanted, is_wanted(*records, a.copy, policy_, current_epoch()));
-    if (a.copy.state == deal_state::intended ? !wanted : p.value.state == weir::piece_state::retired)
-      return problem{errc::cancelled, "The copy is no longer needed."};
-    if (shelf_->has_whole(p.value))
-      return problem{};
-    if (has_failed_for_long(state))
-      return problem{errc::cancelled, "The piece is not on this node, so it was not uploaded."};
-    return fail(errc::overloaded, "The piece is not on this node yet.", a.copy.piece.text());
+  /// The provider is not blamed for these.
+  task<bool> cancel_obstructed(const batch* next) {
+    bool has_cancelled = false;
+    for (const auto& copy : next->copies) {
+      WEIR_CO_TRY(const auto p, newest()->get<piece>(copy.piece));
+      WEIR_CO_TRY(const bool wanted, is_wanted(*newest(), copy, policy_, current_epoch()));
+      problem why{errc::cancelled, {}};
+      if (!next->set.is_open())
+        why.message = "Its data set has ended.";
+      else if (copy.state == deal_state::intended ? !wanted : p.value.state == weir::piece_state::retired)
+        why.message = "The copy is no longer needed.";
+      else if (copy.attempts == 0 && progress_of(copy).is_behind_failure)
+        why.message = "The provider has failed to add an earlier piece.";
+      else
+        continue;
+      WEIR_AWAIT_CHECK(give_up(copy, why));
+      has_cancelled = true;
+    }
+    co_return has_cancelled;
   }
 
-  task<bytes> permit(attempt a) const {
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
-    WEIR_AWAIT(const auto key, key_of(a.copy.client));
-    WEIR_CO_TRY(const auto nonce, parse_word(a.copy.warm.nonce));
-    WEIR_CO_TRY(const auto set_id, parse_word(a.set.id));
-    const std::vector<cid> pieces(1, a.copy.warm.piece);
-    if (a.data_set != 0)
-      co_return ethereum::permit_addition(*key, at, set_id, nonce, pieces);
-    WEIR_CO_TRY(const auto payee, eth_address::from_filecoin(a.set.payee));
-    WEIR_CO_TRY(const auto account, newest()->get<account_record>(account_record::key));
-    co_return ethereum::permit_creation_and_addition(*key, at, set_id, payee, set_metadata(a.set, account.value), nonce,
-                                                     pieces);
-  }
-
-  static metadata set_metadata(const set_record& set, const account_record& account) {
-    metadata entries{{source_key, source_value}, {node_key, account.tag}};
-    if (set.indexed)
-      entries.push_back({indexing_key, ""});
-    return entries;
-  }
-
-  result<upload_piece> upload_of(const attempt& a) const {
-    WEIR_TRY(const auto p, newest()->get<piece>(a.copy.piece));
-    upload_piece request{a.url, a.copy.warm.piece, shelf_->path_of(a.copy.piece).string()};
+  result<upload_piece> upload_of(const std::string& url, const deal& copy) const {
+    WEIR_TRY(const auto p, newest()->get<piece>(copy.piece));
+    if (!shelf_->has_whole(p.value))
+      return fail(errc::io, "The piece is not on this node, so it was not uploaded.", copy.piece.text());
+    upload_piece request{url, copy.warm.piece, shelf_->path_of(copy.piece).string()};
     if (!p.value.encrypted)
       return request;
     const auto check = [stopping = env().stopping] {
@@ -194,90 +226,154 @@ private:
     return request;
   }
 
-  task<nothing> upload_and_submit(attempt a, bytes permission) const {
-    WEIR_AWAIT(const auto claim, run_blocking(pool_lane::file, [shelf = shelf_, id = a.copy.piece] {
+  task<nothing> upload(std::string url, deal copy) {
+    WEIR_AWAIT(const auto claim, run_blocking(pool_lane::file, [shelf = shelf_, id = copy.piece] {
                  return result<std::shared_ptr<const void>>{shelf->claim(id)};
                }));
-    WEIR_CO_TRY(const auto upload, upload_of(a));
-    WEIR_AWAIT_RESULT(const auto uploaded, call(upload));
+    WEIR_CO_TRY(const auto request, upload_of(url, copy));
+    const auto began_at = current_epoch();
+    WEIR_AWAIT_RESULT(const auto uploaded, call(request));
     if (!uploaded) {
       if (uploaded.error().code == errc::deal_rejected || uploaded.error().code == errc::corrupt)
-        shelf_->note_good(a.copy.piece, std::nullopt); // the file is verified before it is used again
+        shelf_->note_good(copy.piece, std::nullopt); // the file is verified before it is used again
       co_return uploaded.error();
     }
     crash_point("warm.uploaded");
-    WEIR_AWAIT_CHECK(await_parking(a));
-    const auto build = [this, &a](const records::reader& state) { return note_attempt(state, a.copy.uuid); };
-    WEIR_AWAIT_CHECK(commit(build));
-    crash_point("warm.permitted");
-    const add_pieces addition{a.url, a.data_set, std::vector<cid>(1, a.copy.warm.piece), std::move(permission)};
-    WEIR_AWAIT_CHECK(call(addition));
-    crash_point("warm.submitted");
+    progress_of(copy).uploaded_at = began_at;
+    progress_of(copy).upload_time = now();
     co_return nothing{};
   }
 
-  /// The provider moves an upload into its storage, and has no way to announce that it has finished.
-  task<nothing> await_parking(attempt a) const {
+  /// Whether the provider knows the set and has stored the uploads. It has no way to announce either.
+  task<bool> is_provider_ready(const batch* next) {
+    auto& queue = sets_.at(next->set.id);
+    if (next->data_set != 0 && queue.known_data_set != next->data_set) {
+      WEIR_AWAIT(const bool is_known, call(find_data_set{next->url, next->data_set}));
+      if (!is_known)
+        co_return false;
+      queue.known_data_set = next->data_set;
+    }
+    for (const auto& copy : std::views::reverse(next->copies)) {         // the newest is the last to be stored
+      if (current_epoch() - progress_of(copy).uploaded_at >= one_hour) { // it may be deleted soon
+        WEIR_AWAIT_CHECK(upload(next->url, copy));
+      }
+      WEIR_AWAIT(const bool is_parked, call(find_piece{next->url, copy.warm.piece}));
+      if (!is_parked)
+        co_return false;
+    }
+    co_return true;
+  }
+
+  task<nothing> await_provider(const batch* next) {
     const auto began = now();
-    for (retry_schedule waits{upload_retries};;) {
-      WEIR_AWAIT(const bool is_parked, call(find_piece{a.url, a.copy.warm.piece}));
-      if (is_parked)
+    for (retry_schedule waits{{.first = std::chrono::milliseconds{100}, .max = std::chrono::seconds{30}}};;) {
+      WEIR_AWAIT(const bool is_ready, is_provider_ready(next));
+      if (is_ready)
         co_return nothing{};
-      if (std::chrono::milliseconds{now().value - began.value} >= policy_.patience)
-        co_return fail(errc::timeout, "The provider has not finished storing the upload.");
+      if (since(began) >= policy_.patience)
+        co_return fail(errc::timeout,
+                       "The provider does not know the data set, or has not finished storing an upload.");
       WEIR_AWAIT_CHECK(delay(waits.next().value_or(upload_retries.max)));
     }
   }
 
-  /// From this commit on the permission may be with the provider.
-  result<transaction_builder> note_attempt(const records::reader& state, const deal_uuid& id) const {
-    transaction_builder t;
-    WEIR_TRY(const auto before, state.get<deal>(id));
-    if (before.value.state > deal_state::proposed)
-      return fail(errc::cancelled, "The copy has reached the chain or has ended.");
-    auto after = before.value;
-    if (after.attempts++ == 0)
-      after.start = current_epoch() + landing_limit;
-    t.update(before, after);
-    return t;
+  task<add_pieces> permit(const batch* next) const {
+    add_pieces request{next->url, next->data_set, {}, {}};
+    check_set_change change{next->set.id, false, next->copies.size()};
+    for (const auto& copy : next->copies) {
+      request.pieces.push_back(copy.warm.piece);
+      change.size += copy.warm.size;
+    }
+    WEIR_AWAIT_CHECK(ask(change));
+    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto key, key_of(next->set.payer));
+    WEIR_CO_TRY(const auto nonce, parse_word(next->nonce));
+    WEIR_CO_TRY(const auto set_id, parse_word(next->set.id));
+    WEIR_CO_TRY(const auto payee, eth_address::from_filecoin(next->set.payee));
+    WEIR_CO_TRY(const auto account, newest()->get<account_record>(account_record::key));
+    const auto entries = set_metadata(next->set, account.value);
+    request.permission = next->data_set != 0 ? ethereum::permit_addition(*key, at, set_id, nonce, request.pieces)
+                                             : ethereum::permit_creation_and_addition(*key, at, set_id, payee, entries,
+                                                                                      nonce, request.pieces);
+    co_return request;
   }
 
-  task<nothing> accept(const deal& copy, progress* state) const {
-    *state = {current_epoch()};
+  task<nothing> submit(batch next) {
+    auto& queue = sets_.at(next.set.id);
+    if (const auto left = -since(queue.quiet_until); left.count() > 0 && left <= pause_after_offence) {
+      mark_at(next.set.id, queue.quiet_until);
+      co_return nothing{};
+    }
+    WEIR_AWAIT_CHECK(await_provider(&next));
+    WEIR_AWAIT_RESULT(const auto request, permit(&next));
+    if (!request && request.error().code != errc::insufficient_funds) // not the provider's fault, so only retried
+      co_return fail(errc::cancelled, request.error().message);
+    WEIR_CO_CHECK(request);
+    const auto bind = [&](const records::reader& state) {
+      return bind_copies(state, next.copies, next.nonce, current_epoch());
+    };
+    WEIR_AWAIT_CHECK(commit(bind));
+    crash_point("warm.permitted");
+    WEIR_AWAIT_RESULT(const auto sent, call(*request));
+    if (!sent && (sent.error().code == errc::not_found || sent.error().code == errc::precondition)) {
+      queue.known_data_set = 0;
+      queue.quiet_until = unix_ms{now().value + pause_after_offence.count()};
+    }
+    WEIR_CO_CHECK(sent);
+    crash_point("warm.submitted");
+    for (const auto& copy : next.copies) {
+      WEIR_AWAIT_CHECK(accept(copy));
+    }
+    co_return nothing{};
+  }
+
+  task<nothing> accept(const deal& copy) {
+    progress_of(copy) = {current_epoch()};
+    mark(copy.warm.set);
     return commit([this, id = copy.uuid](const records::reader& newest) {
       return accept_deal(newest, id, {}, {current_epoch(), now()});
     });
   }
 
-  task<nothing> give_up(const deal& copy, deal_state how, const problem& why) const {
-    return commit([this, id = copy.uuid, how, why](const records::reader& state) -> result<transaction_builder> {
-      WEIR_TRY(const auto present, state.get<deal>(id));
-      if (present.value.state > deal_state::proposed)
-        return transaction_builder{};
-      return end_deal(state, id, how, why, policy_, {current_epoch(), now()});
+  task<nothing> give_up(const deal& copy, const problem& why) {
+    mark(copy.warm.set);
+    return commit([this, id = copy.uuid, why](const records::reader& state) {
+      return end_waiting_copy(state, id, why, policy_, {current_epoch(), now()});
     });
   }
 
-  task<nothing> conclude(const deal& copy, progress* state, const result<nothing>& sent) const {
-    if (sent || copy.state == deal_state::proposed) // a repetition is refused while the first is under way
-      return accept(copy, state);
-    const auto& why = sent.error();
+  /// The first copy counts the failures of its batch, and the provider is blamed once.
+  task<nothing> conclude_failure(std::vector<deal> copies, error why) {
     if (why.code == errc::cancelled || why.code == errc::shutting_down)
-      return why;
-    const bool is_set_gone = why.code == errc::precondition; // repeating that gets this IP address blocked
-    if (!has_failed_for_long(*state) && !is_set_gone)
-      return why;
-    const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full;
+      co_return why;
+    for (const auto& copy : copies) // the provider may have discarded them
+      progress_of(copy).uploaded_at = no_epoch;
+    auto& state = progress_of(copies[0]);
+    if (state.failures++ == 0)
+      state.failing_since = now();
+    const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
+    const auto timeout = is_pause ? policy_.patience + retry_after_grace : policy_.patience;
+    const bool is_lasting = why.code == errc::precondition || why.code == errc::insufficient_funds
+                            || (state.failures >= min_tries && since(state.failing_since) >= timeout);
     const auto account = newest()->get<account_record>(account_record::key);
-    const bool is_in_debt = account && account->value.is_in_debt(current_epoch());
-    return give_up(copy, why.code == errc::deal_rejected ? deal_state::rejected : deal_state::failed,
-                   {is_local || is_in_debt ? errc::cancelled : why.code, why.message});
+    const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full
+                          || why.code == errc::insufficient_funds
+                          || (account && account->value.is_in_debt(current_epoch()));
+    problem ending{is_local ? errc::cancelled : why.code, why.message};
+    for (const auto& copy : copies) {
+      const bool was_taken = copy.state == deal_state::proposed; // a repetition is refused while the first is under way
+      if (!was_taken && !is_lasting)
+        co_return why;
+      auto recorded = was_taken ? accept(copy) : give_up(copy, ending);
+      WEIR_AWAIT_CHECK(std::move(recorded));
+      ending.code = errc::cancelled;
+    }
+    co_return nothing{};
   }
 
   std::shared_ptr<piece_shelf> shelf_;
   deal_policy policy_;
-  std::map<std::string, waiting_copies> waiting_; ///< by set
-  std::set<std::string> created_;                 ///< sets with a copy on chain, whose id may not be final yet
+  std::map<std::string, set_queue> sets_;
 };
 
 } // namespace
