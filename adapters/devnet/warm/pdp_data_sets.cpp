@@ -103,11 +103,13 @@ void warm_provider::add_data_set_routes() {
   route("GET", "/pdp/data-sets/{set}/terminate", &warm_provider::termination_status);
 }
 
+bool warm_provider::has_noticed(std::uint64_t at) const {
+  return !is("lagging") && (std::cmp_less(at, head().value) || (head_noticed_at_ && loop_.now() >= *head_noticed_at_));
+}
+
 const contracts::data_set* warm_provider::find_set(std::uint64_t id) const {
   const auto& set = contracts::row_of(state().sets, id);
-  const bool is_noticed =
-      std::cmp_less(set.created_at, head().value) || (head_noticed_at_ && loop_.now() >= *head_noticed_at_);
-  return set.provider == id_ && is_noticed && !is("lagging") ? &set : nullptr;
+  return set.provider == id_ && has_noticed(set.created_at) ? &set : nullptr;
 }
 
 const contracts::data_set& warm_provider::require_set(std::uint64_t id) const {
@@ -247,7 +249,8 @@ http::response warm_provider::remove_pieces(const http::request& request, const 
   const auto id = number_in_path(request, "set");
   const auto& set = require_set(id);
   const auto ids = requested_removals(request, body);
-  if (std::ranges::max(ids) >= set.next_piece)
+  const auto newest = std::ranges::max(ids);
+  if (newest >= set.next_piece || !has_noticed(contracts::row_of(*set.pieces, newest).added_at))
     throw pdp_refusal{404, "One or more piece not found"};
   if (set.removals.size() >= warm::max_pieces_per_removal)
     throw pdp_refusal{429, "the data set's removal queue is full (limit 35); retry after the next proving period"};

@@ -98,6 +98,8 @@ private:
 
   // pdp_data_sets.cpp
   void add_data_set_routes();
+  /// Whether the provider has seen what the chain did in that epoch.
+  bool has_noticed(std::uint64_t at) const;
   /// Null if the set is another provider's, does not exist, or is so new that the provider has not noticed it.
   const contracts::data_set* find_set(std::uint64_t id) const;
   const contracts::data_set& require_set(std::uint64_t id) const;

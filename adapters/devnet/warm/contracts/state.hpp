@@ -65,7 +65,7 @@ struct payment_rail {
 
 struct set_piece {
   cid piece;
-  std::uint64_t leaves = 0;
+  std::uint64_t leaves = 0, added_at = 0;
 };
 
 struct period_range {

@@ -48,6 +48,7 @@ std::uint64_t append_pieces(frame& f, std::uint64_t id, const abi_reader& list, 
   for (std::size_t i = 0; i < list.size(); ++i) {
     pieces.push_back(list.tuple(i).blob(0));
     auto piece = checked_piece(pieces.back());
+    piece.added_at = f.now();
     set.leaves += piece.leaves;
     set.pieces.edit()[set.next_piece++] = std::move(piece);
   }
