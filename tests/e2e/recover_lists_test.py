@@ -21,7 +21,7 @@ CATALOG = ("--encrypt", "--catalog")
 class World(Site):
     """A funded node. Its collections have two copies and its catalog three, so their pieces carry no part."""
 
-    def __init__(self, cluster: Cluster, folder: pathlib.Path) -> None:
+    def __init__(self, cluster: Cluster, folder: pathlib.Path, ballast: int) -> None:
         cluster.members.append(cluster.node("old").restart())
         super().__init__(cluster.members[0].api, WarmDevnet(cluster.control, ""))
         self.cluster, self.folder = cluster, folder
@@ -30,8 +30,10 @@ class World(Site):
         else:
             self.net.fund(self.api.post("/api/v1/wallets", {"name": "default"})["addr"], "1000FIL")
         self.words = seed_words(self.api)
+        for number in range(ballast):  # a base that the increments do not outgrow
+            self.api.post("/api/v1/collections", {"name": str(number), "description": random.Random(number).randbytes(500).hex()})
         if "--catalog" in cluster.options:
-            self.add("first", copies=3)
+            self.api.upload("first", {"": data_of("first", 140_000)}, copies=3)
             self.settle()
 
     def contents(self) -> list[Json]:
@@ -85,9 +87,9 @@ class World(Site):
 
 
 @contextlib.contextmanager
-def world(folder: pathlib.Path, *options: str) -> Iterator[World]:
+def world(folder: pathlib.Path, *options: str, ballast: int = 0) -> Iterator[World]:
     with Cluster(folder, 0, *options) as cluster:
-        yield World(cluster, folder)
+        yield World(cluster, folder, ballast)
 
 
 def describe(api: Api) -> Json:
@@ -203,10 +205,7 @@ def a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept(folder: pathlib.P
 
 
 def lists_fill_a_missing_part_and_later_removals_stay(folder: pathlib.Path) -> None:
-    with world(folder, *CATALOG) as w:
-        for number in range(20):  # a base that the increments do not outgrow
-            w.api.post("/api/v1/collections", {"name": str(number), "description": random.Random(number).randbytes(500).hex()})
-        w.write_catalog()
+    with world(folder, *CATALOG, ballast=60) as w:
         files, dropped = Files(w.api, copies=2), Files(w.api, "dropped", copies=2)
         w.write_catalog()
         kept = Files(w.api, "kept", versioning="on", copies=2)
@@ -270,9 +269,9 @@ def check_dataset(w: World, copy: str) -> Json:
 
 
 @contextlib.contextmanager
-def dataset_world(folder: pathlib.Path, *options: str, small_files: int = 3) -> Iterator[World]:
+def dataset_world(folder: pathlib.Path, *options: str, small_files: int = 3, ballast: int = 0) -> Iterator[World]:
     (folder / "source").mkdir()
-    with world(folder, "--reference-root", str(folder / "source"), *options) as w:
+    with world(folder, "--reference-root", str(folder / "source"), *options, ballast=ballast) as w:
         files = {f"many/{number:0200}": b"%d" % number for number in range(small_files)}
         prepare(w, {**files, "a/empty": b"", "large": data_of("large", 300_000)}, "start", "--name", "survey", "--path",
                 str(folder / "source"), "--deal-size", "256KiB", "--preserve-mtime")
@@ -318,9 +317,19 @@ def a_known_data_set_gets_its_later_replication_and_scan(folder: pathlib.Path) -
         same(w.api.get("/api/v1/datasets/survey")["index"], found["index"])
 
 
+def a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one(folder: pathlib.Path) -> None:
+    with dataset_world(folder, *CATALOG, ballast=60) as w:
+        missing = w.write_catalog()
+        replicate(w)
+        w.write_catalog()
+        w.destroy(*missing)
+        same(w.come_back()["lost"], [])
+        check_dataset(w, "copy")
+
+
 if __name__ == "__main__":
     run_tests([newer_files_come_back_and_are_renewed, newer_warm_files_survive_two_recoveries,
                names_survive_two_recoveries_without_a_catalog, a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept,
                lists_fill_a_missing_part_and_later_removals_stay, the_lists_of_another_history_are_not_used,
                a_data_set_is_rebuilt_from_an_index_of_several_cars_and_renewed, the_newest_index_of_a_plain_warm_data_set_is_used,
-               a_known_data_set_gets_its_later_replication_and_scan])
+               a_known_data_set_gets_its_later_replication_and_scan, a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one])

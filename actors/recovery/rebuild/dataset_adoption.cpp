@@ -5,6 +5,7 @@
 #include "actors/datasets/records/dataset_options.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/records/replications.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/recovery/rebuild/index_manifests.hpp"
 #include "actors/recovery/rebuild/remote_indexes.hpp"
 #include "actors/recovery/rebuild/staged_records.hpp"
@@ -219,8 +220,26 @@ private:
     return add_index(*std::move(set), *index.last);
   }
 
+  /// After a missing part, a piece's deals can belong to a content that has lost its place. They are adopted from the
+  /// chain again, for the rebuilt content.
+  status forget_unplaced_content(const cid& piece_id) {
+    WEIR_TRY(const auto deals, deals_of_piece(staged_.state(), piece_id));
+    for (const auto& d : deals) {
+      WEIR_TRY(const auto at, staged_.find<placement>({d.content, 0}));
+      WEIR_TRY(auto unplaced, staged_.find<content>(d.content));
+      if (at || !unplaced)
+        continue;
+      staged_.erase(d);
+      unplaced->local = false;
+      reach(*unplaced, content_state::removed, c_.chain.head, c_.chain.time);
+      WEIR_CHECK(staged_.put(*unplaced));
+    }
+    return {};
+  }
+
   /// Records the piece if necessary, and the content's place in it.
   status place(placement& at, std::uint64_t piece_size) {
+    WEIR_CHECK(forget_unplaced_content(at.piece));
     WEIR_TRY(auto record, staged_.find<piece>(at.piece));
     if (!record) {
       const remote_piece absent{at.piece, piece_size, {}, piece_kind::unreadable, at.root};

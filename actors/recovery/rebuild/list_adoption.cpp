@@ -220,8 +220,7 @@ private:
       if (!record || has_path || record->state == content_state::removed)
         continue;
       WEIR_TRY(const auto places, places_of(staged_.state(), id));
-      // Without a place, it may be in a piece that has no list.
-      if (places.parts.empty() || places.old || c_.is_stored(places.parts)) {
+      if (places.old || c_.is_stored(places.parts)) {
         kept.add(id.value);
         continue;
       }

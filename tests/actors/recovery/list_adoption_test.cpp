@@ -1,0 +1,189 @@
+// Recovers from pieces that the test writes itself, for the cases that a node cannot be made to produce on demand.
+#include "actors/catalog/old_place.hpp"
+#include "actors/collections/version_reads.hpp"
+#include "actors/recovery/rebuild/rebuild.hpp"
+#include "actors/recovery/rebuild/steps.hpp"
+#include "storage/car/car_header.hpp"
+#include "storage/encrypted/piece_regenerator.hpp"
+#include "storage/encrypted/piece_writer.hpp"
+#include "tests/support/temp_dir.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::recovery {
+namespace {
+
+struct listed_file {
+  std::string id, path;
+  std::uint64_t version = 0; ///< also the time at which it was written
+  std::int64_t replaced = 0;
+};
+
+struct list_adoption : testing::Test {
+  list_adoption() {
+    const auto payer = filecoin::key_line::of(words)->at(0)->address();
+    chain.head = chain.finalized = epoch{100};
+    chain.lookup_id = [payer](const address& key) {
+      return key == payer ? result<address>{address::from_id(100)} : fail(errc::not_found);
+    };
+    chain.get_market_balance = [](const address&) { return market_balance{}; };
+    chain.get_miner = [](const address&) { return miner_info{}; };
+    chain.list_deals = [this](const client_keys&) { return deals; };
+    chain.fetch = [this](const fetch_range& range) -> result<bytes> {
+      bytes out(range.length);
+      WEIR_CHECK(hosted.at(range.piece).read(range.offset, out));
+      return out;
+    };
+    chain.progress = [](const std::string&) {};
+  }
+
+  static cid root_of(const std::string& id) { return cid::v1(codec::raw, hash_code::identity, as_bytes(id)); }
+
+  static std::string lines_of(const listed_file& file) {
+    const content record{.id = content_id{file.id}, .owner = owner_id{"local"}, .cid = root_of(file.id), .copies = 1};
+    entry_version name{{files, file.path, record.id, record.cid}, file.replaced != 0 ? file.version : 0};
+    name.entry.modified = unix_ms{static_cast<std::int64_t>(file.version)};
+    name.replaced = unix_ms{file.replaced};
+    collections::set_version_id(name.entry.headers, file.version);
+    return *encrypted::name_list_line(encrypted::listed_content{record, 0, 1, record.cid})
+           + *encrypted::name_list_line(name, record);
+  }
+
+  cid store_piece(const cid& root, encrypted::attachment attached) {
+    const auto list = folder / (std::to_string(deals.size()) + ".list");
+    const auto pack = folder / (std::to_string(deals.size()) + ".car");
+    const auto car = encrypted::attachment_of({}, car_header({root})).content;
+    const auto built =
+        *encrypted::write_piece(*encrypted::with_attachments(car, {std::move(attached)}), keys.pieces, list, pack);
+    hosted.emplace(built.id, *encrypted::piece_regenerator::open(built.envelope, {&keys.pieces, 1}, list,
+                                                                 *encrypted::open_range_reader(pack)));
+    deals.push_back({deal_id{deals.size() + 1}, built.id, built.padded_size, false, address::from_id(100),
+                     address::from_id(1000), built.envelope.root.text(), epoch{50}, epoch{500'000}});
+    deals.back().sector_start = epoch{40};
+    return built.id;
+  }
+
+  cid store_list(std::uint32_t at, const std::vector<listed_file>& listed, const age::identity* signer = nullptr) {
+    auto lines = *encrypted::name_list_line(encrypted::name_list_header{{}, 1, "a", revision{at}, unix_ms{at}})
+                 + *encrypted::name_list_line(encrypted::listed_collection{{files, owner_id{"local"}, "files"}});
+    for (const auto& file : listed)
+      lines += lines_of(file);
+    auto list = encrypted::attachment_of(encrypted::attachment_kind::name_list, {lines.begin(), lines.end()});
+    list.content = encrypted::authenticated_name_list(list.content, signer != nullptr ? *signer : keys.catalog);
+    return store_piece(root_of(listed.front().id), std::move(list));
+  }
+
+  void store_part(std::uint32_t after, std::uint32_t through, const records::transaction_builder& rows) {
+    bytes part;
+    auto writer = *part_writer::create({{1, "a", revision{after}, revision{through}, unix_ms{through}}}, keys.catalog,
+                                       [&part](bytes_view data) {
+                                         part.insert(part.end(), data.begin(), data.end());
+                                         return status{};
+                                       });
+    for (const auto& row : rows.look().mutations)
+      ASSERT_TRUE(writer.add(row));
+    ASSERT_TRUE(writer.finish());
+    store_piece(root_of("marker"), encrypted::attachment_of(encrypted::attachment_kind::catalog, part));
+  }
+
+  /// Returns the ids of the contents that have a path.
+  std::set<std::string> recover() {
+    auto rebuilt = rebuild(words, chain, {}, folder.path());
+    EXPECT_TRUE(rebuilt) << rebuilt.error().message;
+    found = rebuilt.value_or({}).found;
+    store = *records::record_store::open(folder / "records");
+    std::set<std::string> named;
+    EXPECT_TRUE(store->snapshot()->each<collection_entry>(
+        [&named](const records::stored<collection_entry>& entry) { named.insert(entry.value.content.value); }));
+    return named;
+  }
+
+  static inline const collection_id files{"files"};
+  const std::string words = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon "
+                            "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon "
+                            "abandon art";
+  seed_keys keys = *keys_from_words(words);
+  test::temp_dir folder;
+  sources chain;
+  std::vector<chain_deal> deals;
+  std::map<cid, encrypted::piece_regenerator> hosted;
+  report found;
+  std::unique_ptr<records::record_store> store;
+};
+
+TEST_F(list_adoption, a_list_under_the_exported_identity_is_not_used_and_its_piece_is_kept) {
+  store_list(5, {{"genuine", "a"}});
+  const auto other = store_list(9, {{"imitation", "a"}}, &keys.pieces);
+  EXPECT_EQ(recover(), std::set<std::string>{"genuine"});
+  EXPECT_EQ(std::ranges::count(found.warnings, "bad-name-list", &warning::code), 1);
+  ASSERT_EQ(found.unknown.size(), 1U);
+  EXPECT_EQ(found.unknown[0].piece, other);
+  EXPECT_NE(store->snapshot()->get<piece>(other)->value.state, piece_state::retired);
+}
+
+TEST_F(list_adoption, a_list_from_before_the_catalog_only_places_what_the_catalog_has) {
+  const content waiting{.id = content_id{"waiting"}, .cid = root_of("waiting"), .state = content_state::in_bucket};
+  const auto packed = store_list(5, {{"waiting", "a"}, {"erased", "b"}});
+  store_part(0, 7, records::transaction_builder{}.add(waiting));
+  EXPECT_TRUE(recover().empty());
+  const auto placed = *store->snapshot()->keys<records::piece_contents>(packed);
+  ASSERT_EQ(placed.size(), 1U);
+  EXPECT_EQ(std::get<1>(placed[0]), waiting.id);
+}
+
+TEST_F(list_adoption, a_record_that_was_deleted_after_a_missing_base_stays_deleted) {
+  store_list(5, {{"kept", "a"}, {"erased", "b"}});
+  store_part(7, 9, records::transaction_builder{}.erase(content{content_id{"erased"}}));
+  EXPECT_EQ(recover(), std::set<std::string>{"kept"});
+  EXPECT_FALSE(store->snapshot()->get<content>(content_id{"erased"}));
+}
+
+TEST_F(list_adoption, a_repacked_file_moves_to_the_newer_piece_but_not_to_a_copy_of_its_list) {
+  const auto dense = store_list(9, {{"file", "renamed"}});
+  store_list(5, {{"file", "a"}});
+  store_list(9, {{"file", "renamed"}});
+  recover();
+  EXPECT_EQ(places_of(*store->snapshot(), content_id{"file"})->parts.at(0).piece, dense);
+  EXPECT_TRUE(store->snapshot()->get<collection_entry>({files, "renamed"}));
+  EXPECT_EQ(store->snapshot()->get<collection>(files)->value.entries, 1U);
+}
+
+TEST_F(list_adoption, versions_are_merged_in_any_order) {
+  std::vector<listed_file> first, second;
+  std::array<std::uint32_t, 3> order{20, 30, 40};
+  do {
+    const auto path = std::to_string(first.size());
+    first.push_back({path, path, first.size() % 2 * 10});
+    for (const auto version : order)
+      second.push_back({path + "." + std::to_string(version), path, version, version == 40 ? 0 : version + 10});
+  } while (std::ranges::next_permutation(order).found);
+  store_list(5, first);
+  store_list(9, second);
+  recover();
+  for (const auto& file : first) {
+    std::vector<std::int64_t> replaced;
+    ASSERT_TRUE(collections::each_version(*store->snapshot(), files, file.path, [&replaced](const auto& version) {
+      replaced.push_back(version.replaced.value);
+      return true;
+    }));
+    EXPECT_EQ(replaced, (std::vector<std::int64_t>{0, 40, 30, 20})) << file.path;
+  }
+}
+
+TEST_F(list_adoption, a_version_whose_successor_is_in_no_piece_becomes_current) {
+  store_list(5, {{"first", "a", 10, 20}, {"second", "a", 20, 30}});
+  EXPECT_EQ(recover(), std::set<std::string>{"second"});
+  EXPECT_EQ(collections::totals_of(*store->snapshot(), files)->versions, 1U);
+}
+
+TEST_F(list_adoption, a_long_list_takes_several_transactions) {
+  std::vector<listed_file> many(9000);
+  for (std::size_t i = 0; i < many.size(); ++i)
+    many[i].id = many[i].path = std::to_string(i);
+  store_list(5, many);
+  EXPECT_EQ(recover().size(), many.size());
+  EXPECT_EQ(found.entries, many.size());
+}
+
+} // namespace
+} // namespace weir::recovery
