@@ -4,6 +4,7 @@
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "actors/warm/records/payer.hpp"
+#include "storage/ethereum/account.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -45,6 +46,27 @@ result<std::optional<retired_seed>> retire_present_seed(const filecoin::keystore
   return std::optional{std::move(retired)};
 }
 
+result<address> warm_payer_of_words(const std::string& words) {
+  WEIR_TRY(const auto key, ethereum::account_key(words));
+  return ethereum::address_of(key).to_filecoin();
+}
+
+/// Whether the warm copies or the deposit in the records belong to these words.
+result<bool> pays_for_warm_storage(const records::reader& state, const std::string& words) {
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  WEIR_TRY(const auto payer, warm_payer_of_words(words));
+  return account && account->value.payer == payer ? warm::is_account_in_use(state) : result<bool>{false};
+}
+
+/// Whether the records were made with these words, and the keystore has lost them.
+result<bool> is_lost_seed(const records::reader& state, const filecoin::keystore& keys, const std::string& words) {
+  WEIR_TRY(const auto line, filecoin::key_line::of(words));
+  WEIR_TRY(const auto first, line.at(0));
+  WEIR_TRY(const auto recorded, state.find<wallet_address>(first.address()));
+  WEIR_TRY(const auto retired, state.find<retired_seed>(line.id()));
+  return recorded && !retired && !keys.load(first.address());
+}
+
 } // namespace
 
 result<seed_answer> wallet_state::seed(bool words) const {
@@ -71,12 +93,15 @@ status wallet_state::may_restore(const restore_seed& wish, const filecoin::seed_
   auto now = keys->seed();
   if (!now && now.error().code != errc::not_found)
     return now.error();
-  if (now && now->id != what.id && !wish.replace)
+  // A seed that `wallet new` made in place of a lost one does not keep the right words out.
+  WEIR_TRY(const bool is_payer, pays_for_warm_storage(*d.look(), wish.words));
+  WEIR_TRY(const bool is_lost, is_lost_seed(*d.look(), *keys, wish.words));
+  if (now && now->id != what.id && !wish.replace && !is_payer && !is_lost)
     return fail(errc::already_exists,
                 "The node already has a different seed. Pass --replace (`replace`) to derive new keys from this one. "
                 "The existing keys and the old seed stay in the keystore.",
                 now->id);
-  if (now && now->id != what.id)
+  if (now && now->id != what.id && !is_payer)
     WEIR_CHECK(warm::check_account_is_unused(*d.look()));
   auto most = std::max(wish.addresses.value_or(0), wish.gap);
   if (most > most_addresses)
@@ -112,10 +137,8 @@ void wallet_state::look_for_next(restoring_ptr r) {
     r->answer.deliver(to_caf(key.error()));
     return;
   }
-  if (r->at >= r->found + r->gap && r->found == 0) {
-    r->answer.deliver(to_caf(none_known(r->gap)));
-    return;
-  }
+  if (r->at >= r->found + r->gap && r->found == 0)
+    return restore_without_used_address(r);
   if (r->at >= r->found + r->gap)
     return take_seed(r, r->found);
   auto who = key->address();
@@ -134,6 +157,20 @@ void wallet_state::look_for_next(restoring_ptr r) {
   self->request(chain, chain_time, chain::get_balance{who})
       .then([this, r, by_market](const token_amount& b) { b.zero() ? by_market() : looked(r, true); },
             [by_market, fails](const caf::error& e) mutable { says_unknown(from_caf(e)) ? by_market() : fails(e); });
+}
+
+/// A node that has only warm copies pays from the seed's Ethereum account.
+void wallet_state::restore_without_used_address(restoring_ptr r) {
+  const auto payer = warm_payer_of_words(r->words);
+  if (!payer) {
+    r->answer.deliver(to_caf(payer.error()));
+    return;
+  }
+  if (is_lost_seed(*d.look(), *keys, r->words).value_or(false))
+    return take_seed(r, 1);
+  self->request(chain, chain_time, chain::lookup_id{*payer})
+      .then([this, r](const address&) { take_seed(r, 1); },
+            [r](const caf::error& e) { r->answer.deliver(says_unknown(from_caf(e)) ? to_caf(none_known(r->gap)) : e); });
 }
 
 void wallet_state::looked(restoring_ptr r, bool used) {

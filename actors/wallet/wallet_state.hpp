@@ -78,6 +78,7 @@ struct wallet_state {
   caf::typed_response_promise<restored_seed> restore(const restore_seed& wish);
   status may_restore(const restore_seed& wish, const filecoin::seed_info& what) const;
   void look_for_next(restoring_ptr r);
+  void restore_without_used_address(restoring_ptr r);
   void looked(restoring_ptr r, bool used);
   void take_seed(restoring_ptr r, std::uint32_t count);
   void install_seed(restoring_ptr r, std::uint32_t count, bool replaces);

@@ -15,7 +15,7 @@ result<std::string> read_secret_input(const std::string& path, std::string_view 
   termios before{};
   if (path != "-" || ::tcgetattr(STDIN_FILENO, &before) != 0)
     return read_secret_file(path, what);
-  auto restore = [before] { ::tcsetattr(STDIN_FILENO, TCSANOW, &before); };
+  auto restore = [before] { ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before); }; // the shell gets no rest of a paste
   const when_interrupted restore_on_signal{restore};
   auto silent = before;
   silent.c_lflag = (silent.c_lflag & ~tcflag_t{ECHO}) | ECHONL;

@@ -7,7 +7,9 @@
 #include <openssl/evp.h>
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
+#include <utility>
 
 namespace weir::filecoin {
 
@@ -19,56 +21,78 @@ namespace {
 constexpr std::size_t bits_per_word = 11;
 constexpr int rounds = 2048;
 
+/// The first four letters identify a word.
 std::optional<std::size_t> number_of_word(std::string_view word) {
+  constexpr std::size_t min_prefix = 4;
   auto end = std::end(bip39_words);
   auto at = std::lower_bound(std::begin(bip39_words), end, word);
-  return at == end || *at != word ? std::nullopt : std::optional<std::size_t>{at - std::begin(bip39_words)};
+  if (at == end || (word.size() < min_prefix ? *at != word : !at->starts_with(word)))
+    return std::nullopt;
+  return at - std::begin(bip39_words);
 }
 
 bool is_size(std::size_t entropy) {
   return entropy >= 16 && entropy <= 32 && entropy % 4 == 0;
 }
 
-/// Spaces, and the punctuation of a list that a wallet or a person wrote.
-bool is_separator(char c) {
-  return std::string_view{" \t\n\r,;.:)\"'[]"}.find(c) != std::string_view::npos;
+/// The size of the space, or of the punctuation of a list or table, with which `text` begins; otherwise 0.
+std::size_t separator_size(std::string_view text) {
+  if (text.starts_with("\xC2\xA0"))
+    return 2;
+  // U+2000 to U+203F are spaces, dashes, quotes and bullets.
+  if ((text.size() >= 3 && text.starts_with("\xE2\x80")) || text.starts_with("\xEF\xBB\xBF"))
+    return 3;
+  return std::string_view{" \t\n\r\f\x1A,;.:()\"'`[]#*|=-"}.find(text.front()) != std::string_view::npos ? 1 : 0;
 }
 
-/// The numbers of the words.
+/// Removes the next word or number from `text`, and returns it. Empty at the end.
+std::string_view take_phrase_token(std::string_view& text) {
+  while (!text.empty() && separator_size(text) > 0)
+    text.remove_prefix(separator_size(text));
+  const bool is_number = is_decimal(text.substr(0, 1));
+  std::size_t size = 0;
+  while (size < text.size() && separator_size(text.substr(size)) == 0
+         && (!is_number || is_decimal(text.substr(size, 1))))
+    ++size;
+  const auto token = text.substr(0, size);
+  text.remove_prefix(size);
+  return token;
+}
+
+/// The indexes of the words in the word list. A number in the text is the position of the word after it.
 result<std::vector<std::size_t>> numbers_of(std::string_view words) {
+  constexpr std::size_t max_words = 24, absent = std::size(bip39_words);
+  const auto misnumbered = [](const char* problem, std::size_t position) {
+    return fail(errc::malformed, std::string{"The words of the seed phrase are numbered, but "} + problem,
+                "word " + std::to_string(position));
+  };
   words = trim_spaces(words);
   std::vector<std::size_t> numbers;
-  std::string word;
-  auto end_word = [&]() -> status {
-    if (word.empty())
-      return {};
-    if (is_decimal(word)) { // of a numbered list; one in two columns would be read in the wrong order
-      const bool in_order = word.substr(word.starts_with('0') ? 1 : 0) == std::to_string(numbers.size() + 1);
-      word.clear();
-      return in_order ? status{}
-                      : fail(errc::malformed, "The words are not numbered 1, 2, 3 and so on. Put them in that order.",
-                             "word " + std::to_string(numbers.size() + 1));
+  std::size_t position = 1;
+  for (auto token = take_phrase_token(words); !token.empty(); token = take_phrase_token(words)) {
+    if (is_decimal(token)) {
+      const auto expected = std::exchange(position, 0);
+      std::from_chars(token.data(), token.data() + token.size(), position);
+      if (position == 0 || position > max_words)
+        return misnumbered("a number is not between 1 and 24.", expected);
+      continue;
     }
-    auto number = number_of_word(word);
-    wipe_memory(word.data(), word.size());
-    word.clear();
-    numbers.push_back(number.value_or(0));
-    return number ? status{}
-                  : fail(errc::malformed, "A word of the seed phrase is not in the BIP-39 word list.",
-                         "word " + std::to_string(numbers.size()));
-  };
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const bool no_break_space = words.substr(i).starts_with("\xC2\xA0");
-    i += no_break_space ? 1 : 0;
-    const char c = no_break_space ? ' ' : words[i];
-    if (is_separator(c))
-      WEIR_CHECK(end_word());
-    else
-      word.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);
-    if (word.size() > 16 || numbers.size() > 24)
+    if (position > max_words)
       return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.");
+    auto word = ascii_lower(std::string{token});
+    const auto number = number_of_word(word);
+    wipe_memory(word.data(), word.size());
+    if (!number)
+      return fail(errc::malformed,
+                  "A word of the seed phrase is not in the BIP-39 word list. Check it, and remove any title or note.",
+                  "word " + std::to_string(position));
+    numbers.resize(std::max(numbers.size(), position), absent);
+    if (std::exchange(numbers[position - 1], *number) != absent)
+      return misnumbered("two have the same number.", position);
+    ++position;
   }
-  WEIR_CHECK(end_word());
+  if (const auto gap = std::ranges::find(numbers, absent); gap != numbers.end())
+    return misnumbered("one is missing.", static_cast<std::size_t>(gap - numbers.begin()) + 1);
   return numbers;
 }
 
@@ -122,7 +146,7 @@ result<bytes> entropy_of(std::string_view words) {
   auto mask = static_cast<std::uint8_t>(0xff << (8 - size / 4));
   if (check != (with_check(bits).back() & mask)) {
     wipe_memory(bits.data(), bits.size());
-    return fail(errc::malformed, "The checksum of the seed phrase does not match: a word is wrong or out of order.");
+    return fail(errc::malformed, "The checksum of the seed phrase does not match: a word is wrong or out of order. Words in columns need their numbers.");
   }
   return bits;
 }

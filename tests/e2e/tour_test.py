@@ -21,6 +21,7 @@ def the_tour_runs_from_top_to_bottom(home: pathlib.Path) -> None:
         check(same_trees(tour / "Pictures/2026", tour / "back"), "the folder came back changed")
         check((tour / "notes.txt").read_text() == "Summer\n", "the earlier version did not come back")
         check((tour / "recovered/2026/a.jpg").read_bytes() == (tour / "Pictures/2026/a.jpg").read_bytes(), "a.jpg was not recovered")
+        check("10FIL/30d" in (tour / "weir/config.toml").read_text(), "the budget did not come back")
         check(not (home / ".config").exists(), "the tour wrote outside its folder")
         stop_node(reader)
 

@@ -158,16 +158,4 @@ result<adopted_deals> adopt_deals(const sources& chain, const deal_search& searc
   return adopter.counts;
 }
 
-result<adopted_deals> adopt_deals_of_wallets(const sources& chain, records::record_store& store) {
-  deal_search search{chain};
-  chain.progress("Listing the deals");
-  WEIR_CHECK(search.add_recorded(*store.snapshot()));
-  WEIR_TRY(const auto first_deal, store.snapshot()->list<deal>(1));
-  if (search.clients().empty() && !first_deal.empty())
-    return fail(errc::not_found, "No wallet address of the records exists on the chain '" + chain.network + "'.");
-  provider_pool providers{chain};
-  batch_writer writer{store, chain.time};
-  return adopt_deals(chain, search, false, providers, writer);
-}
-
 } // namespace weir::recovery

@@ -11,6 +11,7 @@ struct adopted_deals {
   std::uint64_t recorded = 0; ///< have a record now
   std::uint64_t added = 0;    ///< of those, the ones that had none
   std::uint64_t unknown = 0;  ///< are of pieces that have no record, and were left out
+  bool has_paused = false;    ///< payments, because some deals are unknown or were not found
 };
 
 /// `search` must have asked the chain for every recorded deal (`deal_search::add_recorded`). A proposal that it has not
@@ -18,8 +19,8 @@ struct adopted_deals {
 result<adopted_deals> adopt_deals(const sources& chain, const deal_search& search, bool is_listing_complete,
                                   provider_pool& providers, batch_writer& writer);
 
-/// Lists the deals of the store's wallet addresses, and adopts them. errc::not_found if the chain knows none of the
-/// addresses although the store has deals.
+/// Lists the deals of the store's wallet addresses and its warm copies, and adopts them. Pauses the payments if it
+/// cannot account for some. errc::not_found if the chain knows none of the addresses although the store has deals.
 result<adopted_deals> adopt_deals_of_wallets(const sources& chain, records::record_store& store);
 
 } // namespace weir::recovery

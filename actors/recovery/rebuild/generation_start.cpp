@@ -5,6 +5,8 @@
 #include "actors/queue/job_records.hpp"
 #include "actors/recovery/format/catalog_state.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "actors/warm/budget_usage.hpp"
+#include "actors/warm/records/payer.hpp"
 #include "storage/records/facts.hpp"
 
 #include <algorithm>
@@ -57,9 +59,36 @@ status reset_journal_positions(batch_writer& writer) {
   });
 }
 
+result<catalog_state> continue_history(const step_context& c, bool is_overridden) {
+  WEIR_CHECK(c.writer.commit());
+  catalog_state before;
+  before.forks = c.history.forks;
+  catalog_part reached; // name lists can lead beyond the newest part
+  reached.generation = c.history.generation;
+  reached.lineage = c.history.lineage;
+  reached.through = c.history.through;
+  reached.changed = c.history.changed;
+  auto next = next_generation(before, reached, make_uuid());
+  next.recovered_at = revision{c.writer.state()->at().value + 1}; // the transaction that stores it
+  if (is_overridden)
+    next.changed = {c.chain.head, c.chain.time, next.lineage, next.recovered_at};
+  return next;
+}
+
+status inherit_limits(const step_context& c, archive_settings& settings) {
+  for (auto& limit : settings.limits) {
+    limit.is_inherited = true;
+    c.found.limits[limit.name] = limit.value;
+  }
+  WEIR_TRY(const auto rent, c.writer.state()->find<warm::rent_budget>(warm::node_budget_key));
+  if (rent)
+    c.found.limits["warm-budget"] = warm::usdfc_text(rent->value.limit);
+  return {};
+}
+
 } // namespace
 
-status start_generation(const step_context& c) {
+status start_generation(const step_context& c, bool is_overridden) {
   WEIR_CHECK(pause_folder_readers(c));
   WEIR_CHECK(forget_pins(c.writer));
   WEIR_CHECK(reset_journal_positions(c.writer));
@@ -69,15 +98,17 @@ status start_generation(const step_context& c) {
   if (!stored) { // without the setting, new data must not be less protected than the old
     settings.encrypt = std::ranges::any_of(
         c.pieces.all(), [](const auto& entry) { return entry.second.kind == piece_kind::encrypted; });
-    settings.catalog = c.found.newest.exists();
+    settings.catalog = c.history.generation > 0;
     if (c.search.deals().empty())
       settings.storage = storage_choice::warm;
   }
   settings.shown_seed = c.pieces.current_keys().seed;
-  c.found.generation = c.found.newest.generation + 1;
+  WEIR_CHECK(inherit_limits(c, settings));
+  WEIR_TRY(const auto next, continue_history(c, is_overridden));
+  c.found.generation = next.generation;
   c.writer.batch()
       .put(settings)
-      .put(catalog_state{c.found.generation, make_uuid()})
+      .put(next)
       .put(cluster::payment_pause{"recovery", c.chain.time})
       .say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", "recovery")})
       .say(event_kind::node_recovered, "node", {}, {records::fact("generation", c.found.generation)});

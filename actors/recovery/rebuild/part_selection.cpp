@@ -40,35 +40,6 @@ std::vector<const found_part*> parts_before(std::span<const found_part> parts, c
 
 } // namespace
 
-const found_part* newest_part(std::span<const found_part> parts) {
-  const auto lineages = latest_lineages(parts);
-  const found_part* newest = nullptr;
-  for (const auto& p : parts) {
-    if (!p.has_current_key || p.part.lineage != lineages.at(p.part.generation)->part.lineage)
-      continue;
-    if (newest == nullptr || position_of_part(&p) > position_of_part(newest)
-        || (position_of_part(&p) == position_of_part(newest) && p.first_deal < newest->first_deal))
-      newest = &p;
-  }
-  return newest;
-}
-
-const found_part* find_fork(std::span<const found_part> parts, const found_part& newest) {
-  auto generation_began = newest.part.time;
-  for (const auto& p : parts)
-    if (p.part.lineage == newest.part.lineage)
-      generation_began = std::min(generation_began, p.part.time);
-  const auto is_fork = [&](const found_part& p) {
-    if (p.part.generation != newest.part.generation) // the old node went on after a recovery, or it missed this part
-      return p.part.time > generation_began || p.is_unrecorded;
-    if (p.part.lineage != newest.part.lineage) // two recoveries
-      return true;
-    return p.part.through < newest.part.through && p.part.time > newest.part.time; // a backup was restored
-  };
-  const auto found = std::ranges::find_if(parts, is_fork);
-  return found == parts.end() ? nullptr : &*found;
-}
-
 replay_plan plan_replay(std::span<const found_part> parts, const found_part& newest,
                         const std::vector<earlier_part>& earlier) {
   replay_plan plan;

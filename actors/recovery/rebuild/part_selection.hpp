@@ -9,16 +9,8 @@ struct found_part {
   catalog_part part;
   bool has_current_key = true; ///< a replaced seed may be in other hands, so its parts only fill gaps
   deal_id first_deal{};        ///< tells the original from a later copy of the same piece
-  bool is_unrecorded = false;  ///< the records of the newest part do not know this one
   std::vector<fork_point> forks{};
 };
-
-/// The part with the highest generation and revision. Of several lineages, the one that was written last wins.
-/// Null if no part opens with the current key.
-const found_part* newest_part(std::span<const found_part> parts);
-
-/// Returns a part that `newest` does not descend from and that may have changes which it lacks, or null.
-const found_part* find_fork(std::span<const found_part> parts, const found_part& newest);
 
 struct replay_plan {
   std::vector<cid> pieces;           ///< in the order in which their parts are applied

@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/rebuild.hpp"
 
 #include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/recovery/rebuild/history_choice.hpp"
 #include "actors/recovery/rebuild/node_choice.hpp"
 #include "actors/recovery/rebuild/part_replay.hpp"
 #include "actors/recovery/rebuild/part_selection.hpp"
@@ -26,7 +27,8 @@ std::string part_time_text(const catalog_part& part) {
 class node_rebuilder {
 public:
   node_rebuilder(const sources& from, const rebuild_options& options, std::filesystem::path folder, seed_keys keys)
-      : from_{from}, options_{options}, folder_{std::move(folder)}, search_{from}, pieces_{from, std::move(keys)} {}
+      : from_{from}, options_{options}, folder_{std::move(folder)}, search_{from}, pieces_{from, std::move(keys)},
+        history_{options} {}
 
   result<rebuilt_node> run(const filecoin::key_line& line, const eth_address& warm_payer) {
     from_.progress("Listing the warm copies");
@@ -42,6 +44,9 @@ public:
         return replayed.error();
       WEIR_TRY(again, replayed ? follow_records() : result<bool>{true});
       if (!again) {
+        WEIR_TRY(again, history_.confirm());
+      }
+      if (!again) {
         WEIR_TRY(again, review_catalog(node));
       }
     }
@@ -50,7 +55,8 @@ public:
     WEIR_CHECK(warn_of_gaps());
     from_.progress("Adopting the deals");
     batch_writer writer{*store_, from_.time};
-    const step_context c{from_, search_, pieces_, writer, found_, options_.renew_unknown, node.tag()};
+    const step_context c{from_,      search_,          pieces_, writer, found_, options_.renew_unknown,
+                         node.tag(), history_.chosen()};
     WEIR_CHECK(adopt_name_lists(c, plan_.pieces));
     WEIR_CHECK(adopt_datasets(c, folder_));
     WEIR_CHECK(adopt_pieces(c));
@@ -59,7 +65,8 @@ public:
     WEIR_CHECK(settle_indexes(c));
     WEIR_CHECK(check_files(c, folder_));
     WEIR_TRY(const auto keys, restore_wallets(c, line));
-    WEIR_CHECK(start_generation(c));
+    WEIR_CHECK(assess_urgency(c, warm_payer));
+    WEIR_CHECK(start_generation(c, history_.is_overridden()));
     warn_of_unreadable_pieces();
     WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
     store_.reset();
@@ -89,29 +96,22 @@ private:
     return search_.list_new_clients();
   }
 
-  std::vector<found_part> readable_parts() {
-    std::vector<found_part> parts;
-    for (const auto& [id, p] : pieces_.all())
-      if (p.part.exists() && !other_lineages_.contains(p.part.lineage))
-        parts.push_back({id, p.part, p.has_current_key, p.deals.front().id});
-    return parts;
-  }
-
   /// A part that could not be read has left the list, so another round can do without it.
-  bool lost_a_part() { return readable_parts().size() < parts_.size(); }
+  bool lost_a_part() { return history_.usable_parts(pieces_).size() < parts_.size(); }
 
   status replay_newest() {
-    parts_ = readable_parts();
+    WEIR_CHECK(history_.update(pieces_));
+    parts_ = history_.usable_parts(pieces_);
     replay_plan plan;
     found_.newest = {};
-    if (const auto* newest = newest_part(parts_)) {
+    if (const auto& newest = history_.chosen().start) {
       const auto start = *newest;
       WEIR_TRY(const auto header, pieces_.read_header(pieces_.all().at(start.piece)));
       for (const auto& earlier : header.earlier)
         for (const auto id : earlier.deals)
           WEIR_CHECK(search_.add_deal(id));
       WEIR_CHECK(pieces_.probe(search_));
-      parts_ = readable_parts();
+      parts_ = history_.usable_parts(pieces_);
       plan = plan_replay(parts_, start, header.earlier);
       found_.newest = start.part;
     }
@@ -124,14 +124,24 @@ private:
     return {};
   }
 
-  /// Returns whether the records have led to new deals or keys.
+  /// Returns whether the records have led to new deals, keys or name lists.
   result<bool> follow_records() {
     const auto state = store_->snapshot();
     const auto known_deals = search_.deals().size();
     WEIR_CHECK(search_.add_recorded(*state));
     WEIR_TRY(auto keys, with_retired_keys(*state, pieces_.current_keys()));
     const bool has_new_keys = pieces_.set_keys(std::move(keys));
-    return has_new_keys || search_.deals().size() > known_deals;
+    if (has_new_keys || search_.deals().size() > known_deals)
+      return true;
+    bool has_new_lists = false;
+    for (auto& [id, p] : pieces_.all()) {
+      WEIR_TRY(const auto known, state->find<piece>(id));
+      if (known || p.list)
+        continue;
+      pieces_.probe_list(p);
+      has_new_lists = has_new_lists || p.list.has_value();
+    }
+    return has_new_lists;
   }
 
   /// Checks what the replayed records rest on. Returns whether the parts have to be chosen again.
@@ -145,7 +155,7 @@ private:
     WEIR_TRY(const bool is_other, node.is_other_catalog(*state));
     if (!is_other)
       return node.apply_catalog(*state, found_.newest.exists());
-    other_lineages_.insert(found_.newest.lineage);
+    history_.exclude_chosen();
     return true;
   }
 
@@ -168,7 +178,8 @@ private:
     if (!from_.list_deals)
       return fail(errc::not_found, "The piece of this deal has no catalog that opens with these words. Check the "
                                    "words, name another deal, or add --explorer.");
-    found_.warn("no-catalog", "No catalog was found, so the contents are named by their CIDs.");
+    found_.warn("no-catalog", "No catalog was found, so files have the names that they had when they were packed. The "
+                              "contents of pieces without a name list are named by their CIDs.");
     return {};
   }
 
@@ -176,24 +187,16 @@ private:
     found_.parts = plan_.pieces.size();
     for (const auto& missing : plan_.missing) {
       found_.missing_parts.push_back(missing.piece);
-      found_.warn("missing-part", "The part of the catalog in piece " + missing.piece.text()
-                                      + " cannot be read. It has "
-                                      + (missing.part.is_base() ? "the records" : "the changes") + " up to "
-                                      + part_time_text(missing.part)
-                                      + ": names from that time can be missing, and what was removed can be back.");
+      found_.warn("missing-part",
+                  "The part of the catalog in piece " + missing.piece.text() + " cannot be read. It has "
+                      + (missing.part.is_base() || missing.part.segment > 0 ? "the records" : "the changes") + " up to "
+                      + part_time_text(missing.part)
+                      + ": names from that time can be missing, and what was removed can be back.");
     }
-    for (auto& p : parts_) {
-      WEIR_TRY(const auto record, store_->snapshot()->find<piece>(p.piece));
-      p.is_unrecorded = plan_.missing.empty() && !(record && record->value.catalog.exists());
-    }
-    const auto* newest = newest_part(parts_);
-    if (const auto* fork = newest != nullptr ? find_fork(parts_, *newest) : nullptr)
-      found_.warn("fork", "The catalog has a second history, written at " + part_time_text(fork->part)
-                              + " by another node or after a restore. It was not applied."
-                              + (fork->first_deal == deal_id{}
-                                     ? std::string{}
-                                     : " To recover that one, pass --deal " + std::to_string(fork->first_deal.value)
-                                           + " without --explorer."));
+    if (!found_.newest.is_complete())
+      found_.warn("incomplete-catalog", "Only the first pieces of the catalog were found, so records of any age can be "
+                                        "missing. If deals are not active yet, repeat the recovery later.");
+    WEIR_CHECK(history_.describe(*store_->snapshot(), found_));
     if (!search_.has_warm_storage())
       found_.warn("missing-warm-copies",
                   "The seed's Ethereum account is in use, but the chain node does not serve the Ethereum API, so no "
@@ -230,8 +233,8 @@ private:
   std::filesystem::path folder_;
   deal_search search_;
   remote_pieces pieces_;
+  history_choice history_;
   std::vector<found_part> parts_;
-  std::set<std::string> other_lineages_; ///< of nodes other than the one that --node names
   replay_plan plan_;
   std::unique_ptr<records::record_store> store_;
   report found_;

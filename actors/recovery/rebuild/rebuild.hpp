@@ -13,6 +13,9 @@ struct rebuild_options {
   bool renew_unknown = false;     ///< unknown contents keep as many copies as they have
   bool accept_no_catalog = false; ///< go on although an unreadable piece may have the only catalog
   std::string node_tag{};         ///< of the node's warm sets; empty if the catalog or the chain is to tell
+  std::string history{};          ///< the id of the one to take; empty for the one that a user changed last
+  /// Returns the id of the history to take, if two have changes of their own. Without it the report warns.
+  std::function<result<std::string>(const std::vector<history_summary>&)> ask_history{};
 };
 
 struct rebuilt_node {

@@ -47,12 +47,11 @@ status settle_indexes(const step_context& c);
 status check_files(const step_context& c, const std::filesystem::path& folder);
 /// Reports until when the data is kept, and which contents no provider returns. `warm_payer` is the seed's account.
 status assess_urgency(const step_context& c, const eth_address& warm_payer);
-/// Marks the lost node's limits as inherited, and reports them.
-status inherit_limits(const step_context& c);
 /// Returns the number of keys to derive from the seed.
 result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key_line& line);
 /// Resets what depended on the lost machine, starts the next generation and pauses the payments.
-status start_generation(const step_context& c);
+/// If the user has overridden the choice of the history, that counts as its newest change.
+status start_generation(const step_context& c, bool is_overridden);
 
 /// The record of a piece that is only with providers, and has no contents yet.
 piece record_of_remote_piece(const step_context& c, const remote_piece& remote);

@@ -16,7 +16,7 @@ std::optional<std::string> metadata_value(const warm::stored_set& listed, std::s
   return found == listed.metadata.end() ? std::nullopt : std::optional{found->value};
 }
 
-warm::set_record record_of_warm_set(const step_context& c, const warm::stored_set& listed) {
+warm::set_record record_of_warm_set(const warm_adoption& c, const warm::stored_set& listed) {
   warm::set_record made;
   made.id = warm::word_text(listed.set.client_id);
   made.payer = listed.set.payer.to_filecoin();
@@ -49,7 +49,7 @@ void end_absent_copy(const sources& chain, deal& ours) {
   reach(ours, had_landed ? deal_state::slashed : deal_state::failed, chain.head, chain.time);
 }
 
-status adopt_warm_sets(const step_context& c) {
+status adopt_warm_sets(const warm_adoption& c) {
   for (const auto& listed : c.search.warm_sets()) {
     WEIR_CHECK(c.writer.commit());
     const auto state = c.writer.state();
@@ -78,10 +78,10 @@ status adopt_warm_sets(const step_context& c) {
 }
 
 /// Brings the warm deals among `known` up to date. Returns new deals for the piece's copies that none of them explains.
-result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& p, std::vector<deal>& known) {
+result<std::vector<deal>> adopt_warm_copies(const warm_adoption& c, const piece& p, std::vector<deal>& known) {
   const auto listed = c.search.warm_copies().find(p.cid);
   auto unexplained = listed == c.search.warm_copies().end() ? std::vector<listed_copy>{} : listed->second;
-  c.found.deals += unexplained.size();
+  c.counts.recorded += unexplained.size();
   // A deal that knows its piece's id has the first claim. The others were on their way when the catalog was written.
   for (const bool knows_id : {true, false})
     for (auto& ours : known) {
@@ -118,11 +118,12 @@ result<std::vector<deal>> adopt_warm_copies(const step_context& c, const piece& 
   return added;
 }
 
-status adopt_warm_deals(const step_context& c, const records::reader& state, const piece& p) {
+status adopt_warm_deals(const warm_adoption& c, const records::reader& state, const piece& p) {
   WEIR_TRY(const auto before, deals_of_piece(state, p.cid));
   auto known = before;
   WEIR_TRY(auto added, adopt_warm_copies(c, p, known));
   WEIR_TRY(const auto own, contents_on_own_terms(state, p));
+  c.counts.added += added.size();
   for (auto& made : added) {
     if (const auto* promised = promise_of_deal(made, p, own, known)) {
       made.content = promised->id;
@@ -138,10 +139,17 @@ status adopt_warm_deals(const step_context& c, const records::reader& state, con
 
 } // namespace
 
-status adopt_warm_storage(const step_context& c) {
+status adopt_warm_storage(const warm_adoption& c) {
   WEIR_CHECK(adopt_warm_sets(c));
   return c.writer.for_each<piece>(
       [&c](const records::reader& state, const piece& p) { return adopt_warm_deals(c, state, p); });
+}
+
+status adopt_warm_storage(const step_context& c) {
+  adopted_deals counts;
+  WEIR_CHECK(adopt_warm_storage(warm_adoption{c.chain, c.search, c.writer, c.node_tag, counts}));
+  c.found.deals += counts.recorded;
+  return {};
 }
 
 } // namespace weir::recovery

@@ -2,6 +2,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/recovery/seed_input.hpp"
 #include "node/cli/secret_input.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
@@ -89,10 +90,7 @@ void print_restored(context& c, const json::value& restored) {
 
 /// Words never stand in the arguments, where other users could read them.
 result<int> restore_wallet(context& c, api_request request) {
-  WEIR_TRY(auto raw, read_secret_file("-", "seed"));
-  WEIR_TRY(auto words, decode_text(raw));
-  if (trim_spaces(words).empty())
-    return fail(errc::invalid_argument, "Standard input has no seed words.");
+  WEIR_TRY(const auto words, read_seed_words());
   member_at(request.body, "words") = json_string(words);
   return with_printer(print_restored)(c, request);
 }

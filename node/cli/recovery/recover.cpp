@@ -5,20 +5,28 @@
 #include "node/cli/interrupt.hpp"
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/recovery_report.hpp"
-#include "node/cli/secret_input.hpp"
+#include "node/cli/recovery/seed_input.hpp"
+#include "node/cli/recovery/default_setup.hpp"
+#include "messages/types/text.hpp"
 #include "node/runtime/recovery/node_recovery.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "storage/support/file.hpp"
 
 #include <cstdlib>
+#include <fstream>
+#include <iostream>
+
+#include <unistd.h>
 
 namespace weir::cli {
 
 namespace {
 
 status read_recovery_options(const parsed& given, recovery::recovery_request& request) {
-  if (!given.has("chain") || (!given.has("data") && !given.has("dry-run")))
-    return fail(errc::usage, "A recovery needs --chain URL, and --data DIR or --dry-run.");
+  if (!given.has("chain"))
+    return fail(errc::usage, "A recovery needs --chain URL.");
+  if (given.has("set") && (given.has("data") || given.has("dry-run")))
+    return fail(errc::usage, "--set cannot be combined with --data or --dry-run, which write no configuration file.");
   if (given.has("deal")) {
     request.options.first_deal = deal_id{parse_number(given.get("deal")).value_or(0)};
     if (request.options.first_deal == deal_id{})
@@ -28,7 +36,35 @@ status read_recovery_options(const parsed& given, recovery::recovery_request& re
   request.options.renew_unknown = given.has("renew-unknown");
   request.options.accept_no_catalog = given.has("without-catalog");
   request.options.node_tag = given.get("node");
+  request.options.history = given.get("history");
   return {};
+}
+
+result<std::string> ask_for_history(context& c, std::istream& terminal,
+                                    const std::vector<recovery::history_summary>& histories) {
+  c.note("Several histories have changes of their own. A user changed the first one last.");
+  for (std::size_t i = 0; i < histories.size(); ++i)
+    c.note("  " + std::to_string(i + 1) + ") " + history_text(histories[i]));
+  for (std::string line;;) {
+    c.err() << "Which one do you want to recover? [1]\n> " << std::flush;
+    if (!std::getline(terminal, line))
+      return fail(errc::cancelled, "The input ended. Nothing was recovered.");
+    const auto answer = trim_spaces(line);
+    for (std::size_t i = 0; i < histories.size(); ++i)
+      if (answer.empty() || answer == std::to_string(i + 1) || answer == histories[i].id)
+        return histories[i].id;
+  }
+}
+
+/// Standard input may be the file with the words. A background job must not read its terminal.
+std::istream* find_user_terminal(std::ifstream& opened) {
+  if (::isatty(STDERR_FILENO) != 1)
+    return nullptr;
+  if (::isatty(STDIN_FILENO) == 1)
+    return &std::cin;
+  if (::tcgetpgrp(STDERR_FILENO) == ::getpgrp())
+    opened.open("/dev/tty");
+  return opened.is_open() ? &opened : nullptr;
 }
 
 /// The records have credentials, so their folder is private and is removed on every way out.
@@ -51,18 +87,32 @@ result<int> run_recovery(context& c) {
   recovery::recovery_request request;
   WEIR_CHECK(read_recovery_options(c.given(), request));
   WEIR_CHECK(prepare_chain_access(c, request));
-  WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file")));
-  WEIR_TRY(request.words.words, read_secret_text("-", "seed phrase"));
   const bool is_rehearsal = c.given().has("dry-run");
+  default_setup setup;
+  if (!is_rehearsal && !c.given().has("data")) {
+    WEIR_TRY(setup, prepare_default_setup(c, request));
+  }
+  WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file", request.node.wallet_key_file)));
+  WEIR_TRY(request.words.words, read_seed_words());
+  std::ifstream opened;
+  if (auto* terminal = c.json() ? nullptr : find_user_terminal(opened))
+    request.options.ask_history = [&c, terminal](const auto& all) { return ask_for_history(c, *terminal, all); };
   WEIR_TRY(const auto found, is_rehearsal ? rehearse_in_temporary_folder(request) : recovery::recover_node(request));
   c.json() ? c.object(recovery_json(found)) : print_recovery(c, found);
   if (!found.unknown.empty() && !request.options.renew_unknown)
     c.note("The unknown contents may have been removed on purpose, so they are not renewed. To keep all of them, "
            "repeat the recovery with --renew-unknown. To keep one, run `weir api contents.change ID --copies N`. "
            "Warm copies stay, and cost rent, until their content is removed.");
-  c.note(is_rehearsal ? "This was a rehearsal. Nothing was changed."
-                      : "Start the node on this folder. Its data is offloaded, and is read from the providers. Nothing "
-                        "is repaired or renewed until you run `weir resume`.");
+  if (!found.limits.contains("budget") && !found.limits.contains("warm-budget"))
+    c.note("No budget was recovered. If the node needs one, set it before you resume payments.");
+  if (is_rehearsal) {
+    c.note("This was a rehearsal. Nothing was changed.");
+    return found.has_read_failures ? 1 : 0;
+  }
+  WEIR_CHECK(write_default_setup(c, std::move(setup), found));
+  c.note(std::string{c.given().has("data") ? "Start the node on this folder." : "Start the node with `weir node`."}
+         + " Its data is offloaded, and is read from the providers. Nothing is repaired or renewed until you run "
+           "`weir resume`.");
   return 0;
 }
 
@@ -74,12 +124,14 @@ std::vector<command> recovery_commands() {
        "Rebuild a lost node from the seed words on standard input, the chain and the catalog.",
        "--data ~/new --chain http://127.0.0.1:1234/rpc/v1 < words",
        run_recovery,
-       {{"data", "DIR", "the new data folder"},
+       {{"data", "DIR", "the new data folder (default: that of the default configuration file, which is written if it is missing)"},
         {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required"},
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
         {"node", "TAG", "recover the node whose warm data sets have this tag, if several nodes share the seed"},
-        {"dry-run", "", "report what would be recovered, and change nothing"},
+        {"history", "ID", "recover this history (default: the one that a user changed last)"},
+        {"set", "NAME=VALUE", "write this setting to the new configuration file too", true},
+        {"dry-run", "", "report what would be recovered, and change nothing; exits with 1 if data is unreadable"},
         {"renew-unknown", "", "also renew the contents that the catalog does not know"},
         {"without-catalog", "", "go on if no catalog is found, although some pieces cannot be read"},
         {"chain-token-file", "FILE", "as for `weir node`"},

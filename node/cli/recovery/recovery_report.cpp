@@ -23,7 +23,47 @@ void print_findings(context& c, const std::string& title, const std::vector<Item
     c.line("  … more with --json");
 }
 
+std::string report_time(unix_ms time) {
+  return time_text(std::int64_t{time.value / 1000});
+}
+
+void write_time_member(json::writer& w, std::string_view name, unix_ms time) {
+  w.key(name);
+  time.value != 0 ? w.value(time.value) : w.null();
+}
+
+void write_content_list(json::writer& w, std::string_view name, const std::vector<recovery::lost_content>& contents) {
+  w.key(name).begin_array();
+  for (const auto& each : contents) {
+    w.begin_object().member("id", each.id.value).member("owner", each.owner.value);
+    w.member("name", each.name).end_object();
+  }
+  w.end_array();
+}
+
+void write_histories(json::writer& w, const std::vector<recovery::history_summary>& histories) {
+  w.key("histories").begin_array();
+  for (const auto& h : histories) {
+    w.begin_object().member("id", h.id).member("generation", h.generation);
+    write_time_member(w, "began", h.began);
+    write_time_member(w, "written", h.written);
+    write_time_member(w, "changed", h.changed);
+    w.member("chosen", h.is_chosen).member("hasOtherChanges", h.has_other_changes).end_object();
+  }
+  w.end_array();
+}
+
+std::string listed_content_text(const recovery::lost_content& listed) {
+  return listed.name + "  (" + listed.owner.value + ")";
+}
+
 } // namespace
+
+std::string history_text(const recovery::history_summary& history) {
+  return history.id + "  last change by a user "
+         + (history.changed.value != 0 ? report_time(history.changed) : "unknown") + ", written from "
+         + report_time(history.began) + " to " + report_time(history.written);
+}
 
 std::string recovery_json(const recovery::report& found) {
   json::writer w;
@@ -32,14 +72,21 @@ std::string recovery_json(const recovery::report& found) {
   w.member("generation", found.generation).member("parts", found.parts).member("contents", found.contents);
   w.member("bytes", found.bytes).member("entries", found.entries).member("pieces", found.pieces);
   w.member("deals", found.deals).member("fetchedBytes", found.fetched_bytes).member("lostCount", found.lost_count);
-  w.key("lost").begin_array();
-  for (const auto& lost : found.lost)
-    w.begin_object()
-        .member("id", lost.id.value)
-        .member("owner", lost.owner.value)
-        .member("name", lost.name)
-        .end_object();
-  w.end_array().key("unknownPieces").begin_array();
+  write_content_list(w, "lost", found.lost);
+  w.member("unreadableCount", found.unreadable_count);
+  write_content_list(w, "unreadable", found.unreadable);
+  write_time_member(w, "keptUntil", found.kept_until_time);
+  write_histories(w, found.histories);
+  w.member("listedPieces", found.listed.pieces).member("listedContents", found.listed.contents);
+  write_time_member(w, "listedAsOf", found.listed.newest.time);
+  w.key("rebuiltDatasets").begin_array();
+  for (const auto& name : found.rebuilt_datasets)
+    w.value(name);
+  w.end_array();
+  w.key("limits").begin_object();
+  for (const auto& [name, value] : found.limits)
+    w.member(name, value);
+  w.end_object().key("unknownPieces").begin_array();
   for (const auto& p : found.unknown)
     w.begin_object()
         .member("piece", p.piece.text())
@@ -63,9 +110,21 @@ void print_recovery(context& c, const recovery::report& found) {
          + (found.newest.exists() ? time_text(std::int64_t{found.newest.time.value / 1000}) : "no catalog"));
   c.line("contents  " + std::to_string(found.contents) + ", " + size_text(found.bytes) + "; "
          + counted(found.entries, "path") + " in collections");
+  if (found.listed.contents > 0)
+    c.line("          " + std::to_string(found.listed.contents) + " of them from name lists, as of "
+           + report_time(found.listed.newest.time));
   c.line("deals     " + std::to_string(found.deals) + " for " + counted(found.pieces, "piece"));
+  if (found.kept_until != no_epoch)
+    c.line("kept      until " + report_time(found.kept_until_time) + " without further payments");
+  for (const auto& limit : found.limits)
+    c.line("limit     " + limit.first + " = " + limit.second);
+  print_findings(c, "Histories:", found.histories, [](const recovery::history_summary& h) {
+    return history_text(h) + (h.is_chosen ? "  (taken)" : h.has_other_changes ? "  (has other changes)" : "");
+  });
+  print_findings(c, "Unreadable, although they have active copies: " + counted(found.unreadable_count, "content"),
+                 found.unreadable, listed_content_text);
   print_findings(c, "Lost, because no provider has them: " + counted(found.lost_count, "content"), found.lost,
-                 [](const recovery::lost_content& lost) { return lost.name + "  (" + lost.owner.value + ")"; });
+                 listed_content_text);
   print_findings(c, "Pieces with contents that the catalog does not know, now named by their CIDs:", found.unknown,
                  [](const recovery::unknown_piece& p) {
                    return p.piece.text() + "  " + (p.problem.empty() ? counted(p.contents, "content") : p.problem);

@@ -41,7 +41,7 @@ result<int> restore_store(context& c) {
     json::writer w;
     w.begin_object().member("data", data.string()).member("revision", restored.at.value);
     if (has_chain)
-      w.member("adoptedDeals", deals.added).member("unknownDeals", deals.unknown);
+      w.member("adoptedDeals", deals.added).member("unknownDeals", deals.unknown).member("paymentsPaused", deals.has_paused);
     c.object(w.member("replacedRecords", replaced).end_object().take());
   } else {
     c.line("Restored the records of revision " + std::to_string(restored.at.value) + " into " + data.string() + ".");
@@ -66,6 +66,9 @@ result<int> restore_store(context& c) {
   else if (deals.unknown > 0)
     c.note("Deals of pieces that the backup does not know are neither adopted nor renewed: "
            + std::to_string(deals.unknown) + ". `weir recover` finds their contents.");
+  if (deals.has_paused)
+    c.note("Payments are paused, because the backup does not account for all deals and the node could buy the same "
+           "copies again. Nothing is repaired or renewed until you run `weir resume`.");
   return 0;
 }
 

@@ -6,6 +6,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/setup/config_text.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/runtime.hpp"
@@ -23,20 +24,12 @@ namespace init_command {
 
 namespace fs = std::filesystem;
 
-/// In the order of the file.
-using setting_list = std::vector<std::pair<std::string, std::string>>;
-
 struct choices {
   setting_list settings;
   std::string rent_budget{}; ///< of warm storage; the node's records have it, and not the file
 };
 
 constexpr std::string_view default_storage = "market";
-
-status try_setting(std::string_view name, const std::string& value) {
-  node_options scratch;
-  return apply_setting(scratch, name, value);
-}
 
 struct question {
   std::string option, text;
@@ -90,6 +83,8 @@ status add_deal_settings(context& c, const std::string& network, choices& chosen
     WEIR_TRY(kind, answer_to(c, which));
     if (kind != default_storage || c.given().has("force")) // a data folder that is kept may have another kind
       chosen.settings.emplace_back("storage", kind);
+    if (kind == "warm")
+      chosen.settings.emplace_back("warm-wait", "1d");
   }
   if (!c.given().has("budget") && network == "none")
     return {};
@@ -126,22 +121,6 @@ status add_heartbeat(context& c, setting_list& chosen) {
   return {};
 }
 
-status add_overrides(context& c, setting_list& chosen) {
-  for (const auto& text : c.given().all("set")) {
-    const auto equals = text.find('=');
-    if (equals == std::string::npos)
-      return fail(errc::usage, "--set takes NAME=VALUE, as in api=127.0.0.1:4000.");
-    const auto name = text.substr(0, equals), value = text.substr(equals + 1);
-    WEIR_CHECK(try_setting(name, value));
-    const auto earlier = std::ranges::find(chosen, name, &setting_list::value_type::first);
-    if (earlier == chosen.end())
-      chosen.emplace_back(name, value);
-    else
-      earlier->second = value;
-  }
-  return {};
-}
-
 result<choices> choose_settings(context& c) {
   WEIR_TRY(const auto data, c.given().has("data") ? result<fs::path>{c.given().get("data")} : default_data_folder());
   node_options expanded;
@@ -167,23 +146,6 @@ result<choices> choose_settings(context& c) {
                                {"keep-yearly", "10"}});
   WEIR_CHECK(add_overrides(c, chosen));
   return all;
-}
-
-std::string toml_text(const setting_list& chosen) {
-  std::string text = "# The configuration of `weir node`. `weir node --help` lists the settings.\n";
-  for (const auto& [name, value] : chosen)
-    text.append(name).append(" = ").append(value == "true" || value == "false" ? value : json::quoted(value)) += '\n';
-  return text;
-}
-
-/// Reads the text as `weir node` will.
-result<node_options> options_in(const std::string& text) {
-  WEIR_TRY(const auto values, parse_config(text));
-  node_options options;
-  for (const auto& [name, value] : values)
-    WEIR_CHECK(apply_setting(options, name, value));
-  WEIR_CHECK(check_options(options));
-  return options;
 }
 
 struct new_wallet {
@@ -234,6 +196,8 @@ void note_next_steps(context& c, const fs::path& file, const node_options& optio
   else
     c.note("Send FIL to " + wallet.address
            + " to pay for deals. Once the node runs, `weir doctor` shows what else it needs.");
+  if (!wallet.warm_address.empty())
+    c.note("New data waits for `warm-wait` to share a piece. `weir status NAME --wait` stores it at once.");
   if (options.heartbeat.empty())
     c.note(
         "To be told when the node is down or data is at risk, set `heartbeat` in that file to a push monitor's URL.");

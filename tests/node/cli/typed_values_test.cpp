@@ -99,6 +99,17 @@ TEST(typed_values, seed_words_in_a_list) {
   EXPECT_TRUE(is_refused_with(filecoin::entropy_of("1. legal 7. worth 2. winner"), "numbered"));
 }
 
+TEST(typed_values, seed_words_as_on_paper) {
+  for (const char* text : {"LEGA WINN THAN YEAR WAVE SAUS WORT USEF LEGA WINN THAN YELL",
+                           "| 01 | legal | 05 | wave | 09 | legal |\n|---|\n#2 winner #6 sausage #10 winner\n"
+                           "(3) thank (7) worth (11) thank\n4year 8 \u2013 useful 12-yellow"})
+    EXPECT_EQ(filecoin::entropy_of(text).value_or({}), bytes(16, 0x7F)) << text;
+  EXPECT_TRUE(is_refused_with(filecoin::entropy_of("1. legal 1. worth"), "same number"));
+  EXPECT_TRUE(is_refused_with(filecoin::entropy_of("99999999999999999999999. legal"), "between 1 and 24"));
+  for (const char* text : {"sau", "sausages"})
+    EXPECT_TRUE(is_refused_with(filecoin::entropy_of(text), "word list")) << text;
+}
+
 TEST(typed_values, configs_of_powergate) {
   auto config_of = [](const char* text) { return api::patched_config({}, {{*json::parse(text)}}); };
   const auto own = config_of(R"({"hot":{"addTimeout":"10m"},"cold":{"repFactor":3.0,"renew":true,"renewThreshold":"1h",

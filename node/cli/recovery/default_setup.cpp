@@ -1,0 +1,66 @@
+#include "node/cli/recovery/default_setup.hpp"
+
+#include "node/config/default_file.hpp"
+#include "storage/support/file.hpp"
+#include "storage/support/text_file.hpp"
+
+#include <algorithm>
+
+namespace weir::cli {
+
+namespace {
+
+result<setting_list> settings_of_recovery(context& c) {
+  const auto& given = c.given();
+  WEIR_TRY(const auto data, default_data_folder());
+  setting_list chosen{{"data", data.string()}, {"chain", given.get("chain")}};
+  for (const char* name : {"chain-token-file", "wallet-key-file"})
+    if (std::error_code ignored; given.has(name))
+      chosen.emplace_back(name, std::filesystem::absolute(given.get(name), ignored).string());
+  if (given.has("chain-rate"))
+    chosen.emplace_back("chain-rate", given.get("chain-rate"));
+  if (given.has("private-providers"))
+    chosen.emplace_back("private-providers", "true");
+  WEIR_CHECK(add_overrides(c, chosen));
+  return chosen;
+}
+
+} // namespace
+
+result<default_setup> prepare_default_setup(context& c, recovery::recovery_request& request) {
+  WEIR_TRY(const auto file, default_config_file());
+  default_setup setup{file};
+  std::string text;
+  std::error_code code;
+  if (!std::filesystem::exists(file, code)) {
+    WEIR_TRY(setup.settings, settings_of_recovery(c));
+    text = toml_text(setup.settings);
+  } else if (c.given().has("set")) {
+    return fail(errc::usage, "The configuration file exists, so --set has no effect. Edit the file.", file.string());
+  } else {
+    WEIR_TRY(text, read_user_file(file.string()));
+  }
+  WEIR_TRY(const auto options, options_in(text));
+  request.node.data = options.data;
+  request.node.wallet_key_file = options.wallet_key_file;
+  if (setup.settings.empty())
+    return setup;
+  for (const auto& folder : {file.parent_path(), std::filesystem::absolute(options.data, code).parent_path()})
+    if (std::filesystem::create_directories(folder, code); code)
+      return os_error(code.value(), "The folder cannot be created", folder);
+  return setup;
+}
+
+status write_default_setup(context& c, default_setup setup, const recovery::report& found) {
+  if (setup.settings.empty())
+    return {};
+  for (const auto& [name, value] : found.limits)
+    if (std::ranges::count(settings(), name, &setting::name) > 0
+        && std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
+      setup.settings.emplace_back(name, value);
+  WEIR_CHECK(write_file_durably(setup.file, as_bytes(toml_text(setup.settings)), 0600)); // URLs may contain tokens
+  c.note("Wrote " + setup.file.string() + ". Add what else the old node had, such as `public-url` and `heartbeat`.");
+  return {};
+}
+
+} // namespace weir::cli

@@ -1,0 +1,46 @@
+#include "node/cli/setup/config_text.hpp"
+
+#include "adapters/json/writer.hpp"
+
+#include <algorithm>
+
+namespace weir::cli {
+
+status try_setting(std::string_view name, const std::string& value) {
+  node_options scratch;
+  return apply_setting(scratch, name, value);
+}
+
+status add_overrides(context& c, setting_list& chosen) {
+  for (const auto& text : c.given().all("set")) {
+    const auto equals = text.find('=');
+    if (equals == std::string::npos)
+      return fail(errc::usage, "--set takes NAME=VALUE, as in api=127.0.0.1:4000.");
+    const auto name = text.substr(0, equals), value = text.substr(equals + 1);
+    WEIR_CHECK(try_setting(name, value));
+    const auto earlier = std::ranges::find(chosen, name, &setting_list::value_type::first);
+    if (earlier == chosen.end())
+      chosen.emplace_back(name, value);
+    else
+      earlier->second = value;
+  }
+  return {};
+}
+
+std::string toml_text(const setting_list& chosen) {
+  std::string text = "# The configuration of `weir node`. `weir node --help` lists the settings.\n";
+  for (const auto& [name, value] : chosen)
+    text.append(name).append(" = ").append(value == "true" || value == "false" ? value : json::quoted(value)) += '\n';
+  return text;
+}
+
+result<node_options> options_in(const std::string& text) {
+  WEIR_TRY(const auto values, parse_config(text));
+  node_options options;
+  for (const auto& [name, value] : values)
+    WEIR_CHECK(apply_setting(options, name, value));
+  WEIR_CHECK(check_options(options));
+  return options;
+}
+
+} // namespace weir::cli

@@ -1,0 +1,52 @@
+#include "node/config/spending_limits.hpp"
+
+#include "actors/encryption/archive_records.hpp"
+#include "messages/support/log.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+constexpr auto node_limit_names = std::to_array<std::string_view>(
+    {"budget", "max-price", "max-fee", "allow-padding", "providers", "exclude-providers", "ffs-first-funds"});
+constexpr auto scheduler_limit_names = std::to_array<std::string_view>({"max-price", "selector", "miners"});
+
+/// The NAME of `schedulers.NAME.KEY`; empty for any other setting.
+std::string scheduler_of_setting(std::string_view name) {
+  const auto first = name.find('.'), last = name.rfind('.');
+  if (first == last || name.substr(0, first) != schedulers_section)
+    return {};
+  return std::string{name.substr(first + 1, last - first - 1)};
+}
+
+} // namespace
+
+void note_spending_limit(node_options& options, std::string_view name, const std::string& value) {
+  const bool is_limit = scheduler_of_setting(name).empty()
+                            ? std::ranges::count(node_limit_names, name) > 0
+                            : std::ranges::count(scheduler_limit_names, name.substr(name.rfind('.') + 1)) > 0;
+  if (is_limit)
+    options.archive.limits[std::string{name}] = value;
+}
+
+status apply_inherited_limits(const records::reader& state, node_options& options) {
+  WEIR_TRY(const auto stored, state.find<archive_settings>(archive_settings::key));
+  if (!stored)
+    return {};
+  const auto configured = options.archive.limits;
+  for (const auto& limit : stored->value.limits) {
+    // A limit must not define a scheduler, which would get the wrong hot layer.
+    const auto scheduler = scheduler_of_setting(limit.name);
+    if (!limit.is_inherited || configured.contains(limit.name)
+        || (!scheduler.empty() && scheduler != default_scheduler && !options.schedulers.contains(scheduler)))
+      continue;
+    WEIR_CHECK(apply_setting(options, limit.name, limit.value));
+    spdlog::info("{} is {}, as before the recovery", limit.name, limit.value);
+  }
+  options.archive.limits = configured;
+  return {};
+}
+
+} // namespace weir
