@@ -13,6 +13,7 @@
 #include "node/config/routing_settings.hpp"
 #include "node/config/serving_settings.hpp"
 #include "node/config/singularity.hpp"
+#include "node/config/spending_limits.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
 #include "node/config/version_settings.hpp"
@@ -287,6 +288,7 @@ std::string setting_help(const setting& s) {
 }
 
 status apply_setting(node_options& into, std::string_view name, const std::string& value) {
+  note_spending_limit(into, name, value);
   std::vector<std::string_view> names;
   if (is_singularity_setting(name))
     return apply_singularity_setting(into, name, value);

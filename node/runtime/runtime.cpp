@@ -5,6 +5,7 @@
 #include "actors/support/service/blocking_pool.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "messages/support/log.hpp"
+#include "node/config/spending_limits.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/dataset_backends.hpp"
@@ -52,6 +53,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_CHECK(i.start_ipfs());
   WEIR_CHECK(i.start_records());
   filecoin::wipe_memory(i.wallet_passphrase.words.data(), i.wallet_passphrase.words.size());
+  WEIR_CHECK(apply_inherited_limits(*i.records->snapshot(), i.options));
   WEIR_CHECK(i.bind());
   i.doors->services().ipfs = i.ipfs;
   i.doors->services().cluster = i.member ? i.member->context() : nullptr;
