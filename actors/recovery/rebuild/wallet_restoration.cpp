@@ -29,6 +29,8 @@ result<std::vector<address>> derive_used_addresses(const filecoin::key_line& lin
 result<bool> is_unsent_message(const sources& chain, const chain_message& m) {
   if (m.state != message_state::intended && m.state != message_state::sent)
     return false;
+  if (m.from.empty()) // first funds that were not signed yet; the lost node may have sent them since
+    return true;
   const auto nonce = chain.next_nonce(m.from);
   if (!nonce && nonce.error().code != errc::not_found)
     return nonce.error();

@@ -71,7 +71,8 @@ status check_network(const std::string& answer) {
 status check_rent_budget(const std::string& answer) {
   if (answer == "none" || (ascii_lower(answer).ends_with("usdfc") && warm::parse_usdfc(answer)))
     return {};
-  return fail(errc::usage, "Warm storage is paid in USDFC. Give the most rent for a month, such as 5USDFC, or none.");
+  return fail(errc::usage,
+              "Warm storage is paid in USDFC. Give the most rent and fees for a month, such as 5USDFC, or none.");
 }
 
 status add_deal_settings(context& c, const std::string& network, choices& chosen) {
@@ -93,7 +94,7 @@ status add_deal_settings(context& c, const std::string& network, choices& chosen
                   is_real ? "" : "none", is_real,
                   [](const std::string& answer) { return try_setting("budget", answer); }};
   if (kind == "warm") {
-    budget.text = "How much rent may a month cost? Give an amount, such as 5USDFC, or none.";
+    budget.text = "How much may rent and fees cost a month? Give an amount, such as 5USDFC, or none.";
     budget.check = check_rent_budget;
   }
   WEIR_TRY(const auto answer, answer_to(c, budget));
@@ -248,7 +249,8 @@ std::vector<command> init_commands() {
        init_command::run,
        {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
         {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
-        {"budget", "BUDGET", "spending cap as in 10FIL/30d; for warm storage a month's rent, as in 5USDFC; or none"},
+        {"budget", "BUDGET",
+         "spending cap as in 10FIL/30d; for warm storage a month's rent and fees, as in 5USDFC; or none"},
         {"heartbeat", "URL", "a push monitor that the node requests while nothing is at risk or lost (default: none)"},
         {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
         {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
