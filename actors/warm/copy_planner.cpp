@@ -171,6 +171,28 @@ private:
     return cost;
   }
 
+  /// A copy that was released as unneeded is not repaired but bought again. Otherwise an owner could pass the budget by
+  /// removing and adding the same data.
+  result<std::uint32_t> count_repairs() const {
+    WEIR_TRY(const auto all, deals_of_piece(state_, request_.what.cid));
+    const auto deals = deals_for(request_.own, all);
+    const auto was_released = [](const deal& d) {
+      return d.state == deal_state::expired && d.problem.code == errc::cancelled && !d.written_off;
+    };
+    auto last_release = no_epoch;
+    for (const auto& d : deals)
+      if (was_released(d))
+        last_release = std::max(last_release, d.end);
+    if (last_release == no_epoch)
+      return request_.repairs;
+    std::set<address> holders;
+    for (const auto& d : deals)
+      if (!was_released(d) && d.end >= last_release && (!d.is_warm() || d.warm.data_set != 0))
+        holders.insert(d.provider);
+    const auto had = static_cast<std::uint32_t>(holders.size());
+    return std::min(request_.repairs, had - std::min(had, request_.lasting));
+  }
+
   /// Of the node and of the piece's owners.
   result<budgets::owner_amounts> limits_of(const budgets::piece_shares& shares) const {
     auto owners = shares.divide({}, 1);
@@ -193,6 +215,7 @@ private:
       return {};
     WEIR_TRY(auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));
     WEIR_TRY(auto replaced, replaced_copies(state_, request_.what.cid));
+    WEIR_TRY(const auto repairs, count_repairs());
     auto& used = usage.used;
     for (const auto& [owner, rent] : request_.kept_free)
       used[owner] = used[owner] + rent;
@@ -207,7 +230,7 @@ private:
       std::set<owner_id> exceeded;
       for (const auto& [owner, rent] : rents) {
         used[owner] = used[owner] + rent;
-        if (!limits.contains(owner) || i < request_.repairs || number <= replaced[owner])
+        if (!limits.contains(owner) || i < repairs || number <= replaced[owner])
           continue;
         used[owner] = used[owner] + fees[owner];
         if (!fees[owner].zero())

@@ -141,7 +141,8 @@ def a_lost_warm_copy_keeps_its_rent(folder: pathlib.Path) -> None:
         kept = alice.upload("kept", {"": data_of("kept")}, providers=two)
         site.await_safe(kept)
         lost = site.copies(kept)[0]
-        weir(site.api, "warm", "budget", f"{int(lost['warm']['rent']) * 5 // 2}attoUSDFC", "--owner", "alice")
+        fees_of_a_copy = 28 * 10**14
+        weir(site.api, "warm", "budget", f"{int(lost['warm']['rent']) * 5 // 2 + fees_of_a_copy}attoUSDFC", "--owner", "alice")
         site.net.set(site.holder(lost), silent="on")
         site.until(lambda: len(site.copies(kept)) == 1, "the write-off", DAY // 2)
         new = alice.upload("new", {"": data_of("new")}, copies=1)

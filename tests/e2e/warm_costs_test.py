@@ -61,9 +61,12 @@ def fees_count_against_a_users_budget_for_30_days(folder: pathlib.Path) -> None:
         check(alice.get("/api/v1/estimate", size=1)["problem"]["code"] == "over-budget", "the estimate ignores the fees")
         second = alice.upload("second", {"": data_of("second")})
         site.until(lambda: site.content(second)["problem"]["code"] == "over-budget", "the refusal")
+        site.remove(second)
+        again = alice.upload("first", {"": data_of("first")})
+        site.until(lambda: site.content(again)["problem"]["code"] == "over-budget", "the refusal of the same bytes")
         check(int(site.account()["budgets"][0]["used"]) == 56 * MILLI // 10, f"{site.account()}")
         site.net.advance(30 * DAY)
-        landed(site, second)
+        landed(site, again)
 
 
 def a_removal_waits_for_the_funds_that_higher_prices_lock(folder: pathlib.Path) -> None:

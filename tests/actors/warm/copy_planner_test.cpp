@@ -169,6 +169,18 @@ TEST_F(warm_copy_planner, a_repacked_piece_passes_the_budgets_with_as_many_copie
   EXPECT_EQ(plan().intents.size(), 0U);
 }
 
+TEST_F(warm_copy_planner, a_released_copy_is_bought_again_and_a_lost_one_is_repaired) {
+  save(warm::rent_budget{stored_content.owner, {}});
+  auto released = add_copy(1), lost = add_copy(2);
+  released.state = deal_state::expired;
+  released.problem.code = errc::cancelled;
+  released.end = now;
+  lost.written_off = true;
+  save(released);
+  save(lost);
+  EXPECT_EQ(plan(2, 2).intents.size(), 1U);
+}
+
 TEST_F(warm_copy_planner, the_funds_must_also_cover_the_copies_on_their_way) {
   facts.account.available = token_amount{(copy_rent + set_rent) * 3 / 2};
   EXPECT_EQ(plan().intents.size(), 1U);
