@@ -50,6 +50,7 @@
 
 // The catalog
 #include "actors/recovery/catalog/catalog_service.hpp"
+#include "actors/recovery/catalog/limit_recorder.hpp"
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 
 // Data sets
@@ -123,6 +124,7 @@ WEIR_SERVICE(leader_registrar, clustered(), cluster::make_replica_registrar(shel
 WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 
 // The catalog
+WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
 WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
              recovery::make_catalog_settings_service())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))

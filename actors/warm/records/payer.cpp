@@ -9,7 +9,8 @@ namespace weir::warm {
 result<filecoin::secret_key> payer_key(const filecoin::keystore* keys, const address& expected) {
   auto words = keys != nullptr ? keys->seed_words() : result<std::string>{fail(errc::not_found)};
   if (!words && words.error().code == errc::not_found)
-    return fail(errc::precondition, "The node has no seed yet. Create one with `weir wallet new`.");
+    return fail(errc::precondition, "The node has no seed yet. If it had one before, run `weir wallet restore`. "
+                                    "Otherwise create one with `weir wallet new`.");
   if (!words)
     return words.error();
   auto key = ethereum::account_key(*words);

@@ -1,0 +1,57 @@
+#include "actors/recovery/catalog/limit_recorder.hpp"
+
+#include "actors/encryption/archive_records.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+/// Stores the configured limits, and keeps the inherited ones that these do not replace.
+result<transaction_builder> record_limits(const records::reader& state, const archive_options& given) {
+  transaction_builder t;
+  WEIR_TRY(const auto found, state.find<archive_settings>(archive_settings::key));
+  if (!found || (!found->value.catalog && found->value.limits.empty()))
+    return t;
+  auto after = found->value;
+  std::erase_if(after.limits, [&given](const auto& l) { return !l.is_inherited || given.limits.contains(l.name); });
+  for (const auto& [name, value] : given.limits)
+    after.limits.push_back({name, value});
+  std::ranges::sort(after.limits, {}, &stored_limit::name);
+  if (after == found->value)
+    return t;
+  t.update(*found, after);
+  t.say(event_kind::archive_changed, "limits");
+  return t;
+}
+
+class limit_recorder final : public service {
+public:
+  limit_recorder() : service{{.events = {event_kind::archive_changed}}} {}
+
+private:
+  status start(const records::reader&) override {
+    mark("limits");
+    return {};
+  }
+
+  void on_event(const event&) override { mark("limits"); }
+
+  task<nothing> reconcile(const std::string& key) override {
+    WEIR_TRY(const bool is_supported, has_history_fields(*newest(), *env().archive));
+    if (is_supported)
+      return commit([this](const records::reader& state) { return record_limits(state, env().archive->options); });
+    mark_at(key, current_epoch() + epochs_per_day / 24); // the other members may be upgraded by then
+    return nothing{};
+  }
+};
+
+} // namespace
+
+std::shared_ptr<service> make_limit_recorder() {
+  return std::make_shared<limit_recorder>();
+}
+
+} // namespace weir::recovery
