@@ -1,4 +1,4 @@
-## lint [all]: the rules in tests/lint, including clang-tidy, ruff and shellcheck; "all" adds the slow_… rules
+## lint [all]: the rules in tests/lint, including clang-tidy, ruff, mypy and shellcheck; "all" adds the slow_… rules
 dev_lint() {
   dev_setup
   install_missing clang-tidy-22 clang-22 shellcheck python3-venv

@@ -36,6 +36,15 @@ def new_files(*suffixes):
     return [path for path in tracked(*suffixes) if relative(path) not in old]
 
 
+def python_tool(name, version):
+    """The path of a program from PyPI, which is installed into build/ on first use."""
+    environment = ROOT / f"build/{name}-{version}"
+    if not (environment / "bin" / name).exists():
+        subprocess.run([sys.executable, "-m", "venv", environment], check=True)
+        subprocess.run([environment / "bin/pip", "install", "-q", "--disable-pip-version-check", f"{name}=={version}"], check=True)
+    return environment / "bin" / name
+
+
 def relative(path):
     return path.relative_to(ROOT).as_posix()
 

@@ -3,13 +3,7 @@
 import subprocess
 import sys
 
-from common import ROOT, new_files
+from common import ROOT, new_files, python_tool
 
-VERSION = "0.17.8"
-environment = ROOT / f"build/ruff-{VERSION}"
-if not (environment / "bin/ruff").exists():
-    subprocess.run([sys.executable, "-m", "venv", environment], check=True)
-    subprocess.run([environment / "bin/pip", "install", "-q", "--disable-pip-version-check", f"ruff=={VERSION}"],
-                   check=True)
 files = new_files(".py")
-sys.exit(subprocess.call([environment / "bin/ruff", "check", "--quiet", "--no-cache", *files], cwd=ROOT))
+sys.exit(subprocess.call([python_tool("ruff", "0.17.8"), "check", "--quiet", "--no-cache", *files], cwd=ROOT))

@@ -1,0 +1,194 @@
+#!/usr/bin/env python3
+"""Usage: rescue.py PIECES OUTPUT < words.txt
+Writes the files of a folder of encrypted pieces into a new or empty folder. Needs `age`. See docs/archive-format.md."""
+import base64
+import hashlib
+import hmac
+import io
+import itertools
+import json
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+import tempfile
+from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+from typing import Any, BinaryIO
+
+RAW, DAG_PB, FOLDER, SYMLINK, SHARD = 0x55, 0x70, 1, 4, 5  # two codecs, and three types of UnixFS nodes
+failures: list[str] = []
+
+@contextmanager
+def attempt(path: Path) -> Iterator[None]:
+    try:
+        yield
+    except (OSError, ValueError, LookupError, TypeError, OverflowError, RecursionError) as error:
+        failures.append(f"{str(path)!r}: {error}")
+
+def read_seed(typed: bytes) -> bytes:
+    found = re.findall(r"(?:(\d+)\W*)?([a-z]+)", typed.replace(b"\0", b"").decode("ascii", "replace").lower())  # also UTF-16
+    if all(number for number, _ in found):  # numbered columns
+        found.sort(key=lambda pair: int(pair[0]))
+    if len(found) not in (12, 15, 18, 21, 24):
+        sys.exit(f"The input has {len(found)} words. Give all seed words, and no other text.")
+    return hashlib.pbkdf2_hmac("sha512", " ".join(word for _, word in found).encode(), b"mnemonic", 2048)
+
+def hkdf(material: bytes, label: str) -> bytes:
+    return hmac.digest(hmac.digest(b"", material, "sha256"), f"weir/v1/{label}\x01".encode(), "sha256")
+
+def age_identity(key: bytes) -> bytes:  # Bech32
+    prefix, check, digits = b"age-secret-key-", 1, [int.from_bytes(key, "big") << 4 >> at & 31 for at in range(255, -1, -5)]
+    for value in [c >> 5 for c in prefix] + [0] + [c & 31 for c in prefix] + digits + [0] * 5 + [1]:
+        top, check = check >> 25, (check & 0x1FFFFFF) << 5 ^ value
+        for bit, term in enumerate((0x3B6A57B2, 0x26508E6D, 0x1EA119FA, 0x3D4233DD, 0x2A1462B3)):
+            check ^= term * (top >> bit & 1)
+    digits += [check >> at & 31 for at in range(25, -1, -5)]
+    return (prefix + b"1" + bytes(b"qpzry9x8gf2tvdw0s3jn54khce6mua7l"[digit] for digit in digits)).upper()
+
+def varint(stream: BinaryIO) -> int:  # 0 at the end of the stream
+    byte = int.from_bytes(stream.read(1), "big")
+    return byte if byte < 128 else byte & 127 | varint(stream) << 7
+
+def read_cid(stream: BinaryIO) -> tuple[int, int, bytes]:  # the codec, the hash function and the digest
+    codec, function = (DAG_PB, 0x12) if varint(stream) == 0x12 else (varint(stream), varint(stream))
+    return codec, function, stream.read(min(varint(stream), 1024))
+
+def parse_cid(text: str) -> bytes:
+    if text.startswith("b"):
+        return base64.b32decode(text[1:].upper() + "=" * ((1 - len(text)) % 8))
+    base58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
+    return int(sum(base58.index(c) * 58**at for at, c in enumerate(reversed(text)))).to_bytes(34, "big")
+
+def protobuf(data: bytes) -> defaultdict[int, list[Any]]:
+    stream, fields = io.BytesIO(data), defaultdict(list)
+    while tag := varint(stream):
+        fields[tag >> 3].append(stream.read(varint(stream)) if tag & 7 == 2 else varint(stream))
+    return fields
+
+def car_blocks(path: Path) -> Iterator[tuple[int, bytes, int, bytes]]:  # the codec, the digest, the offset and the block
+    with path.open("rb") as car:
+        car.seek(varint(car), os.SEEK_CUR)
+        while size := varint(car):
+            frame = io.BytesIO(car.read(min(size, 1 << 26)))
+            (codec, function, digest), block = read_cid(frame), frame.read()
+            if frame.tell() != size or function == 0x12 and hashlib.sha256(block).digest() != digest:
+                raise ValueError("It is damaged, incomplete or not a piece.")
+            yield codec, digest, car.tell() - len(block), block
+
+def load(db: sqlite3.Connection, cid: bytes) -> tuple[defaultdict[int, list[Any]], list[defaultdict[int, list[Any]]]]:
+    codec, function, block = read_cid(io.BytesIO(cid))  # the digest of the identity function 0 is the block itself
+    place = db.execute("SELECT car, start, size FROM blocks WHERE digest = ?", [block]).fetchone()
+    if codec not in (RAW, DAG_PB) or function and not place:
+        raise ValueError("A piece with some of its blocks is missing." if codec in (RAW, DAG_PB) else "It is not a file or a folder.")
+    if function:
+        with open(place[0], "rb") as car:
+            block = os.pread(car.fileno(), place[2], place[1])
+    if codec == RAW:
+        return defaultdict(list, {1: [0], 2: [block]}), []
+    return protobuf(protobuf(block)[1][0]), [protobuf(link) for link in protobuf(block)[2]]  # the UnixFS data and the links
+
+def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -> list[bytes]:  # returns its name list
+    with plain.with_name("age").open("wb") as outer:
+        outer.writelines(block for codec, _, _, block in car_blocks(piece) if codec == RAW)
+    age = subprocess.run(["age", "-d", "-i", "-", "-o", str(plain), outer.name], input=age_identity(hkdf(seed, "piece-identity")),
+                         capture_output=True)
+    if age.returncode:
+        raise ValueError(f"It did not open. Are the words right, and spelled out? {age.stderr.splitlines()[:1]}")
+    digests, block, text = [], b"", b""
+    for _, digest, start, block in car_blocks(plain):
+        db.execute("INSERT OR IGNORE INTO blocks VALUES (?, ?, ?, ?)", [digest, bytes(plain), start, len(block)])
+        digests.append(digest)
+    end = len(digests) - 1  # the last block is the directory, and the attachments precede it
+    for slot in reversed(range(17, 17 + 9 * block[16], 9) if block.startswith(b"weir-attached/1\n") else []):
+        end -= (count := -(-int.from_bytes(block[slot + 1:slot + 9], "big") >> 20))
+        if block[slot] == 3:
+            text = b"".join(load(db, b"\x01\x55\x12\x20" + digest)[0][2][0] for digest in digests[end:end + count])
+    mac = hmac.new(hkdf(hkdf(seed, "catalog-identity"), "name-list"), hashlib.sha256(text[:-76]).digest(), "sha256").hexdigest()
+    if text[-76:] != b'{"hmac":"%s"}\n' % mac.encode():
+        shutil.copyfile(plain, kept := free_path(plain.parent.parent, [".unnamed", piece.name + ".car"]))
+        raise ValueError(f"It has no authentic name list. Its decrypted CAR is {str(kept)!r}.")
+    return text.splitlines()
+
+def index_names(db: sqlite3.Connection, lines: list[bytes]) -> None:
+    items = (json.loads(line, object_hook=lambda o: os.fsdecode(bytes.fromhex(o["hex"])) if "hex" in o else o) for line in lines)
+    header, collections = next(items)["list"], {}
+    content: dict[str, Any] = {}
+    for line, following in itertools.pairwise(items):
+        content, name = line.get("content", content), line.get("name", {})
+        if "collection" in line:
+            collections[line["collection"]["id"]] = line["collection"]
+        elif name or "content" in line and not {"name", "collection"} & set(following) and content.get("owner") != "weir/catalog":
+            top = collections[name["collection"]] if name else content
+            path = [top.get("owner", ""), "collections" if name else "contents", top.get("name") or top["id"]]
+            version = ["" if name.get("deleteMarker") else name.get("cid", content["cid"]), name.get("modified", content.get("created", 0))]
+            db.execute("INSERT OR IGNORE INTO names VALUES (?, ?, ?, ?, ?, ?, ?)",
+                       [json.dumps(path + (name["path"].split("/") if name else [])), "sequence" in name and bool(version[0]),
+                        -header.get("epoch", -1), -header["revision"], *version, json.dumps(name.get("headers", []))])
+
+def free_path(path: Path, names: list[str]) -> Path:  # an unused path below `path`; makes its folders, and follows no link
+    for left, name in enumerate(names, 1 - len(names)):
+        path.mkdir(exist_ok=True)
+        raw = os.fsencode("_" + name if name in ("", ".", "..") else name).replace(b"/", b"_").replace(b"\0", b"_")
+        while len(raw) > 255 or os.path.islink(below := path / os.fsdecode(raw)) or below.exists() and not (left and below.is_dir()):
+            raw = raw[:240] + b"~" + (hashlib.sha256(raw).digest()[:4] if left else os.urandom(4)).hex().encode()
+        path = below
+    return path
+
+def chunks(db: sqlite3.Connection, cid: bytes) -> Iterator[bytes]:
+    node, links = load(db, cid)
+    return itertools.chain(node[2], (chunk for link in links for chunk in chunks(db, link[1][0])))
+
+def write(db: sqlite3.Connection, cid: bytes, path: Path, headers: dict[str, str], partial: Path) -> None:
+    with attempt(path):
+        node, links = load(db, cid)
+        mode = int(text, 8) if re.fullmatch("[0-7]+", text := headers.get("x-amz-meta-mode", "")) else (node[7] or [0o644])[0]
+        if node[1][0] in (FOLDER, SHARD):
+            path.mkdir(exist_ok=True)
+            for link in links:  # in a shard, a name follows the number of its slot, and a slot without one is another shard
+                name = os.fsdecode(link[2][0][len(f"{node[6][0] - 1:X}") if node[1][0] == SHARD else 0:])
+                write(db, link[1][0], free_path(path, [name]) if name or node[1][0] == FOLDER else path, {}, partial)
+        elif os.path.lexists(path):
+            raise ValueError("A shard of the folder is not a folder.")
+        elif node[1][0] == SYMLINK or mode >> 12 == 0o12:
+            os.symlink(b"".join(itertools.islice(chunks(db, cid), 64)), path)
+        else:
+            with partial.open("wb") as file:
+                file.writelines(chunks(db, cid))
+            partial.rename(path).chmod(mode & 0o777)
+            with suppress(KeyError, ValueError, OverflowError):
+                os.utime(path, (mtime := float(headers["x-amz-meta-mtime"]), mtime))
+
+def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
+    out.mkdir(0o700, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=out) as work, closing(sqlite3.connect(Path(work, "index"))) as db:
+        db.executescript("""PRAGMA temp_store = MEMORY; CREATE TABLE blocks (digest PRIMARY KEY, car, start, size);
+            CREATE TABLE names (path, old, epoch, revision, cid, time, headers,
+                                PRIMARY KEY (path, old, epoch, revision, time DESC, cid))""")
+        for number, piece in enumerate(pieces):
+            with attempt(piece):
+                index_names(db, index_piece(db, piece, Path(work, str(number)), seed))
+        rows = db.execute("SELECT path, cid, time, old, headers FROM names ORDER BY path, old, epoch, revision, time DESC")  # newest first
+        for path, group in itertools.groupby(rows, lambda row: json.loads(row[0])):
+            seen: set[tuple[str, int]] = set()
+            for _, cid, time, old, headers in group:
+                with attempt(Path(*path)):
+                    if cid and (cid, time) not in seen:
+                        target = free_path(out, [path[0], "versions", *path[2:-1], f"{path[-1]}@{time}"] if old or seen else path)
+                        if path[-1] or any(chunks(db, parse_cid(cid))):  # an empty entry that ends with "/" only marks a folder
+                            write(db, parse_cid(cid), target, dict(json.loads(headers)), Path(work, "partial"))
+                seen.add((cid, time))
+
+if __name__ == "__main__":
+    found = sorted(path for path in Path(sys.argv[1]).rglob("*") if path.is_file()) if len(sys.argv) == 3 else []
+    if not found or any(Path(sys.argv[2]).glob("*")) or not shutil.which("age"):
+        sys.exit(__doc__)
+    if sys.stdin.isatty():
+        print("Enter the seed words, and then Ctrl-D on a new line.", file=sys.stderr)
+    with attempt(Path(sys.argv[2])):
+        rescue(found, Path(sys.argv[2]).absolute(), read_seed(sys.stdin.buffer.read(1 << 16)))
+    sys.exit("\n".join(failures) or 0)
