@@ -122,9 +122,9 @@ struct piece_splitter {
     std::map<bool, std::vector<content>> groups;
     for (const auto& c : members.movable)
       groups[paid_for.contains(c.cid)].push_back(c);
-    // Packing the same contents again gives the same plain piece, but another encrypted one each time.
+    // Packing the same contents again saves nothing, although it can give another piece.
     WEIR_TRY(const auto placed, state->keys<records::piece_contents>(id));
-    if (old.value.encrypted && groups.size() == 1 && members.movable.size() == placed.size())
+    if (groups.size() == 1 && members.movable.size() == placed.size())
       return built_pieces{};
 
     WEIR_TRY(const auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
