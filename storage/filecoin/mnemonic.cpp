@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
-#include <utility>
 
 namespace weir::filecoin {
 
@@ -61,23 +60,16 @@ std::string_view take_phrase_token(std::string_view& text) {
 
 /// The indexes of the words in the word list. A number in the text is the position of the word after it.
 result<std::vector<std::size_t>> numbers_of(std::string_view words) {
-  constexpr std::size_t max_words = 24, absent = std::size(bip39_words);
-  const auto misnumbered = [](const char* problem, std::size_t position) {
-    return fail(errc::malformed, std::string{"The words of the seed phrase are numbered, but "} + problem,
-                "word " + std::to_string(position));
-  };
+  constexpr std::size_t max_words = 24;
   words = trim_spaces(words);
-  std::vector<std::size_t> numbers;
+  std::vector<std::size_t> as_read, positions;
   std::size_t position = 1;
   for (auto token = take_phrase_token(words); !token.empty(); token = take_phrase_token(words)) {
     if (is_decimal(token)) {
-      const auto expected = std::exchange(position, 0);
       std::from_chars(token.data(), token.data() + token.size(), position);
-      if (position == 0 || position > max_words)
-        return misnumbered("a number is not between 1 and 24.", expected);
       continue;
     }
-    if (position > max_words)
+    if (as_read.size() == max_words)
       return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.");
     auto word = ascii_lower(std::string{token});
     const auto number = number_of_word(word);
@@ -85,15 +77,21 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
     if (!number)
       return fail(errc::malformed,
                   "A word of the seed phrase is not in the BIP-39 word list. Check it, and remove any title or note.",
-                  "word " + std::to_string(position));
-    numbers.resize(std::max(numbers.size(), position), absent);
-    if (std::exchange(numbers[position - 1], *number) != absent)
-      return misnumbered("two have the same number.", position);
-    ++position;
+                  "word " + std::to_string(position <= max_words ? position : as_read.size() + 1));
+    as_read.push_back(*number);
+    positions.push_back(position++);
   }
-  if (const auto gap = std::ranges::find(numbers, absent); gap != numbers.end())
-    return misnumbered("one is missing.", static_cast<std::size_t>(gap - numbers.begin()) + 1);
-  return numbers;
+  std::vector<std::size_t> ordered;
+  for (position = 1; position <= as_read.size(); ++position) {
+    const auto at = std::ranges::find(positions, position);
+    if (at == positions.end() && as_read.size() == max_words) // no word is missing, so the checksum decides
+      return as_read;
+    if (at == positions.end())
+      return fail(errc::malformed, "The words of the seed phrase are numbered, but one is missing.",
+                  "word " + std::to_string(position));
+    ordered.push_back(as_read[static_cast<std::size_t>(at - positions.begin())]);
+  }
+  return ordered;
 }
 
 bool bit_at(bytes_view data, std::size_t at) {
@@ -146,7 +144,8 @@ result<bytes> entropy_of(std::string_view words) {
   auto mask = static_cast<std::uint8_t>(0xff << (8 - size / 4));
   if (check != (with_check(bits).back() & mask)) {
     wipe_memory(bits.data(), bits.size());
-    return fail(errc::malformed, "The checksum of the seed phrase does not match: a word is wrong or out of order. Words in columns need their numbers.");
+    return fail(errc::malformed, "The checksum of the seed phrase does not match: a word is wrong or out of order. "
+                                 "Words in columns need their numbers.");
   }
   return bits;
 }

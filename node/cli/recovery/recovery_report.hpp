@@ -7,8 +7,8 @@ namespace weir::cli {
 
 std::string recovery_json(const recovery::report& found);
 /// Lists only the first items of each kind.
+void print_recovery(context& c, const recovery::report& found);
 /// One line with its id and its dates.
 std::string history_text(const recovery::history_summary& history);
-void print_recovery(context& c, const recovery::report& found);
 
 } // namespace weir::cli

@@ -104,8 +104,11 @@ TEST(typed_values, seed_words_as_on_paper) {
                            "| 01 | legal | 05 | wave | 09 | legal |\n|---|\n#2 winner #6 sausage #10 winner\n"
                            "(3) thank (7) worth (11) thank\n4year 8 \u2013 useful 12-yellow"})
     EXPECT_EQ(filecoin::entropy_of(text).value_or({}), bytes(16, 0x7F)) << text;
-  EXPECT_TRUE(is_refused_with(filecoin::entropy_of("1. legal 1. worth"), "same number"));
-  EXPECT_TRUE(is_refused_with(filecoin::entropy_of("99999999999999999999999. legal"), "between 1 and 24"));
+  std::string all_ones;
+  for (int i = 0; i < 23; ++i)
+    all_ones += "1. zoo\n";
+  EXPECT_EQ(filecoin::entropy_of(all_ones + "1. vote").value_or({}), bytes(32, 0xFF));
+  EXPECT_TRUE(is_refused_with(filecoin::entropy_of(all_ones), "missing"));
   for (const char* text : {"sau", "sausages"})
     EXPECT_TRUE(is_refused_with(filecoin::entropy_of(text), "word list")) << text;
 }
