@@ -126,6 +126,10 @@ def forward_changed_operations(follower, name, content):
     check((made["datasetId"], made["minReplicas"], made["maxPending"]) == (dataset, 2, 7), f"the replication is {made}")
     offloaded = follower.api.post(f"/api/v1/contents/{content['id']}/offload", {"force": True})
     check(offloaded["cid"] == content["cid"] and not offloaded["local"], f"the content is {offloaded}")
+    if level(follower) > 1:
+        estimate = follower.api.get("/api/v1/estimate", size=1000, storage="warm")
+        account = follower.api.get("/api/v1/warm", refresh="true")
+        check(int(estimate["warm"]["rent"]) > int(account["setPrice"]) > 0, f"{estimate} {account}")
 
 
 def check_encryption_is_refused(member, content):

@@ -70,7 +70,7 @@ void print_estimate(context& c, const json::value& e) {
     c.line("cost      " + fil_of(e["cost"]) + " for " + epochs_text(e["duration"].i64().value_or(0)) + ", without gas");
   if (e.has("warm"))
     c.line("rent      " + usdfc_of(e["warm"]["rent"]) + " a month");
-  if (e["warm"].has("fees")) {
+  if (e["warm"].has("locked") && e["warm"]["locked"].text != "0") {
     c.line("fees      up to " + usdfc_of(e["warm"]["fees"]) + ", once");
     c.line("locked    " + usdfc_of(e["warm"]["locked"]) + " of the deposit");
   }

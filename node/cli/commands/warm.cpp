@@ -11,6 +11,11 @@ bool is_usdfc_amount(const std::string& text) {
   return ascii_lower(text).ends_with("usdfc");
 }
 
+/// There is none while no rent runs, or from a cluster with older members.
+bool has_forecast(const json::value& account) {
+  return account.has("monthlyCost") && account["monthlyCost"].text != "0";
+}
+
 void print_warm_funds(context& c, const json::value& a) {
   c.line("wallet      " + fil_of(a["fil"]) + ", " + usdfc_of(a["tokens"]));
   c.line("deposited   " + usdfc_of(a["funds"]) + ", of which " + usdfc_of(a["available"]) + " are not locked");
@@ -21,7 +26,7 @@ void print_warm_account(context& c, const json::value& a) {
   c.line(fill("account     {ethAddress} ({address})", a));
   print_warm_funds(c, a);
   c.line("rent        " + usdfc_of(a["rent"]) + " a month");
-  if (a.has("monthlyCost")) {
+  if (has_forecast(a)) {
     c.line("fees        " + usdfc_of(a["recentFees"]) + " in the last 30 days");
     c.line("forecast    " + usdfc_of(a["monthlyCost"]) + " a month, of which " + usdfc_of(a["monthlyFees"])
            + " are fees");
@@ -87,7 +92,7 @@ void print_warm_wallet(context& c) {
 
 void print_warm_forecast(context& c) {
   const auto account = c.node().get("/warm");
-  if (account && account->has("monthlyCost") && (*account)["topUpBy"].i64().value_or(-1) >= 0)
+  if (account && has_forecast(*account) && (*account)["topUpBy"].i64().value_or(-1) >= 0)
     c.line("  account   " + usdfc_of((*account)["monthlyCost"])
            + " a month for the whole node, with sets and fees; top up by "
            + day_column("", "topUpBy", chain_began(c)).cell(*account));

@@ -28,6 +28,12 @@ schema::omitted_fields later_fields(std::string_view operation, std::uint64_t le
   static const auto dates = std::to_array<std::string_view>({"asOf", "keptUntil"});
   const bool has_content =
       operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage";
+  static const auto warm_costs =
+      std::to_array<std::string_view>({"monthlyCost", "monthlyFees", "recentFees", "rentRise", "reserves", "nextRefill",
+                                       "messageGas", "fees", "locked"});
+  if ((level == 2 || level == 3)
+      && (operation == "warm.get" || operation == "estimate" || operation == "contents.reencrypt"))
+    return warm_costs;
   if (level > 1)
     return level == 2 && (has_content || operation == "replications.create") ? schema::omitted_fields{dates}
                                                                              : schema::omitted_fields{};
