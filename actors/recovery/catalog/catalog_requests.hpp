@@ -1,6 +1,6 @@
 #pragma once
 // The requests of the catalog's services.
-#include "actors/support/schema/type.hpp"
+#include "actors/support/schema/records.hpp"
 #include "actors/support/service/service_id.hpp"
 
 namespace weir::service_ids {
