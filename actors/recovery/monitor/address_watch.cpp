@@ -5,7 +5,6 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "actors/warm/records/tables.hpp"
-#include "messages/support/log.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
@@ -66,10 +65,10 @@ public:
 
   result<watch_findings> run(epoch_delta max_span) {
     // A chain node may serve only one of the two. The other's position then stays where it is.
-    for (const auto& outcome : {read_market(max_span), read_warm_sets()})
-      if (!outcome)
-        spdlog::debug("catalog: the node's addresses cannot be watched: {}", to_string(outcome.error()));
     watch_findings found;
+    for (const auto& outcome : {read_market(max_span), read_warm_sets()})
+      if (!outcome && outcome.error().code != errc::unsupported && outcome.error().code != errc::out_of_sync)
+        found.outcome = outcome;
     if (!position_.unread.empty() || !unknown_sets_.empty()) {
       WEIR_TRY(found.foreign, open_unknown_pieces());
     }

@@ -9,6 +9,7 @@ namespace weir::recovery {
 struct watch_findings {
   std::vector<catalog_check> foreign;
   records::local_mutation position; ///< write it once they are recorded, so that the next search goes on from here
+  status outcome;                   ///< an error if the market or the warm sets could not be read to their end
 };
 
 /// Reads the market's events and the warm sets from where the last search ended. Of a longer time without a search, it

@@ -179,6 +179,7 @@ private:
       WEIR_AWAIT_CHECK(commit(record));
     }
     WEIR_CO_CHECK(env().records().local_write({&found.position, 1}, records::durability::lazy));
+    WEIR_CO_CHECK(found.outcome);
     has_searched_ = true;
     co_return nothing{};
   }
