@@ -95,12 +95,21 @@ interface BucketsApi @0xfe0a9ac2ea884e88 {
   remove @0 (request :BucketsRemoveRequest) -> Bucket;
   # Close a bucket and open no successor. Its contents stay, and are packed now.
   # `buckets.remove`. For any caller. An FFS token needs the scope `store`.
+  flush @1 (request :BucketsFlushRequest) -> FlushedBuckets;
+  # Pack the warm buckets in which your contents wait for more data. A schedule still applies.
+  # `buckets.flush`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface CatalogApi @0xf1d3c26374f98244 {
   status @0 () -> CatalogStatus;
   # Show as of when the seed words would recover the node, and what is in the way.
   # `catalog.status`. For the operator.
+  write @1 () -> CatalogWrite;
+  # Store the changes that the catalog lacks now. Their piece is subject to the budget and to approval. If a recovery would prefer another node's history, this one's becomes the newest.
+  # `catalog.write`. For the operator.
+  check @2 () -> CatalogReading;
+  # Read the catalog back from its providers, and look for parts of other nodes. The results are recorded, and decide which names count as recoverable.
+  # `catalog.check`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface ClientsApi @0xb7aa71e3c8e1b284 {
@@ -816,7 +825,7 @@ interface WalletsApi @0x9deec89d000b78ef {
 
 interface WarmApi @0xfbed2fb42eb92be2 {
   get @0 (request :WarmGetRequest) -> WarmAccount;
-  # Show the account of warm storage: its funds, its rent, how long they last, and its data sets.
+  # Show the account of warm storage: its funds, its costs, how long they last, and its data sets.
   # `warm.get`. For the operator.
   deposit @1 (request :WarmDepositRequest) -> Message;
   # Deposit USDFC for warm storage, and allow the service to charge up to the funds.
@@ -825,7 +834,7 @@ interface WarmApi @0xfbed2fb42eb92be2 {
   # Withdraw USDFC that is not locked.
   # `warm.withdraw`. For the operator.
   budget @3 (request :WarmBudgetRequest) -> WarmBudgetResult;
-  # Limit the monthly rent of the node, a user or an FFS instance.
+  # Limit the monthly rent and fees of the node, a user or an FFS instance.
   # `warm.budget`. For the operator.
 }
 
@@ -912,8 +921,17 @@ struct Bucket @0xbf4aeb5d744471be {
   storage @21 :Text; # One of: inherit, market, warm.
 }
 
+struct BucketsFlushRequest @0x81234d03f53ec013 {
+  content @0 :Text; # Only the bucket of the content with this id.
+}
+
 struct BucketsRemoveRequest @0x96a7886ffc3fec3f {
   id @0 :Text; # Bucket id.
+}
+
+struct CatalogReading @0xacedbb7e9f0fa6b1 {
+  parts @0 :UInt64; # The number of parts that were requested from providers.
+  unreadable @1 :UInt64; # Those that no provider returned intact.
 }
 
 struct CatalogStatus @0x82516f4b8f697364 {
@@ -923,6 +941,13 @@ struct CatalogStatus @0x82516f4b8f697364 {
   interval @3 :Int64; # Epochs until changes that no piece has carried get their own.
   pieces @4 :List(Text); # The pieces that carry those parts, from the base on.
   checks @5 :List(RecoveryCheck);
+  keptUntil @6 :OptionalInt64; # When providers would no longer have all of those parts, if the node did nothing more.
+  revision @7 :UInt64; # Of those records. 0 if they are not of the present history.
+}
+
+struct CatalogWrite @0x84ab88a6b0260ee8 {
+  pending @0 :Bool; # A part is on its way to the providers. False if they have every change.
+  problem @1 :Problem; # What keeps a part from its deals, such as the budget or an approval.
 }
 
 struct ChainMessagesRecord @0x9b3bc819a631e76f {
@@ -2677,6 +2702,10 @@ struct FlowSeries @0x98a46e6701cda411 {
   active @3 :List(UInt64);
 }
 
+struct FlushedBuckets @0xa792350f74093350 {
+  closed @0 :UInt64; # The number of buckets that were closed.
+}
+
 struct FolderSummary @0xf6f4dcb589119f27 {
   files @0 :UInt64; # The number of files below the folder.
   size @1 :UInt64;
@@ -2997,6 +3026,16 @@ struct NameCandidate @0xb5c372d86d55bb3d {
   created @5 :Int64;
 }
 
+struct NameRecovery @0xe6be77da6587c2d2 {
+  recoverable @0 :Bool; # The seed words would bring all of it back under its present names.
+  missing @1 :UInt64; # The number of names that providers lack. Deletions that they lack count as one.
+  waiting @2 :UInt64; # The number of further names whose data has no active deals yet.
+  examples @3 :List(Text); # The first 20 of the missing names.
+  keptUntil @4 :OptionalInt64; # When the catalog's deals end, if the names rest on it.
+  detail @5 :Text;
+  fix @6 :Text;
+}
+
 struct NameSummary @0xba983069a6b7008a {
   verdict @0 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @1 :Problem; # Why the data cannot become safe.
@@ -3018,6 +3057,7 @@ struct NameSummary @0xba983069a6b7008a {
   keptUntil @17 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   provisional @18 :Bool; # The node has just started, and the verdict awaits the chain's head.
   parts @19 :List(Text); # With `parts`: the ids of the contents that hold the data.
+  names @20 :NameRecovery; # With `names`, if the catalog is on.
 }
 
 struct NamesGetRequest @0xe4ff0595c0d06d2b {
@@ -3767,7 +3807,7 @@ struct Record @0xd7283f5e91c6b40a {
 }
 
 struct RecoveryCheck @0x8256f5f5e86e8dde {
-  name @0 :Text; # One of: catalog, seed-words, payer, payments.
+  name @0 :Text; # One of: catalog, seed-words, payer, payments, history.
   status @1 :Text; # One of: ok, warning, skipped.
   detail @2 :Text;
   fix @3 :Text; # Empty unless the status is `warning`.
@@ -3801,7 +3841,7 @@ struct Rejection @0xaf048fdd1ea066d1 {
 struct RentBudget @0xc6d668d319a6991b {
   owner @0 :Text; # Empty for the whole node.
   limit @1 :Text; # In attoUSDFC per month.
-  used @2 :Text;
+  used @2 :Text; # A month of rent, and the fees of the last 30 days.
 }
 
 struct ReplicaChange @0x835c3e8573fdad73 {
@@ -4048,6 +4088,7 @@ struct ResolveRequest @0xcbed9ab859b34fc3 {
   summary @6 :Bool; # Add the size and the verdict. For a collection they cover only PATH at TIME.
   cost @7 :Bool; # Add the summary with its deals and their price.
   parts @8 :Bool; # Add the summary with the ids of its contents, unless the name means a collection.
+  names @9 :Bool; # Add the summary, and whether the seed words would recover the names.
 }
 
 struct ResolvedName @0x81b24b958e7c60e8 {
@@ -4753,10 +4794,10 @@ struct WarmAccount @0x967179fe1377a114 {
   tokens @5 :Text; # In the wallet.
   funds @6 :Text; # Deposited, including the locked funds.
   available @7 :Text; # The part of `funds` that is not locked.
-  rent @8 :Text; # Per month.
+  rent @8 :Text; # Per month, including `rentRise`.
   rentAllowance @9 :Text; # The further rent per month that the service may charge.
   lockupAllowance @10 :Text; # The further funds that the service may lock.
-  topUpBy @11 :Int64 = -1; # The epoch at which the available funds run out, or -1.
+  topUpBy @11 :Int64 = -1; # The epoch at which the available funds run out at `monthlyCost`, or -1.
   keptUntil @12 :Int64 = -1; # The epoch until which the locked funds pay after that, or -1.
   tibPrice @13 :Text; # Per TiB and month.
   setPrice @14 :Text; # Per data set and month.
@@ -4764,10 +4805,17 @@ struct WarmAccount @0x967179fe1377a114 {
   problem @16 :Problem;
   sets @17 :List(WarmSet); # The data sets that have not been settled.
   budgets @18 :List(RentBudget);
+  monthlyCost @19 :Text; # The forecast for 30 days: `rent` and `monthlyFees`.
+  monthlyFees @20 :Text; # The fees for 30 days if the recent additions and removals go on.
+  recentFees @21 :Text; # The fees of the last 30 days, at the current prices.
+  rentRise @22 :Text; # The part of `rent` that higher prices add with the next change of each data set.
+  reserves @23 :Text; # The locked funds from which the data sets pay fees.
+  nextRefill @24 :Text; # The available funds that the next refill of reserves takes.
+  messageGas @25 :Text; # The most attoFIL that the account's last message could cost.
 }
 
 struct WarmBudgetRequest @0xb92272a525e8e06e {
-  amount @0 :Text; # Required. The most rent per month, as in 5USDFC, or `none`.
+  amount @0 :Text; # Required. The most rent and fees per month, as in 5USDFC, or `none`.
   owner @1 :Text; # A user, or ffs/ID for an FFS instance. The default is the whole node.
 }
 
@@ -4796,6 +4844,8 @@ struct WarmEstimate @0xd7194e269d014464 {
   rent @0 :Text; # In attoUSDFC per month, with the monthly fees of new data sets.
   available @1 :Text; # The node's deposited funds that are not locked. Only the operator sees them.
   budgetLeft @2 :Text; # Per month, of the node's or the caller's rent budget, whichever has less left.
+  fees @3 :Text; # Paid once, for adding the pieces and creating data sets.
+  locked @4 :Text; # The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.
 }
 
 struct WarmGetRequest @0x9558cb7c95fb80db {

@@ -26,6 +26,14 @@ public:
   template <class Fill = no_parameters>
   auto catalog_status(Fill fill = {}) { return call(api().getCatalog().statusRequest(), fill); }
 
+  /// Store the changes that the catalog lacks now.
+  template <class Fill = no_parameters>
+  auto catalog_write(Fill fill = {}) { return call(api().getCatalog().writeRequest(), fill); }
+
+  /// Read the catalog back from its providers, and look for parts of other nodes.
+  template <class Fill = no_parameters>
+  auto catalog_check(Fill fill = {}) { return call(api().getCatalog().checkRequest(), fill); }
+
   /// Summarise the replication status of your contents and what needs attention.
   template <class Fill = no_parameters>
   auto node_summary(Fill fill = {}) { return call(api().getNode().summaryRequest(), fill); }
@@ -213,6 +221,10 @@ public:
   /// Revoke a share link.
   template <class Fill = no_parameters>
   auto shares_revoke(Fill fill = {}) { return call(api().getShares().revokeRequest(), fill); }
+
+  /// Pack the warm buckets in which your contents wait for more data. A schedule still applies.
+  template <class Fill = no_parameters>
+  auto buckets_flush(Fill fill = {}) { return call(api().getBuckets().flushRequest(), fill); }
 
   /// Close a bucket and open no successor. Its contents stay, and are packed now.
   template <class Fill = no_parameters>
@@ -610,7 +622,7 @@ public:
   template <class Fill = no_parameters>
   auto wallets_get(Fill fill = {}) { return call(api().getWallets().getRequest(), fill); }
 
-  /// Show the account of warm storage: its funds, its rent, how long they last, and its data sets.
+  /// Show the account of warm storage: its funds, its costs, how long they last, and its data sets.
   template <class Fill = no_parameters>
   auto warm_get(Fill fill = {}) { return call(api().getWarm().getRequest(), fill); }
 
@@ -622,7 +634,7 @@ public:
   template <class Fill = no_parameters>
   auto warm_withdraw(Fill fill = {}) { return call(api().getWarm().withdrawRequest(), fill); }
 
-  /// Limit the monthly rent of the node, a user or an FFS instance.
+  /// Limit the monthly rent and fees of the node, a user or an FFS instance.
   template <class Fill = no_parameters>
   auto warm_budget(Fill fill = {}) { return call(api().getWarm().budgetRequest(), fill); }
 

@@ -56,6 +56,11 @@ export type Bucket = {
   storage: Storage
 }
 
+export type CatalogReading = {
+  parts: number // The number of parts that were requested from providers.
+  unreadable: number // Those that no provider returned intact.
+}
+
 export type CatalogStatus = {
   enabled: boolean
   recoverableAsOf: number | null // The time of the newest records that retrievable parts hold. Null if there are none. Data without active deals is not recoverable.
@@ -63,6 +68,13 @@ export type CatalogStatus = {
   interval: number // Epochs until changes that no piece has carried get their own.
   pieces: string[] // The pieces that carry those parts, from the base on.
   checks: RecoveryCheck[]
+  keptUntil: number | null // When providers would no longer have all of those parts, if the node did nothing more.
+  revision: number // Of those records. 0 if they are not of the present history.
+}
+
+export type CatalogWrite = {
+  pending: boolean // A part is on its way to the providers. False if they have every change.
+  problem: Problem // What keeps a part from its deals, such as the budget or an approval.
 }
 
 export type Change = {
@@ -888,6 +900,7 @@ export type Explanation = {
   } | null
   rejections: Rejection[] // Why providers were not selected.
   deals: DealBrief[]
+  waitReason: string // Why the content waits for more data before it is packed; empty if it does not.
 }
 
 export type ExportedIdentities = {
@@ -933,6 +946,10 @@ export type Flow = {
     proposed: number[]
     active: number[]
   }
+}
+
+export type FlushedBuckets = {
+  closed: number // The number of buckets that were closed.
 }
 
 export type FolderSummary = {
@@ -1255,6 +1272,16 @@ export type NameCandidate = {
   created: number
 }
 
+export type NameRecovery = {
+  recoverable: boolean // The seed words would bring all of it back under its present names.
+  missing: number // The number of names that providers lack. Deletions that they lack count as one.
+  waiting: number // The number of further names whose data has no active deals yet.
+  examples: string[] // The first 20 of the missing names.
+  keptUntil: number | null // When the catalog's deals end, if the names rest on it.
+  detail: string
+  fix: string
+}
+
 export type NameSummary = {
   verdict: Verdict // Whether the data is safe with providers.
   asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
@@ -1276,6 +1303,7 @@ export type NameSummary = {
   cost?: string // With `cost`: the contents' share of the price of their current deals, in attoFIL.
   rent?: string // With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
   parts?: string[] // With `parts`: the ids of the contents that hold the data.
+  names?: NameRecovery // With `names`, if the catalog is on.
 }
 
 export type NewS3Key = {
@@ -1652,7 +1680,7 @@ export type RankedProvider = {
 }
 
 export type RecoveryCheck = {
-  name: 'catalog' | 'seed-words' | 'payer' | 'payments'
+  name: 'catalog' | 'seed-words' | 'payer' | 'payments' | 'history'
   status: 'ok' | 'warning' | 'skipped'
   detail: string
   fix: string // Empty unless the status is `warning`.
@@ -1684,7 +1712,7 @@ export type Rejection = {
 export type RentBudget = {
   owner: string // Empty for the whole node.
   limit: string // In attoUSDFC per month.
-  used: string
+  used: string // A month of rent, and the fees of the last 30 days.
 }
 
 export type ReplicaChange = {
@@ -2103,10 +2131,10 @@ export type WarmAccount = {
   tokens: string // In the wallet.
   funds: string // Deposited, including the locked funds.
   available: string // The part of `funds` that is not locked.
-  rent: string // Per month.
+  rent: string // Per month, including `rentRise`.
   rentAllowance: string // The further rent per month that the service may charge.
   lockupAllowance: string // The further funds that the service may lock.
-  topUpBy: number // The epoch at which the available funds run out, or -1.
+  topUpBy: number // The epoch at which the available funds run out at `monthlyCost`, or -1.
   keptUntil: number // The epoch until which the locked funds pay after that, or -1.
   tibPrice: string // Per TiB and month.
   setPrice: string // Per data set and month.
@@ -2114,6 +2142,13 @@ export type WarmAccount = {
   problem: Problem
   sets: WarmSet[] // The data sets that have not been settled.
   budgets: RentBudget[]
+  monthlyCost: string // The forecast for 30 days: `rent` and `monthlyFees`.
+  monthlyFees: string // The fees for 30 days if the recent additions and removals go on.
+  recentFees: string // The fees of the last 30 days, at the current prices.
+  rentRise: string // The part of `rent` that higher prices add with the next change of each data set.
+  reserves: string // The locked funds from which the data sets pay fees.
+  nextRefill: string // The available funds that the next refill of reserves takes.
+  messageGas: string // The most attoFIL that the account's last message could cost.
 }
 
 export type WarmCopy = {
@@ -2134,6 +2169,8 @@ export type WarmEstimate = {
   rent: string // In attoUSDFC per month, with the monthly fees of new data sets.
   available: string // The node's deposited funds that are not locked. Only the operator sees them.
   budgetLeft: string | null // Per month, of the node's or the caller's rent budget, whichever has less left.
+  fees: string // Paid once, for adding the pieces and creating data sets.
+  locked: string // The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.
 }
 
 export type WarmSet = {
