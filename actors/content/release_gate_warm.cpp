@@ -51,7 +51,8 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
       continue;
     const auto& value = c->value;
     auto& need = needs[value.terms.own ? id : content_id{}];
-    need.copies = std::max(need.copies, value.copies);
+    if (part != old_part) // so that the copies of a piece that all have left are listed as held
+      need.copies = std::max(need.copies, value.copies);
     found.is_waiting = found.is_waiting || part == old_part;
     need.has_offloaded = need.has_offloaded || (!value.local && !p.local && !has_read_local_copy);
     if (const auto* const why = why_all_copies_stay(value, part)) {

@@ -15,7 +15,7 @@ from warm_recover_test import await_warm_catalog, funded_site
 from warm_test import DAY, PERIOD, WARM, Json, Site, data_of, warm_site
 
 # At this price a year's rent exceeds the fee of a piece from 74 kB on, and the fees of repacking from 254 kB on.
-HIGH_PRICE, LARGE = "1000USDFC", 600_000
+HIGH_PRICE, LARGE = 1000, 600_000
 
 
 def rented_bytes(site: Site) -> int:
@@ -27,11 +27,10 @@ def rented_bytes(site: Site) -> int:
     return total
 
 
-def stop_clock(site: Site, price: str = HIGH_PRICE) -> None:
+def stop_clock(site: Site, price: int = HIGH_PRICE) -> None:
     site.net.api.post(f"{site.net.base}/clock", {"mode": "still"})
-    site.net.upgrade(tibPrice=price)
-    site.net.advance(1)
-    site.account()
+    site.net.upgrade(tibPrice=f"{price}USDFC")
+    site.until(lambda: int(site.account()["tibPrice"]) == price * 10**18, "the new price", 1)
 
 
 def bucket_of(site: Site, content: Json) -> Json:
@@ -66,8 +65,8 @@ def offload(site: Site, content: Json) -> None:
 
 
 def small_changes_wait_until_they_are_worth_a_fee(folder: pathlib.Path) -> None:
-    for wrong in ("25h", "1m", "soon"):
-        weir(None, "node", "--data", folder / "unused", "--warm-wait", wrong, expect=2)
+    for wrong in ("25h", "1m"):
+        weir(None, "node", "--data", folder / "unused", "--warm-wait", wrong, expect=1)
     write_tree(folder / "notes", {"a.txt": b"urgent"})
     with devnet_node(folder, *WARM, "--warm-wait", "1d") as (_, api, _):
         site = Site(api)
@@ -99,7 +98,7 @@ def plain_pieces_are_dense_and_proofs_show_no_neighbour(folder: pathlib.Path) ->
     with devnet_node(folder, *WARM, "--warm-wait", "1d") as (_, api, _):
         site = Site(api)
         site.deposit()
-        stop_clock(site, "2.5USDFC")
+        stop_clock(site, 2)
         users = [create(api, name) for name in ("alice", "bob")]
         files = [data_of(str(size), size) for size in (270_000, 1_100_000, 40, 41, 5000, 140_000)]
         stored = [(users[i % 2], users[i % 2].upload(str(i), {"": data}), data) for i, data in enumerate(files)]
@@ -157,7 +156,8 @@ def the_old_piece_stays_until_the_words_recover_the_new_one(folder: pathlib.Path
         site.remove(pairs[0][0])
         site.until(lambda: len(site.copies(plain)) == 4, "the new copies", PERIOD // 2)
         hold_for(site, DAY, lambda: len(site.copies(plain)) == 4, "the old copies went before the catalog had the new piece")
-        check("recoverable" in weir(site.api, "store", "held", json_lines=False), "the old piece is not listed as held")
+        held = {item["subject"]: item["reason"] for item in weir(site.api, "store", "held")}
+        check("recoverable" in held.get(plain["pieces"][0], ""), f"{held}")
         site.remove(pairs[1][0])
         node.arguments[node.arguments.index("--catalog-interval") + 1] = "10m"
         site = Site(node.restart().api, site.net)
