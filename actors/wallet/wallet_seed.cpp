@@ -51,11 +51,16 @@ result<address> warm_payer_of_words(const std::string& words) {
   return ethereum::address_of(key).to_filecoin();
 }
 
-/// Whether the warm copies or the deposit in the records belong to these words.
+/// Whether the records have warm sets or a deposit, and all of them belong to these words. The account's record
+/// follows the present seed, but the sets keep their payer.
 result<bool> pays_for_warm_storage(const records::reader& state, const std::string& words) {
   WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
   WEIR_TRY(const auto payer, warm_payer_of_words(words));
-  return account && account->value.payer == payer ? warm::is_account_in_use(state) : result<bool>{false};
+  WEIR_TRY(const auto sets, state.list<warm::set_record>());
+  bool has_other_payer = account && account->value.payer != payer && !account->value.funds.zero();
+  for (const auto& set : sets)
+    has_other_payer = has_other_payer || (set.value.payer != payer && set.value.data_set != 0 && !set.value.settled);
+  return has_other_payer ? result<bool>{false} : warm::is_account_in_use(state);
 }
 
 /// Whether the records were made with these words, and the keystore has lost them.
@@ -169,8 +174,9 @@ void wallet_state::restore_without_used_address(restoring_ptr r) {
   if (is_lost_seed(*d.look(), *keys, r->words).value_or(false))
     return take_seed(r, 1);
   self->request(chain, chain_time, chain::lookup_id{*payer})
-      .then([this, r](const address&) { take_seed(r, 1); },
-            [r](const caf::error& e) { r->answer.deliver(says_unknown(from_caf(e)) ? to_caf(none_known(r->gap)) : e); });
+      .then(
+          [this, r](const address&) { take_seed(r, 1); },
+          [r](const caf::error& e) { r->answer.deliver(says_unknown(from_caf(e)) ? to_caf(none_known(r->gap)) : e); });
 }
 
 void wallet_state::looked(restoring_ptr r, bool used) {

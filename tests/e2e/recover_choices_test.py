@@ -40,9 +40,12 @@ def at_terminal(arguments: list[object], *answers: tuple[str, str]) -> str:
                     check(select.select([keyboard], [], [], DEADLINE)[0], f"no {prompt!r} in {shown}")
                     shown += os.read(keyboard, 65536)
                 os.write(keyboard, answer.encode())
-            check(command.wait(DEADLINE) == 0, f"the command failed: {shown}")
+            command.wait(DEADLINE)
         finally:
             command.kill()
+    while select.select([keyboard], [], [], 0)[0]:
+        shown += os.read(keyboard, 65536)
+    check(command.returncode == 0, f"the command failed: {shown}")
     tty.setraw(terminal, tty.TCSANOW)
     check(not select.select([terminal], [], [], 0)[0], "input was left for the shell")
     os.close(keyboard)
@@ -206,11 +209,14 @@ def a_warm_node_takes_its_words_after_a_mistaken_new_seed(folder: pathlib.Path) 
         site = Site(start_recovered(cluster, "new").api, site.net)
         check(is_paused(site.api), "the payments are not paused")
         weir(site.api, "wallet", "new", "--name", "mistake")
+        check(site.account()["ethAddress"] != payer, "no new seed was made")
         at_terminal(["wallet", "restore", "--api", site.api.base], ("seed phrase", "typo\x15" + words.replace(" ", "\n") + "\n"))
         check(site.account()["ethAddress"] == payer and site.read_from_provider(kept) == data_of("kept"), "the seed is not back")
         check(rented <= set(site.rented()), "a copy was removed")
         weir(site.api, "resume")
         site.await_safe(site.add("after the restore"))
+        site.await_safe(site.add("in new sets", copies=4))
+        check("unclaimed-warm-sets" not in warnings(recover(cluster, words, "--dry-run")), "the node has changed its tag")
 
         cluster.options = [option for option in cluster.options if option not in (*WARM, "--encrypt")]
         empty = cluster.node("empty").restart().api
