@@ -19,7 +19,7 @@ from harness import Api, check, run_tests, scratch, weir, write_tree
 from model_site import Site
 from model_test import STEPS, Run, seeds
 from model_timeline import DAY, Timeline
-from recovery import lose, recover, seed_words, start_recovered
+from recovery import Json, lose, recover, seed_words, start_recovered
 from warm_devnet import WarmDevnet
 from warm_test import Site as WarmSite
 
@@ -34,6 +34,10 @@ class Source:
     folder: pathlib.Path
     owner: str = ""  # the operator, or a user
     id: str = ""
+
+    def records_in(self, api: Api) -> list[Json]:
+        query = {"allOwners": "true"} if self.kind == "collection" else {}
+        return [record for record in api.everything(f"/api/v1/{self.kind}s", **query) if record["name"] == self.name]
 
 
 def files_in(folder: pathlib.Path) -> dict[str, bytes]:
@@ -93,7 +97,7 @@ class NamesRun(Run):
         else:
             self.require(source, "prep", "start", "--name", name, "--path", source.folder, "--deal-size", MAX_PIECE, "--watch")
             self.require(source, "rep", "start", "--dataset-id", name, "--min-replicas", 2)
-        source.id = next(found["id"] for found in self.site.api.everything(f"/api/v1/{kind}s") if found["name"] == name)
+        source.id = source.records_in(self.site.api)[0]["id"]
         self.sources.append(source)
 
     def add_files(self) -> None:
@@ -211,7 +215,7 @@ class NamesRun(Run):
         with self.recovered_copy() as (api, folder):
             for source in verified:
                 owner = self.site.api.get(f"/api/v1/{source.kind}s/{source.id}").get("owner")
-                found = [found for found in api.everything(f"/api/v1/{source.kind}s") if found["name"] == source.name]
+                found = source.records_in(api)
                 check([record.get("owner") for record in found] == [owner], f"{source.name} of {owner} came back as {found}")
                 done = run_weir("get", found[0]["id"], "-o", folder / source.name, "--api", api.base)
                 back = files_in(folder / source.name)
