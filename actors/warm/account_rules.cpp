@@ -83,7 +83,7 @@ result<funds_snapshot> assess_account(const records::reader& state, const accoun
   funds_snapshot funds{before, reading.prices, reading.balances, reading.proving_period};
   auto& after = funds.account;
   after.payer = reading.payer;
-  after.tag = before.tag.empty() ? reading.new_tag : before.tag;
+  after.tag = known && !known->value.tag.empty() ? known->value.tag : reading.new_tag;
   after.read_at = reading.at;
   after.fil = seen.fil;
   after.tokens = seen.tokens;

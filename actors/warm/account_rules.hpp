@@ -10,7 +10,7 @@ inline constexpr epoch_delta funds_warning = 30 * epochs_per_day;
 
 struct account_reading {
   address payer;
-  std::string new_tag; ///< used if there is no record for this payer
+  std::string new_tag; ///< used if there is no record. The tag names the node, so it outlasts a change of seed.
   epoch at = no_epoch;
   account seen;
   price_list prices;

@@ -92,11 +92,12 @@ token_amount next_refill_of(const price_list& prices, std::span<const reserve_ou
 token_amount refills_within(const price_list& prices, const reserve_outlook& set, epoch_delta duration) {
   constexpr std::uint64_t unit = 1'000'000'000; // brings the divisor within 64 bits
   const auto lacking = prorated(set.monthly_fees, duration) + prices.reserve_threshold - set.left;
-  if (set.monthly_fees.zero() || lacking.negative())
+  if (set.monthly_fees.zero() || lacking <= token_amount{})
     return {};
   const auto step = prices.reserve - prices.reserve_threshold;
   const auto divisor = uint256::from_amount(step.divided_by(unit)).value_or({}).u64().value_or(0);
-  return divisor == 0 ? lacking + step : step * (lacking.divided_by(unit).divided_by(divisor) + token_amount{1});
+  return divisor == 0 ? lacking + step
+                      : step * ((lacking - token_amount{1}).divided_by(unit).divided_by(divisor) + token_amount{1});
 }
 
 epoch end_of_funds(const funds_snapshot& funds, const account_costs& costs, std::span<const reserve_outlook> sets) {

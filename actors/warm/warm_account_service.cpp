@@ -118,11 +118,17 @@ private:
     const auto payer = ethereum::address_of(*key);
     account_reading reading{payer.to_filecoin(), env().world.uuid(), current_epoch(), {}, {}, {}};
     const auto number = ++readings_;
+    WEIR_AWAIT_RESULT(auto prices, call(get_prices{}));
+    if (!prices && (prices.error().code == errc::timeout || prices.error().code == errc::unreachable))
+      co_return prices.error();
+    if (!prices) { // an upgrade moves the view contract, which the client finds again after a failed call
+      WEIR_AWAIT(prices, call(get_prices{}));
+    }
+    reading.prices = *std::move(prices);
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     reading.contract_version = at.version;
     reading.proving_period = at.proving_period;
     reading.has_sent = has_sent_;
-    WEIR_AWAIT(reading.prices, call(get_prices{}));
     // The sets come first, so a change that lands in between is counted twice and not left out.
     WEIR_AWAIT(reading.balances, read_balances(payer));
     WEIR_AWAIT(reading.seen, call(get_account{payer}));
