@@ -113,13 +113,16 @@ template <class Decode>
 auto contract_reader::call(contract to, std::string_view signature, const arguments& given, Decode decode, epoch at)
     -> decltype(decode(bytes_view{})) {
   WEIR_TRY(const auto known, read(get_contracts{}));
-  const auto reply = call_address(known.*to, signature, given, at);
+  auto reply = call_address(known.*to, signature, given, at);
   if (!reply && reply.error().code != errc::precondition)
     return reply.error();
   auto decoded = reply ? decode(*reply) : reply.error();
   if (!decoded && to == &contracts::view) { // an upgrade replaces the view contract
-    const std::lock_guard lock{mutex_};
-    known_.reset();
+    WEIR_TRY(const auto fresh, read(get_contracts{.refresh = true}));
+    if (fresh.view != known.view) {
+      WEIR_TRY(reply, call_address(fresh.view, signature, given, at));
+      decoded = decode(*reply);
+    }
   }
   if (!decoded && reply)
     return unexpected_reply(signature, decoded.error());
