@@ -114,7 +114,7 @@ def move(files: Files, source: str, target: str) -> None:
 def check_newer_files(w: World) -> None:
     kept, plain = Files(w.api, "kept", copies=2), Files(w.api, "plain", copies=2)
     kept.put("a", b"before versions")
-    kept.change(versioning="on")
+    kept.change(versions=True)
     for files, path in ((kept, "b"), (kept, "back"), (plain, "removed")):
         files.put(path, data_of(path, 2000))
     w.settle()
@@ -133,7 +133,7 @@ def check_newer_files(w: World) -> None:
     kept.put("a", b"in a later piece")
     w.add("named", copies=2)
     w.settle()
-    expected, usage = describe(w.api), w.api.get("/api/v1/users/ann")["usage"]
+    expected, usage = describe(w.api), w.api.get("/api/v1/users/ann")["usedBytes"]
     contents = sorted((c["id"], c["owner"], c["name"], c["copies"]) for c in w.contents())
 
     report = w.come_back()
@@ -141,19 +141,18 @@ def check_newer_files(w: World) -> None:
     w.settle()
     same(describe(w.api), expected)
     same(sorted((c["id"], c["owner"], c["name"], c["copies"]) for c in w.contents()), contents)
-    same([w.api.get("/api/v1/users/ann")[field] for field in ("usage", "admin")], [usage, False])
+    same([w.api.get("/api/v1/users/ann")[field] for field in ("usedBytes", "admin")], [usage, False])
     refused(401, As(w.api, ann.token), "GET", "/contents")
     refused(403, w.api, "DELETE", f"/contents/{Files(key_of(w.api, 'ann')).versions()[0]['content']}")
 
 
-def newer_files_come_back_and_are_renewed(folder: pathlib.Path) -> None:
-    with world(folder, *CATALOG, "--max-piece", "1MiB") as w:
+def newer_files_come_back_with_versions_locks_and_owners(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG, "--max-piece", "2MiB") as w:
         check_newer_files(w)
-        w.check_renewal()
 
 
 def newer_warm_files_survive_two_recoveries(folder: pathlib.Path) -> None:
-    with world(folder, *CATALOG, *WARM, "--max-piece", "1MiB") as w:
+    with world(folder, *CATALOG, *WARM, "--max-piece", "2MiB") as w:
         check_newer_files(w)
         weir(w.api, "resume")
         w.write_catalog()
@@ -169,7 +168,7 @@ def newer_warm_files_survive_two_recoveries(folder: pathlib.Path) -> None:
 
 def names_survive_two_recoveries_without_a_catalog(folder: pathlib.Path) -> None:
     with world(folder, "--encrypt") as w:
-        Files(w.api, versioning="on", copies=2)
+        Files(w.api, versions=True, copies=2)
         for name in ("second", "third"):
             Files(w.api).put("a", data_of(name))
             w.settle()
@@ -180,7 +179,7 @@ def names_survive_two_recoveries_without_a_catalog(folder: pathlib.Path) -> None
 
 
 def a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept(folder: pathlib.Path) -> None:
-    with world(folder, *CATALOG, "--max-piece", "1MiB") as w:
+    with world(folder, *CATALOG, "--max-piece", "2MiB") as w:
         files = Files(w.api, copies=2)
         rotated = files.put("log", b"monday")
         files.put("large", b"still small")
@@ -208,7 +207,7 @@ def lists_fill_a_missing_part_and_later_removals_stay(folder: pathlib.Path) -> N
     with world(folder, *CATALOG, ballast=60) as w:
         files, dropped = Files(w.api, copies=2), Files(w.api, "dropped", copies=2)
         w.write_catalog()
-        kept = Files(w.api, "kept", versioning="on", copies=2)
+        kept = Files(w.api, "kept", versions=True, copies=2)
         bobs = Files(create(w.api, "bob"), copies=2)
         for each, path in ((files, "stays"), (files, "removed"), (files, "moved"), (kept, "a"), (dropped, "b"), (bobs, "c")):
             each.put(path, data_of(path, 2000))
@@ -278,8 +277,9 @@ def dataset_world(folder: pathlib.Path, *options: str, small_files: int = 3, bal
         yield w
 
 
-def a_data_set_is_rebuilt_from_an_index_of_several_cars_and_renewed(folder: pathlib.Path) -> None:
+def a_rebuilt_data_set_and_a_listed_file_are_renewed(folder: pathlib.Path) -> None:
     with dataset_world(folder, *CATALOG, small_files=500) as w:
+        Files(w.api, copies=2).put("listed", data_of("listed"))
         replicate(w)
         before, = w.api.everything("/api/v1/datasets")
         check(len(w.content(next(c for c in w.contents() if c["cid"] == before["index"]))["pieces"]) > 1, "the index has one CAR")
@@ -324,12 +324,12 @@ def a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one(folder: pathlib.
         w.write_catalog()
         w.destroy(*missing)
         same(w.come_back()["lost"], [])
-        check_dataset(w, "copy")
+        same(check_dataset(w, "copy")["name"], "survey")
 
 
 if __name__ == "__main__":
-    run_tests([newer_files_come_back_and_are_renewed, newer_warm_files_survive_two_recoveries,
+    run_tests([newer_files_come_back_with_versions_locks_and_owners, newer_warm_files_survive_two_recoveries,
                names_survive_two_recoveries_without_a_catalog, a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept,
                lists_fill_a_missing_part_and_later_removals_stay, the_lists_of_another_history_are_not_used,
-               a_data_set_is_rebuilt_from_an_index_of_several_cars_and_renewed, the_newest_index_of_a_plain_warm_data_set_is_used,
+               a_rebuilt_data_set_and_a_listed_file_are_renewed, the_newest_index_of_a_plain_warm_data_set_is_used,
                a_known_data_set_gets_its_later_replication_and_scan, a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one])

@@ -145,8 +145,12 @@ private:
            || !was_stored_after(c_.pieces.all().at(places.parts.back().piece), *index.last->piece);
   }
 
-  /// The recorded data set that has some of the index's CARs, or else a new one. Nothing if the index is not used.
+  /// The recorded data set that has the index or some of its CARs, or else a new one. Nothing if the index is not used.
   result<std::optional<dataset>> dataset_of(const found_index& index) const {
+    WEIR_TRY(const auto sets, staged_.state().list<dataset>());
+    for (const auto& set : sets) // a missing part had the places of its CARs
+      if (set.value.index == index.last->root && set.value.state != dataset_state::removed)
+        return rebuilt_.contains(set.value.id) ? std::nullopt : std::optional{set.value};
     std::set<std::string> holders;
     for (const auto& id : index.pieces) {
       WEIR_TRY(const bool is_free, is_unclaimed(id));
@@ -161,10 +165,7 @@ private:
     }
     WEIR_TRY(auto known, staged_.find<dataset>(*holders.begin()));
     WEIR_TRY(const bool is_later, known&& holders.size() == 1 ? continues(*known, index) : false);
-    if (!is_later)
-      return std::optional<dataset>{};
-    ++known->scan;
-    return known;
+    return is_later ? std::move(known) : std::nullopt;
   }
 
   /// A new index reuses the CARs of an earlier one that have not changed.
@@ -186,6 +187,7 @@ private:
     c_.chain.progress("Rebuilding the data set " + set->name);
     WEIR_CHECK(download_recorded_indexes(*set));
     WEIR_TRY(const auto recorded, datasets::generations_of(staged_.state(), set->id));
+    set->scan += recorded.empty() ? 0 : 1;
     std::vector<generation> cars;
     for (const auto& source : index.cars) {
       const auto known = std::ranges::find(recorded, source.piece, [](const auto& g) { return g.value.piece; });
@@ -211,8 +213,11 @@ private:
                                             + written.error().message + " Its pieces are kept.");
       return {};
     }
+    set->generated = 0;
     for (const auto& g : recorded)
-      if (!g.value.done())
+      if (g.value.done())
+        ++set->generated;
+      else
         staged_.erase(g.value);
     for (auto& car : cars)
       if (car.content.value.empty())
