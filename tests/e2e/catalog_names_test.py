@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 from cluster_fixture import Cluster, eventually
 from faults import refused
-from harness import Api, check, devnet_node, run_tests, weir
-from recovery import advance_to, are_deals_settled, lose, market_deals, provider_files, recover, seed_words, start_recovered
+from harness import Api, check, devnet_node, run_tests, test_tree, weir
+from recovery import advance_to, are_deals_settled, lose, market_deals, provider_files, recover, seed_words
 from warm_devnet import WarmDevnet
 from warm_test import DAY, WARM, Site
 
@@ -85,7 +85,7 @@ class Archive:
     def check_recovery(self) -> dict:
         lose(self.cluster)
         report = recover(self.cluster, self.words, "--data", self.cluster.folder / "new")
-        self.node = start_recovered(self.cluster, "new")
+        self.node = self.cluster.node("new").restart()
         weir(self.api, "get", "docs", "-o", self.cluster.folder / "back")
         check(files_in(self.cluster.folder / "back") == files_in(self.source), "other files came back")
         return report
@@ -94,12 +94,13 @@ class Archive:
 def a_name_list_is_enough_for_new_files(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *ENCRYPTED) as cluster:
         archive = Archive(cluster)
+        archive.api.upload("other", test_tree(1, files=1, size=100))
         archive.store("first")
         archive.write()
         (archive.source / "first/0").write_text("replaced")
         (archive.source / "empty").touch()
         (archive.source / "hollow").mkdir()
-        weir(archive.api, "collection", "set", "docs", "--copies", "2")  # so that the piece carries no part
+        weir(archive.api, "collection", "set", "docs", "--copies", "2")  # fewer than `other`, so the piece carries no part
         archive.store("second", 20, 100)
         check(not archive.catalog()["upToDate"], "the catalog has the new files")
         archive.verify()
@@ -258,7 +259,7 @@ def a_folder_that_was_put_back_raises_the_alert(folder: pathlib.Path) -> None:
             archive.store("second")
             check(not archive.alerts(), "a restart raised the alert")
             archive.node.kill()
-            advance_to(cluster, 100 * DAY)
+            advance_to(cluster, 10 * DAY)
             archive.node = cluster.node("copy").restart()
             archive.until(archive.alerts, "the alert")
             check(archive.alerts() == ["conflict"] and "history" in archive.warnings(), f"{archive.catalog()}")

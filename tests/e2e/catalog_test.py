@@ -91,6 +91,14 @@ def a_new_leader_continues_the_catalog(folder: pathlib.Path) -> None:
         second = await_up_to_date(leader.api, cluster.control)
         check(second["pieces"][0] == first["pieces"][0] and len(second["pieces"]) == 2, f"{first}, then {second}")
 
+        [follower] = cluster.followers()
+        follower.api.request("PATCH", f"/api/v1/contents/{content}", {"name": "again"})
+        check("names are not recoverable" in weir(follower.api, "status", "again", json_lines=False), "the rename is not pending")
+        weir(follower.api, "catalog", "write")
+        third = await_up_to_date(follower.api, cluster.control)
+        read = follower.api.post("/api/v1/catalog/check")
+        check(read == {"parts": len(third["pieces"]), "unreadable": 0}, f"{read}")
+
 
 if __name__ == "__main__":
     run_tests([the_status_warns_until_the_node_is_recoverable, only_changes_buy_a_piece,
