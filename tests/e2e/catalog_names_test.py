@@ -145,6 +145,21 @@ def plain_data_and_a_renamed_content_need_the_catalog(folder: pathlib.Path) -> N
         check("They are kept until 2" in weir(api, "status", "testament", json_lines=False), "the status has no date")
 
 
+def only_an_encrypted_data_set_does_without_the_catalog(folder: pathlib.Path) -> None:
+    (source := folder / "source").mkdir()
+    (source / "table").write_bytes(random.Random(1).randbytes(50_000))
+    for options, status in ((ENCRYPTED, 0), (["--catalog"], 1)):
+        (top := folder / str(status)).mkdir()
+        with devnet_node(top, *options) as (_, api, _):
+            weir(api, "prep", "start", "--name", "set", "--path", source, "--deal-size", "2MiB", "--watch")
+            weir(api, "rep", "start", "--dataset-id", "set", "--min-replicas", "2", "--allow-padding")
+            weir(api, "status", "set", "--wait")
+            weir(api, "verify", "set", source, expect=status)
+            weir(api, "catalog", "write", "--wait")
+            names = weir(api, "status", "set")[0]["summary"]["names"]
+            check(names["recoverable"] and not names["fix"], f"{names}")
+
+
 def a_write_waits_for_the_budget(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog") as cluster:
         archive = Archive(cluster)
@@ -267,7 +282,8 @@ def a_folder_that_was_put_back_raises_the_alert(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_name_list_is_enough_for_new_files, renames_duplicates_and_deletions_need_the_catalog,
-               plain_data_and_a_renamed_content_need_the_catalog, a_write_waits_for_the_budget,
+               plain_data_and_a_renamed_content_need_the_catalog, only_an_encrypted_data_set_does_without_the_catalog,
+               a_write_waits_for_the_budget,
                a_part_that_cannot_be_read_back_is_reported_and_written_again, a_base_spans_several_pieces,
                one_base_is_bought_when_data_is_renewed, the_deals_of_a_second_node_are_noticed,
                the_warm_copies_of_a_second_node_are_noticed, a_folder_that_was_put_back_raises_the_alert])

@@ -20,18 +20,24 @@ recovery_reach reach_of_recovery(const catalog_survey& survey, const part_chain&
   if (!survey.state || find_rival(survey, chain) != nullptr)
     return {};
   const auto& state = survey.state->value;
-  if (chain.empty()) {
-    const auto is_broken = [](const known_part& p) { return p.read_problem.any(); };
-    const bool is_original = state.generation == 1 && state.recovered_at == revision{};
-    return {{}, is_original && std::ranges::none_of(survey.parts, is_broken)};
-  }
-  const auto& newest = chain.back().part;
+  const auto newest = chain.empty() ? catalog_part{} : chain.back().part;
   if (newest.lineage == state.lineage)
     return {newest.through, true};
-  // A recovered node has no part of its own yet, and a second recovery would repeat the first.
-  const bool is_source = !state.forks.empty() && state.forks.back().lineage == newest.lineage
-                         && state.forks.back().through <= newest.through;
-  return {is_source ? state.recovered_at : revision{}, false};
+  if (state.generation == 1 && state.recovered_at == revision{})
+    return {{},
+            chain.empty() && std::ranges::none_of(survey.parts, [](const auto& p) { return p.read_problem.any(); })};
+  // A recovered node has no part of its own yet. A second recovery would repeat the first, if it reads the same parts.
+  const auto is_inherited = [&state](const catalog_part& part) {
+    return std::ranges::any_of(state.forks, [&part](const fork_point& fork) {
+      return fork.lineage == part.lineage && part.through <= fork.through;
+    });
+  };
+  const auto is_missed = [&](const known_part& p) {
+    return is_inherited(p.part)
+           && std::tie(p.part.generation, p.part.through) > std::tie(newest.generation, newest.through);
+  };
+  const bool is_repeatable = (chain.empty() || is_inherited(newest)) && std::ranges::none_of(survey.parts, is_missed);
+  return {is_repeatable ? state.recovered_at : revision{}, false};
 }
 
 /// Whether one of the paths is the other, or a folder that holds it.
@@ -75,7 +81,7 @@ name_coverage::name_coverage(const records::record_store& store, const records::
   const auto reach = reach_of_recovery(review.survey, review.retrievable);
   through_ = unchanged_until_ = reach.through;
   uses_lists_ = reach.uses_lists;
-  if (reach.through == revision{})
+  if (reach.through == revision{} || review.retrievable.empty())
     return;
   through_time_ = review.retrievable.back().part.time;
   if (review.is_chain_retrievable())
@@ -88,7 +94,8 @@ result<name_coverage::piece_facts> name_coverage::facts_of(const cid& id) {
   WEIR_TRY(const auto p, state_->get<piece>(id));
   WEIR_TRY(const bool is_found, is_found_by_words(*state_, *survey_, p.value));
   piece_facts facts{p.value.bucket};
-  if (is_found && uses_lists_) {
+  facts.is_found = is_found && uses_lists_;
+  if (facts.is_found) {
     if (p.value.names.lineage == survey_->state->value.lineage)
       facts.listed_at = p.value.names.at;
     const auto part = std::ranges::find(survey_->parts, id, &known_part::piece);
@@ -185,6 +192,16 @@ result<bool> name_coverage::covers_entry(const collection_entry& entry, std::opt
 result<bool> name_coverage::covers_content(const content_id& id) {
   WEIR_TRY(const auto named_at, last_renaming(table_id::contents, records::encode_key(id)));
   return covers(id, named_at);
+}
+
+result<bool> name_coverage::finds_pieces(const content_id& id) {
+  WEIR_TRY(const auto places, places_of(*state_, id));
+  for (const auto& at : places.parts) {
+    WEIR_TRY(const auto p, facts_of(at.piece));
+    if (!p.is_found)
+      return false;
+  }
+  return !places.parts.empty();
 }
 
 result<bool> name_coverage::covers_record(table_id table, const std::string& key) {

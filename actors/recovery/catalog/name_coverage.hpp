@@ -30,6 +30,8 @@ public:
   /// For a data set or an FFS CID, which no name list has: its record, and each of its contents.
   result<bool> covers_record(table_id table, const std::string& key);
   result<bool> covers_data(const content_id& id) { return covers(id, {}); }
+  /// Whether a recovery would open the content's pieces without the catalog. It rebuilds a data set from those.
+  result<bool> finds_pieces(const content_id& id);
 
   /// Whether an answer so far has rested on the catalog, and so ends with its deals.
   bool has_used_catalog() const { return has_used_catalog_; }
@@ -37,6 +39,7 @@ public:
 private:
   struct piece_facts {
     bucket_id bucket;
+    bool is_found = false;
     bool has_placements = false; ///< a recovery can read them from the piece
     revision listed_at{};        ///< 0 unless a recovery would apply its name list
   };

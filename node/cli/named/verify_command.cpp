@@ -87,8 +87,11 @@ public:
     const auto& names = now.answer["summary"]["names"];
     // Data without deals was not compared, unless it has arrived since.
     const bool has_new_data = names["waiting"].u64() > name.answer["summary"]["names"]["waiting"].u64();
-    if (names["missing"].u64().value_or(0) == 0 && !has_new_data)
+    if (names["missing"].u64().value_or(0) == 0 && !has_new_data) {
+      if (!names["fix"].text.empty())
+        c_.note(fill("{detail} {fix}", names));
       return {};
+    }
     differences_.push_back({"", "unnamed", fill("{detail} {fix}", names)});
     for (const auto& path : names["examples"].items)
       c_.note("The providers lack the name " + printable(path.text));

@@ -53,6 +53,8 @@ status name_recovery_check::add_entry(const collection_entry& entry) {
 
 status name_recovery_check::add_content(const content_id& id) {
   WEIR_TRY(const bool is_covered, name_.kind == "content" ? coverage_.covers_content(id) : coverage_.covers_data(id));
+  WEIR_TRY(const bool is_found, coverage_.finds_pieces(id));
+  finds_all_pieces_ = finds_all_pieces_ && is_found;
   return count(is_covered, id, {});
 }
 
@@ -68,6 +70,16 @@ result<bool> name_recovery_check::covers_name() {
   return coverage_.covers_record(table_id::datasets, records::encode_key(set.id));
 }
 
+/// A recovery takes the newest index, and gives the data set to the operator.
+result<bool> name_recovery_check::is_rebuilt_from_index() {
+  if (name_.kind != "dataset" || name_.owner != operator_owner || !finds_all_pieces_)
+    return false;
+  WEIR_TRY(const auto named, datasets::visible_dataset(c_.who, state_, name_.id));
+  WEIR_TRY(const auto set, state_.get<dataset>(named.id));
+  return named.index_content == set.value.index_content ? coverage_.finds_pieces(named.index_content)
+                                                        : result<bool>{false};
+}
+
 result<name_recovery> name_recovery_check::finish() {
   WEIR_TRY(const bool has_name, covers_name());
   const auto* rival = recovery::find_rival(review_.survey, review_.retrievable);
@@ -81,6 +93,11 @@ result<name_recovery> name_recovery_check::finish() {
       found_.kept_until = evidence_for(c_).time_of(review_.kept_until);
     return found_;
   }
+  WEIR_TRY(const bool is_rebuilt, is_rebuilt_from_index());
+  if (is_rebuilt)
+    return name_recovery{.recoverable = true,
+                         .detail = "The paths are recoverable from the seed words, through the data set's index.",
+                         .fix = "To keep its own name and its settings too, run `weir catalog write`."};
   found_.detail = "The names are not recoverable from the seed words: ";
   if (rival != nullptr)
     found_.detail += "a recovery may take the history of another node.";

@@ -24,6 +24,7 @@ public:
 private:
   status count(bool is_covered, const content_id& id, const std::string& label);
   result<bool> covers_name();
+  result<bool> is_rebuilt_from_index();
 
   const context& c_;
   const records::reader& state_;
@@ -32,6 +33,7 @@ private:
   recovery::name_coverage coverage_;
   assessor assess_;
   name_recovery found_;
+  bool finds_all_pieces_ = true;
 };
 
 } // namespace weir::api
