@@ -121,6 +121,18 @@ def unreadable_data_and_ending_deals_are_reported(folder: pathlib.Path) -> None:
         check(warnings(report) == {"unreadable-data", "ending-copies"}, str(report))
 
 
+def a_deposit_that_runs_out_is_reported(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, "--encrypt") as cluster:
+        site = funded_site(cluster)
+        site.await_safe(site.add("file"))
+        words = seed_words(site.api)
+        funded = recover(cluster, words, "--dry-run")
+        weir(site.api, "wallet", "withdraw", "allUSDFC")
+        site.until(lambda: "low-warm-funds" in warnings(recover(cluster, words, "--dry-run")), "the warning")
+        check("low-warm-funds" not in warnings(funded) and recover(cluster, words, "--dry-run")["keptUntil"] < funded["keptUntil"],
+              str(funded))
+
+
 def the_limits_apply_until_the_configuration_has_others(folder: pathlib.Path) -> None:
     limits = {"budget": "7FIL/30d", "max-price": "0.00000004FIL", "exclude-providers": "f01007"}
     flags = [word for name, value in limits.items() for word in (f"--{name}", value)]
@@ -226,4 +238,4 @@ def a_warm_node_takes_its_words_after_a_mistaken_new_seed(folder: pathlib.Path) 
 if __name__ == "__main__":
     run_tests([the_history_that_a_user_changed_last_is_taken_and_any_can_be_chosen, unreadable_data_and_ending_deals_are_reported,
                the_limits_apply_until_the_configuration_has_others, later_deals_pause_a_restored_node_and_alert_a_copied_one,
-               a_warm_node_takes_its_words_after_a_mistaken_new_seed])
+               a_warm_node_takes_its_words_after_a_mistaken_new_seed, a_deposit_that_runs_out_is_reported])

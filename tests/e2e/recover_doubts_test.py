@@ -6,7 +6,7 @@ import subprocess
 
 from cluster_fixture import Cluster, eventually
 from harness import DEADLINE, WEIR, check, run_tests, weir
-from recovery import ARCHIVE_OPTIONS, lose, provider_files, recover, refusal, seed_words, start_recovered, warnings
+from recovery import ARCHIVE_OPTIONS, lose, provider_files, recover, refusal, run_recover, seed_words, start_recovered, warnings
 from warm_recover_test import await_warm_catalog, funded_site
 from warm_test import WARM, Json, Site, data_of
 
@@ -40,7 +40,8 @@ def a_wrong_piece_from_the_providers_is_reported_and_kept(folder: pathlib.Path) 
         intact = right[0].read_bytes()
         for file in right:
             file.write_bytes(wrong[0].read_bytes().ljust(len(intact), b"\0"))
-        check("unreadable-pieces" in warnings(recover(cluster, words, "--dry-run")), "two wrong answers that agree were trusted")
+        done = run_recover(cluster, words, "--dry-run")
+        check(done.returncode == 1 and "unreadable-pieces" in done.stdout, "two wrong answers that agree were trusted")
         silent = min(provider for provider, _ in rented)
         site.net.set(silent, offline="on")
         report = recover(cluster, words, "--data", folder / "new")

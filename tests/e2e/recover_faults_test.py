@@ -75,7 +75,7 @@ def bad_providers_give_another_provider_or_an_error(folder: pathlib.Path) -> Non
             flip_bits(provider_files(cluster, piece)[0], 100)
         check("cannot be read" in refusal(cluster, a.words, "--data", folder / "new"), "damaged pieces were accepted")
         report = recover(cluster, a.words, "--data", folder / "new", "--without-catalog")
-        check(warnings(report) == {"no-catalog", "unreadable-pieces"} and report["deals"] == expected["deals"], str(report))
+        check(warnings(report) == {"no-catalog", "unreadable-data", "unreadable-pieces"} and report["deals"] == expected["deals"], str(report))
         check({unknown["piece"] for unknown in report["unknownPieces"]} == set(pieces), str(report))
 
 
@@ -188,7 +188,7 @@ def one_deal_is_enough_and_a_fork_is_reported(folder: pathlib.Path) -> None:
         fork, = (warning["message"] for warning in recover(cluster, a.words, "--data", folder / "main")["warnings"]
                  if warning["code"] == "fork")
         recover(cluster, a.words, "--data", folder / "fork", "--deal", re.search(r"--deal (\d+)", fork)[1])
-        for name, wanted in (("main", "on the new node"), ("fork", "on the old node")):
+        for name, wanted in (("main", "on the old node"), ("fork", "on the new node")):
             start_recovered(cluster, name)
             found = {each["name"] for each in a.api.everything("/api/v1/collections")}
             check(found == {"mark", "second mark", wanted}, f"{name} has {found}")

@@ -98,7 +98,7 @@ status start_generation(const step_context& c, bool is_overridden) {
   if (!stored) { // without the setting, new data must not be less protected than the old
     settings.encrypt = std::ranges::any_of(
         c.pieces.all(), [](const auto& entry) { return entry.second.kind == piece_kind::encrypted; });
-    settings.catalog = c.history.generation > 0;
+    settings.catalog = c.found.newest.exists() || c.found.listed.newest.generation > 0;
     if (c.search.deals().empty())
       settings.storage = storage_choice::warm;
   }

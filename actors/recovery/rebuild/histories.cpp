@@ -14,7 +14,7 @@ auto rank_of_history(const catalog_history& h) {
   summary.generation = h.generation;
   summary.time = h.written;
   summary.changed = h.changed;
-  return std::pair{h.generation > 0, history_rank(summary)};
+  return history_rank(summary);
 }
 
 catalog_history& begin_history(history_list& all, std::uint64_t generation, const std::string& lineage, unix_ms time) {
@@ -64,6 +64,7 @@ void add_list_to_history(history_list& all, const found_list& list) {
     return h.lineage == list.lineage && list.time >= h.lists_from && list.time < h.lists_until;
   });
   auto& h = known != all.rend() ? *known : begin_history(all, list.generation, list.lineage, list.time);
+  h.generation = std::max(h.generation, list.generation);
   h.began = std::min(h.began, list.time);
   if (!h.parts.empty() && list.at <= h.parts.back().part.through)
     return;
@@ -71,6 +72,17 @@ void add_list_to_history(history_list& all, const found_list& list) {
   h.written = std::max(h.written, list.time);
   if (list.added > h.changed.time)
     h.changed = {std::max(list.added_at, h.changed.at), list.added, list.lineage, list.at};
+}
+
+/// While the catalog is off, lists have no generation. Those of a recovered node still have its lineage.
+void infer_generations(history_list& all) {
+  std::ranges::stable_sort(all, {}, &catalog_history::began);
+  std::uint64_t highest = 0;
+  for (auto& h : all) {
+    if (h.generation == 0 && !h.lineage.empty())
+      h.generation = highest + 1;
+    highest = std::max(highest, h.generation);
+  }
 }
 
 /// Of two pieces with the same part, the one with the earlier deal is the original.
@@ -86,7 +98,7 @@ std::optional<found_part> newest_own_part(const catalog_history& h, const auto& 
 
 /// Name lists and the parts of earlier releases do not name their ancestors. Such a history is taken to continue what
 /// the latest earlier generation had written when it began.
-void infer_ancestors(catalog_history& h, std::span<const catalog_history> earlier) {
+void infer_ancestors(catalog_history& h, std::span<const catalog_history> earlier, std::span<const found_list> lists) {
   const auto order = [](const catalog_history& each) { return std::pair{each.generation, rank_of_history(each)}; };
   const catalog_history* parent = nullptr;
   for (const auto& each : earlier)
@@ -96,8 +108,11 @@ void infer_ancestors(catalog_history& h, std::span<const catalog_history> earlie
   if (parent == nullptr)
     return;
   const auto last = newest_own_part(*parent, [&h](const catalog_part& p) { return p.time <= h.began; });
-  const auto through = last ? last->part.through : revision{};
-  h.forks.insert(h.forks.begin(), {parent->lineage, parent->written <= h.began ? parent->through : through});
+  auto through = last ? last->part.through : revision{};
+  for (const auto& list : lists)
+    if (list.lineage == parent->lineage && list.time <= h.began)
+      through = std::max(through, list.at);
+  h.forks.insert(h.forks.begin(), {parent->lineage, through});
   h.forks.insert(h.forks.begin(), parent->forks.begin(), parent->forks.end());
 }
 
@@ -150,19 +165,21 @@ std::vector<catalog_history> find_histories(std::span<const found_part> parts, s
   divide_lists_between_copies(all);
   for (const auto& list : lists)
     add_list_to_history(all, list);
+  infer_generations(all);
 
   std::ranges::stable_sort(all, {}, &catalog_history::generation);
   std::set<std::string> continued; // another history has all that these have, whatever the clocks say
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto earlier = std::span{all}.first(i);
-    infer_ancestors(all[i], earlier);
+    infer_ancestors(all[i], earlier, lists);
     choose_start(all[i], earlier);
     for (const auto& each : earlier)
       if (each.lineage != all[i].lineage && all[i].includes(each.lineage, each.through))
         continued.insert(each.id);
   }
-  std::ranges::stable_sort(all, std::greater{}, [&continued](const catalog_history& h) {
-    return std::pair{!continued.contains(h.id), rank_of_history(h)};
+  // A node that never had a catalog does not outrank one that has.
+  std::ranges::stable_sort(all, std::greater{}, [&](const catalog_history& h) {
+    return std::tuple{!continued.contains(h.id), h.generation > 0 || parts.empty(), rank_of_history(h)};
   });
   return all;
 }

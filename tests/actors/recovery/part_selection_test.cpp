@@ -104,6 +104,16 @@ TEST(histories, one_with_only_name_lists_starts_from_its_ancestor) {
   EXPECT_FALSE(found.at(0).includes("a", revision{9}));
 }
 
+TEST(histories, recoveries_without_a_catalog_follow_each_other) {
+  std::vector lists{list_at(3, 0, "c", 4), list_at(1, 0, "", 8), list_at(2, 0, "b", 4)};
+  const auto last = find_histories({}, lists).at(0);
+  EXPECT_TRUE(last.id == "c" && last.includes("", revision{8}) && last.includes("b", revision{4}));
+  lists.push_back(list_at(4, 0, "", 9)); // the first node went on
+  const auto found = find_histories({}, lists);
+  EXPECT_EQ(found.at(0).id, "unnamed");
+  EXPECT_TRUE(found.at(1).includes("", revision{8}));
+}
+
 TEST(histories, an_unfinished_base_is_used_only_if_nothing_else_is_there) {
   std::vector parts{part_at(1, 1, "a", 0, 5), part_at(2, 1, "a", 0, 9)};
   parts[1].part.last_row = "x";
