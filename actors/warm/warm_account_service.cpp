@@ -118,13 +118,7 @@ private:
     const auto payer = ethereum::address_of(*key);
     account_reading reading{payer.to_filecoin(), env().world.uuid(), current_epoch(), {}, {}, {}};
     const auto number = ++readings_;
-    WEIR_AWAIT_RESULT(auto prices, call(get_prices{}));
-    if (!prices && (prices.error().code == errc::timeout || prices.error().code == errc::unreachable))
-      co_return prices.error();
-    if (!prices) { // an upgrade moves the view contract, which the client finds again after a failed call
-      WEIR_AWAIT(prices, call(get_prices{}));
-    }
-    reading.prices = *std::move(prices);
+    WEIR_AWAIT(reading.prices, call(get_prices{})); // first, because it makes the client notice an upgrade
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     reading.contract_version = at.version;
     reading.proving_period = at.proving_period;

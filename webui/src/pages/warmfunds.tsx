@@ -20,7 +20,7 @@ export function WarmFunds() {
       <ProblemLine problem={account.problem} />
       <Facts
         rows={[
-          ['Rent', `${usdfc(account.rent)} a month`],
+          ['Rent and fees', `${usdfc(String(BigInt(account.rent) + BigInt(account.monthlyFees)))} a month`],
           ['Free funds', `${usdfc(account.available)} of ${usdfc(account.funds)}`],
           ['Top up by', <EpochTime epoch={account.topUpBy} />],
           ['Kept until', <EpochTime epoch={account.keptUntil} />],
