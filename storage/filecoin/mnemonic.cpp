@@ -69,8 +69,6 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
       std::from_chars(token.data(), token.data() + token.size(), position);
       continue;
     }
-    if (as_read.size() == max_words)
-      return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.");
     auto word = ascii_lower(std::string{token});
     const auto number = number_of_word(word);
     wipe_memory(word.data(), word.size());
@@ -78,6 +76,8 @@ result<std::vector<std::size_t>> numbers_of(std::string_view words) {
       return fail(errc::malformed,
                   "A word of the seed phrase is not in the BIP-39 word list. Check it, and remove any title or note.",
                   "word " + std::to_string(position <= max_words ? position : as_read.size() + 1));
+    if (as_read.size() == max_words)
+      return fail(errc::malformed, "A BIP-39 seed phrase must have 12, 15, 18, 21 or 24 words.");
     as_read.push_back(*number);
     positions.push_back(position++);
   }
