@@ -30,6 +30,8 @@ void read_as_contract_reply(bytes_view input) {
   (void)warm::decode_nonce_use(input);
   (void)warm::decode_piece_cid(input);
   (void)warm::decode_rail(input);
+  (void)warm::decode_rail_rate(input);
+  (void)warm::decode_set_balance(input);
 }
 
 void read_as_provider_reply(const std::string& text) {

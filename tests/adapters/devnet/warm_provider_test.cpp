@@ -98,11 +98,12 @@ struct devnet_warm : devnet_bench {
     return pdp("POST", "/pdp/data-sets/" + std::to_string(set) + "/pieces",
                addition(id, ethereum::permit_addition(key, at, uint256::of(1), uint256::of(nonce), {id})));
   }
-  cid start_with_set() {
+  /// The provider notices the set in the second epoch.
+  cid start_with_set(int epochs = 2) {
     start_with_deposit();
     auto id = upload('a');
     EXPECT_EQ(create(id).status, 201);
-    go(1);
+    go(epochs);
     return id;
   }
   int served(const cid& id) { return pdp("GET", "/piece/" + id.text()).status; }
@@ -129,6 +130,8 @@ TEST_F(devnet_warm, invalid_controls_change_nothing) {
   EXPECT_TRUE(control("/devnet/providers/warm1", {{"terminate", "7"}}).contains("code"));
   EXPECT_TRUE(control("/devnet/providers/warm7", {{"silent", "on"}}).contains("code"));
   EXPECT_TRUE(control("/devnet/warm", {{"setPrice", "1FIL"}}).contains("code"));
+  EXPECT_TRUE(control("/devnet/warm", {{"contracts", "9.9.9"}}).contains("code"));
+  EXPECT_TRUE(control("/devnet/providers/warm1", {{"block", "5"}, {"skip-ids", "-1"}}).contains("code"));
   EXPECT_EQ(state(), before);
 }
 
@@ -159,7 +162,7 @@ TEST_F(devnet_warm, transactions_need_the_senders_signature_for_this_chain) {
 }
 
 TEST_F(devnet_warm, calls_see_earlier_state_and_report_reverts) {
-  start_with_set();
+  start_with_set(1);
   auto live_at = [&](const std::string& block) {
     return call_at(block, contracts::addresses().verifier, "getNextPieceId(uint256)", {1});
   };
@@ -207,12 +210,37 @@ TEST_F(devnet_warm, a_repeated_permission_adds_once_also_while_it_is_pending) {
   EXPECT_EQ(state()["sets"][0]["pieces"].size(), 2U);
 }
 
+TEST_F(devnet_warm, a_provider_notices_sets_and_pieces_an_epoch_late) {
+  start_with_set(1);
+  EXPECT_EQ(pdp("GET", "/pdp/data-sets/1").status, 404);
+  EXPECT_EQ(add(1, upload('b'), 3).status, 404);
+  go(1);
+  EXPECT_EQ(add(1, upload('b'), 3).status, 201);
+  const json removal{{"extraData", ethereum::data_text(ethereum::permit_removal(key, at, uint256::of(1), {1}))}};
+  for (const int expected : {404, 200}) {
+    go(1);
+    EXPECT_EQ(pdp("DELETE", "/pdp/data-sets/1/pieces/1", removal.dump()).status, expected);
+  }
+  EXPECT_EQ(state()["providers"][0]["offences"], 1);
+}
+
+TEST_F(devnet_warm, a_listing_over_many_removed_ids_runs_out_of_gas) {
+  start_with_set();
+  set("skip-ids", "7000");
+  const auto from = [this](std::uint64_t id) {
+    return call_at("latest", contracts::addresses().verifier, "getActivePiecesByCursor(uint256,uint256,uint256)",
+                   {1, id, 1});
+  };
+  EXPECT_EQ(from(0)["error"]["data"], "0x");
+  EXPECT_TRUE(from(1).contains("result"));
+}
+
 TEST_F(devnet_warm, five_additions_to_a_missing_or_ended_set_block_the_client) {
   const auto id = start_with_set();
   set("terminate", "1");
   for (const int number : {1, 2, 1, 2})
     EXPECT_EQ(add(number, id, 3).status, number == 1 ? 409 : 404);
-  EXPECT_EQ(add(1, id, 3).status, 429);
+  EXPECT_TRUE(add(1, id, 3).fields.get("Retry-After"));
   EXPECT_EQ(pdp("GET", "/pdp/ping").status, 429);
   EXPECT_EQ(served(id), 200);
   go(10);
@@ -273,7 +301,7 @@ TEST_F(devnet_warm, sets_proofs_and_settings_survive_a_restart) {
 }
 
 TEST_F(devnet_warm, a_reorganization_takes_a_set_back) {
-  start_with_set();
+  start_with_set(1);
   ASSERT_TRUE(net->reorg(1, reverted_messages::return_to_pool).ok());
   EXPECT_EQ(state()["sets"].size(), 0U);
   go(1);

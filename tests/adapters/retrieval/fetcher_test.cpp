@@ -19,8 +19,12 @@ struct fetcher : test::client_fixture {
       piece.push_back(static_cast<std::uint8_t>(i >> 3 ^ i));
     routes.add("GET", "/piece/{cid}", [this](const exchange_ptr& x) {
       ++requests;
-      if (requests <= busy_for)
-        return x->respond(response::empty(429));
+      if (requests <= busy_for) {
+        auto refusal = response::empty(429);
+        if (retry_after != 0)
+          refusal.fields.add("Retry-After", std::to_string(retry_after));
+        return x->respond(std::move(refusal));
+      }
       if (requests > healthy)
         return x->respond(response::empty(broken_status));
       if (x->request().capture("cid") != piece_id.text())
@@ -50,6 +54,7 @@ struct fetcher : test::client_fixture {
   std::atomic<int> requests{0};
   std::atomic<int> healthy{1000000}; ///< requests before it breaks
   std::atomic<int> busy_for{0};      ///< the first requests get 429
+  std::atomic<int> retry_after{0};
   int broken_status = 404;
   bool ignores_ranges = false;
   fetcher_actor actor;
@@ -60,6 +65,15 @@ TEST_F(fetcher, a_range_is_exactly_what_was_asked_for) {
   auto got = range(1234567, 4096);
   ASSERT_TRUE(got.ok()) << to_string(got.error());
   EXPECT_EQ(**got, bytes(piece.begin() + 1234567, piece.begin() + 1234567 + 4096));
+}
+
+TEST_F(fetcher, nothing_is_requested_before_a_retry_after_has_passed) {
+  busy_for = 1;
+  retry_after = 3000;
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(range(0, 100).error().code, errc::unreachable);
+  EXPECT_EQ(whole().error().code, errc::unreachable);
+  EXPECT_EQ(requests, 1);
 }
 
 TEST_F(fetcher, every_way_to_fail_has_its_code) {

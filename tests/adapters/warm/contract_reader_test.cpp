@@ -76,6 +76,8 @@ TEST_F(warm_reader, reports_a_chain_without_the_api_or_the_contract) {
   EXPECT_EQ(reader.read(get_prices{}).error().code, errc::unsupported);
   returns("VERSION()", {abi_value::text("1.30.0")});
   EXPECT_FALSE(reader.read(get_contracts{})->is_known_version);
+  returns("VERSION()", {abi_value::text("1.4.0")});
+  EXPECT_TRUE(reader.read(get_contracts{true})->is_known_version);
 }
 
 TEST_F(warm_reader, looks_up_the_view_contract_again_after_it_fails) {
@@ -127,8 +129,36 @@ TEST_F(warm_reader, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
 TEST_F(warm_reader, refuses_a_page_of_pieces_that_does_not_advance) {
   const auto entry = abi_value::tuple({abi_value::blob(piece.data())});
   returns("getActivePiecesByCursor(uint256,uint256,uint256)", {abi_value::array({entry}), abi_value::array({5}), 1});
-  EXPECT_EQ(reader.read(list_pieces{1, 0})->next, 6U);
+  EXPECT_EQ(reader.read(list_pieces{1, 1})->next, 6U);
   EXPECT_EQ(reader.read(list_pieces{1, 6}).error().code, errc::protocol);
+}
+
+TEST_F(warm_reader, lists_from_the_first_live_piece_and_by_leaves_when_gas_runs_out) {
+  // 150 pieces of 4 leaves, with the ids 10,000, 20,000 and so on.
+  const auto entry = abi_value::tuple({abi_value::blob(piece.data())});
+  const char* const listing = "getActivePiecesByCursor(uint256,uint256,uint256)";
+  returns("getDataSetLeafCount(uint256)", {600});
+  returns("getNextPieceId(uint256)", {2'000'000});
+  returns("getPieceLeafCount(uint256,uint256)", {4});
+  returns("getPieceCid(uint256,uint256)", {entry});
+  computes("findPieceIds(uint256,uint256[])", [](const abi_reader& in) {
+    const auto leaf = in.u64s(1).at(0);
+    return abi_values{abi_value::array({abi_value::tuple({(leaf / 4 + 1) * 10'000, leaf % 4})})};
+  });
+  computes(listing, [&](const abi_reader& in) {
+    return abi_values{abi_value::array({entry}), abi_value::array({in.u64(1)}), 1};
+  });
+  EXPECT_EQ(reader.read(list_pieces{1, 0})->pieces.at(0).id, 10'000U);
+
+  fails(listing, R"("code":11,"message":"message execution failed","data":"0x")");
+  EXPECT_EQ(reader.read(list_pieces{1, 0})->next, 1'010'000U);
+  const auto last = reader.read(list_pieces{1, 1'000'001});
+  ASSERT_TRUE(last) << to_string(last.error());
+  EXPECT_TRUE(last->pieces.size() == 50 && last->pieces[0].id == 1'010'000 && !last->next);
+
+  std::uint64_t leaves = 604;
+  computes("getDataSetLeafCount(uint256)", [&leaves](const abi_reader&) { return abi_values{leaves -= 4}; });
+  EXPECT_EQ(reader.read(list_pieces{1, 1}).error().code, errc::overloaded);
 }
 
 TEST(warm_values, a_period_closes_after_its_last_epoch) {

@@ -112,6 +112,33 @@ TEST_F(warm_provider, classifies_refusals_and_limits_replies) {
   EXPECT_EQ(provider.send(find_piece{base, piece}).error().code, errc::protocol);
 }
 
+TEST_F(warm_provider, no_client_sends_anything_before_a_retry_after_has_passed) {
+  replies("POST", "/pdp/piece", [] {
+    auto refusal = http::response::text(429, "blocked");
+    refusal.fields.add("Retry-After", "300");
+    return refusal;
+  });
+  replies("GET", "/pdp/ping", [] { return http::response::text(200, ""); });
+  start();
+  http::retry_after_gate::clock::result_type time;
+  provider_options shared;
+  shared.pauses = std::make_shared<http::retry_after_gate>([&time] { return time; });
+  provider_client first{shared}, second{shared};
+  EXPECT_EQ(first.send(generated_upload()).error().limit, "300");
+  time += std::chrono::seconds{299};
+  EXPECT_EQ(second.send(ping{base}).error().code, errc::overloaded);
+  EXPECT_FALSE(body_at("/pdp/ping"));
+  time += std::chrono::seconds{1};
+  EXPECT_TRUE(second.send(ping{base}));
+}
+
+TEST_F(warm_provider, knows_a_set_however_long_its_list_is) {
+  replies("GET", "/pdp/data-sets/1", [] { return http::response::text(200, std::string(1'000'000, ' ')); });
+  start();
+  EXPECT_TRUE(provider.send(find_data_set{base, 1}).value_or(false));
+  EXPECT_FALSE(provider.send(find_data_set{base, 2}).value_or(true));
+}
+
 TEST_F(warm_provider, a_silent_provider_delays_neither_others_nor_the_shutdown) {
   std::vector<http::exchange_ptr> held;
   const auto hold = [&held](const http::exchange_ptr& x) { held.push_back(x); };
