@@ -14,7 +14,7 @@ struct removal_facts {
   std::size_t queued = 0; ///< removals that are scheduled on chain. They take effect when the next period begins.
   epoch now;
   epoch_delta period = 0;
-  epoch wait_until{0}; ///< the last request, plus the time that the node lets small changes wait
+  epoch wait_until{0}; ///< small removals wait for others until then
 };
 
 /// The pieces to remove with one request now, so that at most `max_pieces_per_removal` are queued. They wait for others

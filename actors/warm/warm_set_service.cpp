@@ -16,6 +16,8 @@ namespace {
 constexpr std::size_t deals_per_transaction = 256;
 /// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
 constexpr epoch_delta request_interval = 30;
+/// Lets the command that has ended one deal end its others, so that they share a fee.
+constexpr epoch_delta removal_delay = 2;
 
 using piece_permits = std::vector<std::pair<std::uint64_t, release_permit>>;
 
@@ -278,8 +280,9 @@ private:
     WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
     auto& known = sets_[set.id];
     removal_facts facts{prices, seen->listing->being_removed.size(), seen->now, seen->period};
+    facts.wait_until = std::ranges::min(dead, {}, &dead_piece::since).since + removal_delay;
     if (known.removed_at != no_epoch)
-      facts.wait_until = known.removed_at + settings.warm_wait;
+      facts.wait_until = std::max(facts.wait_until, known.removed_at + settings.warm_wait);
     if (facts.wait_until > seen->now)
       known.list_at = std::min(known.list_at, facts.wait_until);
     check_set_change change{set.id, true};

@@ -97,7 +97,7 @@ def many_pieces_take_few_calls_and_keep_to_the_limits(folder: pathlib.Path) -> N
             check(sum(piece["removalScheduled"] for piece in pieces) <= 35, "too many removals are queued")
             return len(pieces) == 1
         site.until(are_removed, "the removals")
-        check(site.net.sets()[0]["removals"] <= 3, f"{site.net.sets()}")
+        check(site.net.sets()[0]["removals"] == 2, f"42 pieces are 35 and 7: {site.net.sets()}")
         check(site.read_from_provider(first[0]) == data_of("first"), "the wrong piece was removed")
 
 
