@@ -103,6 +103,14 @@ status runtime::impl::open_storage() {
   return {};
 }
 
+namespace {
+
+bool is_on_devnet(const node_options& options, std::string_view network) {
+  return options.devnet || network.starts_with("weir-devnet");
+}
+
+} // namespace
+
 status runtime::impl::start_records() {
   watch_hub_options watching;
   watches = watching.counts;
@@ -110,8 +118,9 @@ status runtime::impl::start_records() {
   timer = spawn_timer(*system);
   WEIR_CHECK(start_cluster());
   if (!member)
-    store = system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
-                          std::function<unix_ms()>{wall_clock}, record_store_options{});
+    store =
+        system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
+                      is_on_devnet(options, folder.network()) ? devnet_clock() : wall_clock, record_store_options{});
   return {};
 }
 
@@ -123,7 +132,7 @@ status runtime::impl::bind() {
 }
 
 status runtime::impl::grow() {
-  const bool is_devnet = options.devnet || folder.network().starts_with("weir-devnet");
+  const bool is_devnet = is_on_devnet(options, folder.network());
   world = {is_devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
   const std::chrono::milliseconds head_offset{is_devnet ? devnet_clock_offset_ms() : 0};
   world.chain =
