@@ -104,6 +104,10 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
 task<dataset> dataset_rules::rescan(const request_context& c, const rescan_dataset_request& q) {
   WEIR_CO_TRY(auto set, visible_dataset(c.who, *newest(), q.id));
   WEIR_CO_CHECK(require_enabled(backends_->preparation, "deal_preparation_service"));
+  if (set.path.empty())
+    co_return fail(errc::precondition,
+                   "The data set was rebuilt from its index and has no source. Prepare a new one for further files.",
+                   set.name);
   WEIR_AWAIT_CHECK(check_source(set.path));
   WEIR_AWAIT_CHECK(c.commit([this, &q, &set, id = set.id, scan = set.scan + 1](const records::reader& state) {
     const auto release = [&](const generation& g) -> result<std::optional<release_permit>> {

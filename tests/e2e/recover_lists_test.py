@@ -297,7 +297,10 @@ def the_newest_index_of_a_plain_warm_data_set_is_used(folder: pathlib.Path) -> N
         w.until(lambda: weir(w.api, "rep", "status", "survey")[0]["state"] == "completed", "the replication")
         w.come_back()
         weir(w.api, "resume")
-        check_dataset(w, "copy")
+        found = check_dataset(w, "copy")
+        refused(409, w.api, "POST", f"/datasets/{found['id']}/rescan", {})
+        weir(w.api, "restore", found["name"])
+        w.until(lambda: all(c["local"] for c in w.contents() if c["name"].endswith(".car")), "the restored CARs")
         w.check_no_piece_twice()
 
 
