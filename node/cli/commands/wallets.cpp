@@ -2,8 +2,8 @@
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/warm.hpp"
-#include "node/cli/recovery/seed_input.hpp"
 #include "node/cli/secret_input.hpp"
+#include "node/cli/seed_input.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/text_file.hpp"
 

@@ -1,13 +1,13 @@
 #include "node/cli/recovery/recover.hpp"
 
+#include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/recovery/chain_options.hpp"
-#include "node/cli/recovery/recovery_report.hpp"
-#include "node/cli/recovery/seed_input.hpp"
 #include "node/cli/recovery/default_setup.hpp"
-#include "messages/types/text.hpp"
+#include "node/cli/recovery/recovery_report.hpp"
+#include "node/cli/seed_input.hpp"
 #include "node/runtime/recovery/node_recovery.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "storage/support/file.hpp"
@@ -124,7 +124,8 @@ std::vector<command> recovery_commands() {
        "Rebuild a lost node from the seed words on standard input, the chain and the catalog.",
        "--data ~/new --chain http://127.0.0.1:1234/rpc/v1 < words",
        run_recovery,
-       {{"data", "DIR", "the new data folder (default: that of the default configuration file, which is written if it is missing)"},
+       {{"data", "DIR",
+         "the new data folder (default: that of the default configuration file, which is written if it is missing)"},
         {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required"},
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},

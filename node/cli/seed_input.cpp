@@ -1,4 +1,4 @@
-#include "node/cli/recovery/seed_input.hpp"
+#include "node/cli/seed_input.hpp"
 
 #include "node/cli/interrupt.hpp"
 #include "node/cli/secret_input.hpp"
