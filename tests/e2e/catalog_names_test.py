@@ -150,7 +150,7 @@ def only_an_encrypted_data_set_does_without_the_catalog(folder: pathlib.Path) ->
     (source / "table").write_bytes(random.Random(1).randbytes(50_000))
     for options, status in ((ENCRYPTED, 0), (["--catalog"], 1)):
         (top := folder / str(status)).mkdir()
-        with devnet_node(top, *options) as (_, api, _):
+        with devnet_node(top, *options, "--reference-root", source) as (_, api, _):
             weir(api, "prep", "start", "--name", "set", "--path", source, "--deal-size", "2MiB", "--watch")
             weir(api, "rep", "start", "--dataset-id", "set", "--min-replicas", "2", "--allow-padding")
             weir(api, "status", "set", "--wait")

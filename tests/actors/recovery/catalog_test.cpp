@@ -60,7 +60,7 @@ TEST_F(stored_catalog, ipns_keys_and_file_lists_travel_with_their_records) {
 TEST_F(stored_catalog, a_part_never_enlarges_a_piece_of_data) {
   options.pieces.min_piece = 256;
   start_with_seed();
-  const auto full = piece_of(pack("full", encrypted::max_plain_size(64 << 10) - 1800));
+  const auto full = piece_of(pack("full", encrypted::max_plain_size(64 << 10) - 1100));
   EXPECT_EQ(full.padded_size, 64U << 10);
   EXPECT_FALSE(full.catalog.exists());
   EXPECT_TRUE(review().pending_since);
