@@ -12,6 +12,8 @@ namespace {
 constexpr std::int64_t gas_of_message = 500'000;
 constexpr std::int64_t gas_of_call = 1'500'000;
 constexpr std::int64_t gas_per_byte = 2'000;
+/// About what a deposit uses on the Filecoin EVM. Only estimates include it, so that stored chains replay unchanged.
+constexpr std::int64_t gas_of_contract = 40'000'000;
 
 std::int64_t gas_of(const filecoin::message& m) {
   return gas_of_message + (m.method == method::send ? 0 : gas_of_call)
@@ -144,7 +146,8 @@ epoch next_due(const ledger& state) {
 }
 
 std::int64_t gas_limit(const filecoin::message& m) {
-  return gas_of(m) + gas_of(m) / 4;
+  const auto gas = gas_of(m) + (m.method == ethereum::invoke_contract_method ? gas_of_contract : 0);
+  return gas + gas / 4;
 }
 
 } // namespace weir::devnet

@@ -16,7 +16,7 @@ struct rpc_failure {
   std::string data = {}; ///< of a reverted call, as hexadecimal
 };
 inline constexpr int parse_error = -32700, invalid_request = -32600, method_not_found = -32601, invalid_params = -32602,
-                     actor_not_found = 11;
+                     execution_reverted = 3, actor_not_found = 11;
 
 bytes read_base64(const json::value& j);
 

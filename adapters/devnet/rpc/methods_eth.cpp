@@ -9,7 +9,7 @@ namespace weir::devnet::rpc {
 
 namespace {
 
-constexpr int execution_reverted = 3, null_round = 12;
+constexpr int null_round = 12;
 constexpr std::uint64_t suggested_premium = 100'000, block_gas_limit = 10'000'000'000;
 constexpr std::size_t bloom_size = 256;
 

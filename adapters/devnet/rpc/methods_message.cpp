@@ -2,6 +2,7 @@
 #include "adapters/devnet/rpc/methods.hpp"
 
 #include "adapters/devnet/chain/fevm.hpp"
+#include "storage/ethereum/text.hpp"
 #include "storage/filecoin/market.hpp"
 
 namespace weir::devnet::rpc {
@@ -23,7 +24,7 @@ filecoin::message with_gas(context& c, filecoin::message m) {
     throw rpc_failure{actor_not_found, "estimating gas used: resolve address " + show(m.from) + ": actor not found"};
   if (m.gas_limit == 0) {
     if (auto reverted = predict_revert(c.node.chain(), m))
-      throw rpc_failure{1, "estimating gas used: " + revert_message(*reverted)};
+      throw rpc_failure{execution_reverted, revert_message(*reverted), ethereum::data_text(reverted->data)};
     m.gas_limit = gas_limit(m);
   }
   if (m.gas_premium.zero())
