@@ -19,6 +19,7 @@ constexpr const char* providers_item = "providers";
 /// A plan that lacks funds or providers reads them again if they are older than this.
 constexpr epoch_delta fresh_reading = 10;
 constexpr std::size_t pings_at_once = 16;
+constexpr int max_funds_attempts = 3;
 /// A permit only lets Filecoin Pay move the tokens into the payer's own account, so it need not expire.
 constexpr std::uint64_t permit_deadline = std::uint64_t{1} << 40;
 
@@ -272,11 +273,7 @@ private:
     return amount;
   }
 
-  task<cid> on_move_funds(const request_context& /* c */, const move_funds& q) {
-    WEIR_CO_TRY(const auto earlier, sent_for(q.id));
-    if (!earlier.empty())
-      co_return earlier;
-    WEIR_AWAIT(const auto reading, refresh_account());
+  task<ethereum::contract_call> make_funds_call(account_reading reading, move_funds q) const {
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     ethereum::contract_call what;
     if (q.is_deposit) {
@@ -289,8 +286,30 @@ private:
       co_return fail(errc::insufficient_funds,
                      "The account has no FIL for gas. Send a little to "
                          + ethereum::address_text(eth_address::from_filecoin(reading.payer).value_or({})) + " first.");
-    WEIR_AWAIT(auto sent, send(q.id, q.is_deposit ? "warm-deposit" : "warm-withdraw", reading.payer, what));
-    co_return sent;
+    co_return what;
+  }
+
+  /// The wallet holds a message until the previous one has landed, which can use up its permit's nonce or the funds to
+  /// withdraw. So a call that the chain node refuses is built again, and sent if it has changed.
+  task<cid> on_move_funds(const request_context& /* c */, const move_funds& q) {
+    WEIR_CO_TRY(const auto earlier, sent_for(q.id));
+    if (!earlier.empty())
+      co_return earlier;
+    const std::string purpose = q.is_deposit ? "warm-deposit" : "warm-withdraw";
+    bytes refused_call;
+    auto refusal = fail(errc::chain_error);
+    for (int attempt = 0; attempt < max_funds_attempts; ++attempt) {
+      WEIR_AWAIT(const auto reading, refresh_account());
+      WEIR_AWAIT(const auto what, make_funds_call(reading, q));
+      if (what.data == refused_call)
+        break;
+      WEIR_AWAIT_RESULT(const auto sent, send(q.id, purpose, reading.payer, what));
+      if (sent || sent.error().code != errc::chain_error)
+        co_return sent;
+      refused_call = what.data;
+      refusal = sent.error();
+    }
+    co_return refusal;
   }
 
   static result<transaction_builder> store_budget(const records::reader& state, const set_rent_budget& q) {

@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
 """The fees, reserves and prices of warm storage, in the estimate, the forecast, the alerts and the budgets."""
+import concurrent.futures
 import pathlib
 
 from accounts_test import create
 from harness import check, run_tests, weir
+from warm_batches_test import batch_site
 from warm_test import DAY, PERIOD, Json, Site, data_of, warm_site
 
 MILLI = 10**15
+DEPOSIT_GAS, GAS_PREMIUM = 33_000_000, 100_000  # the least that a deposit used on Lotus; the devnet's premium
 
 
 def landed(site: Site, content: Json) -> Json:
@@ -24,7 +27,7 @@ def the_estimate_is_the_deposit_that_a_first_copy_needs(folder: pathlib.Path) ->
         landed(site, site.add("first"))
         account = site.account()
         check(before - int(account["funds"]) == int(estimate["fees"]) == int(account["recentFees"]), f"{estimate} {account}")
-        check(account["monthlyFees"] == "0" and int(account["messageGas"]) > 0, f"{account}")
+        check(account["monthlyFees"] == "0" and int(account["messageGas"]) > DEPOSIT_GAS * GAS_PREMIUM, f"{account}")
 
 
 def a_refill_that_is_not_covered_is_reported_while_copies_go_on(folder: pathlib.Path) -> None:
@@ -86,7 +89,16 @@ def a_removal_waits_for_the_funds_that_higher_prices_lock(folder: pathlib.Path) 
         check((site.account()["rentRise"], site.account()["problem"]["code"]) == ("0", "none"), f"{site.account()}")
 
 
+def a_deposit_that_waits_for_another_is_made(folder: pathlib.Path) -> None:
+    with batch_site(folder) as site, concurrent.futures.ThreadPoolExecutor() as pool:
+        before = int(site.account()["funds"])
+        requests = [pool.submit(site.api.post, "/api/v1/warm/deposit", {"amount": amount}) for amount in ("1USDFC", "2USDFC")]
+        concurrent.futures.wait(requests, return_when=concurrent.futures.FIRST_COMPLETED)
+        site.until(lambda: all(request.done() and request.result() for request in requests), "both messages", 1)
+        site.until(lambda: int(site.account()["funds"]) == before + 3000 * MILLI, "both deposits", 1)
+
+
 if __name__ == "__main__":
     run_tests([the_estimate_is_the_deposit_that_a_first_copy_needs, a_refill_that_is_not_covered_is_reported_while_copies_go_on,
                recurring_fees_move_the_dates, fees_count_against_a_users_budget_for_30_days,
-               a_removal_waits_for_the_funds_that_higher_prices_lock])
+               a_removal_waits_for_the_funds_that_higher_prices_lock, a_deposit_that_waits_for_another_is_made])
