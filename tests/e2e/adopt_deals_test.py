@@ -132,8 +132,9 @@ def a_copy_of_the_data_folder_is_restored_as_a_backup(folder: pathlib.Path) -> N
         shutil.rmtree(node.folder)
         shutil.copytree(copy, node.folder)
         report, = weir(None, "store", "restore", copy / "records", "--data", node.folder, "--chain", cluster.devnet.addresses["rpc"])
-        check(report["adoptedDeals"] == 1, str(report))
+        check(report["adoptedDeals"] == 1 and report["paymentsPaused"], str(report))  # the later part's piece is unknown
         node.restart()
+        weir(a.api, "resume")
         await_catalog(cluster, a.api, a.words, "after")
         await_copies(a, piece)
         lose(cluster)
