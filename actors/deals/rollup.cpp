@@ -49,20 +49,21 @@ struct rollup_state {
         || e.kind == event_kind::store_damaged)
       pieces.mark(cid_of(e.subject));
     else if (auto named = fact_of(e, "piece"); !named.empty())
-      pieces.mark(cid_of(named));
+      mark_piece(cid_of(named), e.kind == event_kind::content_requeued);
     else
       mark_pieces_of(content_id{e.subject},
                      e.kind == event_kind::content_removed || e.kind == event_kind::content_restored);
     work();
   }
 
+  void mark_piece(const cid& id, bool throttled) {
+    if (!throttled)
+      return pieces.mark(id);
+    throttle.request(self, d, id, [this, id] { self->send(rollup_actor{self}, atom::wake_v, id); });
+  }
+
   void mark_pieces_of(const content_id& id, bool throttled) {
-    auto mark = [&](const stored<placement>& p) {
-      if (!throttled)
-        return pieces.mark(p.value.piece);
-      throttle.request(self, d, p.value.piece,
-                       [this, piece_id = p.value.piece] { self->send(rollup_actor{self}, atom::wake_v, piece_id); });
-    };
+    auto mark = [&](const stored<placement>& p) { mark_piece(p.value.piece, throttled); };
     auto seen = d.look()->each<placement>(mark, {records::encode_prefix(id), {}});
     if (!seen)
       spdlog::error("rollup: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));

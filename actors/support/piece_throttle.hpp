@@ -23,10 +23,13 @@ public:
     if (waiting_.contains(id))
       return;
     const auto found = d.look()->get<piece>(id);
-    if (!found || found->value.contents < min_contents)
+    std::size_t contents = found ? found->value.contents : 0;
+    if (contents < min_contents) // the record does not count those that are being repacked
+      contents = d.look()->keys<records::piece_contents>(id).value_or({}).size();
+    if (contents < min_contents)
       return pass();
     waiting_.insert(id);
-    const std::chrono::milliseconds delay{found->value.contents / 4};
+    const std::chrono::milliseconds delay(contents / 4);
     run_after(self, d.commits.timer, std::min(delay, max_delay), [this, id, pass = std::move(pass)] {
       waiting_.erase(id);
       pass();

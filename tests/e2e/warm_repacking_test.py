@@ -53,7 +53,7 @@ def is_rented(site: Site, content: Json) -> bool:
 
 
 def await_repacked(site: Site, content: Json) -> None:
-    site.until(lambda: not is_rented(site, content), f"the old piece of {content['name']} to go", PERIOD // 2)
+    site.until(lambda: not is_rented(site, content), f"the old piece of {content['name']} to go", 60)
     now = site.content(content)
     check(len(site.copies(now)) == 2 and not set(now["pieces"]) & set(content["pieces"]), f"{now}")
     check(site.read_from_provider(content) == data_of(content["name"], content["size"]), "the content differs")
@@ -154,7 +154,7 @@ def the_old_piece_stays_until_the_words_recover_the_new_one(folder: pathlib.Path
         node.arguments[node.arguments.index("--catalog-interval") + 1] = "30d"
         site = Site(node.restart().api, site.net)
         site.remove(pairs[0][0])
-        site.until(lambda: len(site.copies(plain)) == 4, "the new copies", PERIOD // 2)
+        site.until(lambda: len(site.copies(plain)) == 4, "the new copies", 60)
         hold_for(site, DAY, lambda: len(site.copies(plain)) == 4, "the old copies went before the catalog had the new piece")
         held = {item["subject"]: item["reason"] for item in weir(site.api, "store", "held")}
         check("recoverable" in held.get(plain["pieces"][0], ""), f"{held}")
