@@ -41,6 +41,8 @@ result<cid> read_first_root(const encrypted::range_reader& outer, const remote_p
   WEIR_TRY(const auto front, fetch_piece_front(outer, p));
   bytes_view rest = front;
   const auto size = take_varint(rest).value_or(0);
+  if (size > rest.size() && size <= max_car_header) // only a plain piece has so many roots, and none is its label
+    return p.id;
   WEIR_TRY(const auto roots, decode_car_header(rest.first(std::min<std::uint64_t>(size, rest.size()))));
   if (roots.empty())
     return fail(errc::malformed, "The piece's CAR has no root.");
