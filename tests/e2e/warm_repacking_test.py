@@ -9,7 +9,7 @@ from accounts_test import create
 from cluster_fixture import Cluster, eventually
 from harness import CRASHED, check, devnet_node, run_tests, weir, write_tree
 from kills import all_points
-from recovery import ARCHIVE_OPTIONS, lose, recover, seed_words, start_recovered
+from recovery import ARCHIVE_OPTIONS, lose, recover, seed_words, start_recovered, warnings
 from warm_devnet import WarmDevnet
 from warm_recover_test import await_warm_catalog, funded_site
 from warm_test import DAY, PERIOD, WARM, Json, Site, data_of, warm_site
@@ -121,6 +121,22 @@ def plain_pieces_are_dense_and_proofs_show_no_neighbour(folder: pathlib.Path) ->
             check(site.read_from_provider(content) == data, "the content differs")
 
 
+def a_recovery_lists_dense_pieces(folder: pathlib.Path) -> None:
+    """One has a CAR header of many kilobytes, and the other begins with a root that could be that of an encrypted piece."""
+    with Cluster(folder, 0, *WARM, "--warm-wait", "1d") as cluster:
+        site = funded_site(cluster)
+        stop_clock(site, 2)
+        write_tree(folder / "many", {str(i): data_of(str(i), 20) for i in range(400)})
+        weir(site.api, "sync", folder / "many", "many")
+        weir(site.api, "bucket", "flush")
+        trees = [site.api.upload(name, {"a": data_of(name), "b": b"shared"}) for name in "xy"]
+        weir(site.api, "bucket", "flush")
+        site.await_safe(*trees, site.api.get("/api/v1/contents")["items"][0])
+        report = recover(cluster, seed_words(site.api), "--dry-run")
+        counts = sorted(piece["contents"] for piece in report["unknownPieces"])
+        check(warnings(report) == {"no-catalog"} and counts == [2, 400], f"{report}")
+
+
 def only_mostly_dead_pieces_that_pay_their_fees_are_repacked(folder: pathlib.Path) -> None:
     with warm_site(folder) as site:
         stop_clock(site)
@@ -209,4 +225,4 @@ def a_new_leader_repacks(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([small_changes_wait_until_they_are_worth_a_fee, plain_pieces_are_dense_and_proofs_show_no_neighbour,
                only_mostly_dead_pieces_that_pay_their_fees_are_repacked, the_old_piece_stays_until_the_words_recover_the_new_one,
-               repacking_survives_each_crash, a_new_leader_repacks])
+               repacking_survives_each_crash, a_new_leader_repacks, a_recovery_lists_dense_pieces])
