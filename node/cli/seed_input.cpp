@@ -37,11 +37,11 @@ bool is_whole_phrase(std::string_view text) {
 void apply_typed_key(std::string& text, cc_t key, const termios& keys) {
   const auto line_start = text.rfind('\n') + 1;
   if (key == keys.c_cc[VKILL])
-    text.resize(line_start);
+    text.erase(line_start);
   else if (key == keys.c_cc[VWERASE])
-    text.resize(std::max(line_start, text.find_last_of(' ', text.find_last_not_of(' ')) + 1));
+    text.erase(std::max(line_start, text.find_last_of(' ', text.find_last_not_of(' ')) + 1));
   else if (key == keys.c_cc[VERASE] || key == '\b')
-    text.resize(text.size() - (text.size() > line_start ? 1 : 0));
+    text.erase(text.size() - (text.size() > line_start ? 1 : 0));
   else if (text.size() < max_typed_seed_size)
     text.push_back(key == '\r' ? '\n' : static_cast<char>(key));
 }
