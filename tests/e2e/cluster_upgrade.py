@@ -184,7 +184,7 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         dataset = new_dataset(new, "limited")
         if level(new) == 1:
             check_level_1_refusals(new, content, dataset)
-        else:
+        elif level(new) == 2:
             check_level_2_retention(new)
             eventually(lambda: len(old.api.get("/api/v1/collections/kept/versions", path="a", exact=1)["items"]) == 2, "the versions")
         weir(new.api, "cluster", "transfer", new.id)

@@ -75,7 +75,8 @@ def bad_providers_give_another_provider_or_an_error(folder: pathlib.Path) -> Non
             flip_bits(provider_files(cluster, piece)[0], 100)
         check("cannot be read" in refusal(cluster, a.words, "--data", folder / "new"), "damaged pieces were accepted")
         report = recover(cluster, a.words, "--data", folder / "new", "--without-catalog")
-        check(warnings(report) == {"no-catalog", "unreadable-data", "unreadable-pieces"} and report["deals"] == expected["deals"], str(report))
+        check(warnings(report) == {"no-catalog", "unreadable-data", "unreadable-pieces"}, str(report))
+        check(report["deals"] == expected["deals"], str(report))
         check({unknown["piece"] for unknown in report["unknownPieces"]} == set(pieces), str(report))
 
 

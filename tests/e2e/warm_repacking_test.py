@@ -9,7 +9,7 @@ from accounts_test import create
 from cluster_fixture import Cluster, eventually
 from harness import CRASHED, check, devnet_node, run_tests, weir, write_tree
 from kills import all_points
-from recovery import ARCHIVE_OPTIONS, lose, recover, seed_words, start_recovered, warnings
+from recovery import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
 from warm_devnet import WarmDevnet
 from warm_recover_test import await_warm_catalog, funded_site
 from warm_test import DAY, PERIOD, WARM, Json, Site, data_of, warm_site
@@ -137,6 +137,21 @@ def a_recovery_lists_dense_pieces(folder: pathlib.Path) -> None:
         check(warnings(report) == {"no-catalog"} and counts == [2, 400], f"{report}")
 
 
+def a_rehearsal_reads_past_the_spacer_of_a_dense_piece(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, "--warm-wait", "1d") as cluster:
+        site = funded_site(cluster)
+        stop_clock(site, 2)
+        files = [site.add(name) for name in "xy"]
+        weir(site.api, "bucket", "flush")
+        site.await_safe(*files)
+        words = seed_words(site.api)
+        lose(cluster)
+        for path in cluster.devnet.folder.glob("devnet/warm/*/pieces/*"):
+            path.write_bytes(path.read_bytes().replace(data_of("x")[:16], bytes(16)).replace(data_of("y")[:16], bytes(16)))
+        done = run_recover(cluster, words, "--dry-run", "--without-catalog")
+        check(done.returncode == 1 and json.loads(done.stdout)["unreadableCount"] == 2, f"{done.stdout}{done.stderr}")
+
+
 def only_mostly_dead_pieces_that_pay_their_fees_are_repacked(folder: pathlib.Path) -> None:
     with warm_site(folder) as site:
         stop_clock(site)
@@ -223,6 +238,7 @@ def a_new_leader_repacks(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([small_changes_wait_until_they_are_worth_a_fee, plain_pieces_are_dense_and_proofs_show_no_neighbour,
+    run_tests([a_rehearsal_reads_past_the_spacer_of_a_dense_piece,
+               small_changes_wait_until_they_are_worth_a_fee, plain_pieces_are_dense_and_proofs_show_no_neighbour,
                only_mostly_dead_pieces_that_pay_their_fees_are_repacked, the_old_piece_stays_until_the_words_recover_the_new_one,
                repacking_survives_each_crash, a_new_leader_repacks, a_recovery_lists_dense_pieces])

@@ -10,6 +10,7 @@
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/pieces/car_spacer.hpp"
 
 #include <algorithm>
 
@@ -44,12 +45,14 @@ result<bytes> read_car_section(const encrypted::range_reader& read, std::uint64_
 status verify_first_block(const encrypted::range_reader& read, std::uint64_t offset, std::uint64_t end) {
   WEIR_TRY(const auto header, read_car_section(read, offset, end));
   WEIR_CHECK(decode_car_header(header));
-  if (offset == end)
-    return {};
-  WEIR_TRY(const auto frame, read_car_section(read, offset, end));
-  bytes_view data = frame;
-  WEIR_TRY(const auto id, cid::take(data));
-  return verify_block(id, data);
+  for (bool may_be_spacer = true; offset < end; may_be_spacer = false) {
+    WEIR_TRY(const auto frame, read_car_section(read, offset, end));
+    bytes_view data = frame;
+    WEIR_TRY(const auto id, cid::take(data));
+    if (!may_be_spacer || id != car_spacer_cid())
+      return verify_block(id, data);
+  }
+  return {};
 }
 
 class urgency_check {
