@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from cluster_fixture import Cluster, eventually
 from faults import refused
-from harness import Api, check, devnet_node, run_tests, test_tree, weir
+from harness import Api, check, devnet_node, run_tests, test_tree, weir, write_tree
 from recovery import advance_to, are_deals_settled, lose, market_deals, provider_files, recover, seed_words
 from warm_devnet import WarmDevnet
 from warm_test import DAY, WARM, Site
@@ -229,6 +229,18 @@ def one_base_is_bought_when_data_is_renewed(folder: pathlib.Path) -> None:
         archive.check_recovery()
 
 
+def write_from_second_node(archive: Archive) -> None:
+    recover(archive.cluster, archive.words, "--data", archive.cluster.folder / "second")
+    original, archive.node = archive.node, archive.cluster.node("second").restart()
+    weir(archive.api, "resume")
+    archive.until(lambda: archive.catalog()["pieces"], "the second node's checks")
+    archive.api.post("/api/v1/collections", {"name": "theirs"})
+    archive.write()
+    archive.node.kill()
+    archive.node = original
+    archive.until(lambda: "history" in archive.warnings(), "the watch of the addresses")
+
+
 def check_second_node(folder: pathlib.Path, *options: str) -> None:
     with Cluster(folder, 0, *ENCRYPTED, *options) as cluster:
         archive = Archive(cluster)
@@ -236,16 +248,7 @@ def check_second_node(folder: pathlib.Path, *options: str) -> None:
         archive.write()
         archive.verify()
         check(not archive.alerts() and not archive.warnings(), f"{archive.catalog()}")
-        recover(cluster, archive.words, "--data", folder / "second")
-        original, archive.node = archive.node, cluster.node("second").restart()
-        weir(archive.api, "resume")
-        archive.until(lambda: archive.catalog()["pieces"], "the second node's checks")
-        archive.api.post("/api/v1/collections", {"name": "theirs"})
-        archive.write()
-        archive.node.kill()
-        archive.node = original
-
-        archive.until(lambda: "history" in archive.warnings(), "the watch of the addresses")
+        write_from_second_node(archive)
         check(archive.alerts() == ["conflict"] and not archive.catalog()["upToDate"], f"{archive.alerts()}, {archive.catalog()}")
         archive.verify(expect=1)
         archive.write()
@@ -260,6 +263,25 @@ def the_deals_of_a_second_node_are_noticed(folder: pathlib.Path) -> None:
 
 def the_warm_copies_of_a_second_node_are_noticed(folder: pathlib.Path) -> None:
     check_second_node(folder, *WARM)
+
+
+def a_rescan_beside_another_history_needs_the_catalog(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *ENCRYPTED, "--reference-root", folder / "survey") as cluster:
+        write_tree(folder / "survey", {"first": b"1"})
+        archive = Archive(cluster)
+        weir(archive.api, "prep", "start", "--name", "set", "--path", folder / "survey", "--deal-size", "2MiB", "--watch")
+        weir(archive.api, "rep", "start", "--dataset-id", "set", "--min-replicas", "2", "--allow-padding")
+        weir(archive.api, "status", "set", "--wait")
+        archive.write()
+        write_from_second_node(archive)
+        archive.write()
+        write_tree(folder / "survey", {"second": b"2"})
+        archive.api.post("/api/v1/datasets/set/rescan")
+        weir(archive.api, "prep", "status", "set", "--watch")
+        weir(archive.api, "status", "set", "--wait")
+        check(weir(archive.api, "verify", "set", folder / "survey", expect=1)[0]["difference"] == "unnamed", "another difference")
+        archive.write()
+        weir(archive.api, "verify", "set", folder / "survey")
 
 
 def a_folder_that_was_put_back_raises_the_alert(folder: pathlib.Path) -> None:
@@ -283,7 +305,7 @@ def a_folder_that_was_put_back_raises_the_alert(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([a_name_list_is_enough_for_new_files, renames_duplicates_and_deletions_need_the_catalog,
                plain_data_and_a_renamed_content_need_the_catalog, only_an_encrypted_data_set_does_without_the_catalog,
-               a_write_waits_for_the_budget,
+               a_write_waits_for_the_budget, a_rescan_beside_another_history_needs_the_catalog,
                a_part_that_cannot_be_read_back_is_reported_and_written_again, a_base_spans_several_pieces,
                one_base_is_bought_when_data_is_renewed, the_deals_of_a_second_node_are_noticed,
                the_warm_copies_of_a_second_node_are_noticed, a_folder_that_was_put_back_raises_the_alert])

@@ -210,13 +210,19 @@ class NamesRun(Run):
                 recover(world, self.words, "--data", folder / "new")
                 yield start_recovered(world, "new").api, folder
 
+    def has_stored_name(self, source: Source) -> bool:
+        """`verify` accepts a data set whose index has its paths, and says if its own name is not stored yet."""
+        return "To keep its own name" not in self.command(source, "verify", source.name, source.folder).stderr
+
     def check_recovery(self, verified: list[Source]) -> None:
         """A file that was deleted since the last part of the catalog may be back."""
         with self.recovered_copy() as (api, folder):
             for source in verified:
-                owner = self.site.api.get(f"/api/v1/{source.kind}s/{source.id}").get("owner")
-                found = source.records_in(api)
-                check([record.get("owner") for record in found] == [owner], f"{source.name} of {owner} came back as {found}")
+                before, found = source.records_in(self.site.api)[0], source.records_in(api)
+                owner = before["owner"]
+                if not found and source.kind == "dataset" and not self.has_stored_name(source):
+                    found = [record for record in api.everything("/api/v1/datasets") if record["index"] == before["index"]]
+                check([record["owner"] for record in found] == [owner], f"{source.name} of {owner} came back as {found}")
                 done = run_weir("get", found[0]["id"], "-o", folder / source.name, "--api", api.base)
                 back = files_in(folder / source.name)
                 wrong = [path for path, data in files_in(source.folder).items() if back.get(path) != data]

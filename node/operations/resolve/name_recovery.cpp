@@ -70,9 +70,10 @@ result<bool> name_recovery_check::covers_name() {
   return coverage_.covers_record(table_id::datasets, records::encode_key(set.id));
 }
 
-/// A recovery takes the newest index, and gives the data set to the operator.
+/// A recovery takes the newest index, and gives the data set to the operator. An index does not name its history, so
+/// beside another one the recovery keeps the scan that the catalog has.
 result<bool> name_recovery_check::is_rebuilt_from_index() {
-  if (name_.kind != "dataset" || name_.owner != operator_owner || !finds_all_pieces_)
+  if (name_.kind != "dataset" || name_.owner != operator_owner || !finds_all_pieces_ || !review_.survey.foreign.empty())
     return false;
   WEIR_TRY(const auto named, datasets::visible_dataset(c_.who, state_, name_.id));
   WEIR_TRY(const auto set, state_.get<dataset>(named.id));
