@@ -167,7 +167,29 @@ def a_market_node_is_recovered_without_the_ethereum_api(folder: pathlib.Path) ->
         endpoint.shutdown()
 
 
+def a_rehearsal_tells_removed_pieces_from_ended_ones(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, "--catalog", "--catalog-storage", "market", "--catalog-interval", "300d") as cluster:
+        site = funded_site(cluster)
+        site.net.fund(site.api.get("/api/v1/wallets")["items"][0]["addr"], "100FIL")
+        site.await_safe(site.add("kept"))
+        removed, words = site.add("removed"), seed_words(site.api)
+        site.await_safe(removed)
+        weir(site.api, "catalog", "write", "--wait")
+        site.remove(removed)
+        site.until(lambda: len(site.rented()) == 2, "the removal")
+        lose(cluster)
+        report = recover(cluster, words, "--dry-run")
+        check(warnings(report) == {"removed-copies"} and [lost["name"] for lost in report["lost"]] == ["removed"], str(report))
+
+        for data_set in site.net.sets():
+            site.net.set(data_set["provider"], terminate="all")
+        eventually(lambda: site.net.advance(1) or not site.rented(), "the notice")
+        cluster.control.post("/devnet/advance", {"epochs": 31 * DAY, "skip": True})
+        done = run_recover(cluster, words, "--dry-run")
+        check(done.returncode == 1 and warnings(json.loads(done.stdout)) == {"ended-copies"}, done.stdout + done.stderr)
+
+
 if __name__ == "__main__":
     run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
                plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
-               bytes_that_were_added_again_after_the_catalog_are_kept])
+               bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones])

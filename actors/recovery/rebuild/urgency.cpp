@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/collections/tables.hpp"
+#include "actors/deals/records/deal_records.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/warm/account_rules.hpp"
@@ -98,6 +99,10 @@ public:
     if (ended_pieces_ > 0)
       found.warn("ended-copies", "Pieces whose copies have all ended: " + std::to_string(ended_pieces_)
                                      + ". Their contents are listed as lost.");
+    if (removed_pieces_ > 0)
+      found.warn("removed-copies", "Warm pieces that a node with this seed removed after the catalog was written: "
+                                       + std::to_string(removed_pieces_)
+                                       + ". Their contents are listed as lost, but were probably deleted or pruned.");
     const auto should_be_readable = [this](const cid& id) {
       return c_.is_stored(id) && has_active_copy(c_.pieces.all().at(id));
     };
@@ -140,8 +145,23 @@ private:
     const auto has_ended = [](const deal& d) {
       return d.state == deal_state::expired || d.state == deal_state::slashed;
     };
-    ended_pieces_ += std::ranges::any_of(deals, has_ended) ? 1 : 0;
+    if (std::ranges::any_of(deals, has_ended))
+      ++(was_removed_by_payer(deals) ? removed_pieces_ : ended_pieces_);
     return {};
+  }
+
+  /// Whether the last copies have left data sets that still run, which takes the payer's signature.
+  bool was_removed_by_payer(const std::vector<deal>& deals) const {
+    const auto has_vanished = [](const deal& d) {
+      return d.state == deal_state::slashed && d.problem.code == errc::not_found;
+    };
+    const auto has_running_set = [this](const deal& d) {
+      return std::ranges::any_of(c_.search.warm_sets(), [&d](const warm::stored_set& listed) {
+        return listed.set.id == d.warm.data_set && listed.set.end == no_epoch;
+      });
+    };
+    const auto may_be_lost = [&](const deal& d) { return !d.is_warm() || (has_vanished(d) && !has_running_set(d)); };
+    return std::ranges::any_of(deals, has_vanished) && std::ranges::none_of(deals, may_be_lost);
   }
 
   /// A deal that is not active yet may never become so, and counts only if there is no other copy.
@@ -202,7 +222,7 @@ private:
   std::shared_ptr<const records::reader> state_;
   epoch rent_ends_ = no_epoch;
   std::set<cid> unreadable_;
-  std::uint64_t ended_pieces_ = 0;
+  std::uint64_t ended_pieces_ = 0, removed_pieces_ = 0;
 };
 
 } // namespace
