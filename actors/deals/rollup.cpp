@@ -21,6 +21,20 @@ bool is_left(const records::reader& state, const cid& piece_id) {
   return keys && std::ranges::any_of(*keys, [](auto& key) { return std::get<2>(key) == old_part; });
 }
 
+/// A piece without a target of its own takes its state from its contents, which can span several pieces.
+result<std::set<cid>> other_pieces_moved_by(const records::reader& state, const cid& piece_id, const transaction& t) {
+  std::set<cid> others;
+  WEIR_TRY(const auto p, state.find<piece>(piece_id));
+  if (!p || p->value.copies != 0)
+    return others;
+  for (const auto& e : t.events)
+    if (e.kind == event_kind::content_active || e.kind == event_kind::content_degraded)
+      WEIR_CHECK(state.each<placement>([&others](const stored<placement>& at) { others.insert(at.value.piece); },
+                                       {records::encode_prefix(content_id{e.subject}), {}}));
+  others.erase(piece_id);
+  return others;
+}
+
 struct rollup_state {
   explicit rollup_state(rollup_actor::pointer self) : self{self} {}
 
@@ -79,10 +93,16 @@ struct rollup_state {
 
   void roll(const cid& id, const content_id& after = {}) {
     auto next = std::make_shared<content_id>();
-    auto build = [this, id, after, next](const records::reader& newest) {
-      return roll_up(newest, id, d.clock->now(), d.world.wall(), contents_per_transaction, *next = after);
+    auto others = std::make_shared<std::set<cid>>();
+    auto build = [this, id, after, next, others](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(auto t, roll_up(newest, id, d.clock->now(), d.world.wall(), contents_per_transaction, *next = after));
+      WEIR_TRY(*others, other_pieces_moved_by(newest, id, t.look()));
+      return t;
     };
-    d.commits.commit(self, build, [this, id, next](const status& s) {
+    d.commits.commit(self, build, [this, id, next, others](const status& s) {
+      if (s)
+        for (const auto& other : *others)
+          pieces.mark(other);
       if (!s && s.error().code != errc::shutting_down)
         spdlog::error("rollup: cannot update the state of piece {}: {}", id.text(), to_string(s.error()));
       if (s && !next->value.empty())

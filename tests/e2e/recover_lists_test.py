@@ -277,6 +277,15 @@ def dataset_world(folder: pathlib.Path, *options: str, small_files: int = 3, bal
         yield w
 
 
+def each_piece_of_an_index_is_placed_when_its_last_one_is(folder: pathlib.Path) -> None:
+    with dataset_world(folder, *CATALOG, small_files=500) as w:
+        weir(w.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", "1", "--allow-padding", "--max-pending", "1",
+             "--criteria", "provider in (f01000)")
+        w.settle()
+        index = next(content for content in w.contents() if content["name"] == "survey/index")
+        same([w.api.get(f"/api/v1/pieces/{piece}")["state"] for piece in w.content(index)["pieces"]], ["placed", "placed"])
+
+
 def a_rebuilt_data_set_and_a_listed_file_are_renewed(folder: pathlib.Path) -> None:
     with dataset_world(folder, *CATALOG, small_files=500) as w:
         Files(w.api, copies=2).put("listed", data_of("listed"))
@@ -331,7 +340,8 @@ def a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one(folder: pathlib.
 
 
 if __name__ == "__main__":
-    run_tests([newer_files_come_back_with_versions_locks_and_owners, newer_warm_files_survive_two_recoveries,
+    run_tests([each_piece_of_an_index_is_placed_when_its_last_one_is,
+               newer_files_come_back_with_versions_locks_and_owners, newer_warm_files_survive_two_recoveries,
                names_survive_two_recoveries_without_a_catalog, a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept,
                lists_fill_a_missing_part_and_later_removals_stay, the_lists_of_another_history_are_not_used,
                a_rebuilt_data_set_and_a_listed_file_are_renewed, the_newest_index_of_a_plain_warm_data_set_is_used,
