@@ -150,7 +150,7 @@ async def every_method_checks_its_caller_as_http_does(client, api, _folder):
         check((await call(user) == "forbidden") == (rule == "For the operator"), f"{name} with a user's key: {rule}")
         if rule in ("For the operator", "For a user and the operator"):
             check(await call(tenant) == "forbidden", f"{name} takes an FFS token")
-        if verb != "GET" and name != "contents.check":  # `weir verify` needs only a read-only key
+        if verb != "GET" and name not in ("contents.check", "catalog.check"):  # `weir verify` needs only a read-only key
             check(await call(reader) == "forbidden", f"{name} takes a read-only key")
         else:
             check((code := await call(operator)) not in ("forbidden", "internal"), f"{name} answers the operator with {code}")

@@ -70,8 +70,11 @@ def a_follower_replicates_a_data_set_that_the_leader_cannot_read(folder):
                     "provider in (f01000, f01001)", "--watch")[0]
         check(done["state"] == "completed" and done["activeDeals"] >= 2 * len(cars), f"{done}")
         weir(follower.api, "deal", "propose", "--provider", "f01002", "--piece-cid", cars[0]["pieceCid"])
-        eventually(lambda: [deal["state"] for deal in weir(follower.api, "deal", "tracked", wallet)]
-                   == ["active"] * (done["activeDeals"] + 1), "the tracked deals")
+
+        def are_tracked():  # the tracker reads every ten epochs, and an idle devnet makes none
+            cluster.control.post("/devnet/advance", {"epochs": 1})
+            return [deal["state"] for deal in weir(follower.api, "deal", "tracked", wallet)] == ["active"] * (done["activeDeals"] + 1)
+        eventually(are_tracked, "the tracked deals")
 
 
 run_tests([a_member_dies_before_it_commits_a_car, a_member_dies_with_the_only_copy_of_a_car,

@@ -80,7 +80,7 @@ class NamesRun(Run):
         write_tree(source.folder, {self.new_path(): self.random.randbytes(size) for size in sizes})
 
     def sync(self, source: Source, *options: str) -> None:
-        self.require(source, "sync", source.folder, source.name, "--delete", *options)
+        self.require(source, "sync", source.folder, source.name, "--delete", "--allow-empty", *options)
 
     # Steps
 
