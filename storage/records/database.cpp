@@ -3,6 +3,7 @@
 #include "storage/support/crash_point.hpp"
 
 #include <sys/statvfs.h>
+#include <thread>
 
 namespace weir::records {
 
@@ -43,9 +44,16 @@ error database::closed_because() const {
 }
 
 result<std::shared_ptr<engine>> database::writable() {
-  std::lock_guard guard{lock_};
+  std::unique_lock guard{lock_};
   if (engine_ && !failed_)
     return engine_;
+  // Reopening needs the readers gone. Most end within milliseconds, and none announces its end.
+  constexpr int max_wait_ms = 500;
+  for (int waited = 0; waited < max_wait_ms && engine_.use_count() > 1 && has_room(folder_, room_); ++waited) {
+    guard.unlock();
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    guard.lock();
+  }
   return reopen();
 }
 
