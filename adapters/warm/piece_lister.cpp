@@ -64,7 +64,7 @@ private:
 
   /// A removal shifts the leaves, and the search would skip pieces. So the set must be the same before and after.
   result<piece_page> search_page(std::uint64_t first_id) const {
-    const auto changed = fail(errc::overloaded, "The data set changed while it was listed. Retry.");
+    auto changed = fail(errc::overloaded, "The data set changed while it was listed. Retry.");
     WEIR_TRY(const auto end_id, next_id());
     WEIR_TRY(const auto leaves, leaf_count());
     WEIR_TRY(auto leaf, first_leaf_from(first_id, leaves));

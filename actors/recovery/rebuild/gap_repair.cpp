@@ -73,7 +73,8 @@ status repair_versions(batch_writer& writer, version_totals& totals) {
     return counted.ok();
   };
   WEIR_CHECK(state->each<entry_version>(visit, {records::encode_prefix(totals.collection), {}}));
-  WEIR_CHECK(counted);
+  if (!counted)
+    return counted.error();
   return writer.commit();
 }
 

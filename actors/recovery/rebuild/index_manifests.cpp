@@ -71,7 +71,8 @@ private:
       added = add(entry);
       return added.ok();
     }));
-    WEIR_CHECK(added);
+    if (!added)
+      return added.error();
     for (auto& draft : drafts) {
       WEIR_TRY(draft.car->manifest, draft.writer->finish());
       if (datasets::compare_paths(draft.first_path, std::exchange(last_path_, draft.last_path)) < 0)

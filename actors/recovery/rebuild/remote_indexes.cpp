@@ -69,7 +69,8 @@ result<const index_car*> remote_indexes::download(const remote_piece& p, const e
     auto fed = from(at, slice);
     if (fed)
       fed = parser.feed(slice);
-    WEIR_CHECK(written);
+    if (!written)
+      return written.error();
     if (!fed && is_index)
       return fail(errc::unreachable, fed.error().message);
     const auto& roots = parser.roots();

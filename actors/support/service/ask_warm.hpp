@@ -11,7 +11,7 @@ task<typename Request::response> ask_warm(caf::scheduled_actor* self, const chai
   if (!chain)
     return fail(errc::no_network, "Warm storage needs a chain. Start the node with --chain or --devnet.");
   return ask_actor(self, own_timeout, warm_actor_of(chain), warm::request_message{std::move(request)})
-      .map(&warm::unpack<Request>);
+      .map([](warm::response_message m) { return warm::unpack<Request>(std::move(m)); });
 }
 
 } // namespace weir

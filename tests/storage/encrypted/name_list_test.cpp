@@ -93,7 +93,8 @@ TEST(name_list, impossible_lines_are_refused_although_they_are_authentic) {
         R"({"content":{"id":"d","cid":"bafkqaalb","copies":4294967296}})",
         R"({"collection":{"id":"m","storage":"tape"}})", R"({"name":{"collection":"other","path":"a"}})",
         R"({"name":{"collection":"k","path":{"hex":"f"}}})"})
-    EXPECT_EQ(read_list_text(with_list_hmac(sample_list_lines + (line + '\n'))), errc::malformed) << line;
+    EXPECT_EQ(read_list_text(with_list_hmac(std::string{sample_list_lines}.append(line) += '\n')), errc::malformed)
+        << line;
   EXPECT_EQ(read_list_text(with_list_hmac("")), errc::malformed);
 }
 
