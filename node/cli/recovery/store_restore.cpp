@@ -41,7 +41,9 @@ result<int> restore_store(context& c) {
     json::writer w;
     w.begin_object().member("data", data.string()).member("revision", restored.at.value);
     if (has_chain)
-      w.member("adoptedDeals", deals.added).member("unknownDeals", deals.unknown).member("paymentsPaused", deals.has_paused);
+      w.member("adoptedDeals", deals.added)
+          .member("unknownDeals", deals.unknown)
+          .member("paymentsPaused", deals.has_paused);
     c.object(w.member("replacedRecords", replaced).end_object().take());
   } else {
     c.line("Restored the records of revision " + std::to_string(restored.at.value) + " into " + data.string() + ".");
