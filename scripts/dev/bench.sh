@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; datasets: preparation; retrieval: offloaded small files, against curl; recovery: 100,000 entries from the catalog
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; files: many small files, against restic and MinIO; datasets: preparation; retrieval: offloaded small files, against curl; recovery: 100,000 entries from the catalog
 dev_bench() {
   case "${1:-}" in
     http)
@@ -51,6 +51,11 @@ dev_bench() {
       install_missing wrk iproute2
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/s3_bench.py "${@:2}"
+      ;;
+    files)
+      install_missing wrk iproute2 restic
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/files_bench.py "${@:2}"
       ;;
     kubo)
       dev_build weir
