@@ -56,6 +56,9 @@ public:
                                       bool is_own_build = false) const;
   /// The blocks that this node holds for a content that is removed or offloaded.
   result<release_decision> content_blocks(const content& c) const;
+
+  // Members of a cluster: release_gate_members.cpp
+
   /// This member's replica of a pin, content or piece, once a transaction has shown that other members replace it.
   result<release_decision> member_replica(const std::string& object_id) const;
   /// This member's blocks of a content, which its pieces or other members may have taken over.

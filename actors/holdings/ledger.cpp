@@ -1,6 +1,7 @@
 #include "actors/holdings/ledger.hpp"
 
 #include "actors/holdings/holdings.hpp"
+#include "actors/holdings/ledger_rows.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "storage/ipld/links.hpp"
@@ -10,61 +11,24 @@
 
 namespace weir {
 
-namespace {
-
-using records::durability;
-using records::local_mutation;
-
-constexpr const char* holders_table = "block-holders"; // (multihash, content) → nothing
-constexpr const char* holdings_table = "holdings";     // (content, multihash) → nothing
-constexpr const char* uploads_table = "uploads";       // content → nothing
-
-constexpr std::size_t slice = 256;
-
-using pair_key = std::tuple<std::string, std::string>;
-
-std::string key_of(std::string_view first, std::string_view second) {
-  return records::encode_key(pair_key{std::string{first}, std::string{second}});
-}
-
-std::string text_of(const cid& id) {
-  return std::string{as_text(id.multihash())};
-}
-
-} // namespace
+using namespace ledger_rows;
 
 status block_ledger::start_upload(const content_id& id) {
-  local_mutation m{uploads_table, id.value, std::string{}};
-  return records_->local_write({&m, 1}, durability::lazy);
+  return start_uploads({&id, 1});
 }
 
 status block_ledger::finish_upload(const content_id& id) {
-  local_mutation m{uploads_table, id.value, std::nullopt};
-  return records_->local_write({&m, 1}, durability::lazy);
+  return finish_uploads({&id, 1});
 }
 
 status block_ledger::hold(const content_id& holder, const cid& id) {
-  auto block = text_of(id);
-  local_mutation rows[] = {{holders_table, key_of(block, holder.value), std::string{}},
-                           {holdings_table, key_of(holder.value, block), std::string{}}};
-  std::lock_guard lock{mutex_};
-  return records_->local_write(rows, durability::lazy);
+  const block_holding one{holder, id};
+  return hold_all({&one, 1});
 }
 
 status block_ledger::sync() {
   local_mutation mark{uploads_table, "synced", std::nullopt};
   return records_->local_write({&mark, 1}, durability::synced);
-}
-
-result<bool> block_ledger::held_by_others(const std::string& block, const content_id& holder) const {
-  bool others = false;
-  auto own = key_of(block, holder.value);
-  WEIR_CHECK(records_->local_scan(holders_table, {records::encode_prefix(block), {}},
-                                  [&](std::string_view key, std::string_view) {
-                                    others = key != own;
-                                    return !others;
-                                  }));
-  return others;
 }
 
 result<std::vector<std::string>> block_ledger::some_held(const content_id& holder, std::size_t limit,
@@ -105,7 +69,7 @@ result<std::vector<cid>> block_ledger::lacking(const content_id& holder) const {
 }
 
 result<bool> block_ledger::held(bytes_view multihash) const {
-  return held_by_others(std::string{as_text(multihash)}, {});
+  return is_block_held(*records_, multihash);
 }
 
 result<std::vector<content_id>> block_ledger::holders(const cid& block, std::size_t limit) const {
@@ -174,42 +138,7 @@ status move_holdings(records::record_store& records, const content_id& from, con
 }
 
 result<std::uint64_t> block_ledger::release(const content_id& holder, const std::function<bool(const cid&)>& except) {
-  std::uint64_t dropped = 0;
-  WEIR_TRY(const bool deferred, except ? false : hand_over_to_readers(holder));
-  if (deferred)
-    return dropped;
-  bool any = false;
-  for (std::string after;;) {
-    std::lock_guard lock{mutex_};
-    WEIR_TRY(auto held, some_held(holder, slice, after));
-    if (held.empty())
-      break;
-    after = held.back();
-    if (except)
-      std::erase_if(held, [&](const std::string& block) { return except(cid::v1(codec::raw, as_bytes(block))); });
-    any = any || !held.empty();
-    WEIR_TRY(auto gone, let_go(holder, held));
-    dropped += gone;
-  }
-  if (any && released_)
-    released_();
-  return dropped;
-}
-
-result<std::uint64_t> block_ledger::let_go(const content_id& holder, const std::vector<std::string>& blocks) {
-  std::uint64_t dropped = 0;
-  std::vector<local_mutation> rows;
-  for (auto& block : blocks) {
-    WEIR_TRY(bool others, held_by_others(block, holder));
-    if (!others) {
-      WEIR_CHECK(blocks_->remove(cid::v1(codec::raw, as_bytes(block))));
-      ++dropped;
-    }
-    rows.push_back({holders_table, key_of(block, holder.value), std::nullopt});
-    rows.push_back({holdings_table, key_of(holder.value, block), std::nullopt});
-  }
-  WEIR_CHECK(records_->local_write(rows, durability::lazy));
-  return dropped;
+  return release_all({&holder, 1}, except);
 }
 
 result<kept_blocks> block_ledger::keep_only(const content_id& holder, const cid& root) {

@@ -23,6 +23,11 @@ struct kept_blocks {
   std::uint64_t blocks = 0, bytes = 0;
 };
 
+struct block_holding {
+  content_id holder;
+  cid block;
+};
+
 class block_ledger {
 public:
   block_ledger(std::shared_ptr<records::record_store> records, std::shared_ptr<block_store> blocks)
@@ -34,6 +39,10 @@ public:
 
   /// From now on the block stays as long as the content holds it.
   status hold(const content_id& holder, const cid& id);
+  // The same three for a batch, each with one write.
+  status start_uploads(std::span<const content_id> ids);
+  status finish_uploads(std::span<const content_id> ids);
+  status hold_all(std::span<const block_holding> holdings);
   /// What was held so far survives a power cut.
   status sync();
 
@@ -43,6 +52,12 @@ public:
   result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
   /// `release` for a stored content, whose blocks are a copy of it.
   result<std::uint64_t> release_copy(const release_permit& /* permit */, const content_id& id) { return release(id); }
+  // The same two for many holders, with one write for 256 blocks and one call of the listener.
+  result<std::uint64_t> release_all(std::span<const content_id> holders,
+                                    const std::function<bool(const cid&)>& except = {});
+  result<std::uint64_t> release_copies(const release_permit& /* permit */, std::span<const content_id> ids) {
+    return release_all(ids);
+  }
   /// Drops the blocks that were kept for reads which have ended. The listener of `on_release` is told when it is due.
   status release_after_reads();
   /// Lets go of what the holder has beside the DAG: a sender that broke off left it behind.
@@ -59,6 +74,8 @@ public:
   result<garbage> count_garbage(const records::reader& state, const std::function<status()>& go_on);
   /// Only the packs.
   result<store_compaction> compact(const std::function<status()>& go_on);
+  /// The next holder in the order of their names; empty after the last.
+  result<content_id> next_holder(const content_id& after) const;
   bool holds_anything(const content_id& holder) const;
   /// Of what it holds, the blocks that are not here; as raw CIDs. A piece that was lost takes them along.
   result<std::vector<cid>> lacking(const content_id& holder) const;
@@ -78,20 +95,16 @@ public:
   block_store& blocks() { return *blocks_; }
 
 private:
-  result<bool> held_by_others(const std::string& block, const content_id& holder) const;
   result<std::vector<std::string>> some_held(const content_id& holder, std::size_t limit,
                                              const std::string& after = {}) const;
-  /// With `mutex_` held; how many blocks are gone.
-  result<std::uint64_t> let_go(const content_id& holder, const std::vector<std::string>& blocks);
-  /// The next one in the order of their names; empty behind the last.
-  result<content_id> next_holder(const content_id& after) const;
   result<std::uint64_t> release_removed(const records::reader& state, const std::function<status()>& go_on);
   /// The content's rows came never to their end, or there are none.
   bool lacks_rows(const content_id& id) const;
   /// Returns whether a reference was missing. With `note_missing`, records a block that is not on this node.
   result<bool> hold_dag(const content& c, bool note_missing);
-  /// Moves the holder's references to the open reads of its DAG. Returns false if there are none.
-  result<bool> hand_over_to_readers(const content_id& holder);
+  /// Moves the holder's references to the open reads of its DAG. The caller holds `mutex_`, because a half-moved
+  /// DAG would look as if no read needed it.
+  status hand_over_to_readers(const content_id& holder);
   result<std::vector<content_id>> unfinished_uploads(const std::string& prefix = {}) const;
 
   std::shared_ptr<records::record_store> records_;

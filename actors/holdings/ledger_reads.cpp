@@ -16,16 +16,15 @@ read_leases::block_filter held_by(const records::record_store& records, const co
 
 } // namespace
 
-result<bool> block_ledger::hand_over_to_readers(const content_id& holder) {
-  const std::lock_guard lock{mutex_}; // a half-moved DAG would look as if no read needed it
+status block_ledger::hand_over_to_readers(const content_id& holder) {
   if (holder.value.starts_with(reader_prefix) || !blocks_->leases().any(held_by(*records_, holder)))
-    return false;
+    return {};
   const content_id readers{std::string{reader_prefix} + holder.value};
   WEIR_CHECK(start_upload(readers));
   WEIR_CHECK(move_holdings(*records_, holder, readers));
   if (released_)
     released_();
-  return true;
+  return {};
 }
 
 status block_ledger::release_after_reads() {

@@ -217,20 +217,32 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<std::o
 }
 
 status piece_shelf::release_packed(const records::reader& state, const content_id& id) {
+  WEIR_CHECK(release_packed(state, std::span{&id, 1}));
+  return {};
+}
+
+result<bool> piece_shelf::release_packed(const records::reader& state, std::span<const content_id> members) {
+  if (members.empty())
+    return true;
   if (cluster::is_clustered(state).value_or(false)) // the references are this member's replica
-    return {};
-  WEIR_TRY(auto found, state.find<content>(id));
+    return false;
+  WEIR_TRY(auto found, state.find<content>(members.front()));
   if (!found || !found->value.local || found->value.state < content_state::packed
-      || found->value.state > content_state::degraded || !ledger_->holds_anything(id))
-    return {};
-  WEIR_TRY(auto places, places_of(state, id));
+      || found->value.state > content_state::degraded)
+    return false;
+  WEIR_TRY(auto places, places_of(state, members.front()));
   auto& parts = places.parts;
   bool served = std::ranges::all_of(parts, [&](const placement& p) { return serves(p.piece); });
   if (parts.empty() || parts.size() != parts[0].parts || !served)
-    return {};
+    return false;
+  bool keeps_any = false;
   // Where the piece is damaged, the copy beside it is the good one.
-  WEIR_CHECK(ledger_->release(id, [this](const cid& block) { return blocks().has_only_own_copy(block); }));
-  return {};
+  WEIR_CHECK(ledger_->release_all(members, [&](const cid& block) {
+    const bool keeps = blocks().has_only_own_copy(block);
+    keeps_any = keeps_any || keeps;
+    return keeps;
+  }));
+  return !keeps_any;
 }
 
 result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,

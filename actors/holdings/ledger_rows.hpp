@@ -1,0 +1,26 @@
+#pragma once
+// The local tables of the block ledger (internal to actors/holdings).
+#include "storage/records/store.hpp"
+
+namespace weir::ledger_rows {
+
+using records::durability;
+using records::local_mutation;
+
+inline constexpr const char* holders_table = "block-holders"; // (multihash, content) → nothing
+inline constexpr const char* holdings_table = "holdings";     // (content, multihash) → nothing
+inline constexpr const char* uploads_table = "uploads";       // content → nothing
+
+inline constexpr std::size_t slice = 256;
+
+using pair_key = std::tuple<std::string, std::string>;
+
+inline std::string key_of(std::string_view first, std::string_view second) {
+  return records::encode_key(pair_key{std::string{first}, std::string{second}});
+}
+
+inline std::string text_of(const cid& id) {
+  return std::string{as_text(id.multihash())};
+}
+
+} // namespace weir::ledger_rows
