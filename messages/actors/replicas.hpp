@@ -10,6 +10,9 @@
 
 namespace weir::cluster {
 
+/// If only some contents of a batch cause a request to fail, the holder lists them here before it answers.
+using failed_contents = std::shared_ptr<std::vector<content_id>>;
+
 /// Brings a copy to this member, and answers when it is verified and durable. It may be here already.
 /// After an error the tracker asks again with back-off. errc::disk_full makes the master choose another member.
 struct fetch_replica {
@@ -18,6 +21,7 @@ struct fetch_replica {
   std::stop_token stop;        ///< requested when the copy is no longer wanted here, or the fetch has stalled
   /// The holder raises it while bytes arrive. The fetch of a pin that leaves it unchanged gives way to those that wait.
   std::shared_ptr<std::atomic<std::uint64_t>> progress;
+  failed_contents failed = std::make_shared<std::vector<content_id>>();
 };
 struct replica_size {
   std::uint64_t bytes = 0, blocks = 0; ///< only used for pins
@@ -38,6 +42,7 @@ using read_observer = std::function<status(std::uint64_t bytes)>;
 struct check_replica {
   replicated_object object;
   read_observer on_read{}; ///< if set, every byte is also read from the disk and hashed
+  failed_contents failed = std::make_shared<std::vector<content_id>>();
 };
 
 /// Answers when `copies` responsive members have a verified copy, or as many as can have one if that is fewer.

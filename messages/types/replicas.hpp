@@ -8,7 +8,8 @@ namespace weir::cluster {
 
 enum class object_kind : std::uint8_t { pin, content, piece };
 
-/// "pin/OWNER/CID", "content/ID" or "piece/CID". It is the key of the object and the subject of its events.
+/// "pin/OWNER/CID", "content/ID", "content/batch/ID" or "piece/CID": the key of the object and the subject of its
+/// events.
 using object_id = strong<struct object_id_tag, std::string>;
 
 /// As a number of copies: one on every member.

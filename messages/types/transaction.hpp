@@ -116,6 +116,8 @@ enum class table_id : std::uint8_t {
   source_failures = 171,
   catalog_checks = 180,
   fee_charges = 185,
+  replica_batches = 210,
+  batched_contents = 211,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -105,6 +105,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::replicas, "replicas"},
     {table_id::member_health, "member-health"},
     {table_id::pin_expiries, "pin-expiries"},
+    {table_id::replica_batches, "replica-batches"},
+    {table_id::batched_contents, "batched-contents"},
     {table_id::share_links, "share-links"},
     {table_id::queue_jobs, "queue-jobs"},
     {table_id::queue_runs, "queue-runs"},

@@ -17,9 +17,10 @@ std::map<std::string, std::string> unwatched_tables() {
       {"verdicts and the summary show it, after the events `risk.*` and `piece.problem`",
        "piece-risks source-failures"},
       {"`catalog.status` shows it, after the event `catalog.problem`", "catalog-checks"},
-      {"it is an index", "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
-                         "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
-                         "pin-expiries serial-numbers numbered-objects content-versions"},
+      {"it is an index",
+       "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
+       "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
+       "pin-expiries serial-numbers numbered-objects content-versions replica-batches batched-contents"},
       {"its changes are events of its collection", "collection-policies collection-documents entry-versions"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
       {"it is the node's accounting", "quota-shares pin-claims deal-charges fee-charges provider-usage version-totals"},
