@@ -66,6 +66,12 @@ status temporary_blocks::borrow(const content& c) {
               "The members that hold content " + c.id.value + " do not deliver it. See `weir cluster peers`.");
 }
 
+status temporary_blocks::borrow(std::span<const content> contents) {
+  for (const auto& c : contents)
+    WEIR_CHECK(borrow(c));
+  return {};
+}
+
 result<bool> temporary_blocks::borrow(const cid& root, const owner_id& owner) {
   if (!d_.cluster)
     return false;

@@ -20,6 +20,8 @@ public:
   /// Makes the content readable from this member's block store. It does nothing on a node that is alone, or if no
   /// member has the content. errc::unreachable if its holders do not deliver it.
   status borrow(const content& c);
+  /// The same with one transfer for many small contents.
+  status borrow(std::span<const content> contents);
   /// The same for a local content with this CID; of any owner if `owner` is empty. False if there is none.
   result<bool> borrow(const cid& root, const owner_id& owner);
   /// The blocks now belong to the content.

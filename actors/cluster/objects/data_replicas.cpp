@@ -1,7 +1,11 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/cluster/objects/batches.hpp"
 #include "actors/support/request.hpp"
+
+#include <map>
+#include <numeric>
 
 namespace weir::cluster {
 
@@ -20,11 +24,69 @@ result<std::size_t> reachable_copies(const cluster_context& cluster, const recor
   return std::clamp<std::size_t>(usable, 1, cluster.settings.replication);
 }
 
+/// Waits for the copies of some contents. Each pending request keeps it alive.
+struct acknowledgement_wait : std::enable_shared_from_this<acknowledgement_wait> {
+  /// Waits for the objects of the contents at these positions, except for `reached`. A content may get an object of its
+  /// own while its batch is awaited, and the copies that the batch gains afterwards do not have it.
+  void await(const std::vector<std::size_t>& positions, const object_id& reached) {
+    const auto state = store->snapshot();
+    std::map<object_id, std::vector<std::size_t>> objects;
+    for (const auto i : positions) {
+      const auto object = find_object_of_content(*state, ids[i]);
+      if (!object)
+        outcomes[i] = object.error();
+      else if (*object != reached)
+        objects[*object].push_back(i);
+    }
+    pending += objects.size();
+    for (const auto& [object, members] : objects) {
+      const auto answered = std::bind_front(&acknowledgement_wait::on_answer, shared_from_this(), object, members);
+      request_by(
+          self, waiter, acknowledgement_timeout + std::chrono::minutes{1}, [answered](nothing) { answered(status{}); },
+          [answered](const caf::error& e) { answered(status{from_caf(e)}); },
+          await_copies{object, copies, acknowledgement_timeout});
+    }
+    if (pending == 0)
+      done(outcomes);
+  }
+
+  void on_answer(const object_id& object, const std::vector<std::size_t>& positions, const status& answer) {
+    --pending;
+    if (answer || answer.error().code == errc::not_found) // its pieces have taken over, or it was removed
+      return await(positions, object);
+    const auto& why = answer.error();
+    const auto message =
+        "The content is stored, but too few members have a copy yet. Copying goes on; see `weir cluster status`. "
+        + why.message;
+    for (const auto i : positions)
+      outcomes[i] = fail(why.code == errc::disk_full ? why.code : errc::timeout, message, ids[i].value);
+    await({}, object);
+  }
+
+  caf::scheduled_actor* self = nullptr;
+  std::shared_ptr<records::record_store> store;
+  copy_waiter_actor waiter;
+  std::uint32_t copies = 0;
+  std::vector<content_id> ids;
+  std::vector<status> outcomes;
+  std::function<void(const std::vector<status>&)> done;
+  std::size_t pending = 0;
+};
+
 } // namespace
+
+result<object_id> find_object_of_content(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto batched, state.find<batched_content>(id));
+  return batched ? batched->value.object : content_object(id);
+}
+
+object_id object_of_content(const records::reader& state, const content_id& id) {
+  return find_object_of_content(state, id).value_or({});
+}
 
 bool is_replicated(const records::reader& state, const object_id& id) {
   const auto found = state.find<replicated_object>(id);
-  return !found || *found;
+  return !found || *found || id.value.empty();
 }
 
 result<bool> is_holder(const cluster_context& cluster, const records::reader& state, const object_id& id) {
@@ -50,47 +112,74 @@ void when_caught_up(caf::scheduled_actor* self, const domain& d, const std::func
       self, d.cluster->consensus, std::chrono::minutes{60}, [then](nothing) { then(); }, retry, wait_until_ready{});
 }
 
-result<bool> needs_block_replicas(const cluster_context& cluster, const records::reader& state, const content& c) {
+result<bool> has_enough_copies(const cluster_context& cluster, const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto wanted, reachable_copies(cluster, state));
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(piece_id)));
+  return p.value.local && holders.size() >= wanted;
+}
+
+result<std::vector<cid>> complete_pieces_of(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto places, places_of(state, id));
+  std::vector<cid> pieces;
+  if (!places.parts.empty() && places.parts.size() == places.parts[0].parts)
+    std::ranges::transform(places.parts, std::back_inserter(pieces), &placement::piece);
+  return pieces;
+}
+
+result<bool> block_needs::operator()(const content& c) {
   if (!c.local || c.state == content_state::removed)
     return false;
-  WEIR_TRY(const auto places, places_of(state, c.id));
-  if (places.parts.empty() || places.parts.size() != places.parts[0].parts)
-    return true;
-  WEIR_TRY(const auto wanted, reachable_copies(cluster, state));
-  for (const auto& part : places.parts) {
-    WEIR_TRY(const auto p, state.get<piece>(part.piece));
-    WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(part.piece)));
-    if (!p.value.local || holders.size() < wanted)
+  WEIR_TRY(const auto pieces, complete_pieces_of(state_, c.id));
+  for (const auto& id : pieces) {
+    if (!pieces_.contains(id)) {
+      WEIR_TRY(pieces_[id], has_enough_copies(cluster_, state_, id));
+    }
+    if (!pieces_[id])
       return true;
   }
-  return false;
+  return pieces.empty();
+}
+
+result<bool> needs_block_replicas(const cluster_context& cluster, const records::reader& state, const content& c) {
+  return block_needs{cluster, state}(c);
 }
 
 status replicate_content(const domain& d, const records::reader& state, const content& c, transaction_builder& t) {
-  if (!d.cluster || is_replicated(state, content_object(c.id)))
+  if (!d.cluster || is_replicated(state, object_of_content(state, c.id)))
     return {};
   return replicate(
       *d.cluster, state,
       {.id = content_object(c.id), .owner = c.owner, .root = c.cid, .size = c.dag_size, .reason = "stored"}, true, t);
 }
 
+status replicate_contents(const domain& d, const records::reader& state, std::span<const content> contents,
+                          transaction_builder& t) {
+  for (const auto& c : contents)
+    WEIR_CHECK(replicate_content(d, state, c, t));
+  return {};
+}
+
 void await_acknowledgement(caf::scheduled_actor* self, const domain& d, const content_id& id, const commit_done& done) {
+  await_acknowledgements(self, d, {id}, [done](const std::vector<status>& outcomes) { done(outcomes.front()); });
+}
+
+void await_acknowledgements(caf::scheduled_actor* self, const domain& d, std::vector<content_id> ids,
+                            std::function<void(const std::vector<status>&)> done) {
   if (!d.cluster)
-    return done({});
+    return done(std::vector<status>(ids.size()));
+  std::vector<std::size_t> all(ids.size());
+  std::iota(all.begin(), all.end(), 0);
   const auto& settings = d.cluster->settings;
-  const auto copies = static_cast<std::uint32_t>(std::min(settings.ack_replicas, settings.replication));
-  auto failed = [id, done](const caf::error& e) {
-    const auto why = from_caf(e);
-    if (why.code == errc::not_found) // its pieces have taken over, or it was removed
-      return done({});
-    done(fail(why.code == errc::disk_full ? why.code : errc::timeout,
-              "The content is stored, but too few members have a copy yet. Copying goes on; see `weir cluster status`. "
-                  + why.message,
-              id.value));
-  };
-  request_by(
-      self, d.cluster->replication->waiter, acknowledgement_timeout + std::chrono::minutes{1},
-      [done](nothing) { done({}); }, failed, await_copies{content_object(id), copies, acknowledgement_timeout});
+  const auto wait = std::make_shared<acknowledgement_wait>();
+  wait->self = self;
+  wait->store = d.commits.records;
+  wait->waiter = d.cluster->replication->waiter;
+  wait->copies = static_cast<std::uint32_t>(std::min(settings.ack_replicas, settings.replication));
+  wait->outcomes.resize(ids.size());
+  wait->ids = std::move(ids);
+  wait->done = std::move(done);
+  wait->await(all, {});
 }
 
 bool may_commit_later(const domain& d, const error& why) {

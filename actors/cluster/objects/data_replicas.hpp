@@ -5,7 +5,15 @@
 #include "actors/cluster/objects/replicas.hpp"
 #include "actors/support/domain.hpp"
 
+#include <map>
+#include <span>
+
 namespace weir::cluster {
+
+/// The object that replicates the content's blocks, if any does: its batch, or else `content_object`.
+result<object_id> find_object_of_content(const records::reader& state, const content_id& id);
+/// The same. If the records cannot be read, it is the empty id, which counts as replicated and has no holders.
+object_id object_of_content(const records::reader& state, const content_id& id);
 
 bool is_replicated(const records::reader& state, const object_id& id);
 result<bool> is_holder(const cluster_context& cluster, const records::reader& state, const object_id& id);
@@ -16,15 +24,40 @@ bool has_no_holder(const records::reader& state, const object_id& id);
 /// node that is alone.
 void when_caught_up(caf::scheduled_actor* self, const domain& d, const std::function<void()>& then);
 
+/// Whether the piece is local and has as many copies as the members can hold.
+result<bool> has_enough_copies(const cluster_context& cluster, const records::reader& state, const cid& piece_id);
+/// The pieces of a content, or none if it is not completely packed.
+result<std::vector<cid>> complete_pieces_of(const records::reader& state, const content_id& id);
 /// Whether the content is local and one of its pieces is missing or has too few copies.
 result<bool> needs_block_replicas(const cluster_context& cluster, const records::reader& state, const content& c);
+
+/// `needs_block_replicas` for many contents. It examines each piece once.
+class block_needs {
+public:
+  block_needs(const cluster_context& cluster, const records::reader& state) : cluster_{cluster}, state_{state} {}
+
+  result<bool> operator()(const content& c);
+  /// The pieces that it has examined, and whether each has enough copies.
+  const std::map<cid, bool>& pieces() const { return pieces_; }
+
+private:
+  const cluster_context& cluster_;
+  const records::reader& state_;
+  std::map<cid, bool> pieces_;
+};
 
 /// Records that this member has the blocks. It does nothing on a node that is alone, or for a content that is
 /// replicated already.
 status replicate_content(const domain& d, const records::reader& state, const content& c, transaction_builder& t);
+/// The same for the contents of one transaction. Small ones share batches if the cluster's feature level allows it.
+status replicate_contents(const domain& d, const records::reader& state, std::span<const content> contents,
+                          transaction_builder& t);
 
 /// Calls `done` when --ack-replicas members have a content that was just stored; at once on a node that is alone.
 void await_acknowledgement(caf::scheduled_actor* self, const domain& d, const content_id& id, const commit_done& done);
+/// The same with one wait for each batch. `done` gets an outcome for each id, in their order.
+void await_acknowledgements(caf::scheduled_actor* self, const domain& d, std::vector<content_id> ids,
+                            std::function<void(const std::vector<status>&)> done);
 
 /// Whether a commit that failed with this error may still take effect, so that its blocks must stay.
 bool may_commit_later(const domain& d, const error& why);
