@@ -15,6 +15,7 @@ constexpr std::string_view governance_header = "x-weir-governance", compliance_h
 constexpr std::string_view tag_header = "x-weir-tag"; ///< one for each tag: its name, a tab and its value
 constexpr std::string_view lead_header = "x-weir-chain-lead";
 constexpr std::string_view replaced_header = "x-weir-replaced"; ///< the epoch, a space and the lead
+constexpr std::string_view protected_header = "x-weir-protected", locked_copies_header = "x-weir-locked-copies";
 constexpr std::string_view mode_header = "x-amz-meta-mode";
 constexpr std::size_t version_id_digits = 16;
 constexpr std::uint32_t permission_bits = 07777, file_type_bits = 0170000;
@@ -80,7 +81,8 @@ std::int64_t lead_when_written(const collection_entry& entry) {
 void record_writing(collection_entry& entry, const clock_reading& when) {
   const auto lead = when.lead_over(entry.modified);
   replace_header(entry.headers, lead_header, lead > clock_reading::tolerance_ms ? std::to_string(lead) : "");
-  replace_header(entry.headers, replaced_header, {}); // a copy of an old version has it
+  replace_header(entry.headers, replaced_header, {}); // a copy of an old version has these
+  replace_header(entry.headers, protected_header, {});
 }
 
 replacement_head head_when_replaced(const entry_version& old) {
@@ -101,6 +103,16 @@ void record_replacement(entry_version& old, unix_ms time, const clock_reading& w
 
 void clear_replacement(entry_version& old) {
   record_replacement(old, {}, {});
+  replace_header(old.entry.headers, protected_header, {});
+}
+
+unix_ms protected_until(const collection_entry& old) {
+  return unix_ms{header_number<std::int64_t>(header_of(old.headers, protected_header), 10).value_or(0)};
+}
+
+void protect_from_rules(entry_version& old) {
+  constexpr std::int64_t period_ms = 30LL * 86'400'000;
+  replace_header(old.entry.headers, protected_header, std::to_string(old.replaced.value + period_ms));
 }
 
 version_lock lock_of(const std::vector<entry_header>& headers) {
@@ -119,6 +131,14 @@ void set_lock(std::vector<entry_header>& headers, const version_lock& lock) {
   replace_header(headers, governance_header, lock.mode == lock_mode::governance ? until : "");
   replace_header(headers, compliance_header, lock.mode == lock_mode::compliance ? until : "");
   replace_header(headers, hold_header, lock.legal_hold ? "on" : "");
+}
+
+std::optional<std::uint32_t> copies_when_locked(const collection_entry& entry) {
+  return header_number<std::uint32_t>(header_of(entry.headers, locked_copies_header), 10);
+}
+
+void set_copies_when_locked(collection_entry& entry, std::optional<std::uint32_t> copies) {
+  replace_header(entry.headers, locked_copies_header, copies ? std::to_string(*copies) : "");
 }
 
 bool is_retained(const collection_entry& entry, const clock_reading& now) {

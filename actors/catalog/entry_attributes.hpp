@@ -41,6 +41,11 @@ void record_replacement(entry_version& old, unix_ms time, const clock_reading& w
 /// For a version that becomes the newest again.
 void clear_replacement(entry_version& old);
 
+/// Until when no rule may remove this old version, because an append-only key has replaced it; otherwise 0.
+unix_ms protected_until(const collection_entry& old);
+/// Protects the version from rules for 30 days after `replaced`.
+void protect_from_rules(entry_version& old);
+
 struct version_lock {
   lock_mode mode = lock_mode::none;
   unix_ms until{}; ///< of `mode`
@@ -50,6 +55,9 @@ struct version_lock {
 };
 version_lock lock_of(const std::vector<entry_header>& headers);
 void set_lock(std::vector<entry_header>& headers, const version_lock& lock);
+/// The number of copies that the version had when it was locked. It is recorded only once they are raised.
+std::optional<std::uint32_t> copies_when_locked(const collection_entry& entry);
+void set_copies_when_locked(collection_entry& entry, std::optional<std::uint32_t> copies);
 /// Whether the entry has a retention that has not ended by both clocks.
 bool is_retained(const collection_entry& entry, const clock_reading& now);
 /// errc::forbidden while a lock forbids the removal of this version.

@@ -130,7 +130,12 @@ struct register_user : log_in {
 struct invitation_view : invitation {
   void describe(schema::builder& f) {
     f.named("Invitation");
-    f.record<invitation>(*this);
+    f("code", code);
+    f("createdBy", created_by);
+    f("created", created);
+    f("expires", expires);
+    f("quota", quota);
+    f("claimedBy", claimed_by);
   }
 };
 

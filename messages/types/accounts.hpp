@@ -2,14 +2,35 @@
 // The records of user accounts. A user's name is also the owner of everything that the user stores.
 #include "messages/types/address.hpp"
 #include "messages/types/ids.hpp"
+#include "messages/types/storage_kind.hpp"
 
 #include <string>
 
 namespace weir::accounts {
 
+/// What the operator lets a user ask of the node. The default of each member is no limit.
+struct user_limits {
+  static constexpr std::uint32_t governance = 1, compliance = 2, legal_hold = 4;
+  std::uint32_t max_copies = 0;
+  std::uint64_t max_lock_s = 0;
+  std::uint32_t denied_locks = 0;                   ///< a set of the bits above
+  storage_choice storage = storage_choice::inherit; ///< the only kind that the user gets
+
+  /// Lowers a default number of copies to the limit.
+  std::uint32_t cap(std::uint32_t copies) const { return max_copies != 0 && max_copies < copies ? max_copies : copies; }
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("maxCopies", s.max_copies);
+    v("maxLockS", s.max_lock_s);
+    v("deniedLocks", s.denied_locks);
+    v("storage", s.storage);
+  }
+};
+
 /// Key: name. The record of a deleted user stays, so that a later user cannot inherit the name's history.
 struct user {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   owner_id name;
   bool admin = false;
   std::string password_hash; ///< Argon2id in the PHC format; empty for a user who has only API keys
@@ -19,6 +40,7 @@ struct user {
   bool deleting = false;   ///< the user's data is being removed
   bool deleted = false;
   weir::address address; ///< the user's own Filecoin address, for information
+  user_limits limits{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -31,6 +53,7 @@ struct user {
     v("deleting", s.deleting);
     v("deleted", s.deleted);
     v("address", s.address);
+    v("limits", s.limits, 2);
   }
 };
 
@@ -53,13 +76,14 @@ struct user_key {
 
 /// Lets one person register. Key: code.
 struct invitation {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string code;
   owner_id created_by;
   unix_ms created;
   unix_ms expires;         ///< 0 is never
   std::uint64_t quota = 0; ///< of the new user
   owner_id claimed_by;
+  user_limits limits{}; ///< of the new user
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -69,6 +93,7 @@ struct invitation {
     v("expires", s.expires);
     v("quota", s.quota);
     v("claimedBy", s.claimed_by);
+    v("limits", s.limits, 2);
   }
 };
 

@@ -103,7 +103,7 @@ struct collection_entry {
 
 /// Credentials for the S3 API. SigV4 needs the secret itself, so it cannot be stored as a hash.
 struct s3_key {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   std::string access_key;
   std::string secret;
   owner_id owner;
@@ -113,6 +113,7 @@ struct s3_key {
   bool read_only = false;
   std::string bucket{};           ///< the name of the only collection that it reaches; empty is all of the owner's
   bool bypass_governance = false; ///< it may weaken an object lock, as its owner may
+  bool append_only = false;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -125,6 +126,7 @@ struct s3_key {
     v("readOnly", s.read_only);
     v("bucket", s.bucket, 2);
     v("bypassGovernance", s.bypass_governance, 2);
+    v("appendOnly", s.append_only, 3);
   }
 };
 

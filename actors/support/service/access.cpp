@@ -9,6 +9,10 @@ status authorize(const caller& who, access rule) {
     return fail(errc::forbidden, "An FFS token has no account. Use a user's API key.");
   if ((who.scopes & rule.scope) == rule.scope || (rule.is_upload && who.scopes == upload_scope))
     return {};
+  if (is_append_only(who))
+    return rule.is_append ? status{}
+                          : fail(errc::forbidden, "This key is append-only: it can only read, and add to collections "
+                                                  "that keep versions. Use a key with full access.");
   if (who.instance.value.empty())
     return fail(errc::forbidden, std::string{"This API key is "} + (who.scopes == upload_scope ? "upload" : "read")
                                      + "-only. Use a key of the level `user`.");

@@ -38,16 +38,25 @@ struct access {
   role needs = role::admin;
   std::uint32_t scope = 0; ///< that an FFS token or an API key must have
   bool is_upload = false;  ///< an upload-only API key is enough
+  bool is_append = false;  ///< an append-only key is enough
 };
 
 /// The only scope of an upload-only API key.
 inline constexpr std::uint32_t upload_scope = ffs::scope::all + 1;
+/// The scopes of an append-only key. It lacks `store`, so it is a read-only key wherever a rule does not name it.
+inline constexpr std::uint32_t append_scopes = ffs::scope::read | (upload_scope << 1);
+
+inline bool is_append_only(const caller& who) {
+  return who.scopes == append_scopes;
+}
 
 namespace allow {
 inline constexpr access anyone{access::role::anyone};
 inline constexpr access reader{access::role::user, ffs::scope::read};
 inline constexpr access writer{access::role::user, ffs::scope::store};
 inline constexpr access uploader{access::role::user, ffs::scope::store, true};
+/// Only for operations whose changes pass `collections::enforce_append_only`.
+inline constexpr access appender{access::role::user, ffs::scope::store, false, true};
 inline constexpr access account_reader{access::role::account, ffs::scope::read};
 inline constexpr access account_admin{access::role::account, ffs::scope::admin};
 inline constexpr access tenant_reader{access::role::tenant, ffs::scope::read};
