@@ -8,15 +8,16 @@
 
 namespace weir {
 
-void follow_log(caf::scheduled_actor* self, const domain& d, revision seen, std::vector<event_kind> kinds) {
-  auto request = open_log_watch{seen, {kinds, {}, {}}};
-  auto again = [self, d, seen, kinds = std::move(kinds)](const caf::error& e) {
+void follow_log(caf::scheduled_actor* self, const domain& d, revision seen, std::vector<event_kind> kinds,
+                content_events contents) {
+  auto request = open_log_watch{seen, {kinds, {}, {}}, contents};
+  auto again = [self, d, seen, contents, kinds = std::move(kinds)](const caf::error& e) {
     auto why = from_caf(e);
     spdlog::warn("{}: cannot watch the journal, will retry: {}", self->name(), to_string(why));
     if (why.code == errc::shutting_down)
       return;
     run_after(self, d.commits.timer, std::chrono::seconds{1},
-              [self, d, seen, kinds] { follow_log(self, d, seen, kinds); });
+              [self, d, seen, kinds, contents] { follow_log(self, d, seen, kinds, contents); });
   };
   request_by(
       self, d.hub, std::chrono::seconds{30}, [](nothing) {}, again, atom::watch_v, std::move(request),

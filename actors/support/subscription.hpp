@@ -14,7 +14,8 @@ namespace weir {
 using follows_log = caf::reacts_to<log_batch>;
 
 /// Begins behind `seen` (the snapshot's revision). Tried again until it is granted.
-void follow_log(caf::scheduled_actor* self, const domain& d, revision seen, std::vector<event_kind> kinds);
+void follow_log(caf::scheduled_actor* self, const domain& d, revision seen, std::vector<event_kind> kinds,
+                content_events contents = content_events::per_content);
 
 /// The handler of batches: every event of the kinds goes to `hear`, then credit is given
 /// back. A watch that ended by itself (a damaged journal) ends the actor: it

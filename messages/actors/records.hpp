@@ -22,10 +22,17 @@ inline constexpr std::size_t max_watch_subjects = 1000;
 
 bool wants(const log_filter& filter, const event& e);
 
+/// How a watch delivers the changes of a group of contents (docs/internals/groups.md).
+enum class content_events : std::uint8_t {
+  per_content, ///< an event and a whole content row for each member
+  per_set,     ///< as stored: one event, whose subject is the key of the set
+};
+
 /// From behind `after`: 0 is everything there ever was, the head only what is to come.
 struct open_log_watch {
   revision after;
   log_filter filter;
+  content_events contents = content_events::per_content;
 };
 
 /// Transactions that have at least one wanted event, in order. They are shared

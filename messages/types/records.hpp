@@ -71,6 +71,8 @@ struct provider_filter {
   friend auto operator<=>(const provider_filter& a, const provider_filter& b) { return a.compared() <=> b.compared(); }
 };
 
+using group_id = strong<struct group_id_tag, std::string>;
+
 struct content {
   static constexpr std::uint32_t version = 6;
   content_id id;
@@ -101,6 +103,9 @@ struct content {
   bool allow_padding = false; ///< its piece needs no approval, however much of it is padding
   /// Decided when it is assigned to a bucket. From then on it is packed into encrypted pieces only if this is `on`.
   encryption_choice encryption = encryption_choice::inherit;
+  /// Set by readers for a member of a group (storage/records/content_groups.hpp). It is not among the `fields`, so no
+  /// API shows it.
+  group_id group{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {

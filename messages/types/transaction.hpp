@@ -116,6 +116,10 @@ enum class table_id : std::uint8_t {
   source_failures = 171,
   catalog_checks = 180,
   fee_charges = 185,
+  content_groups = 190,
+  group_edits = 191,   ///< group → empty; written with each change of a single member, for its revision
+  group_members = 192, ///< index: (group, content) → empty
+  group_index = 193,   ///< index: (kind, owner or bucket or piece, group) → empty
   replica_batches = 210,
   batched_contents = 211,
 };

@@ -59,6 +59,13 @@ public:
   result<std::vector<typename Index::key_type>> keys(const Parts&... parts) const;
 };
 
+/// Decodes a row of the contents table. A member of a group gets the group's fields from `state`, and the later of the
+/// two revisions.
+result<stored<content>> read_content(const reader& state, std::string_view key, std::string_view row, revision rev);
+/// Like `scan_raw`, but adds the members of groups to `piece_contents` and `bucket_contents`, which store only loose
+/// contents. For those it lists all keys of the piece or bucket first.
+status scan_index(const reader& state, table_id index, const scan_range& range, const raw_visitor& visit);
+
 namespace detail {
 
 inline error at_place(error e, table_id table, std::string_view key) {
@@ -75,6 +82,14 @@ result<stored<R>> decode_stored(std::string_view key, std::string_view value, re
   return stored<R>{*std::move(record), rev};
 }
 
+template <class R>
+result<stored<R>> read_stored(const reader& state, std::string_view key, std::string_view value, revision rev) {
+  if constexpr (std::same_as<R, content>)
+    return read_content(state, key, value, rev);
+  else
+    return decode_stored<R>(key, value, rev);
+}
+
 } // namespace detail
 
 template <class R>
@@ -83,7 +98,7 @@ result<std::optional<stored<R>>> reader::find(const typename table_of<R>::key_ty
   WEIR_TRY(auto raw, find_raw(table_of<R>::id, encoded));
   if (!raw)
     return std::optional<stored<R>>{};
-  WEIR_TRY(auto record, detail::decode_stored<R>(encoded, raw->value, raw->rev));
+  WEIR_TRY(auto record, detail::read_stored<R>(*this, encoded, raw->value, raw->rev));
   return std::optional{std::move(record)};
 }
 
@@ -99,7 +114,7 @@ template <class R, class F>
 status reader::each(F visit, const scan_range& range) const {
   status failed;
   WEIR_CHECK(scan_raw(table_of<R>::id, range, [&](std::string_view key, std::string_view value, revision rev) {
-    auto record = detail::decode_stored<R>(key, value, rev);
+    auto record = detail::read_stored<R>(*this, key, value, rev);
     if (!record) {
       failed = std::move(record).error();
       return false;
@@ -131,7 +146,8 @@ template <class Index, class... Parts>
 result<std::vector<typename Index::key_type>> reader::keys(const Parts&... parts) const {
   std::vector<typename Index::key_type> found;
   status failed;
-  WEIR_CHECK(scan_raw(Index::id, {encode_prefix(parts...), {}}, [&](std::string_view key, std::string_view, revision) {
+  const scan_range range{encode_prefix(parts...), {}};
+  WEIR_CHECK(scan_index(*this, Index::id, range, [&](std::string_view key, std::string_view, revision) {
     auto parsed = decode_key<typename Index::key_type>(key);
     if (parsed)
       found.push_back(*std::move(parsed));

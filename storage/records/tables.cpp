@@ -136,6 +136,10 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::warm_sets, "warm-sets"},
     {table_id::rent_budgets, "rent-budgets"},
     {table_id::fee_charges, "fee-charges"},
+    {table_id::content_groups, "content-groups"},
+    {table_id::group_edits, "group-edits"},
+    {table_id::group_members, "group-members"},
+    {table_id::group_index, "group-index"},
 });
 
 } // namespace
@@ -165,12 +169,17 @@ std::string describe(table_id table, std::string_view key) {
 }
 
 index_keys index_of(const content& c) {
-  return {{cid_contents::id, encode_key(cid_contents::key_type{c.cid, c.id})},
-          {bucket_contents::id, encode_key(bucket_contents::key_type{c.bucket, c.id})},
-          place_in("created", falling(static_cast<std::uint64_t>(c.created.value)), c),
-          place_in("size", falling(c.size), c),
-          place_in("name", alphabetical(c.name), c),
-          place_in(content_order::of_owner(c.owner), usage_place(c), c)};
+  index_keys keys{{cid_contents::id, encode_key(std::tie(c.cid, c.id))},
+                  place_in("created", falling(static_cast<std::uint64_t>(c.created.value)), c),
+                  place_in("size", falling(c.size), c),
+                  place_in("name", alphabetical(c.name), c)};
+  if (c.group.value.empty()) {
+    keys.emplace_back(bucket_contents::id, encode_key(std::tie(c.bucket, c.id)));
+    keys.push_back(place_in(content_order::of_owner(c.owner), usage_place(c), c));
+  } else {
+    keys.emplace_back(table_id::group_members, encode_key(std::tie(c.group, c.id)));
+  }
+  return keys;
 }
 
 index_keys index_of(const placement& p) {

@@ -1,5 +1,7 @@
 #include "storage/records/transaction_builder.hpp"
 
+#include "storage/records/group_tables.hpp"
+
 namespace weir::records {
 
 transaction_builder& transaction_builder::mutate(table_id table, std::string key, std::optional<std::string> value,
@@ -12,6 +14,27 @@ transaction_builder& transaction_builder::mutate(table_id table, std::string key
   else
     made_.mutations.push_back({table, std::move(key), std::move(value), fresh});
   return *this;
+}
+
+void transaction_builder::replace_index_keys(const index_keys& had, const index_keys& wanted) {
+  for (const auto& entry : had)
+    if (std::ranges::find(wanted, entry) == wanted.end())
+      mutate(entry.first, entry.second, std::nullopt);
+  for (const auto& entry : wanted)
+    if (std::ranges::find(had, entry) == had.end())
+      mutate(entry.first, entry.second, std::string{});
+}
+
+transaction_builder& transaction_builder::write_content(const content& record, const content* before) {
+  const bool was_member = before != nullptr && !before->group.value.empty();
+  const bool stays = was_member && record.group == before->group && same_shared_part(record, *before);
+  if (was_member)
+    mutate(table_id::group_edits, before->group.value, std::string{});
+  auto after = record;
+  if (!stays)
+    after.group = {};
+  replace_index_keys(before != nullptr ? index_of(*before) : index_keys{}, index_of(after));
+  return mutate(table_id::contents, after.id.value, stays ? encode_member_row(after, after.group) : encode(after));
 }
 
 /// Most transactions are small: places are only kept for larger ones.

@@ -83,6 +83,16 @@ public:
     return say(event{kind, std::move(subject), std::move(owner), std::move(fields)});
   }
 
+  // For rows that are not one encoded record.
+
+  /// The last word on a key within the transaction counts.
+  transaction_builder& mutate(table_id table, std::string key, std::optional<std::string> value, bool fresh = false);
+  void replace_index_keys(const index_keys& had, const index_keys& wanted);
+  transaction_builder& must(table_id table, std::string key, precondition::rule rule, revision at = {}) {
+    made_.preconditions.push_back({table, std::move(key), rule, at});
+    return *this;
+  }
+
   bool empty() const { return made_.mutations.empty() && made_.events.empty(); }
   const transaction& look() const { return made_; }
   transaction take() { return std::move(made_); }
@@ -96,15 +106,10 @@ private:
   template <class R>
   transaction_builder& write(const R& record, const R* before);
 
-  /// The last word on a key within the transaction counts.
-  transaction_builder& mutate(table_id table, std::string key, std::optional<std::string> value, bool fresh = false);
+  /// Keeps a member in its group if only its own fields change, and writes a loose content otherwise.
+  transaction_builder& write_content(const content& record, const content* before);
   mutation* find(table_id table, const std::string& key);
   static std::string place_of(table_id table, const std::string& key) { return static_cast<char>(table) + key; }
-
-  transaction_builder& must(table_id table, std::string key, precondition::rule rule, revision at = {}) {
-    made_.preconditions.push_back({table, std::move(key), rule, at});
-    return *this;
-  }
 
   transaction made_;
   std::unordered_map<std::string, std::size_t> places_; ///< of a key among the mutations
@@ -112,6 +117,9 @@ private:
 
 template <class R>
 transaction_builder& transaction_builder::add(const R& record) {
+  if constexpr (std::same_as<R, content>)
+    if (!record.group.value.empty()) // a copy of a member
+      return write_content(record, nullptr);
   for (auto& [table, key] : index_of(record))
     mutate(table, std::move(key), std::string{}, true);
   return mutate(table_of<R>::id, key_of(record), encode(record), true);
@@ -119,6 +127,9 @@ transaction_builder& transaction_builder::add(const R& record) {
 
 template <class R>
 transaction_builder& transaction_builder::erase(const R& before) {
+  if constexpr (std::same_as<R, content>)
+    if (!before.group.value.empty())
+      mutate(table_id::group_edits, before.group.value, std::string{});
   for (auto& [table, key] : index_of(before))
     mutate(table, key, std::nullopt);
   return mutate(table_of<R>::id, key_of(before), std::nullopt);
@@ -126,14 +137,10 @@ transaction_builder& transaction_builder::erase(const R& before) {
 
 template <class R>
 transaction_builder& transaction_builder::write(const R& record, const R* before) {
-  auto wanted = index_of(record);
-  auto had = before != nullptr ? index_of(*before) : index_keys{};
-  for (auto& entry : had)
-    if (std::ranges::find(wanted, entry) == wanted.end())
-      mutate(entry.first, entry.second, std::nullopt);
-  for (auto& entry : wanted)
-    if (std::ranges::find(had, entry) == had.end())
-      mutate(entry.first, entry.second, std::string{});
+  if constexpr (std::same_as<R, content>)
+    if (!record.group.value.empty() || (before != nullptr && !before->group.value.empty()))
+      return write_content(record, before);
+  replace_index_keys(before != nullptr ? index_of(*before) : index_keys{}, index_of(record));
   return mutate(table_of<R>::id, key_of(record), encode(record));
 }
 

@@ -35,7 +35,7 @@ struct service::frame {
     const auto state = f->d.look();
     f->start(*state, f->new_retries());
     if (!f->options.events.empty())
-      follow_log(self, f->d, state->at(), f->options.events);
+      follow_log(self, f->d, state->at(), f->options.events, f->options.contents);
     ask_actor(self, std::chrono::seconds{30}, f->d.ticker, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
         .then([f](const result<tick>& first) { f->on_tick(first ? first->now : no_epoch); });
     const auto on_batch = log_handler(self, f->d, f->options.events, [f](const event& e) { f->logic.on_event(e); });

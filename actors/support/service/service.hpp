@@ -22,6 +22,7 @@ struct service_options {
   std::vector<event_kind> events{}; ///< the kinds that `on_event` gets
   std::size_t parallel = 1;         ///< the most items that are in a pass at once
   retry_policy retries{.first = std::chrono::seconds{1}, .max = std::chrono::minutes{30}};
+  content_events contents = content_events::per_content;
 };
 
 /// What the frame needs from the layers above it.
