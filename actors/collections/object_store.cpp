@@ -4,8 +4,11 @@
 #include "actors/collections/object_writer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
-#include "storage/hash/digest.hpp"
+#include "storage/hash/md5.hpp"
+#include "storage/hash/sha256_many.hpp"
+#include "storage/support/crash_point.hpp"
 
+#include <deque>
 #include <map>
 
 namespace weir::collections {
@@ -13,65 +16,138 @@ namespace weir::collections {
 namespace {
 
 constexpr accounts::place_limits writer_places{.shared = 128, .per_owner = 64};
-/// For small objects that are not committed yet.
+/// For small objects that are not answered yet. A request takes a place for each 16 objects or 128 KiB.
 constexpr accounts::place_limits small_object_places{.shared = 4096, .per_owner = 4096};
+constexpr std::size_t objects_per_place = 16, bytes_per_place = 128 << 10;
+/// A flush takes whole requests, up to this many objects.
+constexpr std::size_t max_flushed_objects = 1024;
+/// Fewer objects wait for the commit under way, so that they share their syncs with those that arrive meanwhile.
+constexpr std::size_t min_overlapping_objects = 64;
 
 struct object_store_state {
   explicit object_store_state(object_store_actor::pointer self) : self{self} {}
 
-  struct small_object {
-    put_small_object request;
-    caf::typed_response_promise<collection_entry> answer;
-    content_id id;
-    weir::cid cid;
+  struct open_request {
+    caf::typed_response_promise<object_outcomes> answer;
+    owner_id owner;
+    std::size_t objects = 0, places = 0;
   };
 
-  caf::result<collection_entry> put(const put_small_object& request) {
-    if (request.data->size() > max_chunk)
-      return to_caf(fail(errc::too_large, "The object is too large for one message.", {}, std::to_string(max_chunk)));
-    const auto& owner = request.object.owner;
-    if (const auto place =
-            accounts::check_place(owner, uncommitted.count(owner), uncommitted.size(), small_object_places,
-                                  "Too many objects are waiting to be written. Try again later.");
-        !place)
-      return to_caf(place.error());
-    uncommitted.insert(owner);
-    auto answer = self->make_response_promise<collection_entry>();
-    waiting.push_back({request, answer, content_id{services.d.world.uuid()},
-                       cid::v1(codec::raw, hash_code::sha2_256, sha2_256(*request.data))});
-    if (waiting.size() == 1)
-      self->send(object_store_actor{self}, atom::flush_v); // after the objects that are in the mailbox
+  caf::result<object_outcomes> put(std::vector<put_small_object> objects) {
+    if (objects.empty())
+      return object_outcomes{};
+    const auto owner = objects.front().object.owner;
+    const auto places = take_places(owner, objects);
+    if (!places)
+      return to_caf(places.error());
+    auto answer = self->make_response_promise<object_outcomes>();
+    requests.push_back({answer, owner, objects.size(), *places});
+    std::ranges::move(objects, std::back_inserter(waiting));
+    schedule_flush();
     return answer;
   }
 
-  status write_blocks(const std::vector<small_object>& objects) const {
-    auto& ledger = *services.ledger;
-    const auto writer = ledger.blocks().writer();
-    for (const auto& object : objects) {
-      WEIR_CHECK(ledger.start_upload(object.id));
-      WEIR_CHECK(ledger.hold(object.id, object.cid));
-      WEIR_CHECK(writer->put(object.cid, *object.request.data));
+  result<std::size_t> take_places(const owner_id& owner, const std::vector<put_small_object>& objects) {
+    if (objects.size() > max_flushed_objects)
+      return fail(errc::too_large, "The message has too many objects.", {}, std::to_string(max_flushed_objects));
+    std::size_t size = 0;
+    for (const auto& each : objects) {
+      if (each.data->size() > max_chunk)
+        return fail(errc::too_large, "The object is too large for one message.", {}, std::to_string(max_chunk));
+      size += each.data->size();
     }
+    const auto own = places_of.find(owner);
+    WEIR_CHECK(accounts::check_place(owner, own == places_of.end() ? 0 : own->second, all_places, small_object_places,
+                                     "Too many objects are waiting to be written. Try again later."));
+    const auto places = std::max({std::size_t{1}, objects.size() / objects_per_place, size / bytes_per_place});
+    places_of[owner] += places;
+    all_places += places;
+    return places;
+  }
+
+  /// The flush comes after the requests that are in the mailbox. A lone request waits for nothing.
+  void schedule_flush() {
+    const bool is_due = commits == 0 ? !waiting.empty() : commits == 1 && waiting.size() >= min_overlapping_objects;
+    if (is_due && !std::exchange(is_flush_scheduled, true))
+      self->send(object_store_actor{self}, atom::flush_v);
+  }
+
+  void flush() {
+    is_flush_scheduled = false;
+    auto taken = std::make_shared<std::vector<open_request>>();
+    std::size_t count = 0;
+    for (; !requests.empty() && count + requests.front().objects <= max_flushed_objects; requests.pop_front())
+      count += taken->emplace_back(std::move(requests.front())).objects;
+    auto written = write_first(count);
+    waiting.erase(waiting.begin(), waiting.begin() + static_cast<std::ptrdiff_t>(count));
+    if (written) {
+      ++commits;
+      services.commit(self, *std::move(written)).then([this, taken](result<object_outcomes> committed) {
+        --commits;
+        services.await_replicas(self, *std::move(committed),
+                                [this, taken](object_outcomes all) { answer(*taken, std::move(all)); });
+        schedule_flush();
+      });
+    } else {
+      answer(*taken, {std::vector<result<collection_entry>>(count, written.error())});
+    }
+    schedule_flush();
+  }
+
+  /// Makes the blocks of the first waiting objects durable.
+  result<std::vector<finished_object>> write_first(std::size_t count) {
+    std::vector<bytes_view> data(count);
+    for (std::size_t i = 0; i < count; ++i)
+      data[i] = *waiting[i].data;
+    std::vector<sha256_digest> digests(count);
+    sha2_256_many(data, digests);
+    std::vector<content_id> ids(count);
+    std::vector<block_holding> held(count);
+    for (std::size_t i = 0; i < count; ++i) {
+      ids[i] = content_id{services.d.world.uuid()};
+      held[i] = {ids[i], cid::v1(codec::raw, hash_code::sha2_256, digests[i])};
+    }
+    if (const auto written = write_blocks(ids, held, data); !written) {
+      for (const auto& id : ids)
+        services.release(id);
+      return written.error();
+    }
+    std::vector<finished_object> finished;
+    finished.reserve(count);
+    for (std::size_t i = 0; i < count; ++i) {
+      auto& object = waiting[i].object;
+      if (md5_stream md5; object.entry.etag.empty()) {
+        md5.update(data[i]);
+        object.entry.etag = to_hex(md5.current());
+      }
+      const auto size = data[i].size();
+      finished.push_back(services.finish(ids[i], {held[i].block, size, size, 1, 1}, std::move(object)));
+    }
+    return finished;
+  }
+
+  status write_blocks(const std::vector<content_id>& ids, const std::vector<block_holding>& held,
+                      const std::vector<bytes_view>& data) const {
+    auto& ledger = *services.ledger;
+    WEIR_CHECK(ledger.start_uploads(ids));
+    WEIR_CHECK(ledger.hold_all(held));
+    const auto writer = ledger.blocks().writer();
+    for (std::size_t i = 0; i < held.size(); ++i)
+      WEIR_CHECK(writer->put(held[i].block, data[i]));
+    crash_point("object.before_sync");
     WEIR_CHECK(writer->commit());
     return ledger.sync();
   }
 
-  void flush() {
-    const auto objects = std::exchange(waiting, {});
-    const auto written = write_blocks(objects);
-    for (const auto& object : objects) {
-      auto finish = [this, answer = object.answer,
-                     owner = object.request.object.owner](const result<collection_entry>& outcome) {
-        uncommitted.erase(uncommitted.find(owner));
-        deliver(answer, outcome);
-      };
-      if (!written) {
-        services.release(object.id);
-        finish(written.error());
-        continue;
-      }
-      const auto size = object.request.data->size();
-      services.commit(self, object.id, {object.cid, size, size, 1, 1}, object.request.object, finish);
+  void answer(std::vector<open_request>& taken, object_outcomes all) {
+    auto next = std::make_move_iterator(all.entries.begin());
+    for (auto& request : taken) {
+      all_places -= request.places;
+      places_of[request.owner] -= request.places;
+      if (places_of[request.owner] == 0)
+        places_of.erase(request.owner);
+      const auto first = std::exchange(next, next + static_cast<std::ptrdiff_t>(request.objects));
+      request.answer.deliver(object_outcomes{{first, next}});
     }
   }
 
@@ -88,8 +164,12 @@ struct object_store_state {
   static constexpr const char* name = "object_store";
   object_store_actor::pointer self;
   object_services services;
-  std::vector<small_object> waiting;
-  std::multiset<owner_id> uncommitted; ///< the owner of each small object
+  std::deque<open_request> requests;    ///< that no flush has taken
+  std::deque<put_small_object> waiting; ///< their objects
+  std::size_t commits = 0;              ///< under way
+  bool is_flush_scheduled = false;
+  std::map<owner_id, std::size_t> places_of;
+  std::size_t all_places = 0;
   std::map<object_writer_actor, owner_id> writers;
 };
 
@@ -106,7 +186,7 @@ object_store_actor::behavior_type object_store(self_of<object_store_actor, objec
     self->quit(exit.reason);
   });
   return {
-      [self](const put_small_object& request) { return self->state.put(request); },
+      [self](put_small_objects& request) { return self->state.put(std::move(request.objects)); },
       [self](const open_object& request) { return reply(self->state.open(request.owner)); },
       [self](atom::flush) { self->state.flush(); },
   };

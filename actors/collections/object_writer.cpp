@@ -4,7 +4,6 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_import.hpp"
-#include "actors/collections/objects.hpp"
 #include "actors/collections/requests.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
@@ -55,7 +54,9 @@ struct object_writer_state {
     };
     committing = true;
     if (const auto dag = finish_import()) {
-      services.commit(self, id, *dag, object, done);
+      services.commit(self, {services.finish(id, *dag, object)}).then([this, done](result<object_outcomes> committed) {
+        services.await_replicas(self, *std::move(committed), [done](object_outcomes all) { done(all.entries.at(0)); });
+      });
     } else {
       services.release(id);
       done(dag.error());
@@ -181,29 +182,52 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
 
 } // namespace
 
-void object_services::commit(caf::scheduled_actor* self, const content_id& id, const uploaded& dag,
-                             const new_object& object,
-                             const std::function<void(const result<collection_entry>&)>& done) const {
-  crash_point("object.before_commit");
+finished_object object_services::finish(const content_id& id, const uploaded& dag, new_object object) const {
   open_upload settings{object.owner, object.entry.path};
   std::ranges::replace_if(
       settings.name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
-  auto finish = [this, self, id, done](result<commit_object_request::response> answer) {
-    if (!answer) // The content may still be committed. The next start settles that.
-      return done(answer.error());
-    if (!answer->entry) {
-      if (!cluster::may_commit_later(d, answer->entry.error()))
-        release(id);
-      return done(answer->entry);
-    }
-    if (const auto finished = ledger->finish_upload(id); !finished)
-      spdlog::warn("object {}: cleanup after the commit failed: {}", id.value, to_string(finished.error()));
-    cluster::await_acknowledgement(self, d, id, [entry = std::move(answer->entry), done](const status& copied) {
-      copied ? done(entry) : done(copied.error());
-    });
+  return {make_content(id, settings, dag, d.clock->now(), d.world.wall()), std::move(object)};
+}
+
+task<object_outcomes> object_services::commit(caf::scheduled_actor* self, std::vector<finished_object> objects) const {
+  crash_point("object.before_commit");
+  std::vector<content_id> ids, committed;
+  ids.reserve(objects.size());
+  for (const auto& finished : objects)
+    ids.push_back(finished.made.id);
+  WEIR_AWAIT_RESULT(auto answer,
+                    d.directory->ask(self, service_ids::collections, {}, commit_objects_request{std::move(objects)}));
+  if (!answer) // The contents may still be committed. The next start settles that.
+    co_return object_outcomes{std::vector<result<collection_entry>>(ids.size(), answer.error())};
+  crash_point("object.after_commit");
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (answer->entries[i])
+      committed.push_back(std::move(ids[i]));
+    else if (!cluster::may_commit_later(d, answer->entries[i].error()))
+      release(ids[i]);
+  }
+  if (const auto finished = ledger->finish_uploads(committed); !finished)
+    spdlog::warn("cleanup after the commit of {} objects failed: {}", committed.size(), to_string(finished.error()));
+  co_return answer;
+}
+
+void object_services::await_replicas(caf::scheduled_actor* self, object_outcomes outcomes,
+                                     const std::function<void(object_outcomes)>& done) const {
+  std::vector<content_id> ids;
+  for (const auto& entry : outcomes.entries)
+    if (d.cluster && entry)
+      ids.push_back(entry->content);
+  if (ids.empty())
+    return done(std::move(outcomes));
+  auto finish = [all = std::make_shared<object_outcomes>(std::move(outcomes)),
+                 done](const std::vector<status>& copied) {
+    std::size_t next = 0;
+    for (auto& entry : all->entries)
+      if (const auto outcome = entry ? copied.at(next++) : status{}; !outcome)
+        entry = outcome.error();
+    done(std::move(*all));
   };
-  commit_object_request request{make_content(id, settings, dag, d.clock->now(), d.world.wall()), object};
-  d.directory->ask(self, service_ids::collections, {}, std::move(request)).then(std::move(finish));
+  cluster::await_acknowledgements(self, d, std::move(ids), finish);
 }
 
 void object_services::release(const content_id& id) const {

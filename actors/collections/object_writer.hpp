@@ -2,6 +2,7 @@
 // The writer of one large object, one part, or one collection's folders. It ends when that is done or aborted, and
 // then releases the blocks that no record has taken over.
 #include "actors/collections/multipart_store.hpp"
+#include "actors/collections/objects.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/collections.hpp"
@@ -14,10 +15,14 @@ struct object_services {
   std::shared_ptr<block_ledger> ledger;
   std::shared_ptr<multipart_store> multiparts;
 
-  /// Commits the content `id`, whose blocks are durable, together with its entry. Then it calls `done`. The ledger
-  /// must list `id` as an unfinished upload.
-  void commit(caf::scheduled_actor* self, const content_id& id, const uploaded& dag, const new_object& object,
-              const std::function<void(const result<collection_entry>&)>& done) const;
+  /// Makes the record of the content `id`, whose blocks are durable.
+  finished_object finish(const content_id& id, const uploaded& dag, new_object object) const;
+  /// Commits the contents with their entries, and releases the blocks of those that are refused. The ledger must list
+  /// them as unfinished uploads. The task has an outcome for each, and no error of its own.
+  task<object_outcomes> commit(caf::scheduled_actor* self, std::vector<finished_object> objects) const;
+  /// Waits until enough members of a cluster have the committed objects, or replaces their outcomes by errors.
+  void await_replicas(caf::scheduled_actor* self, object_outcomes outcomes,
+                      const std::function<void(object_outcomes)>& done) const;
   /// Releases the blocks of an unfinished upload.
   void release(const content_id& id) const;
 };

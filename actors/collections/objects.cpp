@@ -1,8 +1,10 @@
 #include "actors/collections/objects.hpp"
 
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/accounts/user_limits.hpp"
+#include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/policy_changes.hpp"
+#include "actors/collections/put_many.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/usage.hpp"
@@ -60,40 +62,56 @@ std::string multipart_etag(const std::vector<multipart_part>& parts) {
 
 namespace {
 
-task<commit_object_request::response> on_commit_object(const request_context& c, const commit_object_request& q) {
-  auto entry = q.object.entry;
-  entry.content = q.made.id;
-  entry.modified = q.made.created;
+/// Gives a new content the settings of its collection, within its owner's limits.
+status inherit_settings(const domain& d, const records::reader& state, const collection_id& id, content& made) {
+  WEIR_TRY(const auto into, state.find<collection>(id));
+  made.encryption = into ? into->value.encryption : encryption_choice::inherit;
+  WEIR_TRY(const auto limits, accounts::limits_of(state, made.owner));
+  const auto storage = first_choice(limits.storage, into ? into->value.storage : storage_choice::inherit);
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, d.archive.get(), storage));
+  WEIR_TRY(auto policy, policy_of(state, id));
+  policy.providers.storage = is_warm ? storage_choice::warm : storage;
+  made.copies = limits.cap(copies_for(policy));
+  made.providers = std::move(policy.providers);
+  return check_choice_available(state, d.archive.get(), made.encryption);
+}
+
+/// Sets `entry` to what the transaction stores. The edit queue charges the owner.
+result<transaction_builder> build_object(const domain& d, const records::reader& state, const finished_object& finished,
+                                         change_time when, collection_entry& entry) {
+  auto made = finished.made;
+  WEIR_CHECK(inherit_settings(d, state, finished.object.entry.collection, made));
+  records::transaction_batch batch{state};
+  WEIR_CHECK(batch.add(create_uncharged(state, made)));
+  if (batch.mutations() == 0) // a try with an unknown outcome has committed it
+    return transaction_builder{};
+  entry = finished.object.entry;
+  entry.content = made.id;
+  entry.modified = when.time = made.created;
   entry.owns_content = true;
-  change_time when{c.env()};
-  when.time = q.made.created;
-  auto build = [&](const records::reader& newest) -> result<transaction_builder> {
-    records::transaction_batch batch{newest};
-    auto made = q.made;
-    WEIR_TRY(const auto into, newest.find<collection>(entry.collection));
-    made.encryption = into ? into->value.encryption : encryption_choice::inherit;
-    const auto storage = into ? into->value.storage : storage_choice::inherit;
-    WEIR_TRY(const bool is_warm, warm::resolves_to_warm(newest, c.env().archive.get(), storage));
-    WEIR_TRY(auto policy, policy_of(newest, entry.collection));
-    policy.providers.storage = is_warm ? storage_choice::warm : storage;
-    made.copies = copies_for(policy);
-    made.providers = policy.providers;
-    WEIR_CHECK(check_choice_available(newest, c.env().archive.get(), made.encryption));
-    WEIR_CHECK(batch.add(create_uncharged(batch, made))); // the queue charges the whole edit
-    if (batch.mutations() == 0)                           // a try with an unknown outcome has committed it
-      return transaction_builder{};
-    entry.headers = q.object.entry.headers; // without the version id and the lock of an earlier try
-    WEIR_CHECK(batch.add(put_entry(batch, entry, q.object.condition, when)));
-    transaction_builder replication;
-    WEIR_CHECK(cluster::replicate_content(c.env(), newest, made, replication));
-    batch.add(std::move(replication));
-    return std::move(batch).take();
-  };
-  WEIR_AWAIT_RESULT(const auto committed, collection_service::of(c).edits.add(c.who, build));
-  commit_object_request::response outcome{std::move(entry)};
-  if (!committed)
-    outcome.entry = committed.error();
-  co_return outcome;
+  WEIR_CHECK(batch.add(put_entry(batch, entry, finished.object.condition, when)));
+  return std::move(batch).take();
+}
+
+task<object_outcomes> on_commit_objects(const request_context& c, const commit_objects_request& q) {
+  const change_time when{c.env()};
+  object_outcomes out;
+  out.entries.resize(q.objects.size(), collection_entry{});
+  std::vector<task<nothing>> edits;
+  edits.reserve(q.objects.size());
+  for (const auto& finished : q.objects) {
+    auto build = [&c, &finished, &when, &entry = *out.entries[edits.size()]](const records::reader& state) {
+      return build_object(c.env(), state, finished, when, entry);
+    };
+    const auto& who = finished.object.who ? *finished.object.who : c.who;
+    edits.push_back(collection_service::of(c).edits.add(who, build, &finished.made));
+  }
+  for (std::size_t i = 0; i < edits.size(); ++i) {
+    WEIR_AWAIT_RESULT(const auto committed, std::move(edits[i]));
+    if (!committed)
+      out.entries[i] = committed.error();
+  }
+  co_return out;
 }
 
 task<multipart_view> on_begin_multipart(const request_context& c, const begin_multipart_request& q) {
@@ -101,6 +119,7 @@ task<multipart_view> on_begin_multipart(const request_context& c, const begin_mu
   WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
   if (!owner.parts.multiparts)
     co_return not_in_this_role<content_actor>();
+  WEIR_CO_CHECK(check_may_write(c.who, *c.newest(), into.id));
   WEIR_CO_TRY(const auto object, prepare_object(c.env().records(), into, q.path, q.headers(q.path), {}, 0));
   const auto now = c.now();
   const multipart_upload upload{
@@ -132,6 +151,7 @@ result<complete_multipart> prepare_completion(const request_context& c, const co
   auto headers = found.upload.headers;
   headers.insert(headers.end(), q.checksum.begin(), q.checksum.end());
   WEIR_TRY(join.object, prepare_object(local, found.into, q.path, std::move(headers), {!q.overwrite, q.etag}, 0));
+  join.object.who = std::make_shared<const caller>(c.who);
   join.object.entry.etag = multipart_etag(join.parts);
   for (const auto& part : join.parts)
     join.object.entry.part_sizes.push_back(part.size);
@@ -159,7 +179,8 @@ task<nothing> on_abort_multipart(const request_context& c, const abort_multipart
 } // namespace
 
 void serve_objects(service& s) {
-  s.serve(on_commit_object);
+  s.serve(on_commit_objects);
+  s.serve(on_put_many);
   s.serve(on_begin_multipart);
   s.serve(on_complete_multipart);
   s.serve(on_abort_multipart);

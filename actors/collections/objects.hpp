@@ -38,15 +38,18 @@ result<found_multipart> find_multipart(const caller& who, const records::record_
 /// The MD5 of the parts' MD5s, a dash and their number, as S3 has it.
 std::string multipart_etag(const std::vector<multipart_part>& parts);
 
-/// From the object store: commits a content whose blocks are durable, in one transaction with its entry.
-struct commit_object_request {
-  static constexpr auto service = service_ids::collections;
-  /// The outcome is a value, because an error of the request itself leaves open whether the content was committed.
-  struct response {
-    result<collection_entry> entry;
-  };
+/// A content whose blocks are durable, and the entry that it gets.
+struct finished_object {
   content made;
   new_object object;
+};
+
+/// From the object store: commits each content in one transaction with its entry, for the object's own caller.
+/// An error of the request itself leaves open which of them were committed.
+struct commit_objects_request {
+  static constexpr auto service = service_ids::collections;
+  using response = object_outcomes;
+  std::vector<finished_object> objects;
 };
 
 } // namespace weir::collections

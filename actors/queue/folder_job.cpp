@@ -1,4 +1,5 @@
-// The kind folder: copies the new and changed files of a folder into a collection, one at a time.
+// The kind folder: copies the new and changed files of a folder into a collection. Small files go in batches.
+#include "actors/collections/put_many_limits.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/queue/folder_watcher.hpp"
@@ -47,11 +48,17 @@ private:
       }
       at_.increment(walk_error_);
       const auto opened = open_if_changed();
-      if (opened.value_or(false))
-        return send_file();
       if (!opened)
-        skip(opened.error());
+        skip(path_, opened.error());
+      else if (*opened && !is_batchable())
+        return send_batch(&folder_import::send_file);
+      else if (*opened)
+        add_to_batch();
+      if (batch_.objects.size() == put_many_limits::max_files || batch_bytes_ >= put_many_limits::max_bytes)
+        return send_batch(&folder_import::next_file);
     }
+    if (!batch_.objects.empty())
+      return send_batch(&folder_import::next_file);
     if (walk_error_)
       return os_error(walk_error_.value(), "Cannot read the folder", run_.job.settings.source);
     auto summary = "Stored " + std::to_string(stored_) + " files." + left_out_;
@@ -63,9 +70,9 @@ private:
     return {};
   }
 
-  void skip(const error& why) {
+  void skip(const std::filesystem::path& file, const error& why) {
     ++skipped_;
-    problem_ = path_.string() + ": " + why.message;
+    problem_ = file.string() + ": " + why.message;
   }
 
   bool is_lost(const collection_entry& entry) const {
@@ -101,6 +108,43 @@ private:
     return true;
   }
 
+  bool is_batchable() const {
+    if (static_cast<std::uint64_t>(facts_.st_size) > put_many_limits::max_file_size)
+      return false;
+    const auto in_the_way = collections::paths_in_the_way(*run_.d.look(), into_, entry_.path, 1);
+    return in_the_way && in_the_way->empty();
+  }
+
+  void add_to_batch() {
+    const auto data = read_chunk();
+    if (!data)
+      return skip(path_, data.error());
+    batch_bytes_ += (*data)->size();
+    batch_.objects.push_back({{run_.job.owner, entry_}, *data});
+    batch_paths_.push_back(path_);
+  }
+
+  /// Continues with `next`. The run ends if the node refuses every file, as it does when the disk is full.
+  status send_batch(status (folder_import::*next)()) {
+    if (batch_.objects.empty())
+      return (this->*next)();
+    batch_bytes_ = 0;
+    auto count = [me = shared_from_this(), next](const result<object_outcomes>& outcomes) -> status {
+      if (!outcomes)
+        return outcomes.error();
+      const auto paths = std::exchange(me->batch_paths_, {});
+      const auto stored_before = me->stored_;
+      for (std::size_t i = 0; i < paths.size(); ++i) {
+        if (const auto& entry = outcomes->entries.at(i))
+          ++me->stored_;
+        else
+          me->skip(paths[i], entry.error());
+      }
+      return me->stored_ > stored_before ? std::invoke(next, *me) : outcomes->entries.front().error();
+    };
+    return run_.ask<object_outcomes>(run_.services.objects, count, std::exchange(batch_, {}));
+  }
+
   status send_file() {
     auto begin = [me = shared_from_this()](const result<opened_object>& opened) -> status {
       if (!opened)
@@ -112,26 +156,34 @@ private:
     return run_.ask<opened_object>(run_.services.objects, begin, open_object{run_.job.owner});
   }
 
-  status send_chunk() {
+  /// The next bytes of the current file, which are empty at its end.
+  result<chunk> read_chunk() {
     const auto size = static_cast<std::uint64_t>(facts_.st_size);
     bytes data(std::min<std::uint64_t>(max_chunk, size - offset_));
-    const auto read = read_at(file_.get(), data, offset_, path_);
+    WEIR_TRY(const auto read, read_at(file_.get(), data, offset_, path_));
     struct stat now {};
     const bool steady = ::fstat(file_.get(), &now) == 0 && now.st_size == facts_.st_size
                         && modification_time(now) == modification_time(facts_);
-    if (!read || *read != data.size() || !steady) {
+    if (read != data.size() || !steady)
+      return fail(errc::changed, "The file changed while it was read.");
+    offset_ += read;
+    return std::make_shared<const bytes>(std::move(data));
+  }
+
+  status send_chunk() {
+    const auto data = read_chunk();
+    if (!data) {
       caf::anon_send(writer_, atom::abort_v);
-      skip(read ? fail(errc::changed, "The file changed while it was read.") : read.error());
+      skip(path_, data.error());
       return next_file();
     }
-    if (data.empty())
+    if ((*data)->empty())
       return finish_file();
-    offset_ += data.size();
-    md5_->update(data);
+    md5_->update(**data);
     auto go_on = [me = shared_from_this()](const result<nothing>& written) {
       return written ? me->send_chunk() : written.error();
     };
-    return run_.ask<nothing>(writer_, go_on, chunk{std::make_shared<const bytes>(std::move(data))});
+    return run_.ask<nothing>(writer_, go_on, *data);
   }
 
   /// First deletes what a file that became a folder, or a folder that became a file, has left in the collection.
@@ -162,6 +214,11 @@ private:
   std::error_code walk_error_;
   std::uint64_t stored_ = 0, skipped_ = 0, unfinished_ = 0, data_folders_ = 0;
   std::string problem_, last_unfinished_, left_out_;
+
+  // The small files that have been read and not sent.
+  put_small_objects batch_;
+  std::vector<std::filesystem::path> batch_paths_;
+  std::size_t batch_bytes_ = 0;
 
   // The current file.
   std::filesystem::path path_;

@@ -13,6 +13,8 @@ class reader;
 class transaction_builder;
 } // namespace records
 
+struct caller;
+
 struct edit_collections {
   std::function<result<records::transaction_builder>(const records::reader&)> build;
 };
@@ -29,6 +31,7 @@ struct new_object {
   owner_id owner;
   collection_entry entry; ///< with its collection, path, ETag and headers
   entry_condition condition{};
+  std::shared_ptr<const caller> who{}; ///< whose credential and rights the commit checks; null for the node's own work
 };
 
 /// An unfinished upload in parts. It is kept in local tables, because only this node has the blocks of its parts.
@@ -76,10 +79,18 @@ struct multipart_part {
   }
 };
 
-/// An object of at most `max_chunk` bytes, in one message.
+/// An object of at most `max_chunk` bytes, in one message. Without an ETag it gets the MD5 of its bytes.
 struct put_small_object {
   new_object object;
   chunk data;
+};
+
+/// Small objects of one owner. They are committed in their order, and the error of one does not affect the others.
+struct put_small_objects {
+  std::vector<put_small_object> objects;
+};
+struct object_outcomes {
+  std::vector<result<collection_entry>> entries; ///< one for each object
 };
 
 /// Starts a writer of its own for a larger object or a part. It takes chunks, and ends with `finish_object`,
@@ -135,6 +146,8 @@ WEIR_OWN_MESSAGE(weir_collections, (weir::complete_multipart))
 WEIR_OWN_MESSAGE(weir_collections, (weir::abort_multipart))
 WEIR_OWN_MESSAGE(weir_collections, (weir::write_collection_tree))
 WEIR_OWN_MESSAGE(weir_collections, (weir::collection_tree))
+WEIR_OWN_MESSAGE(weir_collections, (weir::put_small_objects))
+WEIR_OWN_MESSAGE(weir_collections, (weir::object_outcomes))
 CAF_END_TYPE_ID_BLOCK(weir_collections)
 
 namespace weir {
@@ -151,7 +164,7 @@ struct opened_object {
 };
 
 using object_store_actor =
-    caf::typed_actor<caf::replies_to<put_small_object>::with<collection_entry>,
+    caf::typed_actor<caf::replies_to<put_small_objects>::with<object_outcomes>,
                      caf::replies_to<open_object>::with<opened_object>, caf::reacts_to<atom::flush>>;
 
 } // namespace weir

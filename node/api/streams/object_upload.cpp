@@ -1,8 +1,10 @@
 #include "node/api/streams/object_upload.hpp"
 
+#include "actors/collections/append_only.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/streams/batch_body.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
 
@@ -39,10 +41,13 @@ task<answer_to<object_writer_actor, Message>> object_upload::finish_with_writer(
 
 task<collection_entry> object_upload::finish(new_object object) {
   object.entry.etag = to_hex(md5());
+  object.who = std::make_shared<const caller>(context_.who);
   if (writer_)
     return finish_with_writer(finish_object{std::move(object)});
-  return context_.ask(slow_ask_time, context_.node->actors.object_store,
-                      put_small_object{std::move(object), pump_->take_rest()});
+  put_small_objects request;
+  request.objects.push_back({std::move(object), pump_->take_rest()});
+  return context_.ask(slow_ask_time, context_.node->actors.object_store, std::move(request))
+      .map([](object_outcomes stored) { return std::move(stored.entries.at(0)); });
 }
 
 task<multipart_part> object_upload::finish(finish_part part) {
@@ -55,6 +60,7 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
                                   std::uint64_t size) {
   if (!c.node->actors.object_store)
     return not_in_this_role<content_actor>();
+  WEIR_CHECK(collections::check_may_write(c.who, *c.newest(), into.id));
   return collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size);
 }
 
@@ -72,11 +78,16 @@ void put_part_request::describe(schema::builder& f) {
 
 namespace object_stream_ops {
 
-/// Writes the request's body as it is.
-task<nothing> receive_plain(const http_call& c, object_upload& upload) {
+status check_plain(const http_call& c) {
   const auto& fields = c.x->request().fields;
   if (fields.has("content-range") || !http::same_name(fields.get("content-encoding").value_or("identity"), "identity"))
     return fail(errc::invalid_argument, "The body is stored as it is sent. Remove Content-Range and Content-Encoding.");
+  return {};
+}
+
+/// Writes the request's body as it is.
+task<nothing> receive_plain(const http_call& c, object_upload& upload) {
+  WEIR_CHECK(check_plain(c));
   return upload.pump().receive(c.x, [&upload](bytes_view data) {
     upload.write(data);
     return status{};
@@ -96,6 +107,25 @@ task<collection_entry_view> put(const http_call& c, const put_entry_request& q) 
   }
   WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
   co_return collection_entry_view::of(entry);
+}
+
+struct put_batch_request : collections::collection_request {
+  bool overwrite = false;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    f("overwrite", overwrite, "Replace the entries at the paths.");
+  }
+};
+
+task<collections::put_outcomes> put_batch(const http_call& c, const put_batch_request& q) {
+  constexpr auto max_body = put_many_limits::max_list_bytes + 1 + put_many_limits::max_bytes;
+  WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_CHECK(check_plain(c));
+  WEIR_AWAIT(auto request, collect_body(c.x, max_body).map(parse_batch_body));
+  request.id = into.id.value;
+  request.overwrite = q.overwrite;
+  WEIR_AWAIT_RESULT(auto outcomes, c.ask(std::move(request)));
+  co_return outcomes;
 }
 
 task<part_view> put_part(const http_call& c, const put_part_request& q) {
@@ -126,17 +156,28 @@ status download(const http_call& c, const collections::version_selector& q) {
 operations object_stream_operations() {
   using namespace object_stream_ops;
   return {
-      define<put>("entries.put", "PUT /collections/{id}/data", allow::writer,
+      define<put>("entries.put", "PUT /collections/{id}/data", allow::appender,
                   "Upload a file to a path of a collection.",
                   {.status = 201,
                    .description = "It becomes a content that the entry owns. An empty file whose path ends with `/` "
                                   "marks an empty folder.",
                    .consumes = octet_stream}),
+      define<collections::put_many_request>(
+          "entries.putMany", "POST /collections/{id}/put-many", allow::appender,
+          "Upload up to 1000 small files to paths of a collection.",
+          {.description = "Each file is stored as by `entries.put`, and an error of one does not stop the others. "
+                          "Over HTTP, `entries.batch` takes the bytes without encoding."}),
+      define<put_batch>("entries.batch", "PUT /collections/{id}/batch", allow::appender,
+                        "Upload up to 1000 small files to paths of a collection, from a binary body.",
+                        {.description = R"(The body is a line such as `[{"path":"a/b","size":3}]` of at most 1 MiB, )"
+                                        "with the `files` of `entries.putMany`. Their bytes follow: at most 128 KiB "
+                                        "each and 2 MiB together. An error of one file does not stop the others.",
+                         .consumes = octet_stream}),
       define<download>("entries.download", "GET /collections/{id}/data", allow::reader,
                        "Download an entry of a collection.",
                        {.description = "Supports Range and ETag. A content that is a folder comes as a tar archive.",
                         .produces = "*/*"}),
-      define<put_part>("multipart.part", "PUT /collections/{id}/uploads/{upload}/parts/{number}", allow::writer,
+      define<put_part>("multipart.part", "PUT /collections/{id}/uploads/{upload}/parts/{number}", allow::appender,
                        "Upload or replace one part of a multipart upload.",
                        {.status = 201,
                         .description = "Parts of whole MiBs are joined without being read again.",

@@ -1,6 +1,9 @@
 #include "node/cli/sync/sync_sender.hpp"
 
+#include "actors/collections/put_many_limits.hpp"
 #include "adapters/json/build.hpp"
+#include "adapters/json/writer.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "storage/hash/md5.hpp"
@@ -39,6 +42,69 @@ result<bytes> read_next(steady_file& file, std::uint64_t max) {
     rest = rest.subspan(got);
   }
   return data;
+}
+
+/// A file is read before it is sent, so that one that changes meanwhile is not stored.
+result<bytes> read_whole(const planned_file& f) {
+  if (f.local.type != found_file::kind::file)
+    return to_bytes(as_bytes(f.local.target));
+  WEIR_TRY(auto file, open_local(f.local));
+  WEIR_TRY(auto data, read_next(file, file.size()));
+  WEIR_CHECK(file.unchanged());
+  return data;
+}
+
+byte_source source_of(bytes_view rest) {
+  return [rest](std::span<std::uint8_t> into) mutable -> result<std::size_t> {
+    const auto size = std::min(into.size(), rest.size());
+    std::copy_n(rest.begin(), size, into.begin());
+    rest = rest.subspan(size);
+    return size;
+  };
+}
+
+/// JSON would alter a path that is not UTF-8.
+bool is_batchable(const planned_file& f) {
+  return f.local.size <= put_many_limits::max_file_size && !f.displaces && is_utf8(f.path);
+}
+
+struct planned_batch {
+  std::vector<const planned_file*> files;
+  std::size_t size = 0, list_size = 0;
+
+  /// An upper bound, for a path of which JSON escapes every byte.
+  static std::size_t listed_size(const planned_file& f) { return 6 * f.path.size() + 128; }
+  bool has_room_for(const planned_file& f) const {
+    return files.size() < put_many_limits::max_files && size + f.local.size <= put_many_limits::max_bytes
+           && list_size + listed_size(f) <= put_many_limits::max_list_bytes;
+  }
+  void add(const planned_file& f) {
+    files.push_back(&f);
+    size += f.local.size;
+    list_size += listed_size(f);
+  }
+};
+
+void list_file(json::writer& list, const planned_file& f) {
+  list.begin_object().member("path", f.path).member("size", f.local.size).member("mtime", f.mtime);
+  if (f.mode)
+    list.member("mode", *f.mode);
+  if (f.local.type == found_file::kind::link)
+    list.member("symlink", true);
+  list.end_object();
+}
+
+/// A node of an earlier release lacks the route, and a reverse proxy may refuse the size of the body.
+bool refuses_batches(errc code) {
+  return code == errc::not_found || code == errc::too_large || code == errc::protocol;
+}
+
+status outcome_in(const json::value& answer, std::size_t index) {
+  const auto& items = answer["items"].items;
+  if (index >= items.size())
+    return fail(errc::protocol, "The node's response has no outcome for a file of the batch.");
+  const auto& code = items[index]["code"].text;
+  return code == "none" ? status{} : fail(errc_from_name(code), items[index]["message"].text);
 }
 
 json::value entry_body(const planned_file& f) {
@@ -99,26 +165,69 @@ result<std::uint64_t> sync_sender::remove(const std::vector<std::string>& paths)
 
 status sync_sender::send(const std::vector<planned_file>& files) {
   crew workers{node_, requests_at_once};
+  planned_batch batch;
+  auto flush = [this, &workers, &batch] {
+    if (!batch.files.empty())
+      workers.add([this, full = std::exchange(batch, {})](client& node) { send_batch(node, full.files); });
+  };
   for (const auto& f : files) {
     if (!outcome())
       break;
-    if (f.local.size <= min_part_size)
+    if (takes_batches_ && is_batchable(f)) {
+      if (!batch.has_room_for(f))
+        flush();
+      batch.add(f);
+    } else if (f.local.size <= min_part_size) {
       workers.add([this, &f](client& node) { record(f, send_whole(node, f)); });
-    else
+    } else {
+      flush(); // small files do not wait for a long upload
       record(f, send_in_parts(f));
+    }
   }
+  flush();
   workers.finish();
   return outcome();
 }
 
-/// The file is read first, so that one that changes meanwhile is not stored.
-status sync_sender::send_whole(client& node, const planned_file& f) {
-  bytes data = to_bytes(as_bytes(f.local.target));
-  if (f.local.type == found_file::kind::file) {
-    WEIR_TRY(auto file, open_local(f.local));
-    WEIR_TRY(data, read_next(file, file.size()));
-    WEIR_CHECK(file.unchanged());
+void sync_sender::send_batch(client& node, const std::vector<const planned_file*>& files) {
+  if (!outcome())
+    return;
+  std::vector<const planned_file*> listed, alone;
+  json::writer list;
+  bytes body;
+  body.reserve(put_many_limits::max_bytes + put_many_limits::max_list_bytes);
+  list.begin_array();
+  for (const auto* f : files) {
+    if (const auto data = read_whole(*f); !data) {
+      record(*f, data.error());
+    } else if (data->size() != f->local.size || !takes_batches_) { // the batch has room for the planned size
+      alone.push_back(f);
+    } else {
+      list_file(list, *f);
+      body.insert(body.end(), data->begin(), data->end());
+      listed.push_back(f);
+    }
   }
+  const auto size = body.size();
+  const auto line = list.end_array().take() + '\n';
+  body.insert(body.begin(), line.begin(), line.end());
+  const auto answer = listed.empty() ? result<json::value>{json::value{}}
+                                     : node.put(route_ + "/batch?overwrite=1", body.size(), source_of(body));
+  if (!answer && refuses_batches(answer.error().code)) {
+    takes_batches_ = false;
+    alone.insert(alone.end(), listed.begin(), listed.end());
+  } else {
+    count(size, size);
+    for (std::size_t i = 0; i < listed.size(); ++i)
+      record(*listed[i], answer ? outcome_in(*answer, i) : answer.error());
+  }
+  for (const auto* f : alone)
+    if (outcome())
+      record(*f, send_whole(node, *f));
+}
+
+status sync_sender::send_whole(client& node, const planned_file& f) {
+  WEIR_TRY(const auto data, read_whole(f));
   const query parameters{{"path", f.path},
                          {"mtime", f.mtime},
                          {"mode", f.mode ? std::to_string(*f.mode) : ""},
@@ -187,10 +296,9 @@ status sync_sender::send_in_parts(const planned_file& f) {
 }
 
 status sync_sender::put(client& node, const std::string& target, bytes_view rest) {
+  const auto source = source_of(rest);
   WEIR_CHECK(node.put(target, rest.size(), [&](std::span<std::uint8_t> into) -> result<std::size_t> {
-    const auto size = std::min(into.size(), rest.size());
-    std::copy_n(rest.begin(), size, into.begin());
-    rest = rest.subspan(size);
+    WEIR_TRY(const auto size, source(into));
     count(size, size);
     return size;
   }));

@@ -3,6 +3,7 @@
 #include "node/cli/progress.hpp"
 #include "node/cli/sync/sync_plan.hpp"
 
+#include <atomic>
 #include <mutex>
 
 namespace weir::cli::folder_sync {
@@ -23,6 +24,7 @@ public:
   const std::vector<error>& failures() const { return failures_; }
 
 private:
+  void send_batch(client& node, const std::vector<const planned_file*>& files);
   status send_whole(client& node, const planned_file& f);
   result<std::string> find_upload(const planned_file& f);
   status send_in_parts(const planned_file& f);
@@ -33,7 +35,8 @@ private:
 
   client& node_;
   std::string route_;
-  std::mutex mutex_; ///< of the members below
+  std::atomic<bool> takes_batches_ = true; ///< until the node has refused one
+  std::mutex mutex_;                       ///< of the members below
   progress& bar_;
   std::uint64_t done_ = 0, sent_ = 0, sent_files_ = 0;
   std::vector<error> failures_;
