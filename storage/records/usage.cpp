@@ -1,7 +1,8 @@
 #include "storage/records/usage.hpp"
 
 #include "messages/types/replicas.hpp"
-#include "storage/hash/digest.hpp"
+#include "storage/records/count_rows.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/usage_rows.hpp"
 #include "storage/records/version_tables.hpp"
 
@@ -11,26 +12,7 @@ namespace weir::records {
 
 namespace usage_rows {
 
-std::string hashed(char kind, const owner_id& owner, std::string_view name = {}) {
-  constexpr std::size_t key_bytes = 20;
-  const auto digest = sha2_256(as_bytes(encode_prefix(owner).append(name)));
-  return kind + std::string{as_text(bytes_view{digest}.first(key_bytes))};
-}
-
-std::string account_key(const owner_id& owner) {
-  return hashed('a', owner);
-}
-
-/// Both versions of a CID have one key.
-std::string root_key(const owner_id& owner, const cid& root) {
-  return hashed('r', owner, root.empty() ? "" : encode_key(root.codec()).append(as_text(root.multihash())));
-}
-
-template <class Row>
-result<Row> read_row(const reader& state, const std::string& key) {
-  WEIR_TRY(const auto raw, state.find_raw(table_id::usage, key));
-  return raw ? decode<Row>(raw->value) : Row{};
-}
+using count_rows::read_row;
 
 /// What one version of a record adds to the account of its owner.
 struct contribution {
@@ -73,6 +55,16 @@ std::optional<R> decoded(const record_bytes& value) {
   return record ? std::optional{*std::move(record)} : std::nullopt;
 }
 
+std::uint64_t settings_size(table_id table, const record_bytes& value) {
+  constexpr std::size_t free_pin_bytes = 1024;
+  if (table == table_id::collections) {
+    const auto record = decoded<collection>(value);
+    return record ? record->name.size() + record->description.size() : 0;
+  }
+  const auto size = value ? value->size() : 0;
+  return table == table_id::service_pins ? size - std::min(size, free_pin_bytes) : size;
+}
+
 class deriver {
 public:
   deriver(const reader& state, bool counting) : state_{state}, counting_{counting} {}
@@ -97,6 +89,12 @@ public:
     return finish();
   }
 
+  result<derived_usage> run_settings(std::span<const mutation> stored_records) {
+    for (const auto& m : stored_records)
+      WEIR_CHECK(change_settings(m, {}));
+    return finish();
+  }
+
 private:
   struct changed_root {
     owner_usage* account = nullptr;
@@ -115,7 +113,7 @@ private:
     }
     switch (m.table) {
     case table_id::contents:
-      return change_simple<content>(before, m.value);
+      return change_content(m, before);
     case table_id::ffs_cids:
       return change_simple<ffs::cid_entry>(before, m.value);
     case table_id::replicated_objects:
@@ -123,7 +121,12 @@ private:
     case table_id::buckets:
       return change_simple<bucket>(before, m.value);
     case table_id::collections:
-      return change_collection(decoded<collection>(before), decoded<collection>(m.value));
+      WEIR_CHECK(change_collection(decoded<collection>(before), decoded<collection>(m.value)));
+      return change_settings(m, before);
+    case table_id::collection_policies:
+    case table_id::collection_documents:
+    case table_id::service_pins:
+      return change_settings(m, before);
     case table_id::collection_entries:
       WEIR_CHECK(count_entry(decoded<collection_entry>(before), -1));
       return count_entry(decoded<collection_entry>(m.value), 1);
@@ -140,7 +143,44 @@ private:
   template <class R>
   status change_simple(const record_bytes& before, const record_bytes& after) {
     const auto of = [](const std::optional<R>& record) { return record ? contribution_of(*record) : contribution{}; };
-    const auto old = of(decoded<R>(before)), now = of(decoded<R>(after));
+    return replace(of(decoded<R>(before)), of(decoded<R>(after)));
+  }
+
+  /// A member's row has every field that counts, so a change of its group changes no account.
+  status change_content(const mutation& m, const record_bytes& before) {
+    const auto count_row = [&](const record_bytes& row, int sign) -> result<contribution> {
+      if (!row)
+        return contribution{};
+      const auto record = decode_content_row(m.key, *row);
+      if (record && !record->group.value.empty()) {
+        WEIR_TRY(auto* totals, totals_.at(state_, count_rows::totals_key(record->group)));
+        totals->add(*record, sign);
+      }
+      return record ? contribution_of(*record) : contribution{};
+    };
+    WEIR_TRY(const auto old, count_row(before, -1));
+    WEIR_TRY(const auto now, count_row(m.value, 1));
+    return replace(old, now);
+  }
+
+  status change_settings(const mutation& m, const record_bytes& before) {
+    const auto old_size = settings_size(m.table, before), size = settings_size(m.table, m.value);
+    if (old_size == size)
+      return {};
+    std::string_view key = m.key;
+    owner_id owner{detail::take_escaped(key).value_or(m.key)};
+    if (m.table != table_id::service_pins) { // the key starts with a collection instead
+      WEIR_TRY(const auto* parent, find_collection(collection_id{owner.value}));
+      if (parent == nullptr)
+        return {};
+      owner = parent->owner;
+    }
+    WEIR_TRY(auto* usage, account(owner));
+    replace_settings(*usage, old_size, size);
+    return {};
+  }
+
+  status replace(const contribution& old, const contribution& now) {
     if (old == now)
       return {};
     WEIR_CHECK(count(old, -1));
@@ -155,8 +195,10 @@ private:
       adjust(usage->*c.counter, sign);
     if (!c.claims_root)
       return {};
-    return count_claim(usage, root_key(c.owner, c.root), {c.bucket ? hashed('b', c.owner, *c.bucket) : "", c.size},
-                       sign);
+    auto& bucket = bucket_hashes_[{usage, c.bucket}];
+    if (c.bucket && bucket.empty())
+      bucket = hashed('b', c.owner, *c.bucket);
+    return count_claim(usage, root_key(c.owner, c.root), {bucket, c.size}, sign);
   }
 
   status count_pin(const std::optional<pin_claim>& pin, int sign) {
@@ -199,27 +241,35 @@ private:
     return {};
   }
 
-  /// Counts the path and the headers. Returns the entry's collection, or null if there is none.
-  result<const collection*> count_metadata(const collection_entry& entry, int sign) {
-    if (!collections_.contains(entry.collection)) {
-      WEIR_TRY(auto found, state_.find<collection>(entry.collection));
+  /// Null if there is none. It also finds one that the transaction creates or removes.
+  result<const collection*> find_collection(const collection_id& id) {
+    if (!collections_.contains(id)) {
+      WEIR_TRY(auto found, state_.find<collection>(id));
       if (!found)
         return static_cast<const collection*>(nullptr);
-      collections_.emplace(entry.collection, std::move(found->value));
+      collections_.emplace(id, std::move(found->value));
     }
-    const auto& parent = collections_.at(entry.collection);
+    return &std::as_const(collections_).at(id);
+  }
+
+  /// Counts the path and the headers. Returns the entry's collection, or null if there is none.
+  result<const collection*> count_metadata(const collection_entry& entry, int sign) {
+    WEIR_TRY(const auto* parent, find_collection(entry.collection));
+    if (parent == nullptr)
+      return parent;
     auto metadata = entry.path.size();
     for (const auto& header : entry.headers)
       metadata += header.name.size() + header.value.size();
-    WEIR_TRY(auto* usage, account(parent.owner));
+    WEIR_TRY(auto* usage, account(parent->owner));
     adjust(usage->bytes, sign, metadata - std::min(metadata, free_entry_bytes));
-    return &parent;
+    return parent;
   }
 
   /// An old version or a delete marker counts as an entry. Its content counts by itself.
   status count_version(const std::optional<entry_version>& old, int sign) {
     if (!old)
       return {};
+    WEIR_CHECK(count_rows::count_null_version(state_, null_versions_, *old, sign));
     WEIR_TRY(const auto* parent, count_metadata(old->entry, sign));
     if (parent == nullptr)
       return {};
@@ -247,8 +297,9 @@ private:
     for (const auto& [key, balance] : balances_) {
       if (balance.added >= 0)
         continue;
-      WEIR_TRY(const auto target, state_.find<content>(balance.content));
-      const auto size = std::max(balance.size, target ? target->value.dag_size : 0);
+      WEIR_TRY(const auto row, state_.find_raw(table_id::contents, balance.content.value));
+      WEIR_TRY(const auto target, row ? decode_content_row(balance.content.value, row->value) : content{});
+      const auto size = std::max(balance.size, target.dag_size);
       WEIR_CHECK(add_to_cover(collections_.at(key.first), &cover::removed, size));
     }
     return {};
@@ -272,9 +323,11 @@ private:
   }
 
   result<owner_usage*> account(const owner_id& owner) {
-    WEIR_TRY(auto* changed, account_at(account_key(owner)));
-    changed->owner = owner;
-    return &changed->after;
+    if (last_account_ == nullptr || last_account_->owner != owner) {
+      WEIR_TRY(last_account_, account_at(account_key(owner)));
+      last_account_->owner = owner;
+    }
+    return &last_account_->after;
   }
 
   result<root_row*> root_at(owner_usage* usage, const std::string& key) {
@@ -293,6 +346,8 @@ private:
 
   derived_usage finish() {
     derived_usage out;
+    totals_.write_to(out.rows);
+    null_versions_.write_to(out.rows);
     for (const auto& [key, root] : roots_) {
       root.before.add_to(*root.account, -1);
       root.after.add_to(*root.account, 1);
@@ -311,40 +366,21 @@ private:
   std::map<std::string, changed_root> roots_;
   std::map<collection_id, collection> collections_;
   std::map<std::pair<collection_id, cid>, entry_balance> balances_;
+  count_rows::changed_rows<group_totals> totals_;
+  count_rows::changed_rows<count_rows::null_versions> null_versions_;
+  // These save hashing the same names for each content.
+  usage_change* last_account_ = nullptr;
+  std::map<std::pair<owner_usage*, std::optional<std::string>>, std::string> bucket_hashes_;
 };
 
 } // namespace usage_rows
-
-std::uint64_t owner_usage::max_cid_size() const {
-  return size_classes.size() < 2 ? 0 : UINT64_MAX >> (65 - std::min<std::size_t>(size_classes.size(), 65));
-}
-
-result<owner_usage> read_usage(const reader& state, const owner_id& owner) {
-  return usage_rows::read_row<owner_usage>(state, usage_rows::account_key(owner));
-}
-
-result<std::uint64_t> stored_size(const reader& state, const owner_id& owner, const cid& root) {
-  WEIR_TRY(const auto row, usage_rows::read_row<usage_rows::root_row>(state, usage_rows::root_key(owner, root)));
-  return row.size();
-}
-
-owner_id account_of_pin(const owner_id& pin_owner) {
-  constexpr std::string_view tenant = "tenant/"; // see `pins_as`
-  if (pin_owner.value.starts_with(tenant))
-    return ffs::owner_of(instance_id{pin_owner.value.substr(tenant.size())});
-  return ffs::instance_of(pin_owner).value.empty() ? pin_owner : owner_id{};
-}
-
-pin_claim pin_claim::of(const owner_id& owner, const cid& root, std::uint64_t bytes) {
-  return {usage_rows::hashed('p', owner, as_text(root.data())), usage_rows::account_key(owner),
-          usage_rows::root_key(owner, root), bytes};
-}
 
 bool counts_for_usage(table_id table) {
   using enum table_id;
   return table == contents || table == ffs_cids || table == replicated_objects || table == pin_claims
          || table == buckets || table == collections || table == collection_entries || table == fetches
-         || table == table_of<entry_version>::id;
+         || table == entry_versions || table == collection_policies || table == collection_documents
+         || table == service_pins;
 }
 
 result<derived_usage> derive_usage(const reader& state, std::span<const mutation> mutations) {
@@ -353,6 +389,10 @@ result<derived_usage> derive_usage(const reader& state, std::span<const mutation
 
 result<derived_usage> count_stored_usage(const reader& state, std::span<const mutation> stored_records) {
   return usage_rows::deriver{state, true}.run(stored_records);
+}
+
+result<derived_usage> count_stored_settings(const reader& state, std::span<const mutation> stored_records) {
+  return usage_rows::deriver{state, true}.run_settings(stored_records);
 }
 
 } // namespace weir::records

@@ -17,13 +17,18 @@ namespace weir::records {
 
 /// The bytes of an entry's path and metadata that do not count as stored data.
 inline constexpr std::size_t free_entry_bytes = 256;
+/// The bytes of an owner's settings that do not count as stored data.
+inline constexpr std::uint64_t free_settings_bytes = 256 * 1024;
 
 struct owner_usage {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::uint64_t bytes = 0;    ///< of contents and pins, each CID once, and of the metadata of entries
   std::uint64_t repeated = 0; ///< bytes of the further copies of CIDs that are in several of the owner's buckets
   std::uint64_t contents = 0, pins = 0, collections = 0, entries = 0, open_buckets = 0, fetches = 0;
   std::vector<std::uint64_t> size_classes; ///< the number of CIDs for each bit width of their size
+  /// Bytes of the names, policies and documents of collections, and of large pin requests. What exceeds
+  /// `free_settings_bytes` is also part of `bytes`.
+  std::uint64_t settings = 0;
 
   /// At least the size of the owner's largest CID, and less than twice that.
   std::uint64_t max_cid_size() const;
@@ -39,6 +44,7 @@ struct owner_usage {
     v("openBuckets", s.open_buckets);
     v("fetches", s.fetches);
     v("sizeClasses", s.size_classes);
+    v("settings", s.settings, 2);
   }
 };
 
@@ -90,6 +96,8 @@ bool counts_for_usage(table_id table);
 result<derived_usage> derive_usage(const reader& state, std::span<const mutation> mutations);
 /// The same for records that `state` has and its accounts lack. Collections must be counted before their entries.
 result<derived_usage> count_stored_usage(const reader& state, std::span<const mutation> stored_records);
+/// The same for accounts that lack only the settings.
+result<derived_usage> count_stored_settings(const reader& state, std::span<const mutation> stored_records);
 
 /// Bytes that are on this node and in no record yet (actors/holdings/reservation.hpp). In memory only.
 struct usage_reservations {

@@ -7,9 +7,22 @@
 
 namespace weir::records::usage_rows {
 
+std::string hashed(char kind, const owner_id& owner, std::string_view name = {});
+std::string account_key(const owner_id& owner);
+/// Both versions of a CID have one key.
+std::string root_key(const owner_id& owner, const cid& root);
+
 /// Adds `amount` for a positive `sign`, and otherwise subtracts it down to 0.
 inline void adjust(std::uint64_t& counter, int sign, std::uint64_t amount = 1) {
   counter = sign > 0 ? counter + amount : counter - std::min(counter, amount);
+}
+
+inline void replace_settings(owner_usage& usage, std::uint64_t old_size, std::uint64_t size) {
+  const auto excess = [&usage] { return usage.settings - std::min(usage.settings, free_settings_bytes); };
+  adjust(usage.bytes, -1, excess());
+  adjust(usage.settings, -1, old_size);
+  usage.settings += size;
+  usage.bytes += excess();
 }
 
 /// Equal references of an owner to one CID.
