@@ -13,7 +13,7 @@ from harness import WEIR, Failure, check, run_tests, weir
 from recovery import advance_to
 
 OLD = sys.argv.pop(1)
-LEVEL = 4
+LEVEL = 5
 # The harness remembers one API description for each address, and here the program behind an address changes.
 harness.not_as_described = lambda *_: None
 

@@ -1,4 +1,4 @@
-// This file describes the formats of feature levels 1 to 3. It does not change when a format does.
+// This file describes the formats of feature levels 1 to 4. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/accounts/tables.hpp"
@@ -15,7 +15,9 @@
 #include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
+#include "actors/recovery/format/catalog_check.hpp"
 #include "actors/recovery/format/catalog_state.hpp"
+#include "actors/support/service/access.hpp"
 #include "actors/warm/records/tables.hpp"
 #include "storage/records/usage.hpp"
 #include "storage/records/version_tables.hpp"
@@ -33,7 +35,8 @@ struct level_limits {
 
 constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, event_kind::client_changed},
                                       level_limits{table_id::version_totals, event_kind::warm_set_changed},
-                                      level_limits{table_id::source_failures, event_kind::risk_cleared}};
+                                      level_limits{table_id::source_failures, event_kind::risk_cleared},
+                                      level_limits{table_id::fee_charges, event_kind::risk_cleared}};
 static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
 static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149
                   && static_cast<int>(limits_of_levels[2].event) == 152,
@@ -79,7 +82,7 @@ struct enumerator_check {
 };
 
 /// Returns false if the level's version cannot hold the record.
-template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3>
+template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4>
 bool rewrite_for_level(std::string& value, std::uint64_t level) {
   auto record = records::decode<R>(value);
   if (!record)
@@ -98,10 +101,16 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
       record->max_within_s = 0;
   // Warm copies go on without the history of fees and the forecast.
   if constexpr (std::same_as<R, warm::account_record>)
-    record->costs = {};
+    if (level < 4)
+      record->costs = {};
   if constexpr (std::same_as<R, warm::set_record>)
-    record->fees.clear();
-  enumerator_check check{std::array{Level1, Level2, Level3}.at(level - 1)};
+    if (level < 4)
+      record->fees.clear();
+  // An older member would describe an append-only key as a full one.
+  if constexpr (std::same_as<R, access_token>)
+    if (record->scopes == append_scopes)
+      return false;
+  enumerator_check check{std::array{Level1, Level2, Level3, Level4}.at(level - 1)};
   R::fields(std::as_const(*record), check);
   if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
     auto older = records::encode_as_version_without_loss(*record, check.version);
@@ -118,8 +127,9 @@ struct table_format {
 };
 
 /// A record with its version at each level. 0 is for a table that the level lacks.
-template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2>
-constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2, Level3>};
+template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2,
+          std::uint32_t Level4 = Level3>
+constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2, Level3, Level4>};
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -157,7 +167,7 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<exported_car>,
                                    format_of<content, 4, 6>,
                                    format_of<bucket, 2, 4>,
-                                   format_of<piece, 2, 4>,
+                                   format_of<piece, 2, 4, 4, 5>,
                                    format_of<placement>,
                                    format_of<deal, 3, 4>,
                                    format_of<provider, 4, 5>,
@@ -192,10 +202,10 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<generation>,
                                    format_of<dataset_content>,
                                    format_of<skipped_path>,
-                                   format_of<archive_settings, 0, 2>,
+                                   format_of<archive_settings, 0, 2, 2, 3>,
                                    format_of<budgets::deal_charge, 0, 1>,
                                    format_of<budgets::user_budget, 0, 1>,
-                                   format_of<catalog_state, 0, 1>,
+                                   format_of<catalog_state, 0, 1, 1, 2>,
                                    format_of<collection_document, 0, 1>,
                                    format_of<collection_policy, 0, 1, 2>,
                                    format_of<dataset_options, 0, 2>,
@@ -204,11 +214,13 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<replication_limits, 0, 1>,
                                    format_of<retired_seed, 0, 1>,
                                    format_of<version_totals, 0, 1>,
-                                   format_of<warm::account_record, 0, 1>,
+                                   format_of<warm::account_record, 0, 1, 1, 2>,
                                    format_of<warm::rent_budget, 0, 1>,
-                                   format_of<warm::set_record, 0, 1, 2>,
+                                   format_of<warm::set_record, 0, 1, 2, 3>,
                                    format_of<piece_risk, 0, 0, 1>,
-                                   format_of<datasets::source_failure, 0, 0, 1>};
+                                   format_of<datasets::source_failure, 0, 0, 1>,
+                                   format_of<catalog_check, 0, 0, 0, 5>,
+                                   format_of<warm::fee_charge, 0, 0, 0, 1>};
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {
