@@ -126,32 +126,33 @@ status s3_store::list(const std::string& folder, const std::function<status(remo
     if (!token.empty())
       parameters.emplace_back("continuation-token", token);
     WEIR_TRY(const auto page, send({.verb = "GET", .query = parameters}));
-    const bool encoded = clients::xml_text(page.body, "EncodingType") == "url";
-    const auto name_in = [&](std::string_view element, std::string_view member) -> result<std::string> {
-      const auto text = clients::xml_text(element, member);
+    const auto document = clients::parse_xml(page.body);
+    const auto listing = document.document_element();
+    const bool encoded = std::string_view{listing.child_value("EncodingType")} == "url";
+    const auto name_in = [&](const pugi::xml_node& element, const char* member) -> result<std::string> {
+      const std::string text = element.child_value(member);
       WEIR_TRY(const auto key, encoded ? http::percent_decode(text, true) : text);
       if (!key.starts_with(prefix))
         return fail(errc::protocol, "S3 listed a key outside of the prefix.", printable_path(key));
       return escape_name(std::string_view{key}.substr(prefix.size()));
     };
-    for (const auto element : clients::xml_elements(page.body, "CommonPrefixes")) {
+    for (const auto& element : listing.children("CommonPrefixes")) {
       WEIR_TRY(const auto name, name_in(element, "Prefix"));
       WEIR_CHECK(visit({name.substr(0, name.rfind('/')), true}));
     }
-    for (const auto element : clients::xml_elements(page.body, "Contents")) {
+    for (const auto& element : listing.children("Contents")) {
       WEIR_TRY(auto name, name_in(element, "Key"));
       remote_item item{std::move(name)};
-      const auto size = clients::xml_text(element, "Size");
+      const std::string_view size = element.child_value("Size");
       if (std::from_chars(size.data(), size.data() + size.size(), item.size).ec != std::errc{})
         return fail(errc::protocol, "S3 listed an object without a size.", printable_path(item.name));
-      item.version = s3::version_of(clients::xml_text(element, "ETag"));
-      item.mtime = s3::modified_at(clients::xml_text(element, "LastModified"), item.version);
+      item.version = s3::version_of(element.child_value("ETag"));
+      item.mtime = s3::modified_at(element.child_value("LastModified"), item.version);
       if (!item.name.empty()) // otherwise it is the marker of the folder itself
         WEIR_CHECK(visit(std::move(item)));
     }
-    const auto truncated = clients::xml_text(page.body, "IsTruncated");
-    const auto previous =
-        std::exchange(token, truncated == "true" ? clients::xml_text(page.body, "NextContinuationToken") : "");
+    const std::string_view truncated = listing.child_value("IsTruncated");
+    const auto previous = std::exchange(token, truncated == "true" ? listing.child_value("NextContinuationToken") : "");
     if (truncated != "false" && (token.empty() || token == previous))
       return fail(errc::protocol, "The server's answer is not a complete S3 listing (ListObjectsV2).",
                   session_.options().url);

@@ -29,7 +29,7 @@ bool is_success(const http::client_response& got, s3_result wants) {
     return !got.fields.get("ETag").value_or("").empty();
   if (wants == s3_result::upload_id)
     return !xml_text(got.body, "UploadId").empty();
-  return !xml_text(got.body, "ETag").empty() || got.body.find("</CompleteMultipartUploadResult>") != std::string::npos;
+  return !xml_text(got.body, "ETag").empty() || parse_xml(got.body).child("CompleteMultipartUploadResult");
 }
 
 bool is_transient_s3_code(std::string_view code) {

@@ -12,41 +12,15 @@ constexpr std::array<std::pair<std::string_view, char>, 5> entities{
 
 } // namespace
 
-std::vector<std::string_view> xml_elements(std::string_view text, std::string_view name) {
-  std::vector<std::string_view> out;
-  auto open = "<" + std::string{name} + ">", close = "</" + std::string{name} + ">";
-  for (std::size_t at = 0; (at = text.find(open, at)) != text.npos;) {
-    at += open.size();
-    auto end = text.find(close, at);
-    if (end == text.npos)
-      break;
-    out.push_back(text.substr(at, end - at));
-    at = end + close.size();
-  }
-  return out;
+pugi::xml_document parse_xml(std::string_view text) {
+  pugi::xml_document document;
+  if (!document.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single))
+    document.reset();
+  return document;
 }
 
 std::string xml_text(std::string_view text, std::string_view name) {
-  auto found = xml_elements(text, name);
-  if (found.empty())
-    return {};
-  std::string out;
-  for (auto rest = found.front(); !rest.empty();) {
-    char c = rest[0];
-    std::size_t size = 1;
-    if (rest.starts_with("&#34;")) { // what S3 writes around ETags
-      c = '"';
-      size = 5;
-    }
-    for (const auto& [entity, meaning] : entities)
-      if (rest.starts_with(entity)) {
-        c = meaning;
-        size = entity.size();
-      }
-    out += c;
-    rest.remove_prefix(size);
-  }
-  return out;
+  return parse_xml(text).find_node([name](const pugi::xml_node& node) { return node.name() == name; }).child_value();
 }
 
 std::string xml_escape(std::string_view text) {

@@ -1,15 +1,15 @@
 #pragma once
-// The little of XML that S3 answers with: elements without attributes that
-// matter, text with the five entities. Not a parser of XML at large.
+// The XML of S3's responses and requests.
 #include <string>
 #include <string_view>
-#include <vector>
+
+#include <pugixml.hpp>
 
 namespace weir::clients {
 
-/// What stands in each <name>…</name>, as it is.
-std::vector<std::string_view> xml_elements(std::string_view text, std::string_view name);
-/// Text of the first one, entities replaced; empty if there is none.
+/// Empty unless the text is a complete document.
+pugi::xml_document parse_xml(std::string_view text);
+/// The text of the first element with this name in the document; empty if there is none.
 std::string xml_text(std::string_view text, std::string_view name);
 std::string xml_escape(std::string_view text);
 

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Versions, object lock, lifecycle rules and tags through the S3 API, and keys that are limited to a bucket."""
+from cluster_fixture import problem_of
+from cluster_proxy_test import peak_memory
 from harness import check, run_tests, weir
 from s3_test import client, node_with_bucket
 
@@ -174,7 +176,18 @@ def tags_belong_to_a_bucket_or_a_version(folder):
         check(tags("/bucket/k") == {} and s3("GET", "/bucket/k").body == b"new", "deleting the tags did something else")
 
 
+def oversized_settings_are_refused_before_they_take_memory(folder):
+    with node_with_bucket(folder) as (node, api, _, s3):
+        before = peak_memory(node.child.pid)
+        for rules in ([""] * 100_000, [""] * 30_000, ["<a/>" * 1_000_000]):
+            s3("PUT", "/bucket", lifecycle(*rules), lifecycle="").expect(400)
+        refused = problem_of(lambda: api.request("PATCH", "/api/v1/collections/bucket", {"lifecycle": [{}] * 250_000}))
+        check(refused["code"] == "too-large", refused)
+        check((grown := peak_memory(node.child.pid) - before) < 48 << 20, f"the node has grown by {grown} bytes")
+        s3("PUT", "/bucket", lifecycle(*["<Expiration><Days>9</Days></Expiration>"] * 1000), lifecycle="").expect(200)
+
+
 if __name__ == "__main__":
     run_tests([replaced_and_deleted_objects_stay_as_versions, a_stolen_key_cannot_erase_a_locked_archive,
                a_limited_key_reaches_only_its_bucket, lifecycle_rules_delete_what_their_filter_selects,
-               tags_belong_to_a_bucket_or_a_version])
+               tags_belong_to_a_bucket_or_a_version, oversized_settings_are_refused_before_they_take_memory])

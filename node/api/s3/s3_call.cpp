@@ -12,6 +12,8 @@ namespace weir::api::s3 {
 namespace {
 
 constexpr std::uint64_t max_xml_body = 4 << 20;
+/// Tags and attributes, each of which takes about 100 bytes when it is parsed. 10,000 parts with checksums fit.
+constexpr std::ptrdiff_t max_xml_markup = 150'000;
 constexpr std::string_view kept_headers =
     "cache-control,content-disposition,content-encoding,content-language,content-type,expires";
 
@@ -60,6 +62,11 @@ task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi:
   md5_stream md5;
   md5.update(as_bytes(text));
   WEIR_CO_CHECK(payload->finish(md5.current()));
+  // An attribute has a quote after its "=", unlike a key with that sign.
+  const auto attributes =
+      std::min(std::ranges::count(text, '='), std::ranges::count(text, '"') + std::ranges::count(text, '\''));
+  if (std::ranges::count(text, '<') + attributes > max_xml_markup)
+    co_return refuse_as(errors::malformed_xml, "An XML document can have at most 150,000 tags and attributes.");
   if (!into.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_ws_pcdata_single)
       || into.document_element().name() != root)
     co_return refuse_as(errors::malformed_xml,

@@ -22,7 +22,20 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::size_t max_json_body = 1 << 20;
+constexpr std::size_t max_json_body = 1 << 20, max_json_values = 100'000;
+
+/// A parsed value can take a hundred times the memory of its text, so they are counted first.
+status check_value_count(std::string_view text) {
+  std::size_t count = 0;
+  bool in_string = false, escaped = false;
+  for (const char c : text) {
+    in_string = in_string != (c == '"' && !escaped);
+    escaped = c == '\\' && !escaped;
+    if (!in_string && (c == ',' || c == '[' || c == '{') && ++count > max_json_values)
+      return fail(errc::too_large, "The body has too many JSON values.", {}, std::to_string(max_json_values));
+  }
+  return {};
+}
 
 /// Returns null for a name that is ignored. A client may send `at`, `limit` and `after` with every read, without
 /// knowing which lists have pages or a history.
@@ -52,6 +65,7 @@ status read_url(const operation& op, const http::request& r, schema::request_inp
 }
 
 status read_body(const operation& op, const std::string& text, schema::request_input& input) {
+  WEIR_CHECK(check_value_count(text));
   WEIR_TRY(const auto body, json::parse(text.empty() ? "{}" : text));
   if (!body.is_object())
     return fail(errc::malformed, "The request body must be a JSON object.");

@@ -43,11 +43,11 @@ TEST(sigv4, the_published_examples) {
 TEST(s3_xml, elements_and_entities) {
   auto text =
       "<L><Contents><Key>a&amp;b</Key><ETag>&quot;1&quot;</ETag></Contents><Contents><Key>c</Key></Contents></L>";
-  auto found = clients::xml_elements(text, "Contents");
-  ASSERT_EQ(found.size(), 2u);
-  EXPECT_EQ(clients::xml_text(found[0], "Key"), "a&b");
-  EXPECT_EQ(clients::xml_text(found[0], "ETag"), "\"1\"");
-  EXPECT_EQ(clients::xml_text(found[1], "ETag"), "");
+  EXPECT_EQ(clients::xml_text(text, "Key"), "a&b");
+  EXPECT_EQ(clients::xml_text(text, "ETag"), "\"1\"");
+  EXPECT_EQ(clients::xml_text(text, "Size"), "");
+  EXPECT_EQ(clients::xml_text("<L><!-- <Key>x</Key> --><Key a='1'>it&#39;s &#xE9;</Key></L>", "Key"), "it's é");
+  EXPECT_EQ(clients::xml_text("<L><Key>cut off</Key>", "Key"), "");
   EXPECT_EQ(clients::xml_escape("\"<&>"), "&quot;&lt;&amp;&gt;");
 }
 

@@ -1,5 +1,6 @@
 #include "node/api/s3/settings/lifecycle_rules.hpp"
 
+#include "actors/collections/policy_requests.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/s3/signature.hpp"
 
@@ -152,6 +153,8 @@ void write_lifecycle_actions(xml_writer& out, const lifecycle_rule& rule) {
 result<lifecycle_configuration> parse_lifecycle(const pugi::xml_node& root, refusal& refuse_as) {
   lifecycle_configuration parsed{{}, true};
   for (const auto& element : root.children("Rule")) {
+    if (parsed.rules.size() > collections::max_lifecycle_rules) // enough for the service to refuse them
+      break;
     lifecycle_rule_reader reader{parsed.rules.emplace_back(), refuse_as};
     WEIR_CHECK(reader.read_rule(element));
     parsed.plain_prefixes = parsed.plain_prefixes && element.child("Prefix") && !element.child("Filter");
