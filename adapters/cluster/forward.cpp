@@ -96,14 +96,14 @@ struct transfer : std::enable_shared_from_this<transfer> {
       outcome ? x->end() : x->abort();
     const auto& request = x->request();
     const bool refused = !outcome && outcome.error().message.find("does not accept connections") != std::string::npos;
-    const bool harmless = request.verb == method::get || request.verb == method::head || request.has_body || refused;
+    const bool harmless = options.is_read || request.has_body || refused;
     std::exchange(options, {}).done(outcome, !answered && !reading && harmless && x->open());
   }
 };
 
 } // namespace forwarding
 
-void forward(client& over, const exchange_ptr& x, forward_options options) {
+std::weak_ptr<call> forward(client& over, const exchange_ptr& x, forward_options options) {
   using namespace forwarding;
   const auto& from = x->request();
   client_request to;
@@ -125,6 +125,7 @@ void forward(client& over, const exchange_ptr& x, forward_options options) {
     if (const auto running = upstream.lock())
       running->cancel();
   });
+  return t->upstream;
 }
 
 } // namespace weir::http

@@ -14,8 +14,10 @@ struct forward_options {
   /// Called once, at the end. After an error before the response has begun, the caller must answer the request.
   /// With `may_repeat`, it can safely be forwarded to another server instead.
   std::function<void(const status& outcome, bool may_repeat)> done;
+  bool is_read = false; ///< it changes nothing, whatever its method
 };
 
-void forward(client& over, const exchange_ptr& x, forward_options options);
+/// Cancelling the returned call gives the server up: `done` then gets errc::cancelled.
+std::weak_ptr<call> forward(client& over, const exchange_ptr& x, forward_options options);
 
 } // namespace weir::http

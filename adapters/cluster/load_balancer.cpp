@@ -1,6 +1,7 @@
 #include "adapters/cluster/load_balancer.hpp"
 
 #include "adapters/cluster/forward.hpp"
+#include "adapters/s3/s3_xml.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>
@@ -13,6 +14,8 @@ namespace {
 
 constexpr loop::milliseconds probe_interval{1000}, probe_timeout{3000};
 constexpr std::size_t max_remembered_uploads = 100'000, max_upload_response = 64 << 10;
+/// After so many timeouts of a member's probes, which take about 20 seconds, all its requests are ended.
+constexpr std::size_t max_probe_timeouts = 5;
 
 /// What a request has to do with an upload, whose state is on one member.
 struct upload_use {
@@ -49,12 +52,20 @@ bool uses_local_blocks(const http::request& r, const std::string& listener) {
              && std::ranges::any_of(paths, [&r](const char* path) { return r.path.starts_with(path); }));
 }
 
+/// Kubo's RPC uses POST for everything.
+bool is_read_request(const http::request& r) {
+  constexpr std::string_view rpc = "/api/v0/";
+  constexpr auto reads = std::to_array<std::string_view>(
+      {"cat", "get", "ls", "refs", "resolve", "id", "version", "block/get", "block/stat", "dag/get", "dag/stat",
+       "dag/resolve", "dag/export", "pin/ls", "name/resolve", "stats/bw"});
+  return r.verb == http::method::get || r.verb == http::method::head
+         || (r.path.starts_with(rpc) && std::ranges::count(reads, std::string_view{r.path}.substr(rpc.size())) > 0);
+}
+
 /// The id in a response of the API or of S3. Empty until enough of the response has arrived.
 std::string upload_id_in(const std::string& response) {
-  constexpr std::string_view element = "<UploadId>";
-  const auto start = response.find(element), end = response.find("</UploadId>");
-  if (response.starts_with('<') && start < end && end != std::string::npos)
-    return response.substr(start + element.size(), end - start - element.size());
+  if (response.starts_with('<'))
+    return clients::xml_text(response, "UploadId");
   return json::parse(response).value_or({})["id"].text;
 }
 
@@ -131,9 +142,25 @@ void load_balancer::probe(const std::string& api_url) {
     auto& b = backends_.at(api_url);
     if (std::exchange(b.reachable, learned.ok()) != learned.ok())
       spdlog::info("{} is {}", api_url, learned ? "up" : "down: " + to_string(learned.error()));
+    b.timeouts = !answer && answer.error().code == errc::timeout ? b.timeouts + 1 : 0;
+    if (b.timeouts > 0)
+      abandon_requests(b);
     if (first_answer_ && (learned || ++failed_probes_ >= backends_.size()))
       std::exchange(first_answer_, nullptr)(learned);
   });
+}
+
+/// A read moves at once. The other requests would fail, so they wait longer for a member that is only busy.
+void load_balancer::abandon_requests(backend& silent) {
+  const bool has_other = !choose({}).empty();
+  std::vector<http::call_ptr> calls; // Cancelling one removes it from `running`.
+  for (auto& [number, request] : silent.running) {
+    request.abandoned = silent.timeouts >= max_probe_timeouts || (has_other && request.can_move && !request.x->begun());
+    if (auto call = request.upstream.lock(); call && request.abandoned)
+      calls.push_back(std::move(call));
+  }
+  for (const auto& call : calls)
+    call->cancel();
 }
 
 status load_balancer::learn(const std::string& api_url, const json::value& health) {
@@ -156,7 +183,7 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
         urls.insert(std::move(url));
     }
     std::erase_if(backends_, [&](const auto& entry) {
-      return !entry.second.is_seed && entry.first != api_url && entry.second.running == 0
+      return !entry.second.is_seed && entry.first != api_url && entry.second.running.empty()
              && !urls.contains(entry.first);
     });
     for (auto& [url, other] : backends_)
@@ -171,7 +198,7 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
 /// Without a preferred member, any that answers still serves what it holds and explains why it refuses writes.
 std::string load_balancer::choose(const std::vector<std::string>& tried) {
   std::string best;
-  auto rank = [](const backend& b) { return std::tuple{!b.preferred, b.running, b.last_used}; };
+  auto rank = [](const backend& b) { return std::tuple{!b.preferred, b.running.size(), b.last_used}; };
   for (const auto& [url, b] : backends_)
     if (b.reachable && std::ranges::count(tried, url) == 0 && (best.empty() || rank(b) < rank(backends_.at(best))))
       best = url;
@@ -204,10 +231,9 @@ void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> t
     return x->respond(http::response::problem(fail(errc::unreachable, "No member of the cluster answers."), 503));
   tried.push_back(api_url);
   auto& b = backends_.at(api_url);
-  ++b.running;
-  b.last_used = ++requests_;
+  const auto number = b.last_used = ++requests_;
   const auto& request = x->request();
-  http::forward_options options{b.url, request.fields, {}, {}};
+  http::forward_options options{b.url, request.fields, {}, {}, is_read_request(request)};
   options.fields.set("Weir-Proxy", "1");
   if (options_.remote_clients)
     options.fields.set("X-Forwarded-For", forwarded_client(request));
@@ -217,18 +243,24 @@ void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> t
       if (text.size() < max_upload_response)
         remember_upload(text += as_text(data), api_url);
     };
-  options.done = [this, x, tried, is_bound = !use.id.empty(), api_url](const status& outcome, bool may_repeat) {
+  options.done = [this, x, tried, is_bound = !use.id.empty(), api_url, number](const status& outcome, bool may_repeat) {
     auto& used = backends_.at(api_url);
-    --used.running;
-    if (outcome || outcome.error().code == errc::cancelled)
+    const bool abandoned = used.running.extract(number).mapped().abandoned;
+    if (outcome || (outcome.error().code == errc::cancelled && !abandoned))
       return;
     used.preferred = false; // until its next probe succeeds
     if (may_repeat && !is_bound)
       send(x, tried, {});
     else if (!x->begun())
-      x->respond(http::response::problem(outcome.error(), 502));
+      x->respond(http::response::problem(
+          abandoned ? fail(errc::timeout, "The member has stopped responding. A write may have been applied.")
+                    : outcome.error(),
+          502));
   };
-  http::forward(client_, x, std::move(options));
+  b.running.emplace(number, running_request{x, options.is_read && use.id.empty() && !request.has_body});
+  const auto upstream = http::forward(client_, x, std::move(options));
+  if (const auto running = b.running.find(number); running != b.running.end())
+    running->second.upstream = upstream;
 }
 
 void load_balancer::remember_upload(const std::string& response, const std::string& api_url) {

@@ -32,15 +32,24 @@ public:
   void serve(const http::exchange_ptr& x);
 
 private:
+  struct running_request {
+    http::exchange_ptr x;
+    bool can_move = false; ///< a read that any member can answer
+    bool abandoned = false;
+    std::weak_ptr<http::call> upstream{};
+  };
+
   struct backend {
     std::string id{}, url{}; ///< empty until it has answered; `url` is that of the balanced listener
     bool is_seed = false, probing = false, reachable = false;
     bool preferred = false; ///< it has the role api, is not draining and hears a majority
-    std::size_t running = 0;
+    std::map<std::uint64_t, running_request> running{};
+    std::size_t timeouts = 0; ///< of its last probes in a row
     std::uint64_t last_used = 0;
   };
 
   void probe(const std::string& api_url);
+  void abandon_requests(backend& silent);
   status learn(const std::string& api_url, const json::value& health);
   std::string choose(const std::vector<std::string>& tried);
   std::string home_member() const;

@@ -229,8 +229,9 @@ void front::impl::meet(const tree& all, const chain_actor& chain, const std::str
     api::serve_forwarded_operations(*host, node);
   for (const auto& listener : http_listeners)
     if (const auto bound = doors.find(listener.name); bound != doors.end())
-      bound->second.let_in(loop, listener.takes_tokens ? api::with_token_check(node, listener.handler(node))
-                                                       : listener.handler(node));
+      bound->second.let_in(loop, api::with_proxy_sync(node, listener.takes_tokens
+                                                                ? api::with_token_check(node, listener.handler(node))
+                                                                : listener.handler(node)));
 }
 
 status front::open_doors(const tree& domain, const outside_world& world, const ffs::config_limits& limits,

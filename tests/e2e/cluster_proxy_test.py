@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """`weir proxy`, ipfs-cluster's REST API and its IPFS proxy."""
 import base64
+import concurrent.futures
 import contextlib
 import json
 import pathlib
 import random
 import re
+import signal
 import subprocess
 import urllib.error
 import urllib.request
@@ -72,6 +74,22 @@ def call(base: str, method: str, path: str, token: str = "", body: bytes | None 
         return answer.status, [json.loads(line) for line in answer.read().splitlines()]
 
 
+def the_proxy_shows_writes_and_moves_reads_from_a_frozen_member(folder: pathlib.Path) -> None:
+    with cluster(folder, 3) as c, proxy(c.members[0].api.base) as (api, _), concurrent.futures.ThreadPoolExecutor(6) as pool:
+        def answering() -> set[str]:
+            return set(pool.map(lambda _: api.get("/api/v1/cluster/health", brief=1)["member"], range(6)))
+
+        def use_at_once(number: int) -> None:
+            token = {"Authorization": "Bearer " + api.post("/api/v1/tokens", {"name": f"t{number}", "admin": True})["token"]}
+            api.request("POST", "/api/v1/collections", {"name": f"c{number}"}, token)
+            check(api.request("GET", f"/api/v1/collections/c{number}", headers=token)["name"] == f"c{number}", "another collection")
+
+        eventually("every member gets requests", lambda: len(answering()) == 3)
+        list(pool.map(use_at_once, range(100)))
+        c.members[2].child.send_signal(signal.SIGSTOP)
+        check(answering() <= {member.id for member in c.members[:2]}, "the frozen member has answered")
+
+
 def the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api(folder: pathlib.Path) -> None:
     with cluster(folder, 2, "--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0") as c:
         a, b = c.members
@@ -117,4 +135,4 @@ def add_has_the_options_and_the_output_of_ipfs_cluster(folder: pathlib.Path) -> 
 
 if __name__ == "__main__":
     run_tests([the_proxy_follows_members_and_streams, the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api,
-               add_has_the_options_and_the_output_of_ipfs_cluster])
+               add_has_the_options_and_the_output_of_ipfs_cluster, the_proxy_shows_writes_and_moves_reads_from_a_frozen_member])
