@@ -51,6 +51,21 @@ def a_collection_keeps_its_modes_times_links_and_history(folder: pathlib.Path) -
         check(files(archive(api, collection="photos", asOf=then))["photos/notes.txt"] == b"good", "the earlier version is missing")
 
 
+def nothing_is_unpacked_through_a_link(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        api.post("/api/v1/collections", {"name": "photos"})
+        for link in ("link", "link (2)", "."):
+            put(api, link, b"../../outside", symlink=1)
+        for path in ("link/deep/file", "_"):  # the archive calls the link "." that, too
+            put(api, path, b"inside")
+        put(api, "link/", b"", mode=0o777)
+        for selection in ({}, {"name": ["link", "link/deep/file", ".", "_"]}):
+            tar = archive(api, collection="photos", **selection)
+            links = tuple(member.name + "/" for member in tar if member.issym())
+            check(not any((member.name + "/").startswith(links) for member in tar if not member.issym()), tar.getnames())
+            check(links and list(files(tar).values()) == [b"inside"] * 2, tar.getnames())
+
+
 def contents_and_data_sets_come_in_one_archive(folder: pathlib.Path) -> None:
     plates = {"plates/large.fits": LARGE, "plates/empty": b"", **{f"logs/{number}": b"%d" % number for number in range(210)}}
     write_tree(folder / "survey", plates)
@@ -100,4 +115,4 @@ def an_unreadable_file_fails_the_download(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_collection_keeps_its_modes_times_links_and_history, contents_and_data_sets_come_in_one_archive,
-               an_unreadable_file_fails_the_download])
+               an_unreadable_file_fails_the_download, nothing_is_unpacked_through_a_link])

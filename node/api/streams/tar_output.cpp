@@ -17,7 +17,24 @@ http::head tar_output::head_for(const std::string& name) {
 
 tar_output::tar_output(http_call c, const std::string& name) : now_{c.now()}, out_{std::move(c), head_for(name)} {}
 
+std::string tar_output::path_inside(std::string_view path) const {
+  std::string inside;
+  while (!path.empty()) {
+    const auto name = path.substr(0, path.find('/'));
+    inside += safe_tar_name(std::string{name});
+    while (!symlinks_.empty() && symlinks_.contains(std::hash<std::string>{}(inside)))
+      inside += " (2)";
+    const auto slash = path.substr(name.size(), 1);
+    inside += slash;
+    path.remove_prefix(name.size() + slash.size());
+  }
+  return inside;
+}
+
 void tar_output::add_header(tar_entry entry, const file_attributes& attributes) {
+  entry.path = path_inside(entry.path);
+  if (entry.type == tar_entry::kind::symlink)
+    symlinks_.insert(std::hash<std::string>{}(entry.path));
   const auto time = attributes.modified.value_or(file_time{now_.value / 1000, 0});
   entry.mode = attributes.mode.value_or(entry.type == tar_entry::kind::folder ? 0755 : 0644) & 0777;
   entry.modified = time.seconds;
@@ -28,6 +45,8 @@ void tar_output::add_header(tar_entry entry, const file_attributes& attributes) 
 task<nothing> tar_output::make_room() {
   if (!call().x->open())
     return fail(errc::cancelled);
+  if (symlinks_.size() > max_symlinks)
+    return fail(errc::too_large, "The archive has too many symbolic links.", {}, std::to_string(max_symlinks));
   if (!is_full())
     return nothing{};
   const task_promise<nothing> drained;

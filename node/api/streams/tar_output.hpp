@@ -4,11 +4,13 @@
 #include "node/api/streams/streamed_answer.hpp"
 #include "storage/export/tar.hpp"
 
+#include <unordered_set>
+
 namespace weir::api {
 
 class tar_output {
 public:
-  static constexpr std::size_t part_size = 512 * 1024;
+  static constexpr std::size_t part_size = 512 * 1024, max_symlinks = 4'000'000;
 
   /// The head of the response, for a file called `name`.tar.
   static http::head head_for(const std::string& name);
@@ -18,7 +20,8 @@ public:
   const http_call& call() const { return out_.asked(); }
   bool is_full() const { return buffer_.size() >= part_size; }
 
-  /// Missing attributes become the usual mode and the time of the request.
+  /// Missing attributes become the usual mode and the time of the request. A path that would lead through an earlier
+  /// symbolic link gets " (2)" after the link's name.
   void add_header(tar_entry entry, const file_attributes& attributes);
   void add_bytes(bytes_view data) { buffer_.insert(buffer_.end(), data.begin(), data.end()); }
   void end_file(std::uint64_t size) { add_tar_padding(buffer_, size); }
@@ -29,6 +32,9 @@ public:
   void finish(const result<nothing>& outcome);
 
 private:
+  std::string path_inside(std::string_view path) const;
+
+  std::unordered_set<std::size_t> symlinks_; ///< hashes of their paths
   unix_ms now_;
   streamed_answer out_;
   bytes buffer_;
