@@ -74,6 +74,8 @@ struct backend {
   std::function<block_reader(bool may_fetch, const std::stop_token& stop)> open_network_reader;
   /// Optional, and called on any thread. Such a block, or such a path below it, is served to no client.
   std::function<bool(const cid& block, std::string_view path)> is_denied;
+  /// The same for an IPNS key or a domain. Set both or neither.
+  std::function<bool(std::string_view name, std::string_view path)> is_denied_name;
   /// Optional, and called on any thread before a public block is sent in the raw format. Its client asks for the links
   /// next.
   std::function<void(const cid& block, bytes_view data)> on_public_block;

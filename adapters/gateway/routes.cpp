@@ -85,6 +85,9 @@ private:
       return refuse(fail(errc::invalid_argument, "A name must be an IPNS key or a domain.", name));
     const auto key = routing::canonical_name(name);
     const auto& node = gateway_->node;
+    if (node.is_denied_name && (node.is_denied_name(name, {}) || node.is_denied_name(name, target_.path)))
+      return refuse(fail(errc::forbidden, "The operator of this gateway has put this name on its denylist.", name),
+                    410);
     if (request_.wanted == format::ipns_record) {
       if (!key || target_.path.find_first_not_of('/') != std::string::npos || !node.find_record)
         return refuse(fail(errc::invalid_argument, "Only an IPNS key without a path has an IPNS record.", name));
@@ -98,9 +101,9 @@ private:
       moved.fields.add("Location", "/ipns/" + *key + rest + (request_.query.empty() ? "" : "?" + request_.query));
       return x_->respond(std::move(moved));
     }
-    node.resolve_name(name, [me = shared_from_this(), is_key = key.ok()](const result<resolved_name>& to) {
+    node.resolve_name(name, [me = shared_from_this(), name, is_key = key.ok()](const result<resolved_name>& to) {
       // A record that was not found may still exist, so that is a failure of the gateway and not a 404.
-      to ? me->on_name(*to) : me->refuse(to.error(), is_key && to.error().code == errc::not_found ? 502 : 0);
+      to ? me->on_name(name, *to) : me->refuse(to.error(), is_key && to.error().code == errc::not_found ? 502 : 0);
     });
   }
 
@@ -121,7 +124,13 @@ private:
     x_->respond(std::move(response));
   }
 
-  void on_name(const resolved_name& to) {
+  void on_name(const std::string& name, const resolved_name& to) {
+    if (gateway_->node.is_denied_name) // Index pages and rewrites lead to further paths below the name.
+      target_.is_denied = [gateway = gateway_, name, to](const cid& block, std::string_view path) {
+        return gateway->node.is_denied(block, path)
+               || (block == to.root && path.starts_with(to.path)
+                   && gateway->node.is_denied_name(name, path.substr(to.path.size())));
+      };
     target_.site_path = to.path;
     target_.path = to.path + "/" + target_.path;
     target_.ttl_s = to.ttl_s;
@@ -191,7 +200,8 @@ private:
     target_.name = access.name;
     target_.local = access.local;
     const auto& node = gateway_->node;
-    target_.is_denied = node.is_denied;
+    if (!target_.is_denied)
+      target_.is_denied = node.is_denied;
     if (target_.is_public && request_.wanted == format::raw)
       target_.on_public_block = node.on_public_block;
     target_.now_s = node.clock().value / 1000;

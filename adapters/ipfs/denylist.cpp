@@ -1,28 +1,20 @@
 #include "adapters/ipfs/denylist.hpp"
 
 #include "adapters/http/url.hpp"
-#include "adapters/loop/tcp_stream.hpp"
-#include "messages/support/log.hpp"
+#include "adapters/routing/paths.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/varint.hpp"
 #include "storage/ipld/plain_codecs.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>
-#include <cstring>
-#include <filesystem>
-
-#include <poll.h>
-#include <sys/eventfd.h>
-#include <sys/inotify.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 namespace weir::ipfs {
 
 namespace {
 
-sha256_digest multihash_rule(const cid& block, const std::string& path) {
-  return sha2_256(as_bytes(base_encode(multibase::base58btc, block.multihash()) + (path.empty() ? "" : "/") + path));
+std::string denied_root(const cid& block) {
+  return base_encode(multibase::base58btc, block.multihash());
 }
 
 std::string denied_path(std::string_view path) {
@@ -42,78 +34,34 @@ result<std::string_view> rule_in_line(std::string_view line) {
   return rule;
 }
 
-/// Changes when the file is written or replaced. A pipe can be read only once, so it never changes.
-std::string denylist_version(const std::string& file) {
-  struct stat info {};
-  if (::stat(file.c_str(), &info) != 0)
-    return "missing";
-  if (!S_ISREG(info.st_mode))
-    return "pipe";
-  return fmt::format("{} {} {} {}", info.st_ino, info.st_size, info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
+/// A name as the modern and the legacy double hashes spell it.
+struct denied_name {
+  std::string modern, legacy;
+};
+
+std::optional<denied_name> parse_denied_name(std::string_view name) {
+  if (const auto key = cid::parse(routing::canonical_name(name).value_or(std::string{name})))
+    return denied_name{denied_root(*key), cid::v1(codec::libp2p_key, key->multihash()).text()};
+  const auto domain = ascii_lower(name.substr(0, name.size() - (name.ends_with('.') ? 1 : 0)));
+  return routing::is_domain(domain) ? std::optional{denied_name{"/ipns/" + domain, domain}} : std::nullopt;
 }
 
-/// Waits for the changes of one file with inotify. The file may be a symbolic link.
-class file_changes {
-public:
-  explicit file_changes(const std::string& file) {
-    std::error_code ignored;
-    file_ = std::filesystem::absolute(file, ignored);
-  }
+/// An empty file, folder or map. It is a part of countless unrelated DAGs, so no rule denies it.
+bool is_empty_object(const cid& block) {
+  using namespace std::string_view_literals;
+  constexpr std::array empty{""sv, "\x0a\x02\x08\x01"sv, "\x0a\x04\x08\x02\x18\x00"sv, "\xa0"sv, "{}"sv};
+  return std::ranges::any_of(empty, [&block](std::string_view data) {
+    const auto digest = digest_of(block.hash_code(), as_bytes(data));
+    return digest && std::ranges::equal(digest->view(), block.digest());
+  });
+}
 
-  /// Watches what the path leads to now. Sets errno if it fails.
-  bool subscribe() {
-    constexpr std::uint32_t of_folder = IN_CLOSE_WRITE | IN_MOVED_TO | IN_CREATE;
-    std::error_code missing;
-    if (auto target = std::filesystem::canonical(file_, missing); !missing)
-      target_ = std::move(target);
-    return events_.get() >= 0 && stop_.get() >= 0 && add(file_.parent_path(), of_folder)
-           && add(target_.parent_path(), of_folder)
-           && add(file_, IN_CLOSE_WRITE | IN_ATTRIB | IN_DELETE_SELF | IN_MOVE_SELF);
-  }
-
-  /// Returns false after `stop`.
-  bool wait() const {
-    for (;;) {
-      std::array<pollfd, 2> ready{{{events_.get(), POLLIN, 0}, {stop_.get(), POLLIN, 0}}};
-      if ((::poll(ready.data(), ready.size(), -1) < 0 && errno != EINTR) || ready[1].revents != 0)
-        return false;
-      if (read_events())
-        return true;
-    }
-  }
-
-  void stop() const { ::eventfd_write(stop_.get(), 1); }
-
-private:
-  bool add(const std::filesystem::path& path, std::uint32_t mask) const {
-    return ::inotify_add_watch(events_.get(), path.c_str(), mask) >= 0;
-  }
-
-  /// Returns whether one of them concerns the file.
-  bool read_events() const {
-    std::array<char, 4096> buffer{};
-    const auto size = std::max<ssize_t>(::read(events_.get(), buffer.data(), buffer.size()), 0);
-    inotify_event event{};
-    for (std::size_t at = 0; at < static_cast<std::size_t>(size); at += sizeof event + event.len) {
-      std::memcpy(&event, &buffer.at(at), sizeof event);
-      if (event.len == 0 || concerns_file(&buffer.at(at + sizeof event), event.mask))
-        return true;
-    }
-    return false;
-  }
-
-  /// A new link is complete at once, and a new file when it is closed.
-  bool concerns_file(const char* name, std::uint32_t mask) const {
-    struct stat info {};
-    if ((mask & IN_CREATE) == 0)
-      return name == file_.filename() || name == target_.filename();
-    return name == file_.filename() && ::lstat(file_.c_str(), &info) == 0
-           && (S_ISLNK(info.st_mode) || info.st_nlink > 1);
-  }
-
-  std::filesystem::path file_, target_;
-  loop::owned_fd events_{::inotify_init1(IN_CLOEXEC | IN_NONBLOCK)}, stop_{::eventfd(0, EFD_CLOEXEC)};
-};
+/// Cuts or pads a digest of any function to the size of a key.
+sha256_digest rule_key(bytes_view digest) {
+  sha256_digest key{};
+  std::ranges::copy(digest.first(std::min(digest.size(), key.size())), key.begin());
+  return key;
+}
 
 } // namespace
 
@@ -127,127 +75,125 @@ result<denylist> denylist::load(const std::string& file, const std::stop_token& 
 }
 
 status denylist::add_line(std::string_view line, std::size_t number) {
+  const bool may_be_header = header_bytes_ < max_header_bytes;
+  header_bytes_ += line.size() + 1;
+  if (constexpr std::string_view field = "version:"; may_be_header && line.starts_with(field)) {
+    version_ = trim_spaces(line.substr(0, line.find('#')).substr(field.size()));
+    std::erase_if(version_, [](char c) { return c == '"' || c == '\''; });
+  }
   line = trim_spaces(line);
-  may_be_in_header_ = may_be_in_header_ && number <= max_header_lines;
-  if (line == "---" && std::exchange(may_be_in_header_, false)) {
-    header_problem_.reset();
-    return {};
+  if (line == "---" && may_be_header) {
+    header_bytes_ = max_header_bytes;
+    bad_lines_ = 0;
+    problems_.clear();
+    return version_ == "1" ? status{} : fail(errc::unsupported, "A denylist must have version 1.", version_);
   }
   if (line.empty() || line.starts_with('#'))
     return {};
-  const auto rule = rule_in_line(line);
-  const auto added = rule ? add_rule(*rule) : rule.error();
-  if (!added && (!may_be_in_header_ || line.starts_with('/') || line.starts_with('!')))
-    return header_problem_.value_or(at_line(added.error(), number, "denylist"));
-  if (!added && !header_problem_)
-    header_problem_ = at_line(added.error(), number, "denylist");
+  if (rules_ >= max_rules || prefix_bytes_ > max_prefix_bytes)
+    return fail(errc::too_large, "The denylist has too many rules.", {}, "4,000,000, and 16 MiB of rules with *");
+  const auto text = rule_in_line(line);
+  if (const auto added = text ? add_rule(*text) : text.error(); !added && ++bad_lines_ <= max_problems)
+    problems_.push_back(at_line(fail(added.error().code, added.error().message, added.error().value.substr(0, 200)),
+                                number, "denylist"));
   return {};
 }
 
 status denylist::finish() {
-  if (header_problem_)
-    return *header_problem_;
-  std::ranges::sort(by_multihash_);
-  std::ranges::sort(by_cid_);
+  if (rules_ == 0 && !problems_.empty()) // such as the error page of a failed download
+    return problems_.front();
+  std::ranges::sort(modern_);
+  std::ranges::sort(legacy_);
   return {};
 }
 
-status denylist::add_rule(std::string_view rule) {
-  if (size() >= max_rules)
-    return fail(errc::too_large, "The list has too many rules.", {}, std::to_string(max_rules));
-  if (rule.starts_with("//"))
-    return add_double_hash(rule.substr(2));
-  auto rest = rule.substr(rule.starts_with("/ipfs/") ? 6 : 0);
-  const auto root = cid::parse(rest.substr(0, rest.find('/')));
-  rest.remove_prefix(std::min(rest.find('/'), rest.size()));
-  const auto path = http::percent_decode(rest == "/*" ? "" : rest);
-  if (!root || !path || (rest != "/*" && rest.ends_with('*')))
+status denylist::add_rule(std::string_view text) {
+  const rule added{rules_ + 1, !text.starts_with('!')};
+  text.remove_prefix(added.denies ? 0 : 1);
+  WEIR_CHECK(text.starts_with("//") ? add_double_hash(text.substr(2), added) : add_path(text, added));
+  ++rules_;
+  return {};
+}
+
+status denylist::add_path(std::string_view text, rule added) {
+  const bool is_name = text.starts_with("/ipns/"), is_prefix = text.ends_with('*');
+  auto rest = text.substr(is_name || text.starts_with("/ipfs/") ? 6 : 0);
+  rest.remove_suffix(is_prefix ? 1 : 0);
+  const auto first = rest.substr(0, rest.find('/'));
+  std::string root;
+  if (is_name)
+    root = parse_denied_name(first).value_or(denied_name{}).modern;
+  else if (const auto block = cid::parse(first))
+    root = denied_root(*block);
+  const auto path = http::percent_decode(rest.substr(first.size()));
+  if (root.empty() || !path)
     return fail(errc::invalid_argument,
-                "A rule must be a CID, /ipfs/CID, /ipfs/CID/PATH or //HASH. Names, path prefixes and exceptions are "
-                "not supported.",
-                std::string{rule});
-  by_multihash_.push_back(multihash_rule(*root, denied_path(*path)));
+                "A rule must be a CID, //HASH, or /ipfs/CID or /ipns/NAME with an optional /PATH or /PREFIX*.",
+                std::string{text});
+  const auto names = denied_path(*path);
+  if (is_prefix) {
+    prefix_bytes_ += text.size();
+    prefixes_.emplace(std::move(root), std::pair{names, added});
+  } else {
+    modern_.emplace_back(sha2_256(as_bytes(root + (names.empty() ? "" : "/") + names)), added);
+    functions_.emplace(hash_code::sha2_256, sizeof(sha256_digest));
+  }
   return {};
 }
 
-status denylist::add_double_hash(std::string_view text) {
-  sha256_digest digest{};
-  if (const auto plain = from_hex(text); plain && plain->size() == digest.size()) {
-    std::ranges::copy(*plain, digest.begin());
-    by_cid_.push_back(digest);
+status denylist::add_double_hash(std::string_view text, rule added) {
+  constexpr std::size_t min_digest_size = 16, max_text_size = 128;
+  if (const auto plain = from_hex(text); plain && plain->size() == sizeof(sha256_digest)) {
+    legacy_.emplace_back(rule_key(*plain), added);
     return {};
   }
-  const auto multihash = cid::parse(text); // A SHA-256 multihash in base58 reads as a CID of version 0.
-  if (!multihash || multihash->version() != 0)
-    return fail(errc::invalid_argument, "A double hash must be SHA-256, as hexadecimal digits or as Qm….",
+  const auto multihash = text.size() > max_text_size ? bytes{} : base_decode(multibase::base58btc, text).value_or({});
+  bytes_view digest{multihash};
+  const auto code = take_varint(digest).value_or(hash_code::identity);
+  const auto size = take_varint(digest).value_or(0);
+  if (size != digest.size() || size < min_digest_size || size > digest_of(code, {}).value_or({}).view().size())
+    return fail(errc::invalid_argument,
+                "A double hash must be SHA-256 in hexadecimal digits, or a multihash in base58 of SHA-256, SHA-512, "
+                "SHA3-256, BLAKE2b-256 or BLAKE3.",
                 std::string{text});
-  std::ranges::copy(multihash->digest(), digest.begin());
-  by_multihash_.push_back(digest);
+  modern_.emplace_back(rule_key(digest), added);
+  functions_.emplace(code, size);
   return {};
 }
 
-bool denylist::contains(const cid& block, std::string_view path) const {
-  const auto names = denied_path(path);
-  if (!by_multihash_.empty() && std::ranges::binary_search(by_multihash_, multihash_rule(block, names)))
-    return true;
-  // These hashes cover the codec, but a peer can ask for the same bytes under another one.
-  const auto is_listed = [&](std::uint64_t format) {
-    return std::ranges::binary_search(by_cid_,
-                                      sha2_256(as_bytes(cid::v1(format, block.multihash()).text() + "/" + names)));
+std::optional<bool> denylist::match(const std::string& root, const std::vector<std::string>& legacy_roots,
+                                    std::string_view path) const {
+  rule last;
+  const auto look_up = [&last](const hashed_rules& rules, const sha256_digest& key) {
+    if (const auto found = std::ranges::equal_range(rules, key, {}, &hashed_rules::value_type::first); !found.empty())
+      last = std::max(last, found.back().second);
   };
-  constexpr std::array common{codec::dag_pb, codec::raw, codec::dag_cbor, codec::dag_json, codec::cbor, codec::json};
-  return !by_cid_.empty()
-         && (std::ranges::any_of(common, is_listed)
-             || (std::ranges::count(common, block.codec()) == 0 && is_listed(block.codec())));
+  const auto names = denied_path(path), below = "/" + names, whole = names.empty() ? root : root + below;
+  for (const auto& [code, size] : functions_)
+    if (const auto digest = digest_of(code, as_bytes(whole)))
+      look_up(modern_, rule_key(digest->view().first(size)));
+  for (const auto& spelling : legacy_roots)
+    look_up(legacy_, sha2_256(as_bytes(spelling + below)));
+  for (auto [at, end] = prefixes_.equal_range(root); at != end; ++at)
+    if (names.starts_with(at->second.first))
+      last = std::max(last, at->second.second);
+  return last.number == 0 ? std::nullopt : std::optional{last.denies};
 }
 
-status watched_denylist::open(const std::string& file) {
-  file_ = file;
-  read_version_ = denylist_version(file);
-  WEIR_TRY(auto rules, denylist::load(file));
-  if (std::error_code ignored; std::filesystem::file_size(file, ignored) == 0) // as a failed download leaves it
-    spdlog::warn("the denylist {} is empty, so nothing is denied", file);
-  rules_ = std::make_shared<const denylist>(std::move(rules));
-  return {};
+std::optional<bool> denylist::denies(const cid& block, std::string_view path) const {
+  // Legacy hashes cover the codec, but a peer can ask for the same bytes under another one.
+  std::vector<std::string> spellings;
+  if (!legacy_.empty())
+    for (const auto format : std::set<std::uint64_t>{block.codec(), codec::dag_pb, codec::raw, codec::dag_cbor,
+                                                     codec::dag_json, codec::cbor, codec::json})
+      spellings.push_back(cid::v1(format, block.multihash()).text());
+  const auto found = match(denied_root(block), spellings, path);
+  return found && is_empty_object(block) ? std::nullopt : found;
 }
 
-status watched_denylist::watch() {
-  if (read_version_ == "pipe")
-    return {};
-  const auto changes = std::make_shared<file_changes>(file_);
-  if (!changes->subscribe())
-    return fail(errc::io,
-                "The denylist cannot be watched for changes: " + std::generic_category().message(errno)
-                    + ". Its folder must be readable, and the limits in fs.inotify must not be used up.",
-                file_);
-  watcher_ = std::jthread{[this, changes](const std::stop_token& stop) {
-    const std::stop_callback wake{stop, [&changes] { changes->stop(); }};
-    do {
-      changes->subscribe(); // It fails while the file is missing, and the folder then reports the new one.
-      if (const auto loaded = reload(stop); !loaded && !stop.stop_requested())
-        spdlog::error("cannot read the changed denylist, so its earlier rules stay: {}", to_string(loaded.error()));
-    } while (changes->wait());
-  }};
-  return {};
-}
-
-status watched_denylist::reload(const std::stop_token& stop) {
-  const auto version = denylist_version(file_);
-  if (std::exchange(read_version_, version) == version)
-    return {};
-  if (std::error_code ignored; std::filesystem::file_size(file_, ignored) == 0) // as a failed download leaves it
-    return fail(errc::malformed, "The file is empty. To remove all rules, leave a line that begins with #.", file_);
-  WEIR_TRY(auto rules, denylist::load(file_, stop));
-  if (denylist_version(file_) != version) // It was changed meanwhile, and the event of that reads it again.
-    return {};
-  spdlog::info("the denylist has changed, and has {} rules", rules.size());
-  rules_ = std::make_shared<const denylist>(std::move(rules));
-  return {};
-}
-
-bool watched_denylist::contains(const cid& block, std::string_view path) const {
-  const auto rules = rules_.load();
-  return rules && rules->contains(block, path);
+std::optional<bool> denylist::denies_name(std::string_view name, std::string_view path) const {
+  const auto parsed = parse_denied_name(name);
+  return parsed ? match(parsed->modern, {parsed->legacy}, path) : std::nullopt;
 }
 
 } // namespace weir::ipfs

@@ -76,7 +76,7 @@ def another_host_gets_only_public_data(folder: pathlib.Path) -> None:
 
 def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
     bad, good = raw_cid(b"bad"), raw_cid(b"good")
-    (folder / "list").write_text("/ipns/a.example\n")
+    (folder / "list").write_text("<html>Not found</html>\n")
     listeners = [word for name in ("--api", "--gateway", "--pieces") for word in (name, "127.0.0.1:0")]
     weir(None, "node", "--data", folder / "node", *listeners, "--denylist", folder / "list", expect=1, json_lines=False)
     (folder / "list").write_text(f"/ipfs/{bad}\n")
@@ -108,6 +108,23 @@ def a_denied_cid_is_neither_served_nor_announced(folder: pathlib.Path) -> None:
         (folder / "lists/next").write_text(f"{good}\n")
         (folder / "lists/next").rename(folder / "lists/current")
         wait_until(node.process, "the renamed list is in force", lambda: get(node.process, f"/ipfs/{root}/good").status == 410)
+
+
+def denied_names_and_imported_lists_are_in_force(folder: pathlib.Path) -> None:
+    with swarm_node(folder / "node") as node:
+        root = add(node.api, folder / "site", {"a": b"a", "old/index.html": b"page", "photo1": b"1", "photo2": b"2"}, "--public")
+        name = node("name", "publish", root)[0]["name"]
+
+        def deny(*rules: str) -> dict:
+            return node.api.request("PUT", "/api/v1/denylists/takedowns", {"data": "\n".join(rules).encode().hex()})
+        taken = deny(f"/ipns/{name}/old/index.html", "a bad line", f"/ipfs/{root}/photo*", f"!/ipfs/{root}/photo2")
+        check((taken["rules"], taken["badLines"]) == (3, 1), taken)
+        for path, status in (("a", 200), ("old/", 410), ("photo1", 410), ("photo2", 200)):
+            expect(get(node.process, f"/ipns/{name}/{path}"), status)
+        deny(f"/ipns/{name}")
+        for path in ("/a", "?format=ipns-record"):
+            expect(get(node.process, f"/ipns/{name}{path}"), 410)
+        expect(get(node.process, f"/ipfs/{root}/photo1"), 200)
 
 
 def peers_get_offloaded_blocks_if_they_are_public(folder: pathlib.Path) -> None:
@@ -159,6 +176,6 @@ def a_member_without_a_copy_serves_all_public_blocks(folder: pathlib.Path) -> No
 
 if __name__ == "__main__":
     run_tests([the_gateway_fetches_only_when_told_and_keeps_a_cache, the_fetching_gateway_gives_no_private_block,
-               another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced,
+               another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced, denied_names_and_imported_lists_are_in_force,
                peers_get_offloaded_blocks_if_they_are_public, offloaded_public_blocks_are_served_after_a_restore,
                a_member_without_a_copy_serves_all_public_blocks])

@@ -15,10 +15,12 @@ void read_denylist(const std::vector<std::string_view>& lines) {
   for (std::size_t i = 0; i < lines.size(); ++i)
     if (!list.add_line(lines[i], i + 1))
       return;
-  if (list.finish())
-    for (const auto line : lines)
-      if (const auto id = cid::parse(line))
-        fuzz::require(list.contains(*id));
+  if (!list.add_line("/ipns/last.example/a*", lines.size() + 1))
+    return;
+  fuzz::require(list.finish().ok() && list.denies_name("last.example", "ab") == true);
+  for (const auto line : lines)
+    if (const auto id = cid::parse(line); id && list.denies(*id))
+      fuzz::require(list.denies(cid::v1(codec::raw, id->multihash())).has_value());
 }
 
 void route_request(std::vector<std::string_view> lines) {

@@ -10,6 +10,7 @@ from libp2p_test import kubo
 sys.path.insert(0, str(ROOT / "tests/e2e"))
 from harness import check, run_tests, same_trees, write_tree  # noqa: E402
 from kubo_rpc_test import EMPTY_FOLDER, LISTENER, Rpc, same  # noqa: E402
+from routing_test import get  # noqa: E402
 from swarm import swarm_node  # noqa: E402
 
 
@@ -30,6 +31,10 @@ def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
             files, name = ipfs("files", "stat", "--hash", "/"), ipfs("key", "gen", "blog")
             ipfs("files", "flush")
             node("store", "import-kubo", ipfs.folder, expect=1)
+        (ipfs.folder / "swarm.key").touch()
+        node("store", "import-kubo", ipfs.folder, "--public", expect=1)
+        (ipfs.folder / "swarm.key").unlink()
+        write_tree(ipfs.folder, {"denylists/take down.deny": b"# more than one part\n" * 20_000 + f"/ipfs/{direct}\n".encode()})
         before = contents_of(ipfs.folder)
         node("store", "import-kubo", ipfs.folder, "--token", node.api.post("/api/v1/tokens", {"name": "user"})["token"], expect=1)
         stored = node.api.get("/api/v1/store")
@@ -38,6 +43,7 @@ def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
             [report] = node("store", "import-kubo", ipfs.folder, *options)
             same((report["keys"], report["leftOut"]), (2, 0))
             same(len(node("public", "ls")), report["pins"] if options else 0)
+        same([get(node.process, f"/ipfs/{cid}").status for cid in (direct, unpinned)], [410, 200])
         check(contents_of(ipfs.folder) == before, "the repository was changed")
         same({pin["cid"]: (pin["mode"], pin["name"]) for pin in node("pin", "ls") if pin["cid"] != EMPTY_FOLDER},
              {root: ("recursive", "tree"), blake3: ("recursive", ""), direct: ("direct", ""), files: ("recursive", "Kubo's files")})

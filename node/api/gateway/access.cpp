@@ -80,10 +80,12 @@ void add_access_hooks(gateway::backend& backend, services& node, const access_ru
     WEIR_TRY(auto who, admit(r, node, rules, allow::reader));
     return gateway::client{who.owner.value, std::bind_front(authorize_root, context{who, &node, node.self})};
   };
-  if (!node.options.denylist.empty())
-    backend.is_denied = [ipfs = node.ipfs](const cid& block, std::string_view path) {
-      return ipfs->denied.contains(block, path);
-    };
+  backend.is_denied_name = [ipfs = node.ipfs](std::string_view name, std::string_view path) {
+    return ipfs->denied.contains_name(name, path);
+  };
+  backend.is_denied = [ipfs = node.ipfs](const cid& block, std::string_view path) {
+    return ipfs->denied.contains(block, path);
+  };
   // On loopback the pages of a public site need these to load their parts, because they lack the operator's rights.
   if (rules.need_token && !node.options.gateway_public)
     return;

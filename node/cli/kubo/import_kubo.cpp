@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/base64.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/kubo/kubo_denylists.hpp"
 #include "node/cli/progress.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/kubo/repository.hpp"
@@ -58,11 +59,19 @@ public:
     });
   }
 
-  int report() const {
-    c_.print(json::object(
-                 {{"blocks", blocks_}, {"bytes", bytes_}, {"pins", pins_}, {"keys", keys_}, {"leftOut", left_out_}}),
+  int report(std::uint64_t denylists) const {
+    c_.print(json::object({{"blocks", blocks_},
+                           {"bytes", bytes_},
+                           {"pins", pins_},
+                           {"keys", keys_},
+                           {"leftOut", left_out_},
+                           {"denylists", denylists}}),
              "blocks " + std::to_string(blocks_) + " (" + size_text(bytes_) + "), pins " + std::to_string(pins_)
                  + ", keys " + std::to_string(keys_) + ", left out " + std::to_string(left_out_));
+    if (denylists > 0)
+      c_.note("Denylists in force on this node: " + std::to_string(denylists)
+              + " from Kubo. In a cluster, copy the folder `denylists` of its data folder to the other members, and "
+                "restart them.");
     if (left_out_ > 0)
       c_.note("Keep the repository: it has data or keys that this node did not get.");
     else if (!c_.json())
@@ -138,21 +147,29 @@ private:
   std::uint64_t blocks_ = 0, bytes_ = 0, pins_ = 0, keys_ = 0, left_out_ = 0;
 };
 
-/// The keys go first, because they need the operator: a user is refused before any block has been sent.
+/// The keys go first, because they need the operator: a user is refused before any block has been sent. The
+/// denylists follow, so that a denied block is never public.
 result<int> run(context& c) {
+  const std::filesystem::path folder = c.argument(0);
+  if (std::error_code ignored; c.given().has("public") && std::filesystem::exists(folder / "swarm.key", ignored))
+    return fail(
+        errc::precondition,
+        "The repository has a swarm.key, so Kubo served it only to a private network. Import it without --public.",
+        folder.string());
   WEIR_TRY(const auto from, kubo::repository::open(c.argument(0)));
   importer all{c, from};
   WEIR_CHECK(all.copy_keys());
+  WEIR_TRY(const auto denylists, copy_kubo_denylists(c, folder));
   WEIR_CHECK(all.copy_blocks());
   WEIR_CHECK(all.copy_pins());
-  return all.report();
+  return all.report(denylists);
 }
 
 } // namespace kubo_migration
 
 std::vector<command> kubo_import_commands() {
   return {{"store import-kubo DIR",
-           "Copy the blocks, pins and IPNS keys of a stopped Kubo's repository to the node.",
+           "Copy the blocks, pins, IPNS keys and denylists of a stopped Kubo's repository to the node.",
            "~/.ipfs --public",
            kubo_migration::run,
            {{"public", "", "serve the data to every peer, as Kubo did"}}}};

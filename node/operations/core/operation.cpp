@@ -34,6 +34,7 @@ namespace weir::api {
   X(public_root)                                                                                                       \
   X(swarm)                                                                                                             \
   X(name)                                                                                                              \
+  X(denylist)                                                                                                          \
   X(routing)                                                                                                           \
   X(member)                                                                                                            \
   X(dataset)                                                                                                           \

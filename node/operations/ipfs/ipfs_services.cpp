@@ -128,6 +128,7 @@ result<std::shared_ptr<ipfs_services>> ipfs_services::start(const node_options& 
   self->records_ = std::move(records);
   WEIR_TRY(const auto allowed, parse_each<libp2p::peer_id>(options.allow_peers));
   self->allowed_.insert(allowed.begin(), allowed.end());
+  WEIR_CHECK(self->denied.open_imported(data / "denylists"));
   if (!options.denylist.empty()) {
     WEIR_CHECK(self->denied.open(options.denylist));
     WEIR_CHECK(self->denied.watch());

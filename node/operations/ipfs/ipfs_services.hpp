@@ -4,8 +4,8 @@
 // Every node has one. Without --swarm the members that need the network are null.
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/swarm/swarm_host.hpp"
-#include "adapters/ipfs/denylist.hpp"
 #include "adapters/ipfs/network_fetcher.hpp"
+#include "adapters/ipfs/watched_denylist.hpp"
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/host/bootstrapper.hpp"
 #include "adapters/libp2p/host/peering.hpp"
@@ -75,6 +75,11 @@ struct ipfs_services final : ipfs::swarm_host {
   std::shared_ptr<block_store> blocks;
   std::unique_ptr<public_blocks> published;
   ipfs::watched_denylist denied;
+  /// Bitswap's counters when Kubo's `stats/bw` was last asked. HTTP thread only.
+  struct {
+    std::chrono::steady_clock::time_point time = std::chrono::steady_clock::now();
+    std::uint64_t received = 0, sent = 0;
+  } last_traffic;
   std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null without a host or with --auto-retrieve-rate 0
   std::shared_ptr<ipfs::network_fetcher> fetcher;
   /// For --gateway-fetch, and otherwise null. It asks no peer that gets private blocks, because such a peer may give
