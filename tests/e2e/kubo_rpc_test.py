@@ -191,6 +191,7 @@ def access_rules(node: SwarmNode) -> None:
     for command in ("config/show", "repo/stat", "swarm/peers", "key/ls"):
         user.refused(403, command)
     user.refused(403, "key/export", "blog")
+    same(sorted(user("stats/bw")[0]), ["RateIn", "RateOut", "TotalIn", "TotalOut"])
     secret = node.api.upload("secret", {"": b"private bytes"})["cid"]
     same(Rpc(node).raw("cat", secret), b"private bytes")
     bait = user("dag/put", files={"": json.dumps({"x": {"/": secret}}).encode()})[0]["Cid"]["/"]

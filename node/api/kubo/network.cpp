@@ -5,7 +5,9 @@
 #include "node/api/kubo/command.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/pages.hpp"
+#include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "node/operations/ipfs/swarm_figures.hpp"
 #include "node/operations/routing/names.hpp"
 
 #include <cmath>
@@ -62,6 +64,23 @@ task<json::value> own_addresses(const command& c) {
   WEIR_CO_TRY(const bool with_id, c.flag("id"));
   WEIR_AWAIT(const auto self, own_peer::load(c.http));
   co_return json::object({{"Strings", json::array_of(with_id ? self.addresses : self.listen_addresses())}});
+}
+
+/// Clients test their connection with it, so every reader may ask. The rates are averages since the previous call.
+task<json::value> bandwidth(const command& c) {
+  const auto ipfs = c.http.node->ipfs;
+  const auto read = [ipfs]() -> result<swarm_figures> { return read_swarm_figures(*ipfs); };
+  WEIR_AWAIT(const auto total, c.http.run_blocking(pool_lane::read, read));
+  const auto now = std::chrono::steady_clock::now();
+  const auto last = std::exchange(ipfs->last_traffic, {now, total.bytes_received, total.bytes_sent});
+  const auto elapsed_ms = static_cast<std::uint64_t>((now - last.time) / std::chrono::milliseconds{1}) + 1;
+  const auto rate = [elapsed_ms](std::uint64_t from, std::uint64_t to) {
+    return (to - std::min(from, to)) * 1000 / elapsed_ms;
+  };
+  co_return json::object({{"TotalIn", total.bytes_received},
+                          {"TotalOut", total.bytes_sent},
+                          {"RateIn", rate(last.received, total.bytes_received)},
+                          {"RateOut", rate(last.sent, total.bytes_sent)}});
 }
 
 /// Calls the operation once for each argument, which is its only field.
@@ -157,6 +176,7 @@ task<json::value> resolve_name(const command& c) {
 command_table network_commands() {
   using namespace network;
   return {
+      {"stats/bw", run_task<bandwidth>, allow::reader},
       {"swarm/peers", run_task<peers>, allow::admin},
       {"swarm/addrs", run_task<addresses>, allow::admin},
       {"swarm/addrs/local", run_task<own_addresses>, allow::reader},

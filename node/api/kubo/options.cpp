@@ -66,6 +66,7 @@ constexpr auto rows = std::to_array<row>({
     {"routing/findprovs", "num-providers n verbose=false v=false"},
     {"routing/provide", "recursive=false r=false verbose=false v=false", "recursive r"},
     {"routing/put", "allow-offline=true"},
+    {"stats/bw", "poll=false interval i"},
     {"swarm/addrs/local", "id"},
     {"swarm/peers", "verbose v direction identify latency streams=false"},
     {"version", "number n commit repo all"},
