@@ -11,12 +11,14 @@ error beyond_user_limit(const std::string& rule, std::string value = {}, std::st
               std::move(value), std::move(limit));
 }
 
-std::string lock_length_text(std::uint64_t seconds) {
+} // namespace
+
+std::string max_lock_text(std::uint64_t seconds) {
   constexpr std::uint64_t day = 86'400;
+  if (seconds == 0)
+    return "100y";
   return seconds % day == 0 ? std::to_string(seconds / day) + "d" : std::to_string(seconds) + "s";
 }
-
-} // namespace
 
 result<user_limits> limits_of(const records::reader& state, const owner_id& owner) {
   if (is_operator(owner))
@@ -48,7 +50,7 @@ status check_retention(const user_limits& limits, lock_mode mode, std::uint64_t 
   if ((limits.denied_locks & (is_compliance ? user_limits::compliance : user_limits::governance)) != 0)
     return beyond_user_limit(is_compliance ? "may not lock in compliance mode" : "may not lock in governance mode");
   if (limits.max_lock_s != 0 && seconds > limits.max_lock_s)
-    return beyond_user_limit("may not lock for longer than " + lock_length_text(limits.max_lock_s));
+    return beyond_user_limit("may not lock for longer than " + max_lock_text(limits.max_lock_s));
   return {};
 }
 

@@ -10,6 +10,9 @@ namespace weir::accounts {
 /// No lock of any owner is longer: 100 years with their leap days.
 inline constexpr std::uint64_t max_lock_s = 36'525ULL * 86'400;
 
+/// Formats `user_limits::max_lock_s`, such as "30d".
+std::string max_lock_text(std::uint64_t seconds);
+
 /// An owner without an account has no limits.
 result<user_limits> limits_of(const records::reader& state, const owner_id& owner);
 

@@ -1,4 +1,5 @@
 // The requests that create, change, remove and commit a collection.
+#include "actors/accounts/user_limits.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
 #include "actors/collections/policy_changes.hpp"
@@ -20,6 +21,26 @@ status check_collection_choice(const request_context& c, encryption_choice choic
                                               : check_encryption_available(*c.newest(), c.env().archive.get());
 }
 
+/// Returns the policy of a new collection. An append-only key gets versions, and chooses nothing that would weaken what
+/// other keys write there later.
+result<policy_change> initial_policy(const caller& who, const create_request& q) {
+  auto p = q.policy;
+  if (!is_append_only(who))
+    return p;
+  const std::array counts{p.keep_last, p.keep_hourly, p.keep_daily, p.keep_weekly, p.keep_monthly, p.keep_yearly};
+  const bool clears_rule =
+      std::ranges::all_of(counts, [](auto n) { return n == 0U; }) && p.keep_within && p.keep_within->seconds == 0;
+  const bool sets_rule =
+      !clears_rule && (p.keep_within || std::ranges::any_of(counts, [](auto n) { return n.has_value(); }));
+  if (!p.versions.value_or(true) || sets_rule || p.copies || p.providers || p.exclude_providers || p.lifecycle
+      || p.default_lock || q.allow_duplicate_name || q.encryption == encryption_choice::off
+      || q.storage != storage_choice::inherit)
+    return fail(errc::forbidden, "An append-only key creates collections with versions and default settings. Leave "
+                                 "the settings out, or create the collection with a key that has full access.");
+  p.versions = true;
+  return p;
+}
+
 task<collection_view> on_create(const request_context& c, const create_request& q) {
   WEIR_CHECK(check_bucket_limit(c.who, *c.newest(), q.name));
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
@@ -27,12 +48,18 @@ task<collection_view> on_create(const request_context& c, const create_request& 
   WEIR_CHECK(check_collection_choice(c, made.encryption));
   made.storage = q.storage;
   WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage));
+  WEIR_CHECK(accounts::check_placement(*c.newest(), made.owner, 0, q.storage));
   auto build = [made, &q, &who = c.who](const records::reader& r, const change_time&,
                                         collection_view& out) -> result<transaction_builder> {
     records::transaction_batch batch{r};
     WEIR_CHECK(batch.add(create_collection(batch, made, q.allow_duplicate_name)));
-    if (batch.mutations() != 0) // else a try with an unknown outcome has created it
-      WEIR_CHECK(batch.add(change_policy(batch, who, made, q.policy, true)));
+    if (batch.mutations() != 0) { // else a try with an unknown outcome has created it
+      WEIR_TRY(const auto namesake, find_by_name(r, made.owner, made.name));
+      if (namesake)
+        WEIR_CHECK(check_may_release_name(who, r, namesake->id));
+      WEIR_TRY(const auto policy, initial_policy(who, q));
+      WEIR_CHECK(batch.add(change_policy(batch, who, made, policy, true)));
+    }
     WEIR_TRY(out, collection_view::of(batch, made));
     return std::move(batch).take();
   };
@@ -43,8 +70,13 @@ using record_change = std::function<void(collection&)>;
 
 status add_change(records::transaction_batch& batch, const caller& who, const collection_id& id,
                   const record_change& apply, const policy_change& policy, collection_view& out) {
+  WEIR_TRY(const auto before, get_collection(batch, id));
   WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
   WEIR_TRY(auto changed, get_collection(batch, id));
+  if (changed.value.name != before.value.name)
+    WEIR_CHECK(check_may_release_name(who, batch, id));
+  if (changed.value.storage != before.value.storage)
+    WEIR_CHECK(accounts::check_placement(batch, changed.value.owner, 0, changed.value.storage));
   WEIR_CHECK(batch.add(change_policy(batch, who, changed.value, policy, false)));
   WEIR_TRY(out, collection_view::of(batch, std::move(changed.value)));
   return {};
@@ -156,10 +188,14 @@ task<nothing> unpin_root(const request_context& c, const collection& before) {
 
 task<nothing> on_remove(const request_context& c, const remove_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_CHECK(check_may_release_name(c.who, *c.newest(), found.id));
   if (q.force)
     WEIR_AWAIT_CHECK(purge_collection(c, found.id, q));
-  WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(
-      c.who, [&found](const records::reader& r) { return remove_collection(r, found.id); }));
+  auto build = [&found, &who = c.who](const records::reader& r) -> result<transaction_builder> {
+    WEIR_CHECK(check_may_release_name(who, r, found.id));
+    return remove_collection(r, found.id);
+  };
+  WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(c.who, build));
   WEIR_AWAIT_CHECK(unpin_root(c, found));
   co_return nothing{};
 }

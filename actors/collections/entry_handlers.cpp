@@ -1,6 +1,9 @@
 // The requests that link, move, copy and remove entries.
+#include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_changes.hpp"
+#include "actors/credentials/shared_entries.hpp"
+#include "actors/holdings/usage.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -121,7 +124,7 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
     WEIR_CHECK(check_no_overlap(*r, source.id, from, to));
   if (source.id == target.id && from == to)
     return fail(errc::invalid_argument, "The new path is the same as the old one.", to);
-  auto apply = [from, to, into = target.id,
+  auto apply = [from, to, into = target.id, owner = source.owner,
                 absent = !q.overwrite](const records::reader& state, const collection_entry& entry,
                                        const change_time& when) -> result<transaction_builder> {
     auto moved = entry;
@@ -131,8 +134,10 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
     records::transaction_batch batch{state};
     if (!moved.path.empty()) // the marker of an empty folder has no place at the top
       WEIR_CHECK(batch.add(put_entry(batch, moved, {absent}, when)));
-    if (std::is_same_v<Request, move_request>)
+    if (std::is_same_v<Request, move_request>) {
+      WEIR_CHECK(batch.add(credentials::move_links(batch, owner, entry, moved)));
       WEIR_CHECK(batch.add(remove_entry(batch, entry.collection, entry.path, false, when)));
+    }
     return std::move(batch).take();
   };
   return q.recursive ? change_folder(c, source.id, from, apply) : change_one(c, source.id, from, apply);
@@ -187,22 +192,27 @@ task<changed_entries> on_remove_entries(const request_context& c, const remove_e
 }
 
 /// An entry or a version that does not exist counts as removed.
-result<transaction_builder> remove_item(const records::reader& r, const collection_id& id, const caller& who,
+result<transaction_builder> remove_item(const records::reader& r, const collection_id& id, const request_context& c,
                                         const remove_many_request& q, const remove_many_request::item& item,
                                         const change_time& when, removal_outcomes::item& out) {
   WEIR_TRY(const auto found, find_version(r, id, item.path, item.version));
   if (found && !found->delete_marker && !item.etag.empty() && item.etag != "*" && item.etag != found->entry.etag)
     return fail(errc::precondition, "The entry has another ETag than the expected one.", item.path);
   if (!item.version.empty()) {
+    WEIR_CHECK(check_may_remove_version(c.who));
     out.version = item.version;
     out.delete_marker = found && found->delete_marker;
     if (!found)
       return transaction_builder{};
-    return remove_unwanted_version(r, *found, when, q.bypass_governance && check_may_weaken_locks(who));
+    return remove_unwanted_version(r, *found, when, q.bypass_governance && check_may_weaken_locks(c.who));
   }
   WEIR_TRY(auto change, path_change::begin(r, id, item.path, when));
   if (change.current() || (q.always_mark && check_path(item.path))) {
     WEIR_TRY(const auto marker, change.remove(false));
+    // A deletion is never refused for the quota, so a marker that hides nothing is left out if it does not fit.
+    if (!change.current())
+      if (auto probe = change.transaction(); !accounts::charge(r, c.env().records(), probe))
+        return transaction_builder{};
     out.version = marker ? version_id_of(marker->entry) : std::string{};
     out.delete_marker = marker.has_value();
   }
@@ -211,13 +221,12 @@ result<transaction_builder> remove_item(const records::reader& r, const collecti
 
 task<removal_outcomes> on_remove_many(const request_context& c, const remove_many_request& q) {
   WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
-  auto build = [id = parent.id, &q, &who = c.who](const records::reader& r, const change_time& when,
-                                                  removal_outcomes& out) {
+  auto build = [id = parent.id, &q, &c](const records::reader& r, const change_time& when, removal_outcomes& out) {
     out.items.clear();
     records::transaction_batch batch{r};
     for (const auto& item : q.entries) {
       auto& outcome = out.items.emplace_back(removal_outcomes::item{item.path});
-      if (const auto removed = batch.add(remove_item(batch, id, who, q, item, when, outcome)); !removed) {
+      if (const auto removed = batch.add(remove_item(batch, id, c, q, item, when, outcome)); !removed) {
         outcome.code = removed.error().code;
         outcome.message = removed.error().message;
       }

@@ -1,7 +1,8 @@
 #include "actors/collections/policy_changes.hpp"
 
+#include "actors/accounts/user_limits.hpp"
 #include "actors/collections/expiry_rules.hpp"
-#include "actors/content/changes.hpp"
+#include "actors/content/locked_copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -112,6 +113,10 @@ result<transaction_builder> change_policy(const records::reader& state, const ca
   WEIR_CHECK(apply_versioning(change, after, has_history));
   WEIR_CHECK(apply_default_retention(change, who, after));
   WEIR_CHECK(apply_placement(change, after));
+  if (change.default_lock)
+    WEIR_CHECK(check_lock_limits(state, target.owner, after));
+  if (after.copies != before.copies)
+    WEIR_CHECK(accounts::check_placement(state, target.owner, after.copies));
   if (after.object_lock && !ffs::instance_of(target.owner).value.empty())
     return fail(errc::precondition, "The collections of an FFS instance cannot have object lock.");
   after.lifecycle = change.lifecycle.value_or(before.lifecycle);
@@ -182,9 +187,10 @@ result<transaction_builder> apply_copies(const records::reader& state, const col
       continue;
     WEIR_TRY(auto owned, state.get<content>(version.entry.content));
     policy.providers.storage = owned.value.providers.storage; // the default depends on the kind of its copies
-    if (copies_for(policy) < owned.value.copies && !check_no_locks(state, owned.value.id, now))
-      continue;
-    WEIR_CHECK(batch.add(weir::change(batch, {{}, version.entry.content, copies_for(policy), {}}, {}, owned.value)));
+    WEIR_TRY(const auto limits, accounts::limits_of(state, owned.value.owner));
+    WEIR_TRY(const auto locked, locked_copies(state, owned.value, now));
+    const auto copies = std::max(limits.cap(copies_for(policy)), locked);
+    WEIR_CHECK(batch.add(change_unless_locked(batch, {{}, version.entry.content, copies, {}}, {}, now, owned.value)));
   }
   return std::move(batch).take();
 }

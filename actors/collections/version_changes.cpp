@@ -1,8 +1,10 @@
 #include "actors/collections/version_changes.hpp"
 
+#include "actors/accounts/user_limits.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/credentials/credentials.hpp"
+#include "actors/credentials/shared_entries.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -98,6 +100,13 @@ status path_change::supersede(bool keep_content) {
 
 status path_change::put(collection_entry& entry) {
   WEIR_CHECK(check_lock_allowed(policy_, entry.headers));
+  if (policy_.object_lock) {
+    const auto lock = lock_of(entry.headers);
+    WEIR_CHECK(check_lock_limits(state_, after_.owner, lock, when_.time));
+    if (lock.mode == lock_mode::none)
+      WEIR_CHECK(check_lock_limits(state_, after_.owner, policy_));
+  }
+  set_copies_when_locked(entry, std::nullopt); // a copy of a locked version has it
   WEIR_CHECK(supersede(false));
   const bool has_id = policy_.versioning == versioning_state::on;
   set_version_id(entry.headers, has_id ? version_writer{totals_, t_}.next_sequence(time_) : 0);
@@ -118,9 +127,11 @@ status path_change::put(collection_entry& entry) {
 
 result<std::optional<entry_version>> path_change::remove(bool keep_content) {
   WEIR_CHECK(supersede(keep_content));
-  if (current_)
+  if (current_) {
     t_.erase(*current_).say(event_kind::entry_removed, after_.id.value, after_.owner,
                             {fact("path", path_), fact("content", current_->content)});
+    WEIR_CHECK(credentials::revoke_links_to(state_, after_.owner, *current_, false, t_));
+  }
   if (policy_.versioning == versioning_state::off)
     return std::optional<entry_version>{};
   auto marker = version_writer{totals_, t_}.add_marker(path_, time_, policy_.versioning == versioning_state::on);
@@ -137,6 +148,7 @@ status path_change::erase(const found_version& version, const release_permit& pe
     t_.erase(version.entry)
         .say(event_kind::entry_removed, after_.id.value, after_.owner,
              {fact("path", path_), fact("content", version.entry.content)});
+    WEIR_CHECK(credentials::revoke_links_to(state_, after_.owner, version.entry, true, t_));
   } else {
     versions.erase(version, permit);
     announce(version, "removed");
@@ -195,6 +207,33 @@ status check_may_weaken_locks(const caller& who) {
     return fail(errc::forbidden, "Only the operator can bypass or weaken a lock, or an S3 key that the operator has "
                                  "created with --bypass-governance.");
   return {};
+}
+
+status check_may_release_name(const caller& who, const records::reader& state, const collection_id& id) {
+  WEIR_TRY(const auto policy, policy_of(state, id));
+  if (policy.default_lock == lock_mode::none || check_may_weaken_locks(who))
+    return {};
+  return fail(errc::forbidden,
+              "Only the operator can rename or delete a collection with a default retention, or reuse its name.",
+              id.value);
+}
+
+status check_lock_limits(const records::reader& state, const owner_id& owner, const version_lock& lock, unix_ms now) {
+  WEIR_TRY(const auto limits, accounts::limits_of(state, owner));
+  if (lock.legal_hold)
+    WEIR_CHECK(accounts::check_legal_hold(limits));
+  const auto length_ms = std::max(lock.until, now).value - now.value;
+  return accounts::check_retention(limits, lock.mode, static_cast<std::uint64_t>(length_ms / 1000));
+}
+
+status check_lock_limits(const records::reader& state, const owner_id& owner, const collection_policy& policy) {
+  WEIR_TRY(const auto limits, accounts::limits_of(state, owner));
+  const auto days = std::uint64_t{policy.lock_years} * 365 + policy.lock_days;
+  const auto allowed = accounts::check_retention(limits, policy.default_lock, days * 86'400);
+  if (allowed)
+    return {};
+  return fail(allowed.error().code,
+              "The default retention of the collection is not allowed. " + allowed.error().message);
 }
 
 status check_lock_allowed(const collection_policy& policy, const std::vector<entry_header>& headers) {

@@ -53,6 +53,12 @@ private:
 /// Whether a caller may bypass governance retention, lift a legal hold or weaken the default retention.
 /// errc::forbidden.
 status check_may_weaken_locks(const caller& who);
+/// Renaming or deleting a collection with a default retention weakens it, because clients write to a name.
+status check_may_release_name(const caller& who, const records::reader& state, const collection_id& id);
+/// Checks a lock that is set at `now` against the limits of the collection's owner.
+status check_lock_limits(const records::reader& state, const owner_id& owner, const version_lock& lock, unix_ms now);
+/// The same for the default retention.
+status check_lock_limits(const records::reader& state, const owner_id& owner, const collection_policy& policy);
 /// errc::precondition if the headers have a lock and the collection has no object lock.
 status check_lock_allowed(const collection_policy& policy, const std::vector<entry_header>& headers);
 /// errc::precondition if the entry has a lock and its content is a data set's, whose replications decide its copies.

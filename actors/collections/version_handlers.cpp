@@ -39,12 +39,18 @@ status change_retention(const change_version_request& q, const caller& who, unix
   return {};
 }
 
-status change_lock(const change_version_request& q, const caller& who, const collection_policy& policy,
-                   const change_time& when, collection_entry& entry) {
+/// The parts of `after` that bind the node more than `before` does.
+version_lock added_to(const version_lock& before, const version_lock& after) {
+  const bool extends = after.mode > before.mode || after.until > before.until;
+  return {extends ? after.mode : lock_mode::none, after.until, after.legal_hold && !before.legal_hold};
+}
+
+status change_lock(const records::reader& state, const change_version_request& q, const caller& who,
+                   const path_change& change, const change_time& when, collection_entry& entry) {
   const bool changes_retention = q.lock || q.locked_until.value != 0;
   if (!changes_retention && !q.legal_hold)
     return {};
-  if (!policy.object_lock)
+  if (!change.policy().object_lock)
     return fail(errc::precondition, "The collection has no object lock. Turn it on first.");
   auto lock = lock_of(entry.headers);
   if (changes_retention)
@@ -52,6 +58,10 @@ status change_lock(const change_version_request& q, const caller& who, const col
   if (lock.legal_hold && !q.legal_hold.value_or(true))
     WEIR_CHECK(check_may_weaken_locks(who));
   lock.legal_hold = q.legal_hold.value_or(lock.legal_hold);
+  const auto added = added_to(lock_of(entry.headers), lock);
+  WEIR_CHECK(check_lock_limits(state, change.parent().owner, added, when.time));
+  if (!is_retained(entry, when) && (added.mode != lock_mode::none || added.legal_hold))
+    set_copies_when_locked(entry, std::nullopt); // a new lock protects the present copies
   set_lock(entry.headers, lock);
   return {};
 }
@@ -64,7 +74,7 @@ task<collection_entry_view> on_change_version(const request_context& c, const ch
     WEIR_TRY(auto version, get_version(r, id, q.path, q.version));
     if (version.delete_marker)
       return fail(errc::unsupported, "A delete marker has no tags and no lock.", q.version);
-    WEIR_CHECK(change_lock(q, who, change.policy(), when, version.entry));
+    WEIR_CHECK(change_lock(r, q, who, change, when, version.entry));
     WEIR_CHECK(check_content_lockable(r, version.entry));
     if (q.tags) {
       WEIR_CHECK(check_tags(*q.tags, max_entry_tags));

@@ -1,5 +1,6 @@
 // What owners ask of their contents, as transactions.
 #include "actors/content/changes.hpp"
+#include "actors/accounts/user_limits.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/catalog/content_entries.hpp"
 #include "actors/catalog/old_place.hpp"
@@ -12,6 +13,7 @@
 #include "actors/ffs/instances.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/warm/records/storage_rules.hpp"
 
 namespace weir {
 
@@ -46,6 +48,15 @@ status check_not_of_catalog(const records::reader& state, const content& c) {
               c.id.value);
 }
 
+/// Requests beyond the limits were refused. This adjusts defaults, and uploads that began before a limit was set.
+content within_limits(const accounts::user_limits& limits, content made) {
+  if (limits.storage == storage_choice::warm)
+    warm::make_warm(made.providers, made.copies);
+  made.providers.storage = first_choice(limits.storage, made.providers.storage);
+  made.copies = limits.cap(made.copies);
+  return made;
+}
+
 } // namespace
 
 status check_not_kept(const records::reader& state, const owner_id& owner, const cid& id, const std::string& instead) {
@@ -72,7 +83,9 @@ result<transaction_builder> create_uncharged(const records::reader& state, const
     return t;
   if (auto of = ffs::instance_of(made.owner); !of.value.empty())
     WEIR_CHECK(ffs::must_live(state, of, t));
-  t.create(made);
+  WEIR_TRY(const auto limits, accounts::limits_of(state, made.owner));
+  limits.max_copies == 0 && limits.storage == storage_choice::inherit ? t.create(made)
+                                                                      : t.create(within_limits(limits, made));
   t.say(event_kind::content_stored, made.id.value, made.owner,
         {fact("name", made.name), fact("cid", made.cid), fact("size", made.size)});
   return t;
@@ -95,6 +108,8 @@ result<transaction_builder> change(const records::reader& state, const change_co
                               "Push a config with a different cold.repFactor instead: `weir ffs push CID`."));
     WEIR_CHECK(datasets::check_not_managed(state, out.id, "Its replications set the number of copies."));
     WEIR_CHECK(check_not_of_catalog(state, out));
+    if (wanted.copies > out.copies)
+      WEIR_CHECK(accounts::check_placement(state, out.owner, wanted.copies));
     out.copies = wanted.copies;
   }
   transaction_builder t;

@@ -4,6 +4,7 @@
 #include "actors/catalog/content_versions.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/changes.hpp"
+#include "actors/content/locked_copies.hpp"
 #include "actors/content/upload_actor.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/borrowed.hpp"
@@ -30,16 +31,6 @@ status check_copies_unlocked(const records::reader& state, const content_id& id,
   if (unlocked || unlocked.error().code != errc::forbidden)
     return unlocked;
   return fail(errc::forbidden, std::string{refusal} + " " + unlocked.error().message, unlocked.error().value);
-}
-
-result<transaction_builder> change_unless_locked(const records::reader& state, const change_content& wanted,
-                                                 const content_options& limits, const clock_reading& now,
-                                                 content& out) {
-  WEIR_TRY(auto t, change(state, wanted, limits, out));
-  WEIR_TRY(const auto before, state.get<content>(wanted.id));
-  if (out.copies < before.value.copies)
-    WEIR_CHECK(check_copies_unlocked(state, wanted.id, now, "The number of copies cannot be lowered."));
-  return t;
 }
 
 struct content_actor_state {

@@ -77,16 +77,17 @@ result<bool> has_safe_successor(const domain& env, const records::reader& state,
   return false;
 }
 
-/// Returns nothing once the time of the rule and that of the lock have passed by both clocks.
+/// Returns nothing once the rule, the lock and the protection from append-only keys have passed by both clocks.
 std::optional<version_decision> wait_for_time(const expiring_version& version, unix_ms locked_until,
                                               const clock_reading& now) {
-  if (const auto due = std::max(version.due, locked_until); now.time < due)
+  const auto protection_end = collections::protected_until(version.entry);
+  if (const auto due = std::max({version.due, locked_until, protection_end}); now.time < due)
     return version_decision{.retry_at = due};
   if (now.time < version.latest_due)
     return version_decision{{.held_because = "The rule's duration can mean minutes or months. Restate it with min, "
                                              "or in days."},
                             version.latest_due};
-  const auto rule_end = std::max(version.due, version.latest_due);
+  const auto rule_end = std::max({version.due, version.latest_due, protection_end});
   if (rule_end.value == 0 && locked_until.value == 0)
     return std::nullopt;
   if (now.awaits_chain())
@@ -105,6 +106,23 @@ std::optional<version_decision> wait_for_time(const expiring_version& version, u
                                            "the clock and the connection to the chain."},
                           confirmed,
                           unix_ms{now.head->value + confirmed.value - now.time.value}};
+}
+
+/// While versions are suspended, the delete marker of an expired file takes the place of the old version "null".
+result<std::optional<entry_version>> overwritten_by_expiry(const records::reader& state,
+                                                           const expiring_version& version) {
+  std::optional<entry_version> found;
+  if (!version.is_current)
+    return found;
+  WEIR_TRY(const auto policy, collections::policy_of(state, version.entry.collection));
+  auto visit = [&found](stored<entry_version> old) {
+    if (collections::version_id_of(old.value.entry) == collections::null_version)
+      found = std::move(old.value);
+    return !found;
+  };
+  if (policy.versioning == versioning_state::suspended)
+    WEIR_CHECK(state.each<entry_version>(visit, {records::encode_prefix(policy.collection, version.entry.path), {}}));
+  return found;
 }
 
 } // namespace
@@ -127,6 +145,11 @@ result<version_decision> release_gate::expire_version(const expiring_version& ve
     return version_decision{};
   if (auto wait = wait_for_time(version, lock.until, now))
     return *std::move(wait);
+  WEIR_TRY(const auto overwritten, overwritten_by_expiry(state_, version));
+  if (overwritten)
+    if (auto wait = wait_for_time(
+            {.entry = overwritten->entry, .lead = collections::head_when_replaced(*overwritten).lead}, {}, now))
+      return *std::move(wait);
   WEIR_TRY(const bool is_superseded, has_safe_successor(env_, state_, version));
   if (!is_superseded)
     return version_decision{.release = {.held_because = "No newer version is as safe as this one yet."},

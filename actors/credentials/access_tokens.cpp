@@ -45,11 +45,15 @@ task<View> store_named_token(const request_context& c, access_token made, View s
 task<created_token> create_node_token(const request_context& c, const create_token& q) {
   if (q.name.size() > max_token_name)
     return fail(errc::invalid_argument, "`name` must have at most 100 bytes.", q.name, "100 characters");
+  if (q.admin && q.append_only)
+    return fail(errc::invalid_argument,
+                "An admin token cannot be append-only. Use `owner` local for the operator's data.");
   const auto text = make_token();
   const auto now = c.now();
   const auto owner = !q.owner.value.empty() ? q.owner : q.admin ? operator_owner : owner_id{q.name};
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
-  const access_token made{token_hash(text), q.name, owner, q.admin, now, expires};
+  access_token made{token_hash(text), q.name, owner, q.admin, now, expires};
+  made.scopes = q.append_only ? append_scopes : 0;
   auto add = [made](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(const auto taken, token_named(newest, {}, made.name));
     if (taken)

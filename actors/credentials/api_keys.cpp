@@ -70,7 +70,15 @@ task<nothing> revoke_user_key(const request_context& c, const revoke_api_key& q)
 } // namespace
 
 const char* level_of(bool admin, std::uint32_t scopes) {
-  return admin ? "admin" : scopes == upload_scope ? "upload" : scopes == ffs::scope::read ? "read" : "user";
+  if (admin || scopes == ffs::scope::all)
+    return admin ? "admin" : "user";
+  return scopes == upload_scope ? "upload" : scopes == append_scopes ? "append" : "read";
+}
+
+std::uint32_t scopes_of_level(std::string_view level) {
+  if (level == "admin" || level == "user")
+    return ffs::scope::all;
+  return level == "upload" ? upload_scope : level == "append" ? append_scopes : ffs::scope::read;
 }
 
 error wrong_name_or_password() {
@@ -90,7 +98,7 @@ new_key new_key::make(const owner_id& owner, std::string_view level, const std::
   made.listing = {owner, token_hash(made.text), label};
   made.token = {made.listing.hash, {}, owner, level == "admin", now, expires};
   made.token.name = owner.value + ":" + made.id();
-  made.token.scopes = level == "upload" ? upload_scope : level == "read" ? ffs::scope::read : ffs::scope::all;
+  made.token.scopes = scopes_of_level(level.empty() ? "user" : level);
   return made;
 }
 

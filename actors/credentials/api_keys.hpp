@@ -4,8 +4,10 @@
 
 namespace weir::credentials {
 
-/// Returns read, upload, user or admin.
+/// Returns read, upload, append, user or admin.
 const char* level_of(bool admin, std::uint32_t scopes);
+/// An unknown level can only read.
+std::uint32_t scopes_of_level(std::string_view level);
 /// The error of a login, which does not tell whether the user exists.
 error wrong_name_or_password();
 

@@ -72,7 +72,7 @@ result<unix_ms> latest_expiry(const caller& who, const records::reader& state) {
 
 caller caller_of_s3_key(const s3_key& key) {
   const std::uint32_t writing = key.bypass_governance ? ffs::scope::all : ffs::scope::all & ~ffs::scope::admin;
-  const std::uint32_t scopes = key.read_only ? ffs::scope::read : writing;
+  const std::uint32_t scopes = key.read_only ? ffs::scope::read : key.append_only ? append_scopes : writing;
   return {key.owner, false, {}, scopes, s3_key_credential(key.access_key), key.expires};
 }
 

@@ -1,5 +1,6 @@
 #include "actors/credentials/lookup.hpp"
 
+#include "actors/credentials/shared_entries.hpp"
 #include "messages/types/multibase.hpp"
 
 namespace weir::credentials {
@@ -37,14 +38,16 @@ result<bool> has_ended(const records::reader& state, const s3_key& key, unix_ms 
 }
 
 result<bool> has_ended(const records::reader& state, const share_link& link, unix_ms now) {
-  return link.expires < now ? true : is_creator_revoked(state, link.owner, share_link_credential(link.hash));
+  WEIR_TRY(const bool ended, link.expires < now ? true : is_file_deleted(state, link));
+  return ended ? true : is_creator_revoked(state, link.owner, share_link_credential(link.hash));
 }
 
 result<share_link> find_share(const records::reader& state, const std::string& token, unix_ms now) {
   const auto owner = from_hex(token.substr(0, std::min<std::size_t>(token.find('.'), 400))).value_or(bytes{});
   WEIR_TRY(auto found, state.find<share_link>({owner_id{std::string{as_text(owner)}}, token_hash(token)}));
-  if (!found || !check_credential(visitor_of(found->value), state, now))
-    return fail(errc::not_found, "This link has expired or was revoked.");
+  WEIR_TRY(const bool ended, found ? has_ended(state, found->value, now) : true);
+  if (ended || !check_credential(visitor_of(found->value), state, now))
+    return fail(errc::not_found, "This link has expired or was revoked, or its file was deleted.");
   return std::move(found->value);
 }
 

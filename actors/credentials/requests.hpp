@@ -24,6 +24,8 @@ namespace weir::credentials {
 
 inline constexpr const char* token_lifetime_help =
     "How long the token is valid. The default is forever, or as long as the token that creates it.";
+inline constexpr const char* append_only_help =
+    "Allow only reading, and adding files and delete markers to collections that keep versions.";
 
 // Tokens of the node
 
@@ -43,11 +45,13 @@ struct create_token {
   owner_id owner;
   bool admin = false;
   std::optional<std::int64_t> lifetime; ///< in milliseconds
+  bool append_only = false;
   void describe(schema::builder& f) {
     f("name", name, "A unique name of at most 100 bytes.").required();
     f("owner", owner, "The user that the token acts as. The default is its name, or `local` for an admin token.");
     f("admin", admin, "Give it the operator's rights.");
     f("expires", lifetime, token_lifetime_help).in(schema::unit::duration_ms);
+    f("appendOnly", append_only, append_only_help);
   }
 };
 
@@ -124,7 +128,7 @@ struct key_view {
     f.named("ApiKey");
     f("id", id);
     f("label", label);
-    f("level", level).one_of("read upload user admin");
+    f("level", level).one_of("read upload user admin append");
     f("session", session, "The key was made by a login.");
     f("created", created);
     f("expires", expires, "0 is never.");
@@ -151,7 +155,7 @@ struct create_api_key : user_request {
   void describe(schema::builder& f) {
     user_request::describe(f);
     f("label", label, "What the key is for, in at most 100 bytes.");
-    f("level", level, "What the key may do. The default is `user`.").one_of("read upload user admin");
+    f("level", level, "What the key may do. The default is `user`.").one_of("read upload user admin append");
     f("expires", seconds, "How long the key is valid. The default is forever, or as long as the key that creates it.")
         .in(schema::unit::seconds)
         .range(1, 100LL * 366 * 24 * 3600);
@@ -188,6 +192,7 @@ struct s3_key_view : s3_key {
     f("expires", expires, "0 is never.");
     f("bucket", bucket, "The only bucket that the key reaches. Empty is all of the owner's.");
     f("bypassGovernance", bypass_governance);
+    f("appendOnly", append_only);
   }
 };
 
@@ -208,6 +213,7 @@ struct create_s3_key {
   std::optional<unix_ms> expires;
   std::string bucket{};
   bool bypass_governance = false;
+  bool append_only = false;
   void describe(schema::builder& f) {
     f("name", name, "A label for the key.");
     f("owner", owner, "Create the key for this owner. Operator only.");
@@ -217,6 +223,7 @@ struct create_s3_key {
     f("bucket", bucket, "Limit the key to the bucket with this name, which need not exist yet.");
     f("bypassGovernance", bypass_governance,
       "Allow the key to bypass governance retention, lift legal holds and shorten the default retention.");
+    f("appendOnly", append_only, append_only_help);
   }
 };
 

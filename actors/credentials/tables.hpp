@@ -10,7 +10,7 @@ struct share_link {
   owner_id owner;
   std::string hash; ///< SHA-256 of the token, in hexadecimal
   collection_id collection;
-  std::string path; ///< at the time of sharing
+  std::string path; ///< follows the file when that is moved
   content_id content;
   unix_ms created, expires;
 

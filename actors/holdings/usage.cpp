@@ -99,6 +99,41 @@ status charge_change(const records::reader& state, const records::record_store& 
                               t);
 }
 
+/// Whether the entry is an old version that becomes current again, because the transaction removes a newer one.
+result<bool> is_restored_entry(const records::reader& state, std::span<const mutation> mutations, const mutation& put) {
+  WEIR_TRY(const auto entry, records::decode<collection_entry>(*put.value));
+  const auto prefix = records::encode_prefix(entry.collection, entry.path);
+  for (const auto& m : mutations) {
+    if (m.table != table_id::entry_versions || m.value || !m.key.starts_with(prefix))
+      continue;
+    WEIR_TRY(const auto row, state.find_raw(m.table, m.key));
+    WEIR_TRY(const auto old, row ? records::decode<entry_version>(row->value) : entry_version{});
+    if (old.entry.content == entry.content && old.entry.modified == entry.modified)
+      return true;
+  }
+  return false;
+}
+
+enum class change_kind : std::uint8_t { addition, deletion, settings };
+
+/// A deletion can add bytes too: a delete marker, and what the pin of a commit then holds alone.
+result<change_kind> kind_of_change(const records::reader& state, std::span<const mutation> mutations) {
+  if (std::ranges::any_of(mutations, [](const mutation& m) { return m.fresh && records::counts_for_usage(m.table); }))
+    return change_kind::addition;
+  bool removes = false, writes = false;
+  for (const auto& m : mutations) {
+    if (m.table != table_id::collection_entries && m.table != table_id::entry_versions)
+      continue;
+    (m.value ? writes : removes) = true;
+    if (m.value && m.table == table_id::collection_entries) {
+      WEIR_TRY(const bool is_restored, is_restored_entry(state, mutations, m));
+      if (!is_restored)
+        return change_kind::addition;
+    }
+  }
+  return removes ? change_kind::deletion : writes ? change_kind::addition : change_kind::settings;
+}
+
 } // namespace
 
 result<std::optional<std::vector<content_id>>> content_ids_of(const records::reader& state, const owner_id& owner,
@@ -141,7 +176,8 @@ result<std::uint64_t> quota_of(const records::reader& state, const owner_id& own
 
 error over_quota(const owner_id& owner, std::uint64_t used, std::uint64_t quota, bool unfinished) {
   std::string message = ffs::instance_of(owner).value.empty()
-                            ? "The user would exceed the storage quota. Remove some data or ask an admin for more."
+                            ? "The user would exceed the storage quota. Remove some data or ask an admin for more. Old "
+                              "versions count too: `weir user show me` has their size."
                             : "The instance would exceed its storage quota. Remove some data first.";
   if (unfinished)
     message += " Unfinished uploads count until they are aborted, and unpinned blocks until `ipfs repo gc`.";
@@ -168,16 +204,15 @@ status check_upload_size(const records::reader& state, const records::record_sto
 }
 
 status charge(const records::reader& state, const records::record_store& local, transaction_builder& t) {
-  // Removals and commits can make the pin of an earlier commit count for more, and are not refused for that.
-  const bool adds = std::ranges::any_of(t.look().mutations, [](const mutation& m) {
-    return m.fresh
-           || (m.value && (m.table == table_id::collection_entries || m.table == records::table_of<entry_version>::id));
-  });
-  if (!adds)
+  WEIR_TRY(const auto kind, kind_of_change(state, t.look().mutations));
+  if (kind == change_kind::deletion)
     return {};
   WEIR_TRY(const auto derived, records::derive_usage(state, t.look().mutations));
   for (const auto& change : derived.changes) {
     const auto& [owner, before, after] = change;
+    // A commit can make the pin of an earlier commit count for more, and is not refused for that.
+    if (kind == change_kind::settings && after.settings <= before.settings)
+      continue;
     const bool grows = after.bytes > before.bytes || after.repeated > before.repeated
                        || after.contents > before.contents || after.entries > before.entries
                        || after.collections > before.collections;

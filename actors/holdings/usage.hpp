@@ -42,7 +42,7 @@ status check_upload_size(const records::reader& state, const records::record_sto
 
 /// Charges the owners for what `t` changes in their accounts, so a replacement costs its difference. Call it when `t`
 /// is complete. errc::disk_full beyond a quota, errc::too_large beyond `max_entries`, and errc::forbidden when a user
-/// is being deleted. A transaction that adds nothing always passes.
+/// is being deleted. A deletion always passes.
 status charge(const records::reader& state, const records::record_store& local, transaction_builder& t);
 /// The same before `t` has the record that makes the owner store `root` with `size` bytes.
 status charge(const records::reader& state, const records::record_store& local, const owner_id& owner, const cid& root,

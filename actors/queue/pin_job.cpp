@@ -1,4 +1,5 @@
 // The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
+#include "actors/accounts/user_limits.hpp"
 #include "actors/catalog/content_versions.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/content/version_release.hpp"
@@ -79,7 +80,8 @@ status pin_resolved(job_run& run, const std::string& path) {
   dag_fetch fetch{run.d.world.uuid(), run.job.owner, root, run.job.name};
   fetch.by_operator = run.job.by_operator;
   fetch.as_content = true;
-  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*state, run.d.archive.get(), storage_choice::inherit));
+  WEIR_TRY(const auto limits, accounts::limits_of(*state, fetch.owner));
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*state, run.d.archive.get(), limits.storage));
   if (is_warm)
     warm::make_warm(fetch.providers, fetch.copies);
   fetch.created = run.d.world.wall();

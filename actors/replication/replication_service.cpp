@@ -1,5 +1,6 @@
 #include "actors/replication/replication_service.hpp"
 
+#include "actors/accounts/user_limits.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/ranking.hpp"
 #include "actors/datasets/sources.hpp"
@@ -121,10 +122,6 @@ task<replication_view> replication_service::create(const request_context& c, con
   wanted.created = now();
   wanted.owner = c.who.owner;
   WEIR_CO_CHECK(warm::check_storage_choice(*newest(), env().archive.get(), wanted.storage));
-  WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), wanted.storage));
-  wanted.storage = is_warm ? storage_choice::warm : wanted.storage;
-  wanted.min_replicas = is_warm ? default_warm_copies : default_copies;
-  q.settings.apply_to(wanted);
   if (wanted.dataset.empty() == wanted.path.empty())
     co_return fail(errc::invalid_argument, "Give either `datasetId` or the `path` of CAR files.");
   if (wanted.path.empty()) {
@@ -139,7 +136,14 @@ task<replication_view> replication_service::create(const request_context& c, con
     const auto check = [backends = backends_, wanted] { return check_car_files(*backends, wanted); };
     WEIR_AWAIT(wanted, c.run_blocking(pool_lane::file, check));
   }
+  WEIR_CO_TRY(const auto limits, accounts::limits_of(*newest(), wanted.owner));
+  wanted.storage = first_choice(wanted.storage, limits.storage);
+  WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), wanted.storage));
+  wanted.storage = is_warm ? storage_choice::warm : wanted.storage;
+  wanted.min_replicas = limits.cap(is_warm ? default_warm_copies : default_copies);
+  q.settings.apply_to(wanted);
   WEIR_CO_CHECK(check_replication(wanted));
+  WEIR_CO_CHECK(accounts::check_placement(limits, wanted.min_replicas, wanted.storage));
   WEIR_CO_CHECK(check_encryption_choice(*newest(), env().archive.get(), wanted, q.encryption));
   WEIR_CO_CHECK(check_settings(c, q.settings));
   WEIR_CO_CHECK(require_deals());
@@ -180,6 +184,8 @@ task<replication> replication_service::commit_change(const request_context& c,
     after = before->value;
     settings.apply_to(after);
     WEIR_CHECK(check_replication(after));
+    if (after.min_replicas > before->value.min_replicas)
+      WEIR_CHECK(accounts::check_placement(newest, after.owner, after.min_replicas));
     WEIR_CHECK(settings.apply_limits(newest, after, t));
     if (state == "active" && after.auction)
       WEIR_CHECK(resume_auctions(newest, id, t));

@@ -40,7 +40,8 @@ task<invitation_view> add_invitation(const request_context& c, const create_invi
     co_return fail(errc::invalid_argument, "`code` must have at most 100 ASCII characters and no spaces.", {}, "100");
   const auto now = c.now();
   WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
-  const invitation shown{q.code.empty() ? make_uuid() : q.code, c.who.owner, now, expires, q.quota};
+  WEIR_CO_TRY(const auto limits, q.limits.applied_to({}));
+  const invitation shown{q.code.empty() ? make_uuid() : q.code, c.who.owner, now, expires, q.quota, {}, limits};
   auto made = shown;
   made.code = key_of_code(shown.code);
   bool is_first_attempt = true;
@@ -56,7 +57,7 @@ task<invitation_view> add_invitation(const request_context& c, const create_invi
   };
   WEIR_AWAIT_CHECK(c.commit(build, {.patient = false}));
   crash_point("account.invited");
-  co_return invitation_view{shown};
+  co_return invitation_view::of(shown);
 }
 
 task<nothing> remove_invitation(const request_context& c, const revoke_invitation& q) {

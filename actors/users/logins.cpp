@@ -74,6 +74,7 @@ task<credentials::created_key> add_invited_user(const request_context& c, const 
     auto claimed = invited.value;
     claimed.claimed_by = name;
     made.quota = claimed.quota;
+    made.limits = claimed.limits;
     WEIR_CHECK(add_user(newest, made, t.update(invited, claimed)));
     return add_key(newest, key, t);
   };

@@ -3,6 +3,7 @@
 #include "actors/credentials/requests.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "actors/users/budgets.hpp"
+#include "actors/users/limit_fields.hpp"
 
 namespace weir::service_ids {
 inline constexpr service_id accounts{"accounts"};
@@ -18,8 +19,9 @@ struct user_view {
   user record;
   bool has_password = false;
   std::optional<budget_view> budget{};
+  limits_view limits{};
 
-  static user_view of(const user& u) { return {u, !u.password_hash.empty()}; }
+  static user_view of(const user& u) { return {u, !u.password_hash.empty(), {}, limits_view::of(u.limits)}; }
   void describe(schema::builder& f) {
     f.named("User");
     f("name", record.name);
@@ -31,6 +33,7 @@ struct user_view {
     f("hasPassword", has_password);
     f("address", record.address);
     f("budget", budget, "What the node may pay for the user's data, if that is limited.");
+    limits.describe(f);
   }
 };
 
@@ -50,11 +53,13 @@ struct create_user {
   bool admin = false;
   std::uint64_t quota = 0;
   std::optional<std::string> password;
+  limits_change limits{};
   void describe(schema::builder& f) {
     f("name", name, "A unique name. It is stored in lower case.").required();
     f("admin", admin, "Give the user the operator's rights.");
     f("quota", quota, "How much the user may store. The default is no limit.").in(schema::unit::bytes);
     f("password", password, "A password of 8 to 1024 bytes. Without one the user cannot log in.");
+    limits.describe(f);
   }
 };
 
@@ -64,6 +69,7 @@ struct update_user : user_request {
   std::optional<std::string> password, address, budget;
   std::optional<bool> admin, disabled;
   std::optional<std::uint64_t> quota;
+  limits_change limits{};
   void describe(schema::builder& f) {
     user_request::describe(f);
     f("password", password, "A new password. It ends the user's other sessions.");
@@ -72,6 +78,7 @@ struct update_user : user_request {
     f("disabled", disabled, "Refuse or accept the user's keys and logins. Operator only.");
     f("quota", quota, "How much the user may store; 0 is no limit. Operator only.").in(schema::unit::bytes);
     f("budget", budget, "What the node may pay for the user's data, as in 10FIL/30d, or none. Operator only.");
+    limits.describe(f);
   }
 };
 
@@ -84,13 +91,14 @@ struct delete_user : user_request {
   using response = deletion_started;
 };
 
-/// Gives a user of the auth server a local record with the same rights and quota, so that quotas apply here too.
+/// Gives a user of the auth server a local record with the same rights, quota and limits, so that they apply here too.
 struct mirror_user {
   static constexpr auto service = service_ids::accounts;
   using response = nothing;
   owner_id name;
   bool admin = false;
   std::uint64_t quota = 0;
+  limits_change limits{};
 };
 
 // Logins
@@ -128,6 +136,9 @@ struct register_user : log_in {
 // Invitations
 
 struct invitation_view : invitation {
+  limits_view shown_limits{};
+
+  static invitation_view of(const invitation& record) { return {record, limits_view::of(record.limits)}; }
   void describe(schema::builder& f) {
     f.named("Invitation");
     f("code", code);
@@ -136,6 +147,7 @@ struct invitation_view : invitation {
     f("expires", expires);
     f("quota", quota);
     f("claimedBy", claimed_by);
+    shown_limits.describe(f);
   }
 };
 
@@ -145,6 +157,7 @@ struct create_invitation {
   std::string code;
   std::optional<std::int64_t> lifetime; ///< in milliseconds
   std::uint64_t quota = 0;
+  limits_change limits{};
   void describe(schema::builder& f) {
     f("code", code, "Use this code instead of a random one.");
     f("expires", lifetime,
@@ -152,6 +165,7 @@ struct create_invitation {
         .in(schema::unit::duration_ms)
         .range(1, 1LL << 42);
     f("quota", quota, "The quota of the new user. The default is no limit.").in(schema::unit::bytes);
+    limits.describe(f);
   }
 };
 

@@ -1,5 +1,6 @@
 // Creates and changes users, and marks them for deletion.
 #include "actors/catalog/content_versions.hpp"
+#include "actors/collections/version_changes.hpp"
 #include "actors/credentials/api_keys.hpp"
 #include "actors/credentials/credential_service.hpp"
 #include "actors/users/account_service.hpp"
@@ -23,7 +24,8 @@ task<created_user> create_account(const request_context& c, const create_user& q
   WEIR_CO_TRY(const auto name, parse_user_name(q.name));
   WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), {}));
   WEIR_AWAIT(const auto hash, hash_if_given(c, q.password));
-  const user made{name, q.admin, hash, c.now(), q.quota};
+  user made{name, q.admin, hash, c.now(), q.quota};
+  WEIR_CO_TRY(made.limits, q.limits.applied_to({}));
   const auto key = credentials::new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
   auto add = [made, key](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_CHECK(add_user(newest, made, t));
@@ -44,11 +46,13 @@ result<stored<user>> find_to_change(const caller& who, const records::reader& st
 
 status check_may_update(const request_context& c, const update_user& q) {
   const auto& options = account_service::of(c).parts.options;
-  if (q.password || q.admin || q.quota)
+  if (q.password || q.admin || q.quota || !q.limits.empty())
     WEIR_CHECK(options.check_local());
   WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
   if (!c.who.admin && (q.admin || q.disabled || q.quota))
     return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");
+  if (!c.who.admin && !q.limits.empty())
+    return fail(errc::forbidden, "Only the operator may change the limits of a user.");
   if (q.admin.value_or(false))
     WEIR_CHECK(check_lasting(c.who, *c.newest(), "make a user an admin"));
   if (q.budget && !c.who.admin)
@@ -70,6 +74,7 @@ task<user_view> update_account(const request_context& c, const update_user& q) {
     after.admin = q.admin.value_or(after.admin);
     after.disabled = q.disabled.value_or(after.disabled);
     after.quota = q.quota.value_or(after.quota);
+    WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
     view = user_view::of(after);
     transaction_builder t;
     WEIR_CHECK(change_user(newest, before, after, c.who.token_hash, t));
@@ -81,11 +86,22 @@ task<user_view> update_account(const request_context& c, const update_user& q) {
   co_return changed;
 }
 
+status check_may_delete_collections(const caller& who, const records::reader& state, const owner_id& owner) {
+  status allowed;
+  auto check = [&](const stored<collection_name>& row) {
+    allowed = collections::check_may_release_name(who, state, row.value.id);
+    return allowed.ok();
+  };
+  WEIR_CHECK(state.each<collection_name>(check, {records::encode_prefix(owner), {}}));
+  return allowed;
+}
+
 task<deletion_started> mark_for_deletion(const request_context& c, const delete_user& q) {
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto before, find_to_change(c.who, newest, q.name));
     transaction_builder t;
     WEIR_CHECK(collections::check_no_locks(newest, before.value.name, clock_reading{c.env()}));
+    WEIR_CHECK(check_may_delete_collections(c.who, newest, before.value.name));
     WEIR_CHECK(begin_deletion(newest, before, t));
     WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
     return t;
@@ -100,11 +116,14 @@ task<nothing> mirror_account(const request_context& c, const mirror_user& q) {
     transaction_builder t;
     WEIR_TRY(const auto before, newest.find<user>(q.name));
     if (!before) {
-      WEIR_CHECK(add_user(newest, {q.name, q.admin, {}, now, q.quota}, t));
+      user made{q.name, q.admin, {}, now, q.quota};
+      WEIR_TRY(made.limits, q.limits.applied_to({}));
+      WEIR_CHECK(add_user(newest, made, t));
     } else if (!before->value.disabled) {
       auto after = before->value;
       after.admin = q.admin;
       after.quota = q.quota;
+      WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
       WEIR_CHECK(change_user(newest, *before, after, {}, t));
     }
     return t;

@@ -1,7 +1,9 @@
 // The requests of the `pins` service that change pin objects.
+#include "actors/accounts/user_limits.hpp"
 #include "actors/catalog/content_entries.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/encryption/encryption_rules.hpp"
+#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
 #include "actors/warm/records/storage_rules.hpp"
@@ -53,7 +55,8 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
   fetch.is_public = authorize(c.who, allow::writer).ok(); // an upload-only key must not publish
   fetch.as_content = true;
   WEIR_CO_TRY(const auto into, newest()->find<collection>(q.collection));
-  const auto storage = into ? into->value.storage : storage_choice::inherit;
+  WEIR_CO_TRY(const auto limits, accounts::limits_of(*newest(), fetch.owner));
+  const auto storage = first_choice(limits.storage, into ? into->value.storage : storage_choice::inherit);
   WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), storage));
   warm::inherit_storage(is_warm ? storage_choice::warm : storage, fetch.providers, fetch.copies);
   if (!fetch.is_public) {
@@ -77,6 +80,7 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
     WEIR_CHECK(add_service_pin(state, added = request, fetch, t));
     if (!q.collection.value.empty())
       WEIR_CHECK(parts_.place_in_collection(state, c.who, content_id{fetch.id}, q, t));
+    WEIR_CHECK(accounts::charge(state, env().records(), t));
     return t;
   };
   WEIR_AWAIT_CHECK(c.commit(build, {.patient = false}));

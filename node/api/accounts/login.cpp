@@ -45,9 +45,11 @@ operation with_client() {
 struct checked_account {
   bool admin = false;
   std::uint64_t quota = 0;
+  accounts::limits_view limits{};
   void describe(schema::builder& f) {
     f("admin", admin);
     f("quota", quota);
+    limits.describe(f);
   }
 };
 
@@ -59,7 +61,7 @@ struct checked_token {
   bool session = false;
   void describe(schema::builder& f) {
     f("owner", owner);
-    f("level", level).one_of("read upload user admin");
+    f("level", level).one_of("read upload user admin append");
     f("expires", expires, "0 is never.");
     f("account", account, "Null for a token whose owner has no account.");
     f("session", session, "The token was made by a login.");
@@ -73,7 +75,7 @@ result<checked_token> check(const context& c, const no_request&) {
   WEIR_TRY(checked.session, is_session(c.who, *c.newest()));
   WEIR_TRY(const auto account, c.newest()->find<accounts::user>(c.who.owner));
   if (account)
-    checked.account = {account->value.admin, account->value.quota};
+    checked.account = {account->value.admin, account->value.quota, accounts::limits_view::of(account->value.limits)};
   return checked;
 }
 

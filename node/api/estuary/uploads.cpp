@@ -1,5 +1,6 @@
 // The routes that add a content: from a form, a CAR or the IPFS network.
 #include "node/operations/contents/uploads.hpp"
+#include "actors/accounts/user_limits.hpp"
 #include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
@@ -133,11 +134,12 @@ private:
     WEIR_TRY(auto wanted, settings());
     WEIR_TRY(const auto entry, target("name"));
     wanted.encryption = encryption_ = entry.into ? entry.into->encryption : encryption_choice::inherit;
-    wanted.storage = entry.into ? entry.into->storage : storage_choice::inherit;
     if (entry.into) {
+      WEIR_TRY(const auto limits, accounts::limits_of(*r_.newest(), entry.into->owner));
+      wanted.storage = first_choice(limits.storage, entry.into->storage);
       WEIR_TRY(const auto policy, collections::policy_of(*r_.newest(), entry.into->id));
       if (!wanted.copies && policy.copies != 0)
-        wanted.copies = policy.copies;
+        wanted.copies = limits.cap(policy.copies);
       wanted.providers = split_provider_list(provider_list_text(policy.providers.only));
       wanted.excluded = split_provider_list(provider_list_text(policy.providers.excluded));
     }

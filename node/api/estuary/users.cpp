@@ -49,7 +49,7 @@ result<json::value> viewer(const request& r, const records::reader& state) {
   const auto options = tree_settings(r.node->options, {});
   const auto origin = (r.node->options.tls_in_front ? "https://" : "http://") + r.x->request().host;
   const auto settings =
-      json::object({{"replication", default_copies},
+      json::object({{"replication", account ? account->value.limits.cap(default_copies) : default_copies},
                     {"verified", false},
                     {"dealDuration", options.deals.duration},
                     {"fileStagingThreshold", options.buckets.threshold},

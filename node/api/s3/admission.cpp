@@ -55,7 +55,8 @@ status authorize_action(const s3_call& c, const schema::type& request) {
   }();
   const auto rule = rules.find(&request); // an action without an operation would be the operator's, which no S3 key is
   if (!authorize(c.who, rule == rules.end() ? allow::admin : rule->second))
-    return fail(errc::forbidden, "The access key is read-only.");
+    return fail(errc::forbidden,
+                is_append_only(c.who) ? "The access key is append-only." : "The access key is read-only.");
   return {};
 }
 

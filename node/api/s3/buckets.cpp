@@ -125,7 +125,7 @@ task<nothing> create_bucket(const s3_call& c) {
   collections::create_request request{c.bucket};
   auto& policy = request.policy;
   policy.object_lock = http::same_name(c.request().header("x-amz-bucket-object-lock-enabled").value_or(""), "true");
-  policy.versions = policy.object_lock;
+  policy.versions = policy.object_lock || is_append_only(c.who);
   policy.keep_last = policy.keep_hourly = policy.keep_daily = policy.keep_weekly = policy.keep_monthly = 0;
   policy.keep_yearly = 0;
   policy.keep_within.emplace();

@@ -1,4 +1,5 @@
 // pin add, ls, rm; token ls, new, rm.
+#include "actors/support/service/access.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
 
@@ -93,6 +94,10 @@ result<int> remove_token(context& c, const api_request& request) {
   return code;
 }
 
+std::string append_only_cell(const json::value& token) {
+  return token["scopes"].u64() == append_scopes ? "yes" : "";
+}
+
 } // namespace
 
 std::vector<command> pin_and_token_commands() {
@@ -107,8 +112,10 @@ std::vector<command> pin_and_token_commands() {
       api_command("pin ls", "pins.list", "", list_pins_and_fetches)
           .with_summary("List your pins, and the fetches that are queued, running or failed. The operator sees all."),
       api_command("pin rm CID", "pins.remove", "photos", remove_pin, {dry_run_option}),
-      api_command("token ls", "tokens.list", "",
-                  as_table({{"NAME", "{name}"}, {"OWNER", "{owner}"}, {"ADMIN", "{admin:yes}"}})),
+      api_command(
+          "token ls", "tokens.list", "",
+          as_table(
+              {{"NAME", "{name}"}, {"OWNER", "{owner}"}, {"ADMIN", "{admin:yes}"}, {"APPEND-ONLY", append_only_cell}})),
       api_command("token new NAME", "tokens.create", "laptop", as_line("{token}"))
           .with_summary("Create an access token. It is shown only once."),
       api_command("token rm NAME", "tokens.revoke", "laptop", remove_token, {dry_run_option})

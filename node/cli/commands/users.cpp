@@ -1,4 +1,5 @@
 // user: accounts, their API keys and invitations.
+#include "actors/accounts/user_limits.hpp"
 #include "actors/users/invitations.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
@@ -81,11 +82,18 @@ std::string quota_cell(const json::value& item) {
   return item["quota"].u64() == 0U ? "none" : fill("{quota:size}", item);
 }
 
-/// Prints a user's fields, with the units of the quota and the budget.
+/// Prints a user's fields, with the units of the sizes, the limits and the budget.
 void print_user(context& c, json::value user) {
   member_at(user, "quota") = json_string(quota_cell(user));
-  if (user.has("usedBytes"))
-    member_at(user, "usedBytes") = json_string(fill("{usedBytes:size}", user));
+  for (const char* field : {"usedBytes", "oldVersionsSize", "settingsBytes"})
+    if (user.has(field))
+      member_at(user, field) = json_string(size_text(user[field].u64().value_or(0)));
+  if (user["maxCopies"].u64() == 0U)
+    member_at(user, "maxCopies") = json_string("no limit");
+  if (const auto seconds = user["maxLock"].u64())
+    member_at(user, "maxLock") = json_string(accounts::max_lock_text(*seconds));
+  if (user.has("lockModes") && user["lockModes"].items.empty())
+    member_at(user, "lockModes") = json_string("none");
   if (user["budget"].is_object()) {
     auto& budget = member_at(user, "budget");
     for (const char* amount : {"limit", "spent", "remaining"})
@@ -118,11 +126,12 @@ std::vector<command> user_commands() {
                             {"DISABLED", "{disabled:yes}"},
                             {"CONTENTS", "{contents}"},
                             {"USED", "{usedBytes:size}"},
+                            {"OLD VERSIONS", "{oldVersionsSize:size}"},
                             {"QUOTA", quota_cell}})),
       api_command("user show NAME", "users.get", "me", with_printer(print_user)),
       api_command("user set NAME", "users.change admin disabled", "alice --quota 1TiB",
                   with_password(with_printer(print_user)), {password_file_option})
-          .with_summary("Change a user's password, address, quota or budget."),
+          .with_summary("Change a user's password, address, quota, limits or budget."),
       set_flag_command("user disable NAME", "Refuse a user's keys and logins. Operator only.", "disabled", true),
       set_flag_command("user enable NAME", "Accept a disabled user again. Operator only.", "disabled", false),
       set_flag_command("user promote NAME", "Make a user an admin. Operator only.", "admin", true),

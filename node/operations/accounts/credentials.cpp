@@ -187,12 +187,12 @@ task<page<share_view>> list(const context& c, const no_request&) {
 operations table() {
   constexpr access sharer{access::role::account, ffs::scope::store};
   return {
-      define<create>(
-          "shares.create", "POST /collections/{id}/shares", sharer,
-          "Create a link with which anyone can download an entry until it expires.",
-          {.status = 201,
-           .secret = true,
-           .description = "The link is shown only once. It keeps serving the bytes that the entry has now."}),
+      define<create>("shares.create", "POST /collections/{id}/shares", sharer,
+                     "Create a link with which anyone can download an entry until it expires.",
+                     {.status = 201,
+                      .secret = true,
+                      .description = "The link is shown only once. It keeps serving the bytes that the entry has now, "
+                                     "and ends when the entry is deleted."}),
       define<list>("shares.list", "GET /shares", allow::account_reader,
                    "List your share links that have not expired. The operator sees all."),
       define<credentials::revoke_share_link>("shares.revoke", "DELETE /shares/{id}", sharer, "Revoke a share link."),

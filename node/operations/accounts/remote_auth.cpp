@@ -1,5 +1,6 @@
 #include "node/operations/accounts/remote_auth.hpp"
 
+#include "actors/credentials/api_keys.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/users/requests.hpp"
 #include "adapters/http/client.hpp"
@@ -15,6 +16,19 @@ namespace {
 error auth_server_unavailable() {
   return fail(errc::overloaded,
               "The token cannot be checked, because the auth server does not answer. Try again later.");
+}
+
+/// An auth server of an earlier release sends none.
+accounts::limits_change limits_in(const json::value& account) {
+  if (!account.has("maxCopies"))
+    return {};
+  const auto names = [](const json::value& list) {
+    std::vector<std::string> texts;
+    std::ranges::transform(list.items, std::back_inserter(texts), &json::value::text);
+    return texts;
+  };
+  return {static_cast<std::uint32_t>(account["maxCopies"].u64().value_or(0)), account["maxLock"].u64().value_or(0),
+          names(account["lockModes"]), names(account["storageKinds"])};
 }
 
 } // namespace
@@ -52,20 +66,18 @@ void remote_auth::on_response(const std::string& hash, int status_code, const st
     return finish(hash, auth_server_unavailable());
   }
   const auto& level = found["level"].text;
-  const auto scopes = level == "admin" || level == "user" ? ffs::scope::all
-                      : level == "upload"                 ? upload_scope
-                                                          : ffs::scope::read;
   const caller who{owner_id{found["owner"].text},
                    level == "admin",
                    {},
-                   scopes,
+                   credentials::scopes_of_level(level),
                    remote_credential(hash, found["session"].boolean()),
                    unix_ms{found["expires"].i64().value_or(0)}};
   if (!found.has("account"))
     return finish(hash, who);
   const auto& account = found["account"];
   context{local_operator, &node_, node_.self}
-      .ask(accounts::mirror_user{who.owner, account["admin"].boolean(), account["quota"].u64().value_or(0)})
+      .ask(accounts::mirror_user{who.owner, account["admin"].boolean(), account["quota"].u64().value_or(0),
+                                 limits_in(account)})
       .then(
           [this, hash, who](const result<nothing>& done) { finish(hash, done ? result<caller>{who} : done.error()); });
 }

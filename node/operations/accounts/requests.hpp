@@ -14,6 +14,7 @@ struct present_page_request : page_request {
 
 struct user_with_usage : accounts::user_view {
   accounts::usage used;
+  std::uint64_t old_versions = 0, old_versions_size = 0, settings_bytes = 0;
   void describe(schema::builder& f) {
     user_view::describe(f);
     f.named("UserWithUsage");
@@ -21,6 +22,9 @@ struct user_with_usage : accounts::user_view {
       "Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.");
     f("contents", used.contents);
     f("pins", used.pins);
+    f("oldVersions", old_versions, "The number of old versions and delete markers in the user's collections.");
+    f("oldVersionsSize", old_versions_size, "The sum of their sizes. `usedBytes` counts equal files once.");
+    f("settingsBytes", settings_bytes, "The part of `usedBytes` that settings take beyond their allowance.");
   }
 };
 

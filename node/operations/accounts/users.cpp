@@ -1,4 +1,5 @@
 // The operations on users, logins and invitations.
+#include "actors/catalog/content_versions.hpp"
 #include "actors/users/invitations.hpp"
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/contents/content_paths.hpp"
@@ -13,7 +14,18 @@ result<user_with_usage> with_usage(const context& c, const records::reader& r, c
   WEIR_TRY(const auto used, accounts::usage_of(r, *c.node->commits.records, u.name));
   auto view = accounts::user_view::of(u);
   WEIR_TRY(view.budget, user_budget_view(r, u.name, c.current_epoch()));
-  return user_with_usage{std::move(view), used};
+  user_with_usage shown{std::move(view), used};
+  WEIR_TRY(const auto account, records::read_usage(r, u.name));
+  shown.settings_bytes = account.settings - std::min(account.settings, records::free_settings_bytes);
+  std::vector<collection_id> owned;
+  WEIR_CHECK(r.each<collection_name>([&owned](const stored<collection_name>& row) { owned.push_back(row.value.id); },
+                                     {records::encode_prefix(u.name), {}}));
+  for (const auto& id : owned) {
+    WEIR_TRY(const auto old, collections::totals_of(r, id));
+    shown.old_versions += old.versions;
+    shown.old_versions_size += old.size;
+  }
+  return shown;
 }
 
 task<page<user_with_usage>> list(const context& c, const list_users& q) {
@@ -86,7 +98,8 @@ operations table() {
            .description = "If tokens or contents already have this owner, they become the user's."}),
       define<get>("users.get", "GET /users/{name}", allow::account_reader, "Show a user's account and storage use."),
       define<accounts::update_user>("users.change", "PATCH /users/{name}", allow::account_admin,
-                                    "Change a user's password, address, rights, quota or budget.", {.secret = true}),
+                                    "Change a user's password, address, rights, quota, limits or budget.",
+                                    {.secret = true}),
       define<accounts::delete_user>(
           "users.delete", "DELETE /users/{name}", allow::account_admin, "Delete a user and all of the user's data.",
           {.status = 202,
@@ -121,7 +134,7 @@ namespace invitation_ops {
 result<list_invitations::response> list(const context& c, const list_invitations& q) {
   list_invitations::response found;
   auto take = [&](const accounts::invitation& each) {
-    found.items.push_back({each});
+    found.items.push_back(accounts::invitation_view::of(each));
     found.items.back().code = listed_code(each);
     return status{};
   };

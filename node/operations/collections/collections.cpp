@@ -42,7 +42,7 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
 
 operations table() {
   return {
-      define<collections::create_request>("collections.create", "POST /collections", allow::writer,
+      define<collections::create_request>("collections.create", "POST /collections", allow::appender,
                                           "Create a collection.", {.status = 201}),
       define<list_assessed_collections>("collections.list", "GET /collections", allow::reader,
                                         "List your collections."),

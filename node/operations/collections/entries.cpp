@@ -57,26 +57,26 @@ operations table() {
   return {
       define<list>("entries.list", "GET /collections/{id}/entries", allow::reader, "List a folder of a collection."),
       define<get>("entries.get", "GET /collections/{id}/entry", allow::reader, "Show an entry of a collection."),
-      define<collections::link_request>("entries.link", "POST /collections/{id}/entries", allow::writer,
+      define<collections::link_request>("entries.link", "POST /collections/{id}/entries", allow::appender,
                                         "Put an existing content at a path of a collection.",
                                         {.status = 201, .description = "The content stays when the entry is removed."}),
-      define<collections::move_request>("entries.move", "POST /collections/{id}/move", allow::writer,
+      define<collections::move_request>("entries.move", "POST /collections/{id}/move", allow::appender,
                                         "Move or rename an entry or a folder.", {.description = in_steps}),
-      define<collections::copy_request>("entries.copy", "POST /collections/{id}/copy", allow::writer,
+      define<collections::copy_request>("entries.copy", "POST /collections/{id}/copy", allow::appender,
                                         "Copy an entry or a folder. The copy shares the contents.",
                                         {.description = in_steps}),
       define<collections::remove_entries_request>(
-          "entries.remove", "DELETE /collections/{id}/entries", allow::writer,
+          "entries.remove", "DELETE /collections/{id}/entries", allow::appender,
           "Remove an entry or a folder, and the contents that were uploaded there.", {.description = in_steps}),
-      define<collections::link_many_request>("entries.linkMany", "POST /collections/{id}/link-many", allow::writer,
+      define<collections::link_many_request>("entries.linkMany", "POST /collections/{id}/link-many", allow::appender,
                                              "Put up to 1000 existing contents at paths of a collection.",
                                              {.status = 201, .description = "After an error, no entry is changed."}),
       define<collections::copy_one_request>(
-          "entries.copyOne", "POST /collections/{id}/copy-one", allow::writer,
+          "entries.copyOne", "POST /collections/{id}/copy-one", allow::appender,
           "Copy one entry, with conditions or with new metadata.",
           {.status = 201, .description = "The copy shares the content, and replaces an entry at the path."}),
       define<collections::remove_many_request>(
-          "entries.removeMany", "POST /collections/{id}/remove-many", allow::writer,
+          "entries.removeMany", "POST /collections/{id}/remove-many", allow::appender,
           "Remove up to 1000 entries, and the contents that were uploaded there.",
           {.description = "An entry that does not exist counts as removed. An error of one entry does not stop the "
                           "others."}),

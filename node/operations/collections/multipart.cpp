@@ -62,17 +62,17 @@ result<multipart_with_parts> get(const context& c, const get_multipart_request& 
 operations table() {
   return {
       define<collections::begin_multipart_request>(
-          "multipart.begin", "POST /collections/{id}/uploads", allow::writer, "Begin to upload a file in parts.",
+          "multipart.begin", "POST /collections/{id}/uploads", allow::appender, "Begin to upload a file in parts.",
           {.status = 201, .description = "An upload that gets no part for seven days is discarded."}),
       define<list>("multipart.list", "GET /collections/{id}/uploads", allow::reader,
                    "List the unfinished multipart uploads of a collection."),
       define<get>("multipart.get", "GET /collections/{id}/uploads/{upload}", allow::reader,
                   "Show a multipart upload with the parts that have arrived."),
       define<collections::complete_multipart_request>(
-          "multipart.complete", "POST /collections/{id}/uploads/{upload}/complete", allow::writer,
+          "multipart.complete", "POST /collections/{id}/uploads/{upload}/complete", allow::appender,
           "Join the parts of an upload into a content at its path.", {.status = 201}),
       define<collections::abort_multipart_request>("multipart.abort", "DELETE /collections/{id}/uploads/{upload}",
-                                                   allow::writer, "Discard a multipart upload and its parts."),
+                                                   allow::appender, "Discard a multipart upload and its parts."),
   };
 }
 

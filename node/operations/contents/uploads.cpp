@@ -1,6 +1,7 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
+#include "actors/accounts/user_limits.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/ffs/instances.hpp"
 #include "actors/warm/records/storage_rules.hpp"
@@ -44,12 +45,14 @@ void upload_request::describe(schema::builder& f) {
 namespace {
 
 /// Records a choice for Warm Storage in the upload, because the default number of copies depends on it.
-status choose_upload_storage(const context& c, const upload_request& q, open_upload& opened) {
+status choose_upload_storage(const context& c, const upload_request& q, storage_choice required, open_upload& opened) {
   const auto state = c.newest();
   const auto* archive = c.node->actors.archive.get();
   WEIR_CHECK(warm::check_storage_choice(*state, archive, q.storage));
   WEIR_TRY(const auto of_bucket, warm::choice_of_bucket(*state, opened.owner, q.bucket));
-  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*state, archive, first_choice(q.storage, of_bucket)));
+  opened.providers.storage = first_choice(required, q.storage);
+  WEIR_TRY(const bool is_warm,
+           warm::resolves_to_warm(*state, archive, first_choice(opened.providers.storage, of_bucket)));
   if (is_warm)
     opened.providers.storage = storage_choice::warm;
   if (!q.ipfs_indexing)
@@ -73,8 +76,10 @@ result<open_upload> prepare_upload(const context& c, const upload_request& q) {
     opened.owner = ffs::owner_of(*q.instance);
   }
   WEIR_TRY(opened.providers, q.checked(c.who));
-  WEIR_CHECK(choose_upload_storage(c, q, opened));
-  opened.copies = q.copies.value_or(default_copies_for(opened.providers));
+  WEIR_TRY(const auto limits, accounts::limits_of(*c.newest(), opened.owner));
+  WEIR_CHECK(accounts::check_placement(limits, q.copies.value_or(0), q.storage));
+  WEIR_CHECK(choose_upload_storage(c, q, limits.storage, opened));
+  opened.copies = q.copies.value_or(limits.cap(default_copies_for(opened.providers)));
   opened.may_be_dropped = q.may_be_dropped;
   opened.allow_padding = q.allow_padding;
   opened.encryption = q.encryption;

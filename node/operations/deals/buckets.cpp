@@ -1,5 +1,6 @@
 // Buckets: the global ones, and those that users create.
 #include "node/operations/deals/buckets.hpp"
+#include "actors/accounts/user_limits.hpp"
 #include "actors/buckets/bucket_remover.hpp"
 #include "actors/buckets/warm_wait.hpp"
 #include "actors/warm/records/storage_rules.hpp"
@@ -68,6 +69,7 @@ task<bucket> create(const context& c, const create_request& q) {
   request.allow_padding = q.allow_padding;
   request.encryption = q.encryption;
   WEIR_TRY(request.providers, q.checked(c.who));
+  WEIR_CHECK(accounts::check_placement(*c.newest(), request.owner, 0, q.storage));
   WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.node->actors.archive.get(), q.storage));
   return c.ask(ask_time, c.node->actors.bucket_creator, std::move(request));
 }

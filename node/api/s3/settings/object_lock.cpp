@@ -1,4 +1,5 @@
 // Object lock: the default retention of a bucket, and the retention and legal hold of a version.
+#include "actors/collections/version_changes.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/s3/settings.hpp"
 
@@ -15,6 +16,12 @@ lock_mode lock_mode_named(std::string_view name) {
 
 const char* s3_name_of(lock_mode mode) {
   return mode == lock_mode::governance ? "GOVERNANCE" : "COMPLIANCE";
+}
+
+/// Earlier releases accepted years of more than four digits, which clients cannot parse.
+std::string retain_until_text(const collections::version_lock& lock) {
+  const unix_ms end_of_9999{253'402'300'799'000};
+  return iso_time(std::min(lock.until, end_of_9999));
 }
 
 /// The service refuses a lock too, but with the code of a failed If-Match.
@@ -74,6 +81,7 @@ result<collections::version_lock> requested_lock(const s3_call& c, const collect
   if (hold != "ON" && hold != "OFF")
     return fail(errc::invalid_argument, "x-amz-object-lock-legal-hold must be ON or OFF.");
   WEIR_CHECK(require_object_lock(c, into));
+  WEIR_CHECK(collections::check_lock_limits(*c.newest(), c.who.owner, lock, c.now()));
   return lock;
 }
 
@@ -81,7 +89,7 @@ void add_lock_headers(const collection_entry& entry, http::headers& fields) {
   const auto lock = collections::lock_of(entry.headers);
   if (lock.mode != lock_mode::none) {
     fields.add("x-amz-object-lock-mode", s3_name_of(lock.mode));
-    fields.add("x-amz-object-lock-retain-until-date", iso_time(lock.until));
+    fields.add("x-amz-object-lock-retain-until-date", retain_until_text(lock));
   }
   if (lock.legal_hold)
     fields.add("x-amz-object-lock-legal-hold", "ON");
@@ -118,7 +126,7 @@ task<nothing> get_retention(const s3_call& c) {
   if (lock.mode == lock_mode::none)
     return c.refuse_as({"NoSuchObjectLockConfiguration", 404}, "The object has no retention.");
   xml_writer out{"Retention"};
-  return c.respond(out.text("Mode", s3_name_of(lock.mode)).text("RetainUntilDate", iso_time(lock.until)));
+  return c.respond(out.text("Mode", s3_name_of(lock.mode)).text("RetainUntilDate", retain_until_text(lock)));
 }
 
 task<nothing> put_retention(const s3_call& c) {
