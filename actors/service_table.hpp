@@ -21,6 +21,12 @@
 #include "actors/users/account_service.hpp"
 #include "actors/users/deletion_service.hpp"
 
+// Buckets
+#include "actors/buckets/checker.hpp"
+#include "actors/buckets/creator.hpp"
+#include "actors/buckets/gc.hpp"
+#include "actors/buckets/processor.hpp"
+
 // Collections
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_expiry.hpp"
@@ -76,6 +82,14 @@
 
 #else
 // clang-format off
+
+// Buckets
+WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker(actors.deal_maker))
+WEIR_SERVICE(bucket_processor, options.core,
+             make_bucket_processor(actors.piece_builder,
+                                   options.pieces.follow_asks ? actors.miner_selector : miner_selector_actor{}))
+WEIR_SERVICE(bucket_creator,   options.core,  make_bucket_creator(options.buckets))
+WEIR_SERVICE(bucket_gc,        options.core,  make_bucket_gc(options.buckets))
 
 // Accounts and credentials
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))

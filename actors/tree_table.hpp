@@ -15,10 +15,6 @@
 // There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
 #ifndef WEIR_ACTOR
 
-#include "actors/buckets/checker.hpp"
-#include "actors/buckets/creator.hpp"
-#include "actors/buckets/gc.hpp"
-#include "actors/buckets/processor.hpp"
 #include "actors/checks/alert_log.hpp"
 #include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
@@ -104,17 +100,6 @@ WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),
            spawn_deal_tracker(system, env(), {parts.chain, parts.carrier, actors.wallet}, options.deals))
 WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,
            spawn_chain_watcher(system, env(), parts.chain, actors.deal_tracker))
-
-// Buckets
-WEIR_ACTOR(bucket_checker,   bucket_checker_actor,   leader_only, makes_deals(),
-           spawn_bucket_checker(system, env(), actors.deal_maker))
-WEIR_ACTOR(bucket_processor, bucket_processor_actor, leader_only, options.core,
-           spawn_bucket_processor(system, env(), actors.piece_builder,
-                                  options.pieces.follow_asks ? actors.miner_selector : miner_selector_actor{}))
-WEIR_ACTOR(bucket_creator,   bucket_creator_actor,   leader_only, options.core,
-           spawn_bucket_creator(system, env(), options.buckets))
-WEIR_ACTOR(bucket_gc,        bucket_gc_actor,        leader_only, options.core,
-           spawn_bucket_gc(system, env(), options.buckets))
 
 // Uploads and downloads
 WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,

@@ -2,107 +2,92 @@
 
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
-#include "messages/support/log.hpp"
+#include "actors/support/service/service.hpp"
+#include "actors/support/subscription.hpp"
+#include "storage/records/content_groups.hpp"
+
+#include <caf/send.hpp>
 
 namespace weir {
 
-result<bool> lacks_deals(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(auto p, state.find<piece>(piece_id));
-  if (!p || p->value.state == piece_state::retired)
-    return false;
-  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  auto good = [&](const content_id& own) { return tally(deals_for(own, deals)).good; };
-  if (good({}) < p->value.copies)
-    return true;
-  WEIR_TRY(auto own, contents_on_own_terms(state, p->value));
-  return std::any_of(own.begin(), own.end(), [&](const content& c) { return c.terms.open && good(c.id) < c.copies; });
-}
-
 namespace {
 
-using checker_impl = bucket_checker_actor::extend<follows_log>;
+/// Whether the piece, or one of its contents with open terms of its own, has fewer good deals than its target.
+result<bool> lacks_deals(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto p, state.find<piece>(piece_id));
+  if (!p || p->value.state == piece_state::retired)
+    return false;
+  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  const auto good = [&](const content_id& own) { return tally(deals_for(own, deals)).good; };
+  if (good({}) < p->value.copies)
+    return true;
+  WEIR_TRY(const auto own, contents_on_own_terms(state, p->value));
+  return std::ranges::any_of(own, [&](const content& c) { return c.terms.open && good(c.id) < c.copies; });
+}
 
-struct checker_state {
-  explicit checker_state(checker_impl::pointer self) : self{self} {}
+/// An item is a piece's CID, a set's key after `set_prefix`, or `all_pieces`.
+class bucket_checker final : public service {
+public:
+  explicit bucket_checker(deal_maker_actor maker)
+      : service{{.events = watched_events(), .parallel = 64, .contents = content_events::per_set}}, maker_{std::move(
+                                                                                                        maker)} {}
 
-  static std::vector<event_kind> kinds() {
+private:
+  static constexpr const char* all_pieces = "all";
+  static constexpr std::string_view set_prefix = "set/";
+
+  static std::vector<event_kind> watched_events() {
     using enum event_kind;
     return {deal_rejected, deal_failed,     deal_slashed,   deal_expired, piece_degraded,
             piece_built,   content_changed, deal_unhealthy, deal_checked};
   }
 
-  void start() {
-    auto state = d.look();
-    check_all();
-    follow_log(self, d, state->at(), kinds());
-    self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
-        .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
-  }
-
-  void hear(const event& e) {
-    if (e.kind == event_kind::content_changed)
-      check_content(content_id{e.subject});
-    else if (auto named = fact_of(e, "piece"); !named.empty())
-      check(cid_of(named));
-    else
-      check(cid_of(e.subject));
-  }
-
-  void hear(const tick& t) {
-    if (next_round != no_epoch && t.now < next_round)
+  void on_tick(epoch now) override {
+    if (next_round_ != no_epoch && now < next_round_)
       return;
-    next_round = t.now + epochs_per_day;
-    check_all();
+    next_round_ = now + epochs_per_day;
+    mark(all_pieces);
   }
 
-  void check_all() {
-    auto seen = d.look()->each<piece>([&](const stored<piece>& p) { check(p.value.cid); });
-    if (!seen)
-      spdlog::error("bucket_checker: cannot read the piece records: {}", to_string(seen.error()));
+  void on_event(const event& e) override {
+    if (e.kind == event_kind::content_changed)
+      return mark(std::string{set_prefix} + e.subject);
+    const auto named = fact_of(e, "piece");
+    mark(named.empty() ? e.subject : std::string{named});
   }
 
-  void check_content(const content_id& id) {
-    auto seen = d.look()->each<placement>([&](const stored<placement>& p) { check(p.value.piece); },
-                                          {records::encode_prefix(id), {}});
-    if (!seen)
-      spdlog::error("bucket_checker: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
+  task<nothing> reconcile(const std::string& key) override {
+    const auto state = newest();
+    if (key == all_pieces)
+      return to_result(state->each<piece>([this](const stored<piece>& p) {
+        if (p.value.state != piece_state::retired)
+          mark(p.value.cid.text());
+      }));
+    if (key.starts_with(set_prefix))
+      return to_result(mark_pieces_of(*state, key.substr(set_prefix.size())));
+    const auto id = cid_of(key);
+    WEIR_TRY(const bool lacks, lacks_deals(*state, id));
+    if (lacks)
+      caf::anon_send(maker_, atom::wake_v, id);
+    return nothing{};
   }
 
-  void check(const cid& piece_id) {
-    auto lacks = lacks_deals(*d.look(), piece_id);
-    if (!lacks)
-      spdlog::error("bucket_checker: cannot check the deals of piece {}: {}", piece_id.text(),
-                    to_string(lacks.error()));
-    else if (*lacks)
-      self->send(maker, atom::wake_v, piece_id);
+  status mark_pieces_of(const records::reader& state, const std::string& set_key) {
+    WEIR_TRY(const auto set, records::find_set(state, set_key));
+    if (!set)
+      return {};
+    return state.each<placement>([this](const stored<placement>& at) { mark(at.value.piece.text()); },
+                                 {records::encode_prefix(set->sample.id), {}});
   }
 
-  static constexpr const char* name = "bucket_checker";
-  checker_impl::pointer self;
-  domain d;
-  deal_maker_actor maker;
-  epoch next_round = no_epoch;
+  deal_maker_actor maker_;
+  epoch next_round_ = no_epoch;
 };
-
-checker_impl::behavior_type bucket_checker(self_of<checker_impl, checker_state> self, domain d,
-                                           deal_maker_actor maker) {
-  prepare(self);
-  self->state.d = std::move(d);
-  self->state.maker = std::move(maker);
-  self->state.start();
-  return {
-      log_handler(self, self->state.d, checker_state::kinds(), [self](const event& e) { self->state.hear(e); }),
-      [self](const tick& t) { self->state.hear(t); },
-      [self](atom::wake) { self->state.check_all(); },
-  };
-}
 
 } // namespace
 
-bucket_checker_actor spawn_bucket_checker(caf::actor_system& system, domain d, deal_maker_actor maker) {
-  return system.spawn(bucket_checker, std::move(d), std::move(maker));
+std::shared_ptr<service> make_bucket_checker(deal_maker_actor maker) {
+  return std::make_shared<bucket_checker>(std::move(maker));
 }
 
 } // namespace weir

@@ -1,22 +1,15 @@
 #pragma once
-// Looks that what complete buckets carried keeps its promised deals; the
-// promise outlives the bucket, so it looks at the pieces.
+// The service that wakes the deal maker for pieces with too few good deals. It checks pieces and not buckets, because
+// the replication target outlives the bucket.
 //
-// in:  deals that failed, were refused, slashed or expired, promises that
-//      changed, pieces that were degraded (log watch), ticks
-// out: wakes of the deal maker for pieces with too few good deals
-// Survives a restart: nothing; every piece that is not placed is looked at
-// then, and all of them once a day.
-#include "actors/support/subscription.hpp"
-#include "messages/actors/buckets.hpp"
+// in:  deals that failed or ended, changed contents, new and degraded pieces; all pieces at the start and once a day
+#include "actors/buckets/requests.hpp"
 #include "messages/actors/deals.hpp"
 
 namespace weir {
 
-/// Good deals on distinct providers are fewer than promised: to all its contents
-/// together, or to one whose own terms are open.
-result<bool> lacks_deals(const records::reader& state, const cid& piece);
+class service;
 
-bucket_checker_actor spawn_bucket_checker(caf::actor_system& system, domain d, deal_maker_actor maker);
+std::shared_ptr<service> make_bucket_checker(deal_maker_actor maker);
 
 } // namespace weir

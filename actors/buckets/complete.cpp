@@ -1,6 +1,6 @@
-// The transactions of the bucket processor.
-#include "actors/buckets/completion_steps.hpp"
-#include "actors/buckets/processor.hpp"
+#include "actors/buckets/complete.hpp"
+
+#include "actors/buckets/rules.hpp"
 #include "actors/buckets/twins.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/piece_records.hpp"
@@ -27,39 +27,26 @@ result<bool> waits_in(const bucket_id& id, const records::reader& state, const c
 
 } // namespace
 
+status each_waiting_in(const records::reader& state, const bucket_id& id,
+                       const std::function<status(const records::content_set&)>& visit) {
+  return records::each_set_of_bucket(state, id, [&](const records::content_set& set) -> result<bool> {
+    WEIR_TRY(const bool waits, waits_in(id, state, set.sample));
+    if (waits)
+      WEIR_CHECK(visit(set));
+    return true;
+  });
+}
+
 result<std::vector<content>> contents_of_bucket(const records::reader& state, const bucket_id& id) {
   std::vector<content> contents;
-  WEIR_TRY(auto keys, state.keys<records::bucket_contents>(id));
-  contents.reserve(keys.size());
-  for (auto& key : keys) {
-    WEIR_TRY(auto c, state.get<content>(std::get<1>(key)));
-    WEIR_TRY(bool waits, waits_in(id, state, c.value));
-    if (waits)
+  WEIR_CHECK(each_waiting_in(state, id, [&](const records::content_set& set) -> status {
+    WEIR_TRY(auto members, records::members_of(state, set));
+    for (auto& c : members)
       contents.push_back(std::move(c.value));
-  }
+    return {};
+  }));
   return contents;
 }
-
-namespace {
-
-/// Contents that were packed and do not wait in the bucket come from pieces that wait for approval, unless those were
-/// approved meanwhile. Those in `needed` pieces were placed by an earlier step.
-status join_waiting_pieces(const records::reader& state, const std::set<content_id>& others,
-                           piece_replacement& replacement, std::set<cid>& needed) {
-  auto sources = needed;
-  for (auto& id : others) {
-    WEIR_TRY(auto at, state.find<placement>({id, 0}));
-    if (!at || !sources.insert(at->value.piece).second)
-      continue;
-    WEIR_TRY(auto p, state.get<piece>(at->value.piece));
-    if (p.value.awaits_approval) {
-      WEIR_TRY([[maybe_unused]] bool moved, replacement.move_from(p.value, needed));
-    }
-  }
-  return {};
-}
-
-} // namespace
 
 result<transaction_builder> mark_for_encryption(const records::reader& state, const archive_context* archive,
                                                 const bucket_id& id, std::span<const content_id> contents) {
@@ -80,114 +67,132 @@ result<transaction_builder> mark_for_encryption(const records::reader& state, co
   return t;
 }
 
-namespace {
+completion_steps::completion_steps(bucket_id id, built_pieces built) : id_{std::move(id)}, built_{std::move(built)} {
+  // The parts of a content become neighbours, because one transaction must place them all.
+  const auto split =
+      std::ranges::stable_partition(built_.placements, [](const placement& at) { return at.parts == 1; });
+  std::ranges::sort(split, {}, [](const placement& at) { return std::tie(at.content, at.part); });
+}
 
-/// What one transaction places.
-struct completion_step {
-  std::vector<std::pair<placement, stored<content>>> places;
-  std::set<content_id> others; ///< contents that were packed, but do not wait in the bucket
-  bool more = false;           ///< contents wait for a later step
-};
-
-result<transaction_builder> build_completion_step(const records::reader& state, const stored<bucket>& b,
-                                                  const built_pieces& built, const completion_step& chosen, epoch now,
-                                                  unix_ms time) {
-  const auto& [places, others, more] = chosen;
-  transaction_builder t;
-  std::set<cid> needed;
-  auto complete = b.value;
-  for (const auto& p : built.pieces)
-    if (std::erase(complete.pieces, p.cid) > 0)
-      needed.insert(p.cid);
-  piece_replacement replacement{state, built, t};
-  WEIR_CHECK(join_waiting_pieces(state, others, replacement, needed));
-  for (const auto& [p, c] : places)
-    needed.insert(p.piece);
-  for (auto& p : built.pieces) { // what has only contents that were removed meanwhile gets no record, and its file goes
-    if (!needed.contains(p.cid))
+result<std::vector<completion_steps::placed_content>> completion_steps::choose(const records::reader& state) {
+  std::vector<placed_content> chosen;
+  chosen.reserve(std::min(contents_per_step, built_.placements.size()));
+  for (end_ = begin_; !is_last(); ++end_) {
+    const auto& at = built_.placements[end_];
+    if (chosen.size() >= contents_per_step && at.part == 0)
+      break;
+    WEIR_TRY(auto c, state.find<content>(at.content));
+    WEIR_TRY(const bool waits, c ? waits_in(id_, state, c->value) : result<bool>{false});
+    if (waits) {
+      WEIR_CHECK(check_placement_kind(c->value, at, built_.pieces));
+      chosen.emplace_back(&at, *std::move(c));
       continue;
-    WEIR_CHECK(record_piece(state, p, t));
-    complete.pieces.push_back(p.cid);
+    }
+    WEIR_TRY(const auto earlier, state.find<placement>({at.content, 0}));
+    if (earlier)
+      sources_.insert(earlier->value.piece);
   }
+  return chosen;
+}
+
+/// Returns the pieces that have contents so far. One whose contents were all removed gets no record, and its file goes.
+/// The last step also moves the contents of the pieces that were joined, unless those were approved meanwhile.
+result<std::set<cid>> completion_steps::record_pieces(const records::reader& state,
+                                                      std::span<const placed_content> chosen, bucket& changed,
+                                                      transaction_builder& t) const {
+  std::set<cid> needed;
+  for (const auto& p : built_.pieces)
+    if (std::erase(changed.pieces, p.cid) > 0)
+      needed.insert(p.cid);
+  piece_replacement replacement{state, built_, t};
+  std::vector<cid> joined;
+  if (is_last())
+    std::ranges::set_difference(sources_, needed, std::back_inserter(joined));
+  for (const auto& id : joined) {
+    WEIR_TRY(const auto p, state.get<piece>(id));
+    if (p.value.awaits_approval)
+      WEIR_CHECK(replacement.move_from(p.value, needed));
+  }
+  for (const auto& [at, c] : chosen)
+    needed.insert(at->piece);
+  for (const auto& p : built_.pieces)
+    if (needed.contains(p.cid)) {
+      WEIR_CHECK(record_piece(state, p, t));
+      changed.pieces.push_back(p.cid);
+    }
   WEIR_CHECK(replacement.retire(needed));
-  std::set<content_id> placed;
-  lost_twins twins{state, needed, t};
-  for (auto& [p, c] : places) {
-    WEIR_TRY(auto before, state.find<placement>({p.content, p.part}));
-    t.put(p, before ? &before->value : nullptr);
-    WEIR_CHECK(twins.follow(c.value, p));
-    if (!placed.insert(p.content).second)
+  return needed;
+}
+
+result<transaction_builder> completion_steps::build(const records::reader& state, epoch now, unix_ms time) {
+  transaction_builder t;
+  WEIR_TRY(const auto b, state.get<bucket>(id_));
+  if (b.value.state == bucket_state::complete) {
+    end_ = built_.placements.size();
+    return t;
+  }
+  auto changed = b.value;
+  WEIR_TRY(const auto chosen, choose(state));
+  WEIR_TRY(auto needed, record_pieces(state, chosen, changed, t));
+  lost_twins twins{state, std::move(needed), t};
+  relinked_.clear();
+  std::uint64_t placed = 0;
+  for (const auto& [at, c] : chosen) {
+    WEIR_TRY(const auto before, state.find<placement>({at->content, at->part}));
+    t.put(*at, before ? &before->value : nullptr);
+    if (std::pair root{c.value.cid, needs_encryption(c.value)}; built_.packed_before.contains(root)) {
+      WEIR_CHECK(twins.follow(c.value, *at));
+      relinked_.push_back(std::move(root));
+    }
+    if (at->part != 0)
       continue;
     auto after = c.value;
-    if (after.state < content_state::packed) // else the deals of its old piece keep it where it is
+    if (after.state < content_state::packed) // otherwise the deals of its old piece keep its state
       reach(after, content_state::packed, now, time);
     after.problem = {};
     after.failing_since = no_epoch;
+    after.group = {};
     t.update(c, after);
-    t.say(event_kind::content_packed, after.id.value, after.owner,
-          {fact("piece", p.piece), fact("bucket", b.value.id)});
+    t.say(event_kind::content_packed, after.id.value, after.owner, {fact("piece", at->piece), fact("bucket", id_)});
+    ++placed;
   }
   WEIR_CHECK(twins.leave());
-  if (more) { // the last step announces the pieces, so that no deal is planned for a part of their contents
-    auto step = t.update(b, complete).take();
-    std::erase_if(step.events, [](const event& e) { return e.kind == event_kind::piece_built; });
-    return transaction_builder{std::move(step)};
+  if (is_last()) {
+    changed.state = bucket_state::complete;
+    changed.complete_at = now;
+    changed.problem = {};
+    t.say(event_kind::bucket_complete, id_.value, changed.owner,
+          {fact("pieces", changed.pieces.size()), fact("contents", b.value.pieces.empty() ? placed : b.value.count)});
   }
-  complete.state = bucket_state::complete;
-  complete.complete_at = now;
-  complete.problem = {};
-  t.update(b, complete);
-  t.say(event_kind::bucket_complete, b.value.id.value, complete.owner,
-        {fact("pieces", complete.pieces.size()),
-         fact("contents", b.value.pieces.empty() ? placed.size() : b.value.count)});
+  t.update(b, changed);
+  WEIR_CHECK(records::group_contents(state, t));
+  if (is_last())
+    return t;
+  auto step = t.take(); // only the last step announces the pieces, so that no deal is planned for a part of them
+  std::erase_if(step.events, [](const event& e) { return e.kind == event_kind::piece_built; });
+  return transaction_builder{std::move(step)};
+}
+
+bool completion_steps::advance() {
+  for (const auto& root : relinked_)
+    built_.packed_before.erase(root);
+  begin_ = end_;
+  return !is_last();
+}
+
+result<transaction_builder> set_bucket_problem(const records::reader& state, const bucket_id& id, error why) {
+  if (why.code == errc::disk_full)
+    why.message = "There is not enough disk space to pack the bucket. Packing will be retried. " + why.message;
+  transaction_builder t;
+  WEIR_TRY(const auto b, state.find<bucket>(id));
+  if (!b || b->value.state == bucket_state::complete || b->value.problem.message == why.message)
+    return t;
+  auto after = b->value;
+  after.problem = {why.code, why.message};
+  t.update(*b, after);
+  t.say(event_kind::bucket_problem, id.value, after.owner,
+        {fact("code", std::string{to_string(why.code)}), fact("message", why.message)});
   return t;
-}
-
-} // namespace
-
-result<transaction_builder> complete_bucket(const records::reader& state, const bucket_id& id,
-                                            const built_pieces& built, epoch now, unix_ms time) {
-  WEIR_TRY(auto b, state.get<bucket>(id));
-  if (b.value.state == bucket_state::complete)
-    return transaction_builder{};
-  completion_step step;
-  std::set<content_id> taken;
-  for (auto& p : built.placements) {
-    WEIR_TRY(auto c, state.get<content>(p.content));
-    WEIR_TRY(bool waits, waits_in(id, state, c.value));
-    if (!waits) {
-      step.others.insert(p.content);
-      continue;
-    }
-    if (taken.size() == contents_per_step && !taken.contains(p.content)) {
-      step.more = true;
-      continue;
-    }
-    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
-    taken.insert(p.content);
-    step.places.emplace_back(p, std::move(c));
-  }
-  return build_completion_step(state, b, built, step, now, time);
-}
-
-result<transaction_builder> place_next_contents(const records::reader& state, const bucket_id& id,
-                                                const built_pieces& built, std::size_t& next, epoch now, unix_ms time) {
-  WEIR_TRY(const auto b, state.get<bucket>(id));
-  completion_step step{{}, {}, true};
-  for (; b.value.state != bucket_state::complete && next < built.placements.size(); ++next) {
-    const auto& p = built.placements[next];
-    if (p.parts != 1) // its parts must be placed together, and they need not be neighbours
-      continue;
-    WEIR_TRY(auto c, state.get<content>(p.content));
-    WEIR_TRY(const bool waits, waits_in(id, state, c.value));
-    if (!waits)
-      continue;
-    if (step.places.size() == contents_per_step)
-      return build_completion_step(state, b, built, step, now, time);
-    WEIR_CHECK(check_placement_kind(c.value, p, built.pieces));
-    step.places.emplace_back(p, std::move(c));
-  }
-  return transaction_builder{};
 }
 
 namespace {

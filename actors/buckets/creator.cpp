@@ -1,11 +1,8 @@
 #include "actors/buckets/creator.hpp"
 
-#include "actors/buckets/bucket_remover.hpp"
 #include "actors/buckets/draft.hpp"
-#include "actors/buckets/warm_wait.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
-#include "messages/support/log.hpp"
+#include "actors/support/service/service.hpp"
+#include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <deque>
@@ -15,200 +12,193 @@ namespace weir {
 
 namespace {
 
-using creator_impl =
-    bucket_creator_actor::extend<follows_log>::extend_with<bucket_remover_actor>::extend_with<assignment_barrier_actor>;
-using bucket_promise = caf::typed_response_promise<bucket>;
-
-constexpr std::size_t contents_per_transaction = 128, buckets_per_transaction = 128;
-
-struct creator_state {
-  explicit creator_state(creator_impl::pointer self) : self{self} {}
-
-  void start() {
-    auto state = d.look();
-    if (auto found = find_open_buckets(*state))
-      open = *std::move(found);
-    auto waiting = state->keys<records::bucket_contents>(bucket_id{});
-    if (waiting)
-      for (auto& key : *waiting)
-        unassigned.push_back(std::get<1>(key));
-    follow_log(self, d, state->at(), kinds());
-    self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
-        .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
+class bucket_creator final : public service {
+public:
+  explicit bucket_creator(bucket_policy policy)
+      : service{{.events = {event_kind::content_stored, event_kind::content_requeued, event_kind::content_wanted},
+                 .contents = content_events::per_set}},
+        policy_{policy} {
+    serve(&bucket_creator::create);
+    serve(&bucket_creator::close);
+    serve(&bucket_creator::remove);
+    serve(&bucket_creator::flush);
   }
 
-  static std::vector<event_kind> kinds() {
-    return {event_kind::content_stored, event_kind::content_requeued, event_kind::content_wanted};
+private:
+  using draft_step = std::function<status(bucket_draft&)>;
+
+  // Any other item is the key of a set in `deferred_`.
+  static constexpr const char* assignment_item = "assignment";
+  static constexpr const char* schedule_item = "schedule";
+  /// Further sets are found by a scan, once these are assigned.
+  static constexpr std::size_t max_queued_sets = 65'536;
+  static constexpr std::size_t buckets_per_transaction = 128;
+
+  status start(const records::reader&) override {
+    mark(assignment_item);
+    return {};
   }
 
-  void hear(const event& e) {
-    if (e.kind != event_kind::content_requeued || !fact_of(e, "piece").empty()) // it left a piece, whole
-      unassigned.emplace_back(e.subject);
-    else
-      later.emplace_back(d.clock->now() + policy.requeue_after, content_id{e.subject});
-    work();
-  }
-
-  void hear(const tick& t) {
-    while (!later.empty() && later.front().first <= t.now) {
-      unassigned.push_back(later.front().second);
-      later.pop_front();
+  void on_event(const event& e) override {
+    if (e.kind == event_kind::content_requeued && fact_of(e, "piece").empty()) { // its packing has failed
+      deferred_.insert(e.subject);
+      return mark_at(e.subject, current_epoch() + policy_.requeue_after);
     }
-    time_came = true;
-    work();
+    enqueue(e.subject);
+    mark(assignment_item);
   }
 
-  /// One transaction at a time: each starts from the buckets that the one before left.
-  /// Nothing is decided before the first tick said what time it is.
-  void work() {
-    if (busy || d.clock->now() == no_epoch)
-      return;
-    for (; !barriers.empty() && barriers.front().first <= taken; barriers.pop_front())
-      barriers.front().second.deliver(nothing{});
-    if (!wishes.empty()) {
-      auto wish = std::move(wishes.front());
-      wishes.pop_front();
-      grant(std::move(wish));
-    } else if (!unassigned.empty()) {
-      assign();
-    } else if (std::exchange(time_came, false)) {
-      run([](bucket_draft& draft) { return draft.look_at_time(buckets_per_transaction); },
-          [this](const status& s) { time_came = time_came || (s && !open.due(d.clock->now(), 1).empty()); });
-    }
+  void on_tick(epoch now) override {
+    if (!std::exchange(has_ticked_, true))
+      end_turn();
+    if (!open_ || !open_->due(now, 1).empty())
+      mark(schedule_item);
   }
 
-  void assign() {
-    auto n = std::min(unassigned.size(), contents_per_transaction);
-    auto batch = std::make_shared<std::vector<content_id>>(unassigned.begin(),
-                                                           unassigned.begin() + static_cast<std::ptrdiff_t>(n));
-    unassigned.erase(unassigned.begin(), unassigned.begin() + static_cast<std::ptrdiff_t>(n));
-    taken += n;
-    auto fill_all = [batch](bucket_draft& draft) -> status {
-      std::set<content_id> seen; // a draft does not see its own assignments
-      for (auto& id : *batch)
-        if (seen.insert(id).second)
-          WEIR_CHECK(draft.assign(id));
-      return {};
-    };
-    run(fill_all, [batch](const status& s) {
-      if (s)
-        crash_point("bucket.assigned");
-      else
-        spdlog::error("bucket_creator: cannot assign {} contents to a bucket: {}", batch->size(), to_string(s.error()));
+  task<nothing> reconcile(const std::string& key) override {
+    if (key == assignment_item)
+      return assign_queued();
+    if (key == schedule_item)
+      return close_due();
+    return assign_deferred(key);
+  }
+
+  task<bucket> create(const request_context&, const create_bucket_request& q) {
+    return change_bucket([&q](bucket_draft& draft) { return draft.create(q.spec); });
+  }
+
+  task<bucket> close(const request_context&, const close_bucket_request& q) {
+    return change_bucket([&q](bucket_draft& draft) { return draft.close(q.which); });
+  }
+
+  task<bucket> remove(const request_context&, const remove_bucket_request& q) {
+    return change_bucket([&q](bucket_draft& draft) { return draft.remove(q.id); });
+  }
+
+  task<nothing> flush(const request_context&, const await_assignments&) {
+    if (current_epoch() == no_epoch)
+      return fail(errc::precondition, "The node has not seen the chain yet, so it cannot close a bucket.");
+    needs_scan_ = true; // the events of the newest contents may still be on their way
+    return await_pass(assignment_item);
+  }
+
+  bool enqueue(std::string key) {
+    const bool has_room = queued_.size() < max_queued_sets;
+    if (has_room)
+      queued_.push_back(std::move(key));
+    needs_scan_ |= !has_room;
+    return has_room;
+  }
+
+  status scan_unassigned() {
+    needs_scan_ = false;
+    const auto state = newest();
+    auto scanned = each_unassigned(*state, [this](const records::content_set& set) -> result<bool> {
+      return deferred_.contains(set.key()) || enqueue(set.key());
     });
+    needs_scan_ |= !scanned;
+    return scanned;
   }
 
-  /// Reads the records, because the events of the newest contents may still be on their way.
-  caf::result<nothing> await_assignments() {
-    constexpr std::size_t max_barriers = 1024;
-    if (d.clock->now() == no_epoch)
-      return to_caf(fail(errc::precondition, "The node has not seen the chain yet, so it cannot close a bucket."));
-    if (barriers.size() >= max_barriers)
-      return to_caf(fail(errc::overloaded, "Too many requests wait for contents to be assigned. Try again later."));
-    std::set<content_id> known{unassigned.begin(), unassigned.end()};
-    for (const auto& [due, id] : later)
-      known.insert(id);
-    for (const auto& key : d.look()->keys<records::bucket_contents>(bucket_id{}).value_or({}))
-      if (!known.contains(std::get<1>(key)))
-        unassigned.push_back(std::get<1>(key));
-    auto promise = self->make_response_promise<nothing>();
-    barriers.emplace_back(taken + unassigned.size(), promise);
-    work();
-    return promise;
+  /// Assigns the sets that are queued now. Later ones get another pass, so that a flush ends under constant load.
+  task<nothing> assign_queued() {
+    const auto scanned = needs_scan_ ? scan_unassigned() : status{};
+    for (auto left = queued_.size(); left > 0;) {
+      std::size_t taken = 0;
+      const draft_step step = [this, left, &taken](bucket_draft& draft) -> status {
+        for (taken = 0; taken < left && !draft.is_full();)
+          WEIR_CHECK(draft.assign(queued_[taken++]));
+        needs_scan_ |= draft.may_have_missed_contents();
+        return {};
+      };
+      WEIR_AWAIT_RESULT(const auto assigned, commit_draft(step));
+      if (assigned)
+        crash_point("bucket.assigned");
+      else if (taken == 0)
+        co_return assigned.error();
+      for (left -= taken; taken > 0; --taken, queued_.pop_front())
+        if (!assigned) // each becomes an item of its own, so that one that keeps failing does not block the others
+          mark(*deferred_.insert(queued_.front()).first);
+    }
+    if (needs_scan_ && scanned)
+      mark(assignment_item);
+    co_return to_result(scanned);
   }
 
-  struct wish {
-    std::function<result<bucket>(bucket_draft&)> make;
-    bucket_promise answer;
-  };
-
-  bucket_promise want(std::function<result<bucket>(bucket_draft&)> make) {
-    auto promise = self->make_response_promise<bucket>();
-    wishes.push_back({std::move(make), promise});
-    work();
-    return promise;
+  task<nothing> assign_deferred(const std::string& key) {
+    const draft_step step = [this, &key](bucket_draft& draft) {
+      auto assigned = draft.assign(key);
+      needs_scan_ |= draft.may_have_missed_contents();
+      return assigned;
+    };
+    WEIR_AWAIT_CHECK(commit_draft(step));
+    deferred_.erase(key);
+    mark(assignment_item);
+    co_return nothing{};
   }
 
-  void grant(wish w) {
-    auto made = std::make_shared<bucket>();
-    auto make = [w, made](bucket_draft& draft) -> status {
-      WEIR_TRY(*made, w.make(draft));
+  task<nothing> close_due() {
+    WEIR_AWAIT_CHECK(commit_draft([](bucket_draft& draft) { return draft.look_at_time(buckets_per_transaction); }));
+    on_tick(current_epoch());
+    co_return nothing{};
+  }
+
+  task<bucket> change_bucket(std::function<result<bucket>(bucket_draft&)> change) {
+    bucket changed;
+    const draft_step step = [&](bucket_draft& draft) -> status {
+      WEIR_TRY(changed, change(draft));
       return {};
     };
-    run(make,
-        [promise = w.answer, made](const status& s) {
-          auto answer = promise;
-          s ? answer.deliver(*made) : answer.deliver(to_caf(s.error()));
-        },
-        {.patient = false});
+    WEIR_AWAIT_CHECK(commit_draft(step, false));
+    co_return changed;
   }
 
-  template <class Step, class Done>
-  void run(Step step, Done done, commit_options how = {}) {
-    busy = true;
-    auto changed = std::make_shared<open_buckets::changes>();
-    auto build = [this, step, changed](const records::reader& newest) -> result<transaction_builder> {
-      // After a conflict or an unknown outcome the index may be behind the records.
-      if (!std::exchange(fresh, false)) {
-        WEIR_TRY(open, find_open_buckets(newest));
+  /// Commits one draft at a time, because each starts from the open buckets that the previous one left.
+  task<nothing> commit_draft(draft_step step, bool retry_on_full_disk = true) {
+    if (std::exchange(is_busy_, true))
+      WEIR_AWAIT_CHECK(waiting_.emplace_back().get_task());
+    open_buckets::changes changed;
+    bool is_retry = false;
+    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+      if (std::exchange(is_retry, true)) // after a conflict or an unknown outcome the index may be outdated
+        open_.reset();
+      if (!open_) {
+        WEIR_TRY(open_, find_open_buckets(state));
       }
-      bucket_draft draft{newest, open, {policy, d.clock->now(), d.world.wall(), d.world.uuid, d.archive.get()}};
+      bucket_draft draft{state, *open_, {policy_, current_epoch(), now(), env().world.uuid, env().archive.get()}};
       WEIR_CHECK(step(draft));
-      return std::move(draft).take(*changed);
+      return std::move(draft).take(changed);
     };
-    fresh = true;
-    d.commits.commit(
-        self, build,
-        [this, changed, done](const status& s) {
-          if (s)
-            open.apply(*changed);
-          done(s);
-          busy = false;
-          work();
-        },
-        std::move(how));
+    WEIR_AWAIT_RESULT(auto outcome, commit(build, {.patient = retry_on_full_disk}));
+    if (outcome)
+      open_->apply(changed);
+    end_turn();
+    co_return outcome;
   }
 
-  static constexpr const char* name = "bucket_creator";
-  creator_impl::pointer self;
-  domain d;
-  bucket_policy policy;
-  open_buckets open;
-  std::deque<content_id> unassigned;
-  std::deque<std::pair<epoch, content_id>> later; ///< requeued ones, by the epoch at which they are tried again
-  std::deque<wish> wishes;
-  std::uint64_t taken = 0; ///< contents that have left `unassigned`
-  std::deque<std::pair<std::uint64_t, caf::typed_response_promise<nothing>>> barriers; ///< each ends at that `taken`
-  bool time_came = false, busy = false, fresh = true;
-};
+  /// The next draft starts from the mailbox, so that a long queue does not recurse.
+  void end_turn() {
+    is_busy_ = !waiting_.empty();
+    if (!is_busy_)
+      return;
+    actor_wakeup{self(), [next = waiting_.front()] { next(nothing{}); }}.send();
+    waiting_.pop_front();
+  }
 
-creator_impl::behavior_type bucket_creator(self_of<creator_impl, creator_state> self, domain d, bucket_policy policy) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = std::move(d);
-  state.policy = policy;
-  state.start();
-  return {
-      log_handler(self, state.d, creator_state::kinds(), [self](const event& e) { self->state.hear(e); }),
-      [self](const create_bucket& spec) {
-        return self->state.want([spec](bucket_draft& draft) { return draft.create(spec); });
-      },
-      [self](const close_bucket& which) {
-        return self->state.want([which](bucket_draft& draft) { return draft.close(which); });
-      },
-      [self](atom::remove, const close_bucket& which) {
-        return self->state.want([id = which.id](bucket_draft& draft) { return draft.remove(id); });
-      },
-      [self](atom::flush) { return self->state.await_assignments(); },
-      [self](const tick& t) { self->state.hear(t); },
-      [self](atom::wake) { self->state.work(); },
-  };
-}
+  bucket_policy policy_;
+  std::optional<open_buckets> open_;
+  std::deque<std::string> queued_; ///< keys of sets, in the order in which they were stored
+  std::set<std::string> deferred_; ///< keys of sets that wait for a retry
+  bool needs_scan_ = true;         ///< the records may have unassigned sets that are not queued
+  bool has_ticked_ = false;
+  bool is_busy_ = true; ///< the first tick ends the first turn, because a draft needs the epoch
+  std::deque<task_promise<nothing>> waiting_;
+};
 
 } // namespace
 
-bucket_creator_actor spawn_bucket_creator(caf::actor_system& system, domain d, bucket_policy policy) {
-  return system.spawn(bucket_creator, std::move(d), policy);
+std::shared_ptr<service> make_bucket_creator(bucket_policy policy) {
+  return std::make_shared<bucket_creator>(policy);
 }
 
 } // namespace weir

@@ -1,15 +1,15 @@
 #pragma once
-// Puts unassigned contents in buckets, makes buckets, and finds them ready.
+// The service that opens buckets, assigns batches and loose contents to them, and marks them ready.
 //
-// in:  content.stored and content.requeued (log watch), users' buckets, ticks
+// in:  content.stored, content.requeued, content.wanted, the requests of requests.hpp, ticks
 // out: content.assigned, bucket.created, bucket.filled, bucket.ready
-// Survives a restart: buckets and assignments are records; at its start it
-// takes up every content that has no bucket.
+#include "actors/buckets/requests.hpp"
 #include "actors/buckets/rules.hpp"
-#include "actors/support/subscription.hpp"
 
 namespace weir {
 
-bucket_creator_actor spawn_bucket_creator(caf::actor_system& system, domain d, bucket_policy policy = {});
+class service;
+
+std::shared_ptr<service> make_bucket_creator(bucket_policy policy);
 
 } // namespace weir

@@ -23,12 +23,43 @@ status check_bucket_name(const std::string& name) {
   if (name == "global")
     return fail(errc::invalid_argument,
                 "The bucket name 'global' is reserved for the shared bucket. Choose another name.", name);
+  if (name.starts_with(node_bucket_prefix))
+    return fail(errc::invalid_argument,
+                "Bucket names that begin with 'storage/' are reserved for the node. Choose another name.", name);
   return check_name(name, content_options{}.max_name);
 }
 
 result<bool> awaits_bucket(const records::reader& state, const content& c) {
   bool may = c.bucket.value.empty() && c.use == content_use::promise;
   return may ? awaits_packing(state, c) : result<bool>{false};
+}
+
+result<bool> has_rows(const records::reader& state, table_id table, std::string prefix) {
+  bool found = false;
+  WEIR_CHECK(state.scan_raw(table, {std::move(prefix), {}}, [&found](std::string_view, std::string_view, revision) {
+    found = true;
+    return false;
+  }));
+  return found;
+}
+
+/// Whether `should_encrypt` gives the same for all members. It does unless some of them are public.
+result<bool> is_encrypted_alike(const records::reader& state, const archive_context* archive,
+                                const records::content_set& batch, encryption_choice of_bucket) {
+  WEIR_TRY(const bool by_default, resolves_to_encryption(state, archive, of_bucket));
+  if (!by_default || batch.sample.encryption != encryption_choice::inherit)
+    return true;
+  WEIR_TRY(const bool has_public_roots, has_rows(state, table_id::public_roots, {}));
+  WEIR_TRY(const bool has_fetches, has_rows(state, table_id::fetches, records::encode_prefix(batch.sample.owner)));
+  if (!has_public_roots && !has_fetches)
+    return true;
+  WEIR_TRY(const auto members, records::members_of(state, batch));
+  for (const auto& c : members) {
+    WEIR_TRY(const bool is_public, is_public_content(state, c.value));
+    if (is_public)
+      return false;
+  }
+  return true;
 }
 
 /// The newest bucket that has the name which the content asks for.
@@ -53,6 +84,13 @@ result<open_buckets> find_open_buckets(const records::reader& state) {
   open_buckets all;
   all.apply(open);
   return all;
+}
+
+status each_unassigned(const records::reader& state, const records::set_visitor& visit) {
+  return records::each_set_of_bucket(state, {}, [&](records::content_set set) -> result<bool> {
+    WEIR_TRY(const bool waits, awaits_bucket(state, set.sample));
+    return waits ? visit(std::move(set)) : result<bool>{true};
+  });
 }
 
 bucket_draft::bucket_draft(const records::reader& state, const open_buckets& open, setting s)
@@ -92,15 +130,31 @@ result<bucket_draft::draft*> bucket_draft::bucket_for(const content& c) {
   // Warm buckets close while they are small, which would pad market data. So the global one has only the node's kind.
   WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, set_.archive, c.providers.storage));
   WEIR_TRY(const bool is_warm_node, warm::resolves_to_warm(state_, set_.archive, storage_choice::inherit));
-  if (is_warm != is_warm_node) {
-    create_bucket other{c.owner, is_warm ? "storage/warm" : "storage/market"};
-    other.providers.storage = c.providers.storage;
-    const auto open = find_open({other.owner, other.name});
-    return open ? look(*open) : result<draft*>{&make(other)};
-  }
+  if (is_warm != is_warm_node)
+    return node_bucket_for(c);
   if (auto global = find_open({}))
     return look(*global);
   return &make({});
+}
+
+/// A user's older bucket keeps its name, and gets only the contents that ask for it. The node's then has a number.
+result<bucket_draft::draft*> bucket_draft::node_bucket_for(const content& c) {
+  create_bucket spec{c.owner, {}};
+  spec.providers.storage = c.providers.storage;
+  for (unsigned number = 1;; ++number) {
+    spec.name = node_bucket_name(c.providers.storage);
+    if (number > 1)
+      spec.name.append("-").append(std::to_string(number));
+    const auto open = find_open({spec.owner, spec.name});
+    if (!open)
+      return &make(spec);
+    WEIR_TRY(auto* found, look(*open));
+    if (is_node_bucket(found->after)) {
+      found->after.threshold = set_.policy.threshold;
+      found->after.max_count = set_.policy.max_count;
+      return found;
+    }
+  }
 }
 
 /// The GC may have collected an empty bucket since the index was made.
@@ -136,31 +190,72 @@ status bucket_draft::decide_storage(content& c, bucket& into) const {
   return {};
 }
 
-status bucket_draft::assign(const content_id& id) {
-  WEIR_TRY(auto found, state_.find<content>(id));
-  if (!found)
-    return {};
-  auto c = found->value;
-  WEIR_TRY(bool waits, awaits_bucket(state_, c));
-  if (!waits)
-    return {};
-  WEIR_TRY(auto* d, bucket_for(c));
-  fill(d->after, c, set_.policy, set_.now);
-  d->filled = true;
-  c.bucket = d->after.id;
-  WEIR_CHECK(decide_storage(c, d->after));
-  c.providers = combine(d->after.providers, std::move(c.providers));
-  WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d->after.encryption));
+/// Counts the contents that `c` stands for, and returns `c` as it is in the bucket.
+result<content> bucket_draft::add_to(draft& d, content c, std::uint64_t count, std::uint64_t size) {
+  fill(d.after, count, size, set_.policy, set_.now);
+  d.filled = true;
+  d.own = c.terms.own;
+  c.bucket = d.after.id;
+  WEIR_CHECK(decide_storage(c, d.after));
+  c.providers = combine(d.after.providers, std::move(c.providers));
+  WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d.after.encryption));
   // If the cluster cannot store the decision yet, the processor holds the bucket back until it can.
   if (encrypt && check_encryption_available(state_, set_.archive))
     c.encryption = encryption_choice::on;
   if (c.state < content_state::packed) // else the deals of its old piece keep it where it is
     reach(c, content_state::in_bucket, set_.now, set_.time);
-  made_.update(*found, c);
-  made_.say(event_kind::content_assigned, c.id.value, c.owner, {fact("bucket", c.bucket)});
-  d->own = c.terms.own;
-  settle(*d, d->own ? bucket_ready::closed : why_ready(d->after, set_.now));
+  return c;
+}
+
+void bucket_draft::close_if_ready(draft& d) {
+  settle(d, d.own ? bucket_ready::closed : why_ready(d.after, set_.now));
+}
+
+result<bool> bucket_draft::fits_whole(const records::content_set& batch, bucket into) const {
+  fill(into, batch.count, batch.dag_size, set_.policy, set_.now);
+  if (const auto why = why_ready(into, set_.now); why == bucket_ready::size || why == bucket_ready::count)
+    return false;
+  return is_encrypted_alike(state_, set_.archive, batch, into.encryption);
+}
+
+status bucket_draft::assign_set(const records::content_set& set) {
+  if (!assigned_.insert(set.key()).second)
+    return {};
+  assigned_contents_ += set.count;
+  WEIR_TRY(auto* d, bucket_for(set.sample));
+  WEIR_TRY(const bool is_whole, set.is_group() ? fits_whole(set, d->after) : result<bool>{true});
+  if (is_whole) {
+    WEIR_TRY(const auto after, add_to(*d, set.sample, set.count, set.dag_size));
+    records::update_set(made_, set, after);
+    records::say_for_set(made_, set, event_kind::content_assigned, {fact("bucket", after.bucket)});
+    close_if_ready(*d);
+    return {};
+  }
+  has_split_ = true;
+  WEIR_TRY(auto members, records::members_of(state_, set));
+  std::ranges::stable_sort(members, {}, [](const auto& c) { return std::tie(c.value.created.value, c.value.name); });
+  for (const auto& c : members) {
+    WEIR_TRY(d, bucket_for(c.value));
+    WEIR_TRY(const auto after, add_to(*d, c.value, 1, c.value.dag_size));
+    made_.update(c, after);
+    made_.say(event_kind::content_assigned, after.id.value, after.owner, {fact("bucket", after.bucket)});
+    close_if_ready(*d);
+  }
   return {};
+}
+
+status bucket_draft::assign(const std::string& key) {
+  WEIR_TRY(const auto set, records::find_set(state_, key));
+  if (!records::group_of_key(key).value.empty())
+    may_have_missed_ |= !set || set->members_rev != revision{};
+  WEIR_TRY(const bool waits, set ? awaits_bucket(state_, set->sample) : result<bool>{false});
+  return waits ? assign_set(*set) : status{};
+}
+
+bool bucket_draft::is_full() const {
+  constexpr std::size_t max_sets = 128;
+  return assigned_.size() >= max_sets
+         || assigned_contents_ >= (has_split_ ? records::max_group_members : records::max_contents_per_transaction);
 }
 
 result<bucket> bucket_draft::create(const create_bucket& spec) {
@@ -177,23 +272,14 @@ result<bucket> bucket_draft::create(const create_bucket& spec) {
   return make(spec).after;
 }
 
-namespace {
-
-/// Contents that were stored for this bucket and are still on their way into it.
-result<std::vector<content_id>> on_their_way(const records::reader& state, const bucket& to) {
-  constexpr std::size_t most = 128; // in one transaction
-  std::vector<content_id> found;
-  WEIR_TRY(auto waiting, state.keys<records::bucket_contents>(bucket_id{}));
-  for (const auto& [none, id] : waiting) {
-    WEIR_TRY(auto c, state.find<content>(id));
-    bool theirs = c && c->value.bucket_name == to.name && (to.global() || c->value.owner == to.owner);
-    if (theirs && found.size() < most)
-      found.push_back(id);
-  }
-  return found;
+/// Assigns the contents that were stored for this bucket and are still on their way into it.
+status bucket_draft::assign_late(const bucket& to) {
+  return each_unassigned(state_, [&](const records::content_set& set) -> result<bool> {
+    if (set.sample.bucket_name == to.name && (to.global() || set.sample.owner == to.owner))
+      WEIR_CHECK(assign_set(set));
+    return !is_full();
+  });
 }
-
-} // namespace
 
 /// With what was stored before: who adds and then closes means that.
 result<bucket> bucket_draft::close(const close_bucket& which) {
@@ -212,9 +298,7 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
   if (b.ready != bucket_ready::open)
     return fail(errc::precondition, "The bucket is closed and accepts no more contents.",
                 std::string{to_string(b.ready)});
-  WEIR_TRY(auto late, on_their_way(state_, b));
-  for (const auto& each : late)
-    WEIR_CHECK(assign(each));
+  WEIR_CHECK(assign_late(b));
   if (b.count == 0)
     return fail(errc::precondition, "The bucket is empty, so there is nothing to pack.", b.name);
   settle(*d, bucket_ready::closed);
@@ -228,9 +312,7 @@ result<bucket> bucket_draft::remove(const bucket_id& id) {
     return fail(errc::precondition, "The global bucket cannot be removed.");
   if (named->after.ready != bucket_ready::open)
     return fail(errc::precondition, "The bucket is closed already. Its record is removed 90 days after it was packed.");
-  WEIR_TRY(const auto late, on_their_way(state_, named->after));
-  for (const auto& each : late)
-    WEIR_CHECK(assign(each));
+  WEIR_CHECK(assign_late(named->after));
   WEIR_TRY(auto* last, look(find_open(name_of(named->after)).value_or(id))); // a successor, if those have filled it
   last->own = true;                                                          // so it gets no successor
   settle(*last, bucket_ready::closed);
@@ -262,7 +344,7 @@ void bucket_draft::settle(draft& d, bucket_ready why) {
     make(successor_of(d.after));
 }
 
-transaction_builder bucket_draft::take(open_buckets::changes& changed) && {
+result<transaction_builder> bucket_draft::take(open_buckets::changes& changed) && {
   for (auto& [id, d] : drafts_) {
     if (d.after.ready == bucket_ready::open)
       changed_[name_of(d.after)] = {id, d.after.due_at};
@@ -274,6 +356,8 @@ transaction_builder bucket_draft::take(open_buckets::changes& changed) && {
     else if (d.filled || d.after.ready != d.before->value.ready)
       made_.update(*d.before, d.after);
   }
+  if (has_split_)
+    WEIR_CHECK(records::group_contents(state_, made_));
   changed = std::move(changed_);
   return std::move(made_);
 }

@@ -5,6 +5,7 @@
 #include "actors/buckets/open_buckets.hpp"
 #include "actors/buckets/rules.hpp"
 #include "actors/support/committer.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <map>
 
@@ -14,6 +15,8 @@ struct archive_context;
 
 /// Every open bucket of the state.
 result<open_buckets> find_open_buckets(const records::reader& state);
+/// Visits the sets that wait for a bucket.
+status each_unassigned(const records::reader& state, const records::set_visitor& visit);
 
 class bucket_draft {
 public:
@@ -28,9 +31,13 @@ public:
   /// `state` and `open` outlive it.
   bucket_draft(const records::reader& state, const open_buckets& open, setting s);
 
-  /// Puts an unassigned content in its bucket, which is made if there is none.
-  /// Nothing happens when it is assigned already, or gone.
-  status assign(const content_id& id);
+  /// Puts the set with this key in its bucket, which is opened if necessary. A batch is split only where it fills the
+  /// bucket, or if some of its members are public. Does nothing for a set that is assigned or gone.
+  status assign(const std::string& key);
+  /// Whether the transaction should take no further set.
+  bool is_full() const;
+  /// Whether members have left a batch since it was stored. They are loose now, and have no event of their own.
+  bool may_have_missed_contents() const { return may_have_missed_; }
   /// errc::already_exists while one of that name is open.
   result<bucket> create(const create_bucket& spec);
   /// errc::not_found when no open bucket is meant.
@@ -41,7 +48,7 @@ public:
   status look_at_time(std::size_t limit);
 
   /// `changed`: for the open buckets, once the transaction is committed.
-  transaction_builder take(open_buckets::changes& changed) &&;
+  result<transaction_builder> take(open_buckets::changes& changed) &&;
 
 private:
   struct draft {
@@ -53,6 +60,12 @@ private:
   result<draft*> look(const bucket_id& id);
   draft& make(const create_bucket& spec);
   result<draft*> bucket_for(const content& c);
+  result<draft*> node_bucket_for(const content& c);
+  status assign_set(const records::content_set& set);
+  status assign_late(const bucket& to);
+  result<bool> fits_whole(const records::content_set& batch, bucket into) const;
+  result<content> add_to(draft& d, content c, std::uint64_t count, std::uint64_t size);
+  void close_if_ready(draft& d);
   status decide_storage(content& c, bucket& into) const;
   std::optional<bucket_id> find_open(const bucket_name& name);
   void settle(draft& d, bucket_ready why);
@@ -63,6 +76,9 @@ private:
   setting set_;
   std::map<bucket_id, draft> drafts_;
   transaction_builder made_;
+  std::set<std::string> assigned_; ///< keys of sets, because `state_` does not show the draft's own changes
+  std::uint64_t assigned_contents_ = 0;
+  bool has_split_ = false, may_have_missed_ = false;
 };
 
 } // namespace weir

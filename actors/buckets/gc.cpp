@@ -3,11 +3,9 @@
 #include "actors/catalog/content_versions.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
-#include "messages/support/log.hpp"
+#include "actors/support/service/service.hpp"
+#include "storage/records/content_groups.hpp"
 
-#include <deque>
 #include <set>
 
 namespace weir {
@@ -45,16 +43,26 @@ epoch removed_at(const content& c) {
   return no_epoch;
 }
 
-} // namespace
-
 bool is_collectable(const bucket& b, epoch now, const bucket_policy& policy) {
   if (b.state == bucket_state::complete)
     return older(b.complete_at, now, policy);
   return b.count == 0 && older(b.created_at, now, policy);
 }
 
-bool is_hopeless(const content& c, epoch now, const bucket_policy& policy) {
-  return allowed(c.state, content_state::failed) && older(c.failing_since, now, policy);
+/// A content that was safe once cannot fail: it is placed again, however long that takes.
+result<bool> is_hopeless(const records::reader& state, const content& c, epoch now, const bucket_policy& policy) {
+  if (!allowed(c.state, content_state::failed) || !older(c.failing_since, now, policy))
+    return false;
+  WEIR_TRY(const bool kept, has_active_deals(state, c.id));
+  return !kept;
+}
+
+result<bool> can_revive(const records::reader& state, const content& c) {
+  return c.state == content_state::failed ? has_active_deals(state, c.id) : result<bool>{false};
+}
+
+bool can_forget(const content& c, epoch now, const bucket_policy& policy) {
+  return c.state == content_state::removed && older(removed_at(c), now, policy);
 }
 
 result<transaction_builder> collect_bucket(const records::reader& state, const bucket_id& id, epoch now,
@@ -69,49 +77,19 @@ result<transaction_builder> collect_bucket(const records::reader& state, const b
   return t;
 }
 
-result<transaction_builder> fail_content(const records::reader& state, const content_id& id, epoch now,
-                                         const clock_reading& time, const bucket_policy& policy) {
+result<transaction_builder> revive_contents(const records::reader& state, const std::string& key, epoch now,
+                                            unix_ms time) {
   transaction_builder t;
-  WEIR_TRY(auto c, state.find<content>(id));
-  if (!c || !is_hopeless(c->value, now, policy))
+  WEIR_TRY(const auto set, records::find_set(state, key));
+  WEIR_TRY(const bool revives, set ? can_revive(state, set->sample) : result<bool>{false});
+  if (!revives)
     return t;
-  WEIR_TRY(bool kept, has_active_deals(state, id));
-  if (kept)
-    return t;
-  auto after = c->value;
-  if (after.state == content_state::in_bucket) {
-    WEIR_TRY(auto b, state.find<bucket>(after.bucket));
-    if (b) {
-      auto drained = b->value;
-      drain(drained, after);
-      t.update(*b, drained);
-    }
-  }
-  const bool drops = after.may_be_dropped && collections::check_no_locks(state, id, time).ok();
-  if (drops) // else these may be the last bytes of it
-    after.local = false;
-  reach(after, content_state::failed, now, time.time);
-  t.update(*c, after);
-  t.say(event_kind::content_failed, id.value, after.owner,
-        {fact("message", after.problem.message), fact("since", after.failing_since), fact("bytesDropped", drops)});
-  return t;
-}
-
-result<transaction_builder> revive_content(const records::reader& state, const content_id& id, epoch now,
-                                           unix_ms time) {
-  transaction_builder t;
-  WEIR_TRY(auto c, state.find<content>(id));
-  if (!c || c->value.state != content_state::failed)
-    return t;
-  WEIR_TRY(bool kept, has_active_deals(state, id));
-  if (!kept)
-    return t;
-  auto after = c->value;
+  auto after = set->sample;
   reach(after, content_state::degraded, now, time);
   after.failing_since = now;
-  t.update(*c, after);
-  t.say(event_kind::content_degraded, id.value, after.owner, {fact("cid", after.cid)});
-  WEIR_TRY(auto pieces, pieces_of(state, id));
+  records::update_set(t, *set, after);
+  records::say_for_set(t, *set, event_kind::content_degraded, {fact("cid", after.cid)});
+  WEIR_TRY(auto pieces, pieces_of(state, after.id));
   for (auto& piece_id : pieces) {
     WEIR_TRY(auto p, state.get<piece>(piece_id));
     auto again = p.value;
@@ -123,114 +101,143 @@ result<transaction_builder> revive_content(const records::reader& state, const c
   return t;
 }
 
-result<transaction_builder> forget_content(const records::reader& state, const content_id& id, epoch now,
-                                           const bucket_policy& policy) {
+result<transaction_builder> forget_contents(const records::reader& state, std::span<const content_id> ids, epoch now,
+                                            const bucket_policy& policy) {
   transaction_builder t;
-  WEIR_TRY(auto c, state.find<content>(id));
-  if (!c || c->value.state != content_state::removed || !older(removed_at(c->value), now, policy))
-    return t;
-  std::vector<stored<placement>> places;
-  WEIR_CHECK(state.each<placement>([&](const stored<placement>& p) { places.push_back(p); },
-                                   {records::encode_prefix(id), {}}));
-  for (auto& p : places)
-    t.remove(p);
-  t.remove(*c);
+  for (const auto& id : ids) {
+    WEIR_TRY(const auto c, state.find<content>(id));
+    if (!c || !can_forget(c->value, now, policy))
+      continue;
+    WEIR_CHECK(
+        state.each<placement>([&t](const stored<placement>& at) { t.remove(at); }, {records::encode_prefix(id), {}}));
+    t.remove(*c);
+  }
   return t;
 }
 
-namespace {
+/// The work of one pass.
+struct gc_findings {
+  static constexpr std::size_t max_sets = 131'072;
 
-struct gc_state {
-  explicit gc_state(bucket_gc_actor::pointer self) : self{self} {}
+  std::vector<bucket_id> buckets;
+  std::vector<std::string> hopeless, revived; ///< keys of sets
+  std::vector<content_id> forgotten;
 
-  using step = std::function<result<transaction_builder>(const records::reader&)>;
-
-  void hear(const tick& t) {
-    if (t.now == no_epoch || (next_round != no_epoch && t.now < next_round) || !steps.empty() || cursor)
-      return;
-    next_round = t.now + epochs_per_day;
-    round();
-  }
-
-  void round() {
-    auto now = d.clock->now();
-    auto state = d.look();
-    auto seen = state->each<bucket>([&](const stored<bucket>& b) {
-      if (is_collectable(b.value, now, policy))
-        steps.push_back([this, now, id = b.value.id](auto& s) { return collect_bucket(s, id, now, policy); });
-    });
-    if (!seen)
-      spdlog::error("bucket_gc: cannot read the buckets: {}", to_string(seen.error()));
-    cursor.emplace();
-    next();
-  }
-
-  /// Plans the steps for the next slice of the contents, so that memory does not grow with their number.
-  void examine_contents() {
-    constexpr std::size_t slice = 2000;
-    const auto now = d.clock->now();
-    const auto time = d.world.wall();
-    const records::scan_range range{{}, std::exchange(cursor, std::nullopt).value_or("")};
-    std::size_t examined = 0;
-    const auto seen = d.look()->each<content>(
-        [&](const stored<content>& c) {
-          if (is_hopeless(c.value, now, policy))
-            steps.push_back(
-                [this, now, id = c.value.id](auto& s) { return fail_content(s, id, now, clock_reading{d}, policy); });
-          else if (c.value.state == content_state::failed)
-            steps.push_back([this, now, time, id = c.value.id](auto& s) { return revive_content(s, id, now, time); });
-          else if (c.value.state == content_state::removed)
-            steps.push_back([this, now, id = c.value.id](auto& s) { return forget_content(s, id, now, policy); });
-          if (++examined == slice)
-            cursor = c.value.id.value;
-          return examined < slice;
-        },
-        range);
-    if (!seen)
-      spdlog::error("bucket_gc: cannot read the contents: {}", to_string(seen.error()));
-  }
-
-  void next() {
-    if (steps.empty() && cursor && !d.stopping->load()) {
-      examine_contents();
-      if (steps.empty() && cursor)
-        self->send(bucket_gc_actor{self}, atom::wake_v);
-    }
-    if (steps.empty())
-      return;
-    d.commits.commit(self, steps.front(), [this](const status& s) {
-      if (!s)
-        spdlog::warn("bucket_gc: cannot commit a cleanup step: {}", to_string(s.error()));
-      steps.pop_front();
-      self->send(bucket_gc_actor{self}, atom::wake_v); // a turn of its own: others go first
-    });
-  }
-
-  static constexpr const char* name = "bucket_gc";
-  bucket_gc_actor::pointer self;
-  domain d;
-  bucket_policy policy;
-  std::deque<step> steps;
-  std::optional<std::string> cursor; ///< the last content that this round has examined; nothing between rounds
-  epoch next_round = no_epoch;
+  bool is_full() const { return hopeless.size() + revived.size() + forgotten.size() >= max_sets; }
 };
 
-bucket_gc_actor::behavior_type bucket_gc(self_of<bucket_gc_actor, gc_state> self, domain d, bucket_policy policy) {
-  prepare(self);
-  self->state.d = std::move(d);
-  self->state.policy = policy;
-  self->request(self->state.d.ticker, std::chrono::seconds{30}, atom::subscribe_v, tick_listener{self})
-      .then([self](const tick& t) { self->state.hear(t); }, [](const caf::error&) {});
-  return {
-      [self](const tick& t) { self->state.hear(t); },
-      [self](atom::wake) { self->state.next(); },
-  };
+result<gc_findings> find_gc_work(const records::reader& state, epoch now, const bucket_policy& policy,
+                                 const std::atomic<bool>& stopping) {
+  gc_findings found;
+  WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& b) {
+    if (is_collectable(b.value, now, policy))
+      found.buckets.push_back(b.value.id);
+  }));
+  WEIR_CHECK(records::each_set(state, [&](const records::content_set& set) -> result<bool> {
+    WEIR_TRY(const bool fails, is_hopeless(state, set.sample, now, policy));
+    WEIR_TRY(const bool revives, can_revive(state, set.sample));
+    if (fails || revives)
+      (fails ? found.hopeless : found.revived).push_back(set.key());
+    else if (can_forget(set.sample, now, policy))
+      found.forgotten.push_back(set.sample.id);
+    return !found.is_full() && !stopping;
+  }));
+  return found;
 }
+
+class bucket_gc final : public service {
+public:
+  explicit bucket_gc(bucket_policy policy) : policy_{policy} {}
+
+private:
+  void on_tick(epoch now) override {
+    if (next_round_ != no_epoch && now < next_round_)
+      return;
+    next_round_ = now + epochs_per_day;
+    mark("cleanup");
+  }
+
+  /// A step that fails does not hold up the later ones.
+  task<nothing> reconcile(const std::string& key) override {
+    WEIR_AWAIT(const auto found, find_work());
+    const auto steps = steps_for(found);
+    status outcome;
+    for (const auto& step : steps) {
+      WEIR_AWAIT_RESULT(const auto committed, commit(step));
+      if (!committed)
+        outcome = committed.error();
+    }
+    if (outcome && found.is_full())
+      mark(key);
+    co_return to_result(outcome);
+  }
+
+  task<gc_findings> find_work() const {
+    return run_blocking(pool_lane::read,
+                        [state = newest(), at = current_epoch(), policy = policy_, stopping = env().stopping] {
+                          return find_gc_work(*state, at, policy, *stopping);
+                        });
+  }
+
+  /// The steps refer to `found`.
+  std::vector<build_transaction> steps_for(const gc_findings& found) const {
+    constexpr std::size_t forgotten_per_step = 1024;
+    using records::reader;
+    std::vector<build_transaction> steps;
+    steps.reserve(found.buckets.size());
+    for (const auto& id : found.buckets)
+      steps.emplace_back([this, &id](const reader& s) { return collect_bucket(s, id, current_epoch(), policy_); });
+    for (const auto& key : found.hopeless)
+      steps.emplace_back([this, &key](const reader& s) {
+        return fail_contents(s, key, current_epoch(), clock_reading{env()}, policy_);
+      });
+    for (const auto& key : found.revived)
+      steps.emplace_back([this, &key](const reader& s) { return revive_contents(s, key, current_epoch(), now()); });
+    for (std::span rest{found.forgotten}; !rest.empty();) {
+      const auto ids = rest.first(std::min(rest.size(), forgotten_per_step));
+      steps.emplace_back([this, ids](const reader& s) { return forget_contents(s, ids, current_epoch(), policy_); });
+      rest = rest.subspan(ids.size());
+    }
+    return steps;
+  }
+
+  bucket_policy policy_;
+  epoch next_round_ = no_epoch;
+};
 
 } // namespace
 
-bucket_gc_actor spawn_bucket_gc(caf::actor_system& system, domain d, bucket_policy policy) {
-  return system.spawn(bucket_gc, std::move(d), policy);
+result<transaction_builder> fail_contents(const records::reader& state, const std::string& key, epoch now,
+                                          const clock_reading& time, const bucket_policy& policy) {
+  transaction_builder t;
+  WEIR_TRY(const auto set, records::find_set(state, key));
+  WEIR_TRY(const bool fails, set ? is_hopeless(state, set->sample, now, policy) : result<bool>{false});
+  if (!fails)
+    return t;
+  WEIR_TRY(const auto members, records::members_of(state, *set)); // each has its own locks
+  WEIR_TRY(const auto b, state.find<bucket>(set->sample.bucket));
+  if (b && set->sample.state == content_state::in_bucket) {
+    auto drained = b->value;
+    for (const auto& c : members)
+      drain(drained, c.value);
+    t.update(*b, drained);
+  }
+  for (const auto& c : members) {
+    auto after = c.value;
+    const bool drops = after.may_be_dropped && collections::check_no_locks(state, after.id, time).ok();
+    if (drops) // otherwise these may be its last bytes
+      after.local = false;
+    reach(after, content_state::failed, now, time.time);
+    t.update(c, after);
+    t.say(event_kind::content_failed, after.id.value, after.owner,
+          {fact("message", after.problem.message), fact("since", after.failing_since), fact("bytesDropped", drops)});
+  }
+  WEIR_CHECK(records::group_contents(state, t));
+  return t;
+}
+
+std::shared_ptr<service> make_bucket_gc(bucket_policy policy) {
+  return std::make_shared<bucket_gc>(policy);
 }
 
 } // namespace weir

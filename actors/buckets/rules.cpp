@@ -19,6 +19,16 @@ epoch next_run(const bucket& b, epoch now) {
 
 } // namespace
 
+std::string node_bucket_name(storage_choice kind) {
+  return std::string{node_bucket_prefix} + (kind == storage_choice::warm ? "warm" : "market");
+}
+
+bool is_node_bucket(const bucket& b) {
+  return b.providers.storage != storage_choice::inherit && b.name.starts_with(node_bucket_name(b.providers.storage))
+         && b.providers.only.empty() && b.providers.excluded.empty() && b.every == 0 && !b.allow_padding
+         && b.encryption == encryption_choice::inherit;
+}
+
 bucket new_bucket(const create_bucket& spec, const bucket_policy& policy, bucket_id id, epoch now, unix_ms time) {
   bucket b;
   b.id = std::move(id);
@@ -40,13 +50,17 @@ create_bucket successor_of(const bucket& b) {
 }
 
 void fill(bucket& b, const content& c, const bucket_policy& policy, epoch now) {
+  fill(b, 1, c.dag_size, policy, now);
+}
+
+void fill(bucket& b, std::uint64_t count, std::uint64_t size, const bucket_policy& policy, epoch now) {
   if (b.count == 0) {
     b.due_at = now + policy.max_age;
     if (b.every > 0)
       b.due_at = std::min(b.due_at, next_run(b, now));
   }
-  b.size += c.dag_size;
-  ++b.count;
+  b.size += size;
+  b.count += count;
 }
 
 void drain(bucket& b, const content& c) {

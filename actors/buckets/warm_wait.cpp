@@ -3,6 +3,7 @@
 #include "actors/encryption/archive_records.hpp"
 #include "actors/warm/records/costs.hpp"
 #include "actors/warm/records/storage_rules.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir {
 
@@ -23,15 +24,14 @@ result<std::vector<bucket>> waiting_warm_buckets(const records::reader& state, c
       open.push_back(b.value);
   }));
   for (auto& b : open) {
-    WEIR_TRY(const auto keys, state.keys<records::bucket_contents>(b.id));
-    for (const auto& key : keys) {
-      WEIR_TRY(const auto c, state.get<content>(std::get<1>(key)));
-      if (c.value.state == content_state::in_bucket && c.value.providers.is_warm()
-          && (owner.value.empty() || c.value.owner == owner)) {
-        found.push_back(std::move(b));
-        break;
-      }
-    }
+    bool waits = false;
+    WEIR_CHECK(records::each_set_of_bucket(state, b.id, [&](const records::content_set& set) -> result<bool> {
+      const auto& c = set.sample;
+      waits = c.state == content_state::in_bucket && c.providers.is_warm() && (owner.value.empty() || c.owner == owner);
+      return !waits;
+    }));
+    if (waits)
+      found.push_back(std::move(b));
   }
   return found;
 }

@@ -13,7 +13,4 @@ result<epoch_delta> warm_wait_for(const records::reader& state, const archive_co
 /// The open warm buckets without a schedule in which contents of `owner` wait. An empty owner stands for all.
 result<std::vector<bucket>> waiting_warm_buckets(const records::reader& state, const owner_id& owner);
 
-/// The part of the bucket creator's interface that answers once the contents stored so far are in their buckets.
-using assignment_barrier_actor = caf::typed_actor<caf::replies_to<atom::flush>::with<nothing>>;
-
 } // namespace weir

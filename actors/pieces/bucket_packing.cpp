@@ -81,7 +81,7 @@ result<built_pieces> pack_distinct(const packing_context& context, const build_p
                                    const built_pieces& earlier) {
   constexpr int max_resizes = 2; // there are three kinds: market, warm, and warm with indexing
   for (int resizes = 0;; ++resizes) {
-    WEIR_TRY(auto made, context.packer.pack(order, options));
+    WEIR_TRY(auto made, context.packer.pack(context.state, order, options));
     WEIR_TRY(const auto size, largest_of_other_kind(context.state, earlier, made));
     if (size == 0 || resizes == max_resizes || options.min_piece >= options.max_piece)
       return made;
@@ -92,26 +92,57 @@ result<built_pieces> pack_distinct(const packing_context& context, const build_p
   }
 }
 
+/// Places the contents that earlier pieces have, and groups the others.
+result<std::vector<packing_group>> sort_contents(const packing_context& context, build_pieces& order,
+                                                 built_pieces& out) {
+  piece_dedup dedup{context.state, context.shelf, context.now, out};
+  packing_groups groups;
+  const auto sort = [&](content& c, bool is_stored) -> status {
+    WEIR_TRY(const bool is_placed, dedup.place(c));
+    if (is_placed)
+      return {};
+    if (auto& group = groups.group_of(c); is_stored && !group.contents.empty())
+      group.ids.push_back(std::move(c.id));
+    else
+      group.contents.push_back(std::move(c));
+    return {};
+  };
+  for (auto& c : std::exchange(order.contents, {}))
+    WEIR_CHECK(sort(c, false));
+  for (const auto& id : std::exchange(order.ids, {})) {
+    WEIR_TRY(auto c, context.state.find<content>(id));
+    if (c && c->value.state != content_state::removed)
+      WEIR_CHECK(sort(c->value, true));
+  }
+  return groups.take();
+}
+
 } // namespace
 
-std::vector<packing_group> group_by_providers(std::vector<content> contents) {
-  // Encrypted groups come first: without a seed they fail before anything is written.
-  std::map<std::pair<bool, provider_filter>, packing_group> by_filter;
-  for (const auto& c : contents) {
-    auto& group = by_filter[{!needs_encryption(c), c.providers}];
+packing_group& packing_groups::group_of(const content& c) {
+  const auto [found, is_new] = by_filter_.try_emplace({!needs_encryption(c), c.providers});
+  auto& group = found->second;
+  if (is_new)
     group.terms = c.terms.own ? c.terms : terms_for(c.providers); // an FFS content is alone in its bucket
-    group.copies = std::max(group.copies, c.copies);
-  }
-  if (by_filter.size() == 1) // a full bucket's list takes over 100 MiB, so it is not built a second time
-    by_filter.begin()->second.contents = std::move(contents);
-  else
-    for (auto& c : contents)
-      by_filter[{!needs_encryption(c), c.providers}].contents.push_back(std::move(c));
+  group.copies = std::max(group.copies, c.copies);
+  return group;
+}
+
+std::vector<packing_group> packing_groups::take() {
   std::vector<packing_group> groups;
-  groups.reserve(by_filter.size());
-  for (auto& [filter, group] : by_filter)
+  groups.reserve(by_filter_.size());
+  for (auto& [filter, group] : std::exchange(by_filter_, {}))
     groups.push_back(std::move(group));
   return groups;
+}
+
+std::vector<packing_group> group_by_providers(std::vector<content> contents) {
+  packing_groups groups;
+  for (auto& c : contents) {
+    auto& group = groups.group_of(c);
+    group.contents.push_back(std::move(c));
+  }
+  return groups.take();
 }
 
 result<std::vector<piece>> joinable_pieces(const records::reader& state, const bucket& b, const content& like) {
@@ -123,8 +154,10 @@ result<std::vector<piece>> joinable_pieces(const records::reader& state, const b
   }));
   for (auto& p : waiting) {
     WEIR_TRY(auto source, state.find<bucket>(p.bucket));
-    WEIR_TRY(auto contents, movable_contents(state, p));
-    if (source && source->value.owner == b.owner && source->value.name == b.name && !contents.empty())
+    if (!source || source->value.owner != b.owner || source->value.name != b.name)
+      continue;
+    WEIR_TRY(const auto sets, movable_sets(state, p));
+    if (!sets.empty())
       found.push_back(std::move(p));
   }
   return found;
@@ -132,14 +165,13 @@ result<std::vector<piece>> joinable_pieces(const records::reader& state, const b
 
 result<built_pieces> pack_bucket(const packing_context& context, build_pieces order) {
   built_pieces all;
-  auto room = max_contents_with_joined - std::min(order.contents.size(), max_contents_with_joined);
-  WEIR_CHECK(place_packed(context.state, context.shelf, context.now, order.contents, all));
-  auto groups = group_by_providers(std::move(order.contents));
+  auto room = max_contents_with_joined - std::min(order.contents.size() + order.ids.size(), max_contents_with_joined);
+  WEIR_TRY(auto groups, sort_contents(context, order, all));
   for (auto& group : groups) {
     const auto own_count = group.contents.size();
     const auto own_copies = group.copies;
     WEIR_CHECK(add_waiting_contents(context, order.bucket, all, room, group));
-    build_pieces part{order.bucket, std::move(group.contents)};
+    build_pieces part{order.bucket, std::move(group.contents), std::move(group.ids)};
     auto made = pack_distinct(context, part, context.sizer.for_packing(group.terms, group.copies), all);
     if (made)
       WEIR_CHECK(refuse_other_providers(context.state, all, *made));

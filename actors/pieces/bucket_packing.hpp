@@ -20,10 +20,23 @@ result<built_pieces> pack_bucket(const packing_context& context, build_pieces or
 
 /// Contents that may share a piece, and what their providers are selected by.
 struct packing_group {
-  std::vector<content> contents;
+  std::vector<content> contents; ///< never empty in a packing, so that the first stands for the group
+  std::vector<content_id> ids;   ///< further contents
   deal_terms terms;
   std::uint32_t copies = 0; ///< the most that one of them needs
 };
+
+class packing_groups {
+public:
+  /// The group that the content belongs in, with its terms and copies updated. The caller adds the content.
+  packing_group& group_of(const content& c);
+  /// Encrypted groups come first: without a seed they fail before anything is written.
+  std::vector<packing_group> take();
+
+private:
+  std::map<std::pair<bool, provider_filter>, packing_group> by_filter_;
+};
+
 std::vector<packing_group> group_by_providers(std::vector<content> contents);
 
 /// The pieces that wait for approval and that contents of this bucket can join, if they are in one group with `like`.

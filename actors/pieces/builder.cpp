@@ -202,6 +202,16 @@ status piece_packer::pack_encrypted(const planned_piece& plan, const name_lister
   return {};
 }
 
+result<built_pieces> piece_packer::pack(const records::reader& state, const build_pieces& order,
+                                        const piece_options& options) {
+  build_pieces whole{order.bucket, order.contents};
+  for (const auto& id : order.ids) {
+    WEIR_TRY(auto c, state.get<content>(id));
+    whole.contents.push_back(std::move(c.value));
+  }
+  return pack(whole, options);
+}
+
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
   const bool encrypt = std::ranges::any_of(order.contents, needs_encryption);
   if (encrypt && !std::ranges::all_of(order.contents, needs_encryption))
@@ -252,7 +262,7 @@ struct builder_state {
   explicit builder_state(piece_builder_actor::pointer self) : self{self} {}
 
   result<built_pieces> build(build_pieces order) {
-    spdlog::info("packing {} contents of bucket {}", order.contents.size(), order.bucket.value);
+    spdlog::info("packing {} contents of bucket {}", order.contents.size() + order.ids.size(), order.bucket.value);
     auto state = d.look();
     WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
     piece_packer packer{*shelf, *index, d};

@@ -2,6 +2,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/catalog/same_cid.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 
@@ -10,12 +11,6 @@
 namespace weir {
 
 namespace {
-
-/// A content of the same bytes, as far as it is packed.
-struct packed_twin {
-  std::vector<placement> places;
-  std::vector<piece> pieces;
-};
 
 /// Also of what was removed: the deals of its piece run on, and were paid for.
 bool may_be_joined(const content& c) {
@@ -28,67 +23,13 @@ bool costs_no_more(const content& c, const piece& p) {
   return more == 0 || p.padded_size <= c.dag_size / more * c.copies;
 }
 
-struct joining {
-  const records::reader& state;
-  piece_shelf& shelf;
-  epoch now;
-  built_pieces& out; ///< gets claims, which keep what was looked at
-
-  bool is_whole(const piece& p) const {
-    return p.problem.code != errc::corrupt && shelf.has_whole(p) && shelf.known_good(p.cid).value_or(true);
-  }
-
-  /// Of a piece that nobody wanted no deal was renewed.
-  result<bool> has_copies(const piece& p, std::uint32_t copies) const {
-    WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
-    std::erase_if(deals, [&](const deal& d) { // the warm copies of a retired piece are about to be removed
-      return d.end - deal_policy{}.renew_before <= now || (d.is_warm() && p.state == piece_state::retired);
-    });
-    return tally(deals_for({}, deals)).active >= copies;
-  }
-
-  /// Providers have as many copies as are promised, or can be sent to the file that is here. Where there is none the
-  /// content keeps its blocks itself.
-  result<bool> can_take(const piece& p, const content& c) const {
-    if (p.providers != c.providers || !is_same_kind(c, p))
-      return false;
-    if (p.local && !is_whole(p))
-      return false;
-    if (p.local && p.state != piece_state::retired && costs_no_more(c, p))
-      return true;
-    return has_copies(p, c.copies);
-  }
-
-  /// Nothing when a piece of it will not do.
-  result<std::optional<packed_twin>> look_at(const content_id& twin, const content& c) {
-    WEIR_TRY(auto places, places_of(state, twin));
-    packed_twin found{std::move(places.parts), {}}; // not where it was before
-    for (auto& at : found.places) {
-      out.claims.push_back(shelf.claim(at.piece));
-      WEIR_TRY(auto p, state.get<piece>(at.piece));
-      WEIR_TRY(bool can, can_take(p.value, c));
-      if (!can)
-        return std::optional<packed_twin>{};
-      found.pieces.push_back(std::move(p.value));
-    }
-    return found.places.empty() ? std::nullopt : std::optional{std::move(found)};
-  }
-
-  result<std::optional<packed_twin>> find_twin(const content& c) {
-    if (c.terms.own)
-      return std::optional<packed_twin>{};
-    WEIR_TRY(auto keys, state.keys<records::cid_contents>(c.cid));
-    for (auto& [root, id] : keys) {
-      WEIR_TRY(auto twin, state.get<content>(id));
-      if (id == c.id || !may_be_joined(twin.value))
-        continue;
-      WEIR_TRY(auto found, look_at(id, c));
-      if (found)
-        return found;
-    }
-    return std::optional<packed_twin>{};
-  }
-};
+/// Reads only the index, because most contents are alone with their CID.
+result<bool> shares_its_cid(const records::reader& state, const content& c) {
+  unsigned count = 0;
+  WEIR_CHECK(state.scan_raw(records::cid_contents::id, {records::encode_prefix(c.cid), {}},
+                            [&count](std::string_view, std::string_view, revision) { return ++count < 2; }));
+  return count > 1;
+}
 
 void add_piece(std::vector<piece>& all, piece p) {
   auto known = std::find_if(all.begin(), all.end(), [&](const piece& x) { return x.cid == p.cid; });
@@ -101,35 +42,86 @@ void add_piece(std::vector<piece>& all, piece p) {
 
 } // namespace
 
-status place_packed(const records::reader& state, piece_shelf& shelf, epoch now, std::vector<content>& contents,
-                    built_pieces& out) {
-  joining known{state, shelf, now, out};
-  auto left = contents.begin();
-  for (auto& c : contents) {
-    WEIR_TRY(auto twin, known.find_twin(c));
-    if (!twin) {
-      if (&*left != &c)
-        *left = std::move(c);
-      ++left;
-      continue;
-    }
-    for (auto& at : twin->places) {
-      at.content = c.id;
-      out.placements.push_back(std::move(at));
-    }
-    for (auto& p : twin->pieces) {
-      p.copies = p.state == piece_state::retired ? c.copies : std::max(p.copies, c.copies);
-      p.awaits_approval &= !c.allow_padding;
-      add_piece(out.pieces, std::move(p));
-    }
+result<const piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
+  if (const auto known = pieces_.find(id); known != pieces_.end())
+    return &known->second;
+  out_.claims.push_back(shelf_.claim(id));
+  WEIR_TRY(const auto found, state_.get<piece>(id));
+  const auto& p = found.value;
+  WEIR_TRY(auto deals, deals_of_piece(state_, id));
+  std::erase_if(deals, [&](const deal& d) { // the warm copies of a retired piece are about to be removed
+    return d.end - deal_policy{}.renew_before <= now_ || (d.is_warm() && p.state == piece_state::retired);
+  });
+  const bool is_whole =
+      p.local && p.problem.code != errc::corrupt && shelf_.has_whole(p) && shelf_.known_good(id).value_or(true);
+  return &pieces_.emplace(id, known_piece{p, is_whole, tally(deals_for({}, deals)).active}).first->second;
+}
+
+/// Providers have enough copies, or can download the local file. Without that file the content keeps its own blocks.
+result<bool> piece_dedup::can_take(const cid& id, const content& c) {
+  WEIR_TRY(const auto* known, examine(id));
+  const auto& p = known->record;
+  if (p.providers != c.providers || !is_same_kind(c, p) || (p.local && !known->is_whole))
+    return false;
+  return (p.local && p.state != piece_state::retired && costs_no_more(c, p)) || known->lasting_copies >= c.copies;
+}
+
+/// Empty unless all pieces of the twin can take the content.
+result<std::vector<placement>> piece_dedup::usable_places(const content_id& twin, const content& c) {
+  WEIR_TRY(auto places, places_of(state_, twin));
+  for (const auto& at : places.parts) {
+    WEIR_TRY(const bool can, can_take(at.piece, c));
+    if (!can)
+      return std::vector<placement>{};
   }
-  contents.erase(left, contents.end());
-  return {};
+  return std::move(places.parts);
+}
+
+result<std::vector<placement>> piece_dedup::find_places(const content& c) {
+  constexpr std::size_t max_repeated_reads = 3;
+  std::tuple key{c.cid, needs_encryption(c), c.copies, c.providers};
+  if (const auto known = searches_.find(key); known != searches_.end())
+    return known->second;
+  std::vector<placement> found;
+  WEIR_TRY(const bool has_twins, shares_its_cid(state_, c));
+  if (!has_twins)
+    return found;
+  std::size_t reads = 0;
+  WEIR_CHECK(each_with_cid(state_, c.cid, [&](const stored<content>& twin) -> result<bool> {
+    ++reads;
+    if (twin.value.id == c.id || twin.value.state < content_state::packed)
+      return true;
+    out_.packed_before.emplace(c.cid, needs_encryption(c));
+    if (may_be_joined(twin.value)) {
+      WEIR_TRY(found, usable_places(twin.value.id, c));
+    }
+    return found.empty();
+  }));
+  if (reads > max_repeated_reads)
+    searches_.emplace(std::move(key), found);
+  return found;
+}
+
+result<bool> piece_dedup::place(const content& c) {
+  if (c.terms.own)
+    return false;
+  WEIR_TRY(auto places, find_places(c));
+  for (auto& at : places) {
+    auto p = pieces_.at(at.piece).record;
+    p.copies = p.state == piece_state::retired ? c.copies : std::max(p.copies, c.copies);
+    p.awaits_approval &= !c.allow_padding;
+    add_piece(out_.pieces, std::move(p));
+    at.content = c.id;
+    out_.placements.push_back(std::move(at));
+  }
+  return !places.empty();
 }
 
 void join(built_pieces& all, built_pieces more) {
   for (auto& p : more.pieces)
     add_piece(all.pieces, std::move(p));
+  if (all.placements.size() < more.placements.size()) // the longer list is not copied
+    all.placements.swap(more.placements);
   std::move(more.placements.begin(), more.placements.end(), std::back_inserter(all.placements));
   std::move(more.claims.begin(), more.claims.end(), std::back_inserter(all.claims));
 }

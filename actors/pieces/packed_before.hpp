@@ -6,13 +6,40 @@
 #include "actors/pieces/files/shelf.hpp"
 #include "messages/actors/pieces.hpp"
 
+#include <map>
+
 namespace weir {
 
-/// Takes such contents out of `contents`, and puts where they lie, with the records and claims of the pieces, into
-/// `out`. Left are those with terms of their own, and those for whom a piece apart is cheaper than more deals of a
-/// larger one.
-status place_packed(const records::reader& state, piece_shelf& shelf, epoch now, std::vector<content>& contents,
-                    built_pieces& out);
+class piece_dedup {
+public:
+  /// `out` gets the placements, and the records and claims of their pieces.
+  piece_dedup(const records::reader& state, piece_shelf& shelf, epoch now, built_pieces& out)
+      : state_{state}, shelf_{shelf}, now_{now}, out_{out} {}
+
+  /// Returns false if the content has to be packed: no suitable piece has it, it has terms of its own, or a new piece
+  /// costs less than more deals of a larger one.
+  result<bool> place(const content& c);
+
+private:
+  struct known_piece {
+    piece record;
+    bool is_whole = false;
+    std::uint32_t lasting_copies = 0;
+  };
+
+  result<const known_piece*> examine(const cid& id);
+  result<bool> can_take(const cid& id, const content& c);
+  result<std::vector<placement>> usable_places(const content_id& twin, const content& c);
+  result<std::vector<placement>> find_places(const content& c);
+
+  const records::reader& state_;
+  piece_shelf& shelf_;
+  epoch now_;
+  built_pieces& out_;
+  std::map<cid, known_piece> pieces_;
+  /// The results of long searches, by all that they depend on, so that identical files share one.
+  std::map<std::tuple<cid, bool, std::uint32_t, provider_filter>, std::vector<placement>> searches_;
+};
 
 /// Both are one answer: a piece that both name comes once, for the most copies.
 void join(built_pieces& all, built_pieces more);

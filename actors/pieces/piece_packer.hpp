@@ -22,6 +22,8 @@ public:
 
   /// The pieces are encrypted if the contents need it; errc::internal if only some of them do.
   result<built_pieces> pack(const build_pieces& order, const piece_options& options);
+  /// Reads the contents of `order.ids` from `state`.
+  result<built_pieces> pack(const records::reader& state, const build_pieces& order, const piece_options& options);
 
 private:
   result<content_blocks> list(const content& c);

@@ -25,29 +25,42 @@ result<bool> has_running_deals(const records::reader& state, const cid& piece_id
 
 } // namespace
 
-result<std::vector<content>> movable_contents(const records::reader& state, const piece& p) {
-  std::vector<content> none;
+result<std::vector<records::content_set>> movable_sets(const records::reader& state, const piece& p) {
+  constexpr std::uint64_t max_moved_contents = 32'768; // one transaction moves them all
+  std::vector<records::content_set> found;
   WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
   if (p.state == piece_state::retired || !p.local || std::ranges::any_of(deals, awaits_bytes))
-    return none;
-  std::vector<content> found;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(p.cid));
-  for (auto& [of, id, part] : keys) {
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (part == old_part || !c || c->value.state > content_state::degraded)
-      continue;
-    WEIR_TRY(auto at, state.get<placement>({id, part}));
-    WEIR_TRY(auto managed, datasets::managed_content(state, id)); // an index names its pieces
-    if (at.value.parts != 1 || managed || c->value.unverified)
-      return none;
-    found.push_back(std::move(c->value));
-  }
+    return found;
+  std::uint64_t count = 0;
+  bool can_move = true, has_own_terms = false;
+  WEIR_CHECK(records::each_set_of_piece(state, p.cid, [&](records::content_set set) -> result<bool> {
+    const auto& c = set.sample;
+    WEIR_TRY(const auto places, places_of(state, c.id));
+    const auto at = std::ranges::find(places.parts, p.cid, &placement::piece);
+    if (at == places.parts.end() || c.state > content_state::degraded)
+      return true;
+    WEIR_TRY(const auto managed, datasets::managed_content(state, c.id)); // an index names its pieces
+    count += set.count;
+    has_own_terms |= c.terms.own;
+    can_move = at->parts == 1 && !managed && !c.unverified && count <= max_moved_contents;
+    found.push_back(std::move(set));
+    return can_move;
+  }));
   // The deals of an FFS content are not carried over to a new piece.
-  bool own = std::ranges::any_of(found, [](const content& c) { return c.terms.own; });
   WEIR_TRY(bool running, has_running_deals(state, p.cid));
-  constexpr std::size_t max_moved_contents = 32'768; // one transaction moves them all
-  if ((own && (found.size() > 1 || running)) || found.size() > max_moved_contents)
-    return none;
+  if (!can_move || (has_own_terms && (count > 1 || running)))
+    found.clear();
+  return found;
+}
+
+result<std::vector<content>> movable_contents(const records::reader& state, const piece& p) {
+  std::vector<content> found;
+  WEIR_TRY(const auto sets, movable_sets(state, p));
+  for (const auto& set : sets) {
+    WEIR_TRY(auto members, records::members_of(state, set));
+    for (auto& c : members)
+      found.push_back(std::move(c.value));
+  }
   return found;
 }
 
@@ -126,16 +139,17 @@ struct repacker_state {
   result<built_pieces> pack(const cid& id, const content_id& own) {
     auto state = d.look();
     WEIR_TRY(auto old, state->get<piece>(id));
-    WEIR_TRY(auto contents, movable_contents(*state, old.value));
-    if (contents.empty() || contents[0].terms.own == own.value.empty())
+    WEIR_TRY(const auto sets, movable_sets(*state, old.value));
+    if (sets.empty() || sets[0].sample.terms.own == own.value.empty())
       return built_pieces{};
-    const auto& first = contents[0];
+    const auto& first = sets[0].sample;
     WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
     auto sizes = first.terms.own
                      ? sizer.for_repacking(first.terms, first.copies, old.value.padded_size)
                      : sizer.for_repacking(terms_for(old.value.providers), old.value.copies, old.value.padded_size);
     if (!sizes)
       return built_pieces{};
+    WEIR_TRY(auto contents, movable_contents(*state, old.value));
     block_index index{d.commits.records};
     piece_packer packer{*shelf, index, d};
     WEIR_TRY(auto built, packer.pack({old.value.bucket, std::move(contents)}, *sizes));

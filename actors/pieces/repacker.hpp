@@ -9,6 +9,7 @@
 #include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <set>
 
@@ -17,6 +18,8 @@ namespace weir {
 /// The live contents of a piece. Empty when the piece cannot be replaced: it is retired, a provider may still download
 /// it, one of its contents has parts in other pieces, or an FFS content shares it.
 result<std::vector<content>> movable_contents(const records::reader& state, const piece& p);
+/// The same as sets.
+result<std::vector<records::content_set>> movable_sets(const records::reader& state, const piece& p);
 
 /// The part of a transaction that moves contents from old pieces into built ones.
 class piece_replacement {

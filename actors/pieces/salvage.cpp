@@ -67,7 +67,7 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     if (!can)
       continue;
     WEIR_TRY(bool is_whole, hold_blocks(shelf, c->value, go_on));
-    if (is_whole || cluster::is_replicated(state, cluster::content_object(id)))
+    if (is_whole || cluster::is_replicated(state, cluster::object_of_content(state, id)))
       whole.insert(id);
   }
   return whole;

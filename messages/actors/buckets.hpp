@@ -1,5 +1,5 @@
 #pragma once
-// The actors of buckets: creator, processor, checker, GC.
+// The settings of a new bucket, and which one to close. The requests are in actors/buckets/requests.hpp.
 #include "messages/actors/clock.hpp"
 #include "messages/types/records.hpp"
 
@@ -29,20 +29,3 @@ WEIR_MESSAGE(weir_buckets, (weir::create_bucket))
 WEIR_MESSAGE(weir_buckets, (weir::close_bucket))
 WEIR_MESSAGE(weir_buckets, (weir::bucket))
 CAF_END_TYPE_ID_BLOCK(weir_buckets)
-
-namespace weir {
-
-/// Creates buckets, assigns unassigned contents, and marks a bucket ready
-/// when any of its conditions holds.
-using bucket_creator_actor =
-    caf::typed_actor<caf::replies_to<create_bucket>::with<bucket>, caf::replies_to<close_bucket>::with<bucket>,
-                     caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
-
-/// Packs ready buckets into pieces and completes them.
-using bucket_processor_actor = caf::typed_actor<caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
-/// Looks that the contents of complete buckets keep their promised deals.
-using bucket_checker_actor = caf::typed_actor<caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
-/// Removes what is older than three months.
-using bucket_gc_actor = caf::typed_actor<caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
-
-} // namespace weir

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <vector>
 
 namespace weir {
@@ -13,6 +14,8 @@ namespace weir {
 struct build_pieces {
   bucket_id bucket;
   std::vector<content> contents;
+  /// Further contents, which the builder reads one at a time. The records of a full bucket would take over 100 MiB.
+  std::vector<content_id> ids{};
 };
 /// A content that no piece can hold: why, with the size and the limit.
 struct unpackable {
@@ -25,6 +28,8 @@ struct built_pieces {
   std::vector<placement> placements;
   /// As long as these live nobody takes the files away: until the records are committed.
   std::vector<std::shared_ptr<const void>> claims;
+  /// The roots that earlier pieces have too, each with whether it is encrypted. Only these can have lost twins.
+  std::set<std::pair<cid, bool>> packed_before{};
 };
 /// A provider asks for a piece at the piece host.
 struct piece_access {

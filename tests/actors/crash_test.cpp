@@ -1,5 +1,6 @@
 // The process dies between any two messages of the flow; after the restart
 // there are six deals with six providers, and no provider got a proposal twice.
+#include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {
@@ -15,7 +16,7 @@ struct crash_between : domain_fixture, ::testing::WithParamInterface<int> {
 TEST_P(crash_between, packing_and_proposing) {
   auto c = upload("crashed", random_bytes(100'000));
   auto open = all<bucket>().at(0).id;
-  caf::anon_send(domain_tree.bucket_creator, close_bucket{{}, open, {}});
+  begin_close(*this, close_bucket{{}, open, {}});
   run_messages(GetParam());
   crash();
   start();

@@ -1,7 +1,8 @@
 // Buckets: the global ones, and those that users create.
 #include "node/operations/deals/buckets.hpp"
 #include "actors/accounts/user_limits.hpp"
-#include "actors/buckets/bucket_remover.hpp"
+#include "actors/buckets/requests.hpp"
+#include "actors/buckets/rules.hpp"
 #include "actors/buckets/warm_wait.hpp"
 #include "actors/warm/records/storage_rules.hpp"
 #include "node/operations/contents/uploads.hpp"
@@ -71,7 +72,13 @@ task<bucket> create(const context& c, const create_request& q) {
   WEIR_TRY(request.providers, q.checked(c.who));
   WEIR_CHECK(accounts::check_placement(*c.newest(), request.owner, 0, q.storage));
   WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.node->actors.archive.get(), q.storage));
-  return c.ask(ask_time, c.node->actors.bucket_creator, std::move(request));
+  return c.ask(create_bucket_request{std::move(request)});
+}
+
+status check_may_change(const caller& who, const bucket& b) {
+  if (is_node_bucket(b) && !who.admin)
+    return fail(errc::forbidden, "Only the operator may close or remove a bucket that the node opened.", b.name);
+  return {};
 }
 
 struct close_request {
@@ -87,8 +94,9 @@ task<bucket> close(const context& c, const close_request& q) {
   WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
   if (found.global() && !c.who.admin)
     return fail(errc::forbidden, "Only the operator may close the global bucket.");
+  WEIR_CHECK(check_may_change(c.who, found));
   WEIR_CHECK((placement_options{{}, {}, q.allow_padding}.checked(c.who)));
-  return c.ask(ask_time, c.node->actors.bucket_creator, close_bucket{found.owner, found.id, {}, q.allow_padding});
+  return c.ask(close_bucket_request{{found.owner, found.id, {}, q.allow_padding}});
 }
 
 struct flush_request {
@@ -115,14 +123,13 @@ result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::r
 }
 
 task<flush_response> flush(const context& c, const flush_request& q) {
-  const auto creator = c.node->actors.bucket_creator;
-  WEIR_AWAIT_CHECK(c.ask(ask_time, caf::actor_cast<assignment_barrier_actor>(creator), atom::flush_v));
+  WEIR_AWAIT_CHECK(c.ask(await_assignments{}));
   const auto find = [who = c.who, r = c.newest(), id = q.content] { return buckets_to_flush(who, *r, id); };
   WEIR_AWAIT(const auto waiting, c.run_blocking(pool_lane::read, find));
   flush_response response;
   for (const auto& b : waiting) {
-    const close_bucket request{b.owner, b.id, {}, false};
-    WEIR_AWAIT_RESULT(const auto closed, c.ask(ask_time, creator, request));
+    const close_bucket_request request{{b.owner, b.id, {}, false}};
+    WEIR_AWAIT_RESULT(const auto closed, c.ask(request));
     if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
       co_return closed.error();
     response.closed += closed ? 1 : 0;
@@ -137,8 +144,8 @@ struct remove_request {
 
 task<bucket> remove(const context& c, const remove_request& q) {
   WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
-  const auto remover = caf::actor_cast<bucket_remover_actor>(c.node->actors.bucket_creator);
-  return c.ask(ask_time, remover, atom::remove_v, close_bucket{found.owner, found.id, {}, false});
+  WEIR_CHECK(check_may_change(c.who, found));
+  return c.ask(remove_bucket_request{found.id});
 }
 
 operations table() {
@@ -146,16 +153,16 @@ operations table() {
       define<list>("buckets.list", "GET /buckets", allow::reader, "List your buckets and the global ones."),
       define<create>("buckets.create", "POST /buckets", allow::writer, "Create a bucket with its own packing rules.",
                      {.status = 201})
-          .owned_by(placement_of::bucket_creator),
+          .owned_by(service_ids::bucket_creator),
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
       define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
-          .owned_by(placement_of::bucket_creator),
+          .owned_by(service_ids::bucket_creator),
       define<flush>("buckets.flush", "POST /buckets/flush", allow::writer,
                     "Pack the warm buckets in which your contents wait for more data. A schedule still applies.")
-          .owned_by(placement_of::bucket_creator),
+          .owned_by(service_ids::bucket_creator),
       define<remove>("buckets.remove", "DELETE /buckets/{id}", allow::writer,
                      "Close a bucket and open no successor. Its contents stay, and are packed now.")
-          .owned_by(placement_of::bucket_creator),
+          .owned_by(service_ids::bucket_creator),
   };
 }
 

@@ -1,4 +1,5 @@
 #include "actors/buckets/draft.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {
@@ -41,9 +42,9 @@ TEST_F(bucket_rules, after_two_days_it_is_ready_whatever_its_size) {
 }
 
 TEST_F(bucket_rules, a_dedicated_one_is_ready_by_count_and_has_a_successor_at_once) {
-  auto made = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "photos", 0, 2, 0});
+  auto made = ask_creator(*this, create_bucket{owner_id{"local"}, "photos", 0, 2, 0});
   ASSERT_TRUE(made);
-  auto twice = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "photos", 0, 2, 0});
+  auto twice = ask_creator(*this, create_bucket{owner_id{"local"}, "photos", 0, 2, 0});
   EXPECT_EQ(twice.error().code, errc::already_exists);
   auto a = upload("1", random_bytes(10), "photos");
   auto b = upload("2", random_bytes(20), "photos");
@@ -56,9 +57,7 @@ TEST_F(bucket_rules, a_dedicated_one_is_ready_by_count_and_has_a_successor_at_on
 
 TEST_F(bucket_rules, a_name_can_be_read_and_is_not_that_of_the_global_one) {
   auto refused = [&](std::string name) {
-    return ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, std::move(name), 0, 2, 0})
-        .error()
-        .code;
+    return ask_creator(*this, create_bucket{owner_id{"local"}, std::move(name), 0, 2, 0}).error().code;
   };
   EXPECT_EQ(refused("global"), errc::invalid_argument);
   EXPECT_EQ(refused(std::string{"a\0b", 3}), errc::invalid_argument);
@@ -68,7 +67,7 @@ TEST_F(bucket_rules, a_name_can_be_read_and_is_not_that_of_the_global_one) {
 }
 
 TEST_F(bucket_rules, a_schedule_counts_in_epochs) {
-  ASSERT_TRUE(ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "nightly", 0, 0, 100}));
+  ASSERT_TRUE(ask_creator(*this, create_bucket{owner_id{"local"}, "nightly", 0, 0, 100}));
   pass(150); // empty at its first time: nothing to pack
   auto c = upload("dump", random_bytes(10), "nightly");
   pass(49);
@@ -79,7 +78,7 @@ TEST_F(bucket_rules, a_schedule_counts_in_epochs) {
 
 TEST_F(bucket_rules, a_schedule_that_never_comes_leaves_the_age) {
   auto longest = std::numeric_limits<epoch_delta>::max();
-  auto made = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "never", 0, 0, longest});
+  auto made = ask_creator(*this, create_bucket{owner_id{"local"}, "never", 0, 0, longest});
   ASSERT_TRUE(made);
   EXPECT_EQ(made->every, 3650 * epochs_per_day);
   EXPECT_EQ(made->max_count, 16'384u) << "it says what holds";
@@ -92,7 +91,7 @@ TEST_F(bucket_rules, a_schedule_that_never_comes_leaves_the_age) {
 
 TEST_F(bucket_rules, more_contents_than_a_bucket_takes_are_refused) {
   auto make = [&](std::uint64_t count) {
-    return ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "large", 0, count, 0});
+    return ask_creator(*this, create_bucket{owner_id{"local"}, "large", 0, count, 0});
   };
   auto refused = make(16'385);
   EXPECT_EQ(refused.error().code, errc::invalid_argument);
@@ -132,8 +131,7 @@ struct counted_reader : records::reader {
 
 TEST_F(bucket_rules, open_buckets_whose_time_has_not_come_cost_nothing) {
   for (int i = 0; i < 300; ++i)
-    ASSERT_TRUE(
-        ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "b" + std::to_string(i), 0, 0, 0}));
+    ASSERT_TRUE(ask_creator(*this, create_bucket{owner_id{"local"}, "b" + std::to_string(i), 0, 0, 0}));
   auto c = upload("c", random_bytes(10), "b7");
   auto open = find_open_buckets(*records->snapshot());
   ASSERT_TRUE(open);
@@ -143,7 +141,7 @@ TEST_F(bucket_rules, open_buckets_whose_time_has_not_come_cost_nothing) {
     EXPECT_TRUE(draft.look_at_time(100));
     open_buckets::changes changed;
     auto made = std::move(draft).take(changed);
-    EXPECT_EQ(changed.size(), made.empty() ? 0u : 1u);
+    EXPECT_EQ(changed.size(), made->empty() ? 0u : 1u);
     return counted.reads;
   };
   const auto due = bucket_of(c).due_at;
@@ -157,13 +155,13 @@ TEST_F(bucket_rules, closed_by_hand) {
   run();
   EXPECT_EQ(bucket_of(c).ready, bucket_ready::closed);
   EXPECT_EQ(bucket_of(c).state, bucket_state::complete);
-  auto again = ask<bucket>(domain_tree.bucket_creator, close_bucket{{}, bucket_of(c).id, {}});
+  auto again = ask_creator(*this, close_bucket{{}, bucket_of(c).id, {}});
   EXPECT_EQ(again.error().code, errc::precondition);
 }
 
 TEST_F(bucket_rules, closing_takes_what_was_stored_before_and_never_an_empty_one) {
-  auto made = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, "photos", 0, 0, 0});
-  EXPECT_EQ(ask<bucket>(domain_tree.bucket_creator, close_bucket{{}, made->id, {}}).error().code, errc::precondition);
+  auto made = ask_creator(*this, create_bucket{owner_id{"local"}, "photos", 0, 0, 0});
+  EXPECT_EQ(ask_creator(*this, close_bucket{{}, made->id, {}}).error().code, errc::precondition);
   auto c = upload("now", random_bytes(10), "photos");
   auto waits = *records->snapshot()->get<content>(c.id);
   if (!waits.value.bucket.value.empty()) { // as if the creator had not heard of it
@@ -175,10 +173,10 @@ TEST_F(bucket_rules, closing_takes_what_was_stored_before_and_never_an_empty_one
     empty.count = empty.size = 0;
     ASSERT_TRUE(records->commit(transaction_builder{}.update(waits, late).update(filled, empty).take(), unix_ms{1}));
   }
-  auto closed = ask<bucket>(domain_tree.bucket_creator, close_bucket{{}, made->id, {}});
+  auto closed = ask_creator(*this, close_bucket{{}, made->id, {}});
   ASSERT_TRUE(closed) << to_string(closed.error());
   EXPECT_EQ(get<content>(c.id).bucket, made->id);
-  auto next = ask<bucket>(domain_tree.bucket_creator, close_bucket{owner_id{"local"}, {}, "photos"});
+  auto next = ask_creator(*this, close_bucket{owner_id{"local"}, {}, "photos"});
   EXPECT_EQ(next.error().code, errc::precondition) << "its successor is empty";
 }
 

@@ -192,7 +192,7 @@ TEST_F(versioned_collection, a_failed_content_keeps_its_bytes_while_it_is_locked
     file.failing_since = began;
     commit(link(file));
     const unix_ms time{now.value + (locked ? 0 : 2 * test_day)};
-    commit(fail_content(*store->snapshot(), file.id, hopeless, time, policy));
+    commit(fail_contents(*store->snapshot(), file.id.value, hopeless, time, policy));
     const auto failed = store->snapshot()->get<content>(file.id)->value;
     EXPECT_EQ(failed.state, content_state::failed);
     EXPECT_EQ(failed.local, locked);

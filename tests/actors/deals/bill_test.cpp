@@ -4,6 +4,7 @@
 #include "actors/providers/approval.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -44,9 +45,9 @@ struct bill : promise {
   /// Into a new bucket with this filter, which is then closed.
   content add_with(const provider_filter& filter, const bytes& data) {
     auto name = next_uuid();
-    auto b = ask<bucket>(domain_tree.bucket_creator, create_bucket{owner_id{"local"}, name, 0, 0, 0, filter});
+    auto b = ask_creator(*this, create_bucket{owner_id{"local"}, name, 0, 0, 0, filter});
     auto c = upload("data", data, name, 2);
-    EXPECT_TRUE(ask<bucket>(domain_tree.bucket_creator, close_bucket{{}, b->id, {}}));
+    EXPECT_TRUE(ask_creator(*this, close_bucket{{}, b->id, {}}));
     live(4);
     return c;
   }
@@ -206,7 +207,7 @@ TEST_F(bill, a_crash_at_any_step_of_joining_loses_nothing) {
     auto data = random_bytes(500);
     auto c = upload("data", data, {}, 2);
     added[c.id] = data;
-    caf::anon_send(domain_tree.bucket_creator, close_bucket{});
+    begin_close(*this, close_bucket{});
     run_messages(steps);
     crash();
     start();

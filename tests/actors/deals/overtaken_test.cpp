@@ -1,5 +1,6 @@
 // The deal maker while something else happens: what it plans for is gone, or whom it asks dies.
 #include "tests/actors/ffs/ffs_fixture.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 
 #include <caf/send.hpp>
 
@@ -108,7 +109,7 @@ struct dying_sibling : domain_fixture {
   void lives_through(const Handle& who) {
     for (int messages = 0; messages < 120; messages += 7) {
       auto c = upload("kept", random_bytes(20'000), {}, 2);
-      caf::anon_send(domain_tree.bucket_creator, close_bucket{{}, open_bucket(), {}});
+      begin_close(*this, close_bucket{{}, open_bucket(), {}});
       run_messages(messages);
       die(who);
       run();

@@ -1,6 +1,7 @@
 // Piece files that nobody needs any more go; those that somebody needs stay,
 // whatever comes in between.
 #include "actors/pieces/files/block_index.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>
@@ -52,7 +53,7 @@ TEST_P(built_again, a_piece_is_not_dropped_for_what_it_was) {
 
   auto again = upload("new", data, {}, 7); // with fewer copies the old deals would do, without a file
   auto open = get<content>(again.id).bucket;
-  caf::anon_send(domain_tree.bucket_creator, close_bucket{{}, open, {}});
+  begin_close(*this, close_bucket{{}, open, {}});
   run_messages(GetParam());
   say_of_deal(piece_id);
   run();
@@ -64,12 +65,12 @@ TEST_P(built_again, a_piece_is_not_dropped_for_what_it_was) {
   restart();
   EXPECT_EQ(*read_all(again.id, read_from::local), data);
 }
-INSTANTIATE_TEST_SUITE_P(messages, built_again, ::testing::Range(0, 12));
+INSTANTIATE_TEST_SUITE_P(messages, built_again, ::testing::Range(0, 20));
 
 TEST_F(piece_files, of_contents_that_were_removed_while_they_were_packed_go) {
   auto c = upload("unwanted", random_bytes(100'000));
   auto open = get<content>(c.id).bucket;
-  caf::anon_send(domain_tree.bucket_creator, close_bucket{{}, open, {}});
+  begin_close(*this, close_bucket{{}, open, {}});
   for (int i = 0; i < 1000 && files() == 0; ++i)
     run_messages(1);
   ASSERT_EQ(files(), 2u) << "it is built and marked as new, and not yet a record";

@@ -1,4 +1,5 @@
 #include "tests/actors/support/domain_fixture.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 
 namespace weir::test {
 
@@ -152,7 +153,7 @@ bytes domain_fixture::random_bytes(std::size_t size) {
 result<bucket> domain_fixture::close_global() {
   for (auto& b : all<bucket>())
     if (b.global() && b.ready == bucket_ready::open)
-      return ask<bucket>(domain_tree.bucket_creator, close_bucket{{}, b.id, {}});
+      return ask_creator(*this, close_bucket{{}, b.id, {}});
   return fail(errc::not_found);
 }
 

@@ -5,6 +5,7 @@
 #include "actors/users/provider_requests.hpp"
 #include "actors/users/requests.hpp"
 #include "actors/users/serial_numbers.hpp"
+#include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::accounts {
@@ -25,7 +26,7 @@ struct accounts_service : test::service_fixture {
   void fill(const std::string& name, std::uint64_t provider) {
     const auto who = new_user(name);
     upload("first", random_bytes(100), {}, 6, who.owner);
-    EXPECT_TRUE(ask<bucket>(domain_tree.bucket_creator, create_bucket{who.owner, "own"}));
+    EXPECT_TRUE(ask_creator(*this, create_bucket{who.owner, "own"}));
     upload("second", random_bytes(100), "own", 6, who.owner);
     EXPECT_TRUE(request(credentials::create_s3_key{}, who));
     transaction_builder t;
