@@ -1,5 +1,7 @@
 #include "actors/records/log_tail.hpp"
 
+#include "storage/records/group_expansion.hpp"
+
 namespace weir {
 
 namespace {
@@ -10,6 +12,7 @@ constexpr std::size_t most_entries = 4096;
 } // namespace
 
 void log_tail::push(committed_ptr entry) {
+  last_expanded_.reset();
   if (!recent_.empty() && recent_.back().entry->rev.value + 1 != entry->rev.value) {
     recent_.clear();
     bytes_ = 0;
@@ -21,6 +24,17 @@ void log_tail::push(committed_ptr entry) {
     bytes_ -= recent_.front().bytes;
     recent_.pop_front();
   }
+}
+
+result<committed_ptr> log_tail::expand(const committed_ptr& entry) const {
+  if (!records::needs_expansion(*entry))
+    return entry;
+  if (auto shared = expanded_[entry->rev].lock())
+    return shared;
+  std::erase_if(expanded_, [](const auto& known) { return known.second.expired(); });
+  WEIR_TRY(last_expanded_, records::expand(*store_, entry));
+  expanded_[entry->rev] = last_expanded_;
+  return last_expanded_;
 }
 
 committed_ptr log_tail::find(revision rev) const {

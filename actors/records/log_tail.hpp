@@ -5,6 +5,7 @@
 #include "storage/records/store.hpp"
 
 #include <deque>
+#include <map>
 #include <memory>
 
 namespace weir {
@@ -23,6 +24,10 @@ public:
   /// Null when it is no longer, or not yet, in memory.
   committed_ptr find(revision rev) const;
 
+  /// The transaction with its groups expanded. Callers share the result for as long as one of them holds it.
+  result<committed_ptr> expand(const committed_ptr& entry) const;
+  const records::record_store& store() const { return *store_; }
+
   std::size_t size() const { return recent_.size(); }
 
 private:
@@ -33,6 +38,8 @@ private:
   std::shared_ptr<const records::record_store> store_;
   std::deque<held> recent_;
   std::size_t bytes_ = 0;
+  mutable std::map<revision, std::weak_ptr<const committed>> expanded_;
+  mutable committed_ptr last_expanded_; ///< kept until the next push, for the other listeners of an announcement
 };
 
 } // namespace weir

@@ -1,10 +1,22 @@
 #include "actors/records/log_watches.hpp"
 
+#include "storage/records/group_expansion.hpp"
+
 namespace weir {
+
+namespace {
+
+bool wants_kind_and_owner(const log_filter& filter, const event& e) {
+  return (filter.kinds.empty() || std::ranges::count(filter.kinds, e.kind) > 0)
+         && (!filter.owner || *filter.owner == e.owner);
+}
+
+} // namespace
 
 void log_watches::add(id name, open_log_watch wish, revision head) {
   auto& w = watches_.add(name);
   w.filter = std::move(wish.filter);
+  w.contents = wish.contents;
   w.cursor = w.told = wish.after;
   w.level = wish.after == head;
   index_.add(name, w.filter);
@@ -22,12 +34,60 @@ void log_watches::remove(id name) {
 /// Calls `visit(name, watch)` for whom it interests, once or more.
 template <class F>
 void log_watches::each_wanting(const committed& entry, F visit) {
-  for (auto& e : entry.events)
+  for (auto& e : entry.events) {
     index_.candidates(e, [&](id name) {
       auto& w = watches_.at(name);
       if (wants(w.filter, e))
         visit(name, w);
     });
+    if (index_.has_subjects() && records::is_set_event(e))
+      each_wanting_member(e, entry.rev, visit);
+  }
+}
+
+/// Visits the watches that have a member of the group among their subjects.
+template <class F>
+void log_watches::each_wanting_member(const event& set_event, revision at, F visit) {
+  const auto offer = [&](id name) {
+    auto& w = watches_.at(name);
+    if (w.contents != content_events::per_set && wants_kind_and_owner(w.filter, set_event))
+      visit(name, w);
+  };
+  if (const auto members = records::subjects_of(log_.store(), set_event, at)) {
+    for (const auto& member : *members)
+      index_.each_with_subject(member.value, offer);
+  } else { // the expansion reports the error to each watch
+    for (const auto& known : watches_)
+      offer(known.first);
+  }
+}
+
+bool log_watches::expands(const watch& w, const committed& entry) {
+  if (w.contents == content_events::with_records)
+    return records::needs_expansion(entry);
+  return w.contents == content_events::per_content && std::ranges::any_of(entry.events, [&w](const event& e) {
+           return records::is_set_event(e) && wants_kind_and_owner(w.filter, e);
+         });
+}
+
+/// Sends the next part of `unsent`. An error ends the watch.
+void log_watches::send_expanded(id name, watch& w) {
+  auto batch = std::make_shared<log_batch>();
+  auto next = w.unsent.begin();
+  for (std::size_t size = 0; next != w.unsent.end() && size < max_expanded_bytes; ++next) {
+    auto entry = expands(w, **next) ? log_.expand(*next) : *next;
+    if (!entry) {
+      batch->ended = entry.error();
+      break;
+    }
+    size += records::size_of(**entry);
+    batch->entries.push_back(*std::move(entry));
+  }
+  batch->upto = next == w.unsent.end() ? w.told : revision{(*next)->rev.value - 1};
+  w.unsent.erase(w.unsent.begin(), next);
+  if (batch->ended.code != errc::none)
+    remove(name);
+  deliver_(name, batch);
 }
 
 void log_watches::announce(std::span<const committed_ptr> entries) {
@@ -57,12 +117,17 @@ void log_watches::touch(id name, watch& w, const committed_ptr& entry, std::size
 }
 
 void log_watches::tell(id name, watch& w, revision upto, batch_ptr& before) {
-  if (!before || before->upto != upto || before->entries != w.due)
-    before = std::make_shared<log_batch>(log_batch{std::move(w.due), upto});
-  w.due = {};
   w.bytes = 0;
   w.busy = true;
   w.told = upto;
+  if (std::ranges::any_of(w.due, [&w](const committed_ptr& entry) { return expands(w, *entry); })) {
+    w.unsent = std::exchange(w.due, {});
+    send_expanded(name, w);
+    return;
+  }
+  if (!before || before->upto != upto || before->entries != w.due)
+    before = std::make_shared<log_batch>(log_batch{std::move(w.due), upto});
+  w.due = {};
   deliver_(name, before);
 }
 
@@ -78,6 +143,10 @@ void log_watches::tell_quiet(revision head) {
 }
 
 void log_watches::acknowledge(id name, const log_tail& log, revision head) {
+  if (auto* w = watches_.find(name); w != nullptr && !w->unsent.empty()) {
+    send_expanded(name, *w);
+    return;
+  }
   auto take = [](watch& w, const committed_ptr& entry) { w.due.push_back(entry); };
   batch_ptr batch;
   if (watches_.acknowledge(name, log, take))

@@ -12,6 +12,9 @@
 //
 // Who is level and had nothing to hear for long is sent an empty batch: it may
 // note how far it came, and need not look there again after a restart.
+//
+// Transactions wait in their stored form. Groups are expanded when a batch is sent, and a batch ends with the
+// transaction that takes it past `max_expanded_bytes`.
 #include "actors/records/log_tail.hpp"
 #include "actors/records/watch_index.hpp"
 #include "actors/records/watch_turns.hpp"
@@ -27,7 +30,8 @@ public:
   /// `batch` may be shared by many: the same object is meant for all listeners in a row that get it.
   using send = std::function<void(id, const std::shared_ptr<const log_batch>&)>;
 
-  explicit log_watches(send deliver) : deliver_{std::move(deliver)} {}
+  /// `log` outlives the watches.
+  log_watches(const log_tail& log, send deliver) : log_{log}, deliver_{std::move(deliver)} {}
 
   void add(id watch, open_log_watch wish, revision head);
   void remove(id watch);
@@ -53,18 +57,26 @@ private:
     bool has_word() const { return !due.empty() || (level && cursor.value - told.value >= long_silence); }
     log_filter filter;
     std::vector<committed_ptr> due; ///< to be sent
+    content_events contents = content_events::per_content;
+    std::vector<committed_ptr> unsent; ///< the rest of a batch that grew too large by expansion
   };
   /// Revisions without a word for a listener.
   static constexpr std::uint64_t long_silence = 1000;
+  static constexpr std::size_t max_expanded_bytes = 256U << 10;
   using batch_ptr = std::shared_ptr<const log_batch>;
 
   template <class F>
   void each_wanting(const committed& entry, F visit);
+  template <class F>
+  void each_wanting_member(const event& set_event, revision at, F visit);
+  static bool expands(const watch& w, const committed& entry);
+  void send_expanded(id name, watch& w);
   void touch(id name, watch& w, const committed_ptr& entry, std::size_t size);
   /// Listeners that are due the same as the one before share its batch.
   void tell(id name, watch& w, revision upto, batch_ptr& before);
   void tell_quiet(revision head);
 
+  const log_tail& log_;
   send deliver_;
   watch_turns<watch> watches_;
   watch_index index_;

@@ -1,5 +1,8 @@
 #include "actors/records/state_watches.hpp"
 
+#include "storage/records/group_expansion.hpp"
+#include "storage/records/group_tables.hpp"
+
 #include <algorithm>
 
 namespace weir {
@@ -58,15 +61,30 @@ void state_watches::touch(id name, watch& w, const mutation& m, revision rev) {
   take(w, m, rev);
 }
 
+/// Expands groups if any watch covers contents.
+committed_ptr state_watches::with_member_rows(const committed_ptr& entry) {
+  auto expanded = index_.has(table_id::contents) ? records::expand(*store_, entry) : entry;
+  if (expanded)
+    return *std::move(expanded);
+  for (auto& [name, w] : watches_)
+    if (std::ranges::count(w.tables, table_id::contents) > 0)
+      w.failed = expanded.error();
+  return entry;
+}
+
 void state_watches::announce(std::span<const committed_ptr> entries) {
   for (auto& entry : entries)
-    for (auto& m : entry->mutations)
+    for (const auto expanded = with_member_rows(entry); const auto& m : expanded->mutations)
       index_.each(m.table, m.key, [&](id name) { touch(name, watches_.at(name), m, entry->rev); });
   for (auto name : std::exchange(touched_, {}))
     tell(name, watches_.at(name), entries.back()->rev);
 }
 
 void state_watches::tell(id name, watch& w, revision upto) {
+  if (w.failed) {
+    end(name, w, *w.failed);
+    return;
+  }
   w.busy = true;
   w.told = upto;
   w.bytes = 0;
@@ -80,8 +98,8 @@ void state_watches::end(id name, const watch& w, const error& why) {
 }
 
 void state_watches::acknowledge(id name, const log_tail& log, revision head) {
-  auto take_all = [](watch& w, const committed_ptr& entry) {
-    for (auto& m : entry->mutations)
+  auto take_all = [this](watch& w, const committed_ptr& entry) {
+    for (const auto expanded = with_member_rows(entry); const auto& m : expanded->mutations)
       if (covers(w, m))
         take(w, m, entry->rev);
   };
@@ -94,7 +112,8 @@ void state_watches::step(const log_tail& log, revision head) {
   if (w->filling)
     return go_on_filling(name, *w, head);
   watches_.carry(
-      w->cursor, log, head, [&, from = w->cursor](const committed_ptr& entry) { gather(*entry, from); },
+      w->cursor, log, head,
+      [&, from = w->cursor](const committed_ptr& entry) { gather(*with_member_rows(entry), from); },
       [&](id who, watch& of) { tell(who, of, of.cursor); },
       [&](id who, watch& of, const error& why) { end(who, of, why); });
 }
@@ -155,6 +174,12 @@ result<state_batch> state_watches::fill(watch& w) const {
       return !full;
     };
     WEIR_CHECK(state->scan_raw(w.tables[w.table], {w.prefix, w.last}, take));
+    for (auto& change : page.changes)
+      if (change.table == table_id::contents && change.value && !records::group_of_row(*change.value).empty()) {
+        WEIR_TRY(const auto member, records::read_content(*state, change.key, *change.value, change.rev));
+        change.value = records::encode(member.value);
+        change.rev = member.rev;
+      }
     if (full) {
       w.last = page.changes.back().key;
       return page;

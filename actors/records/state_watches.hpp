@@ -36,17 +36,19 @@ public:
 
 private:
   struct watch : watch_turn {
-    bool has_word() const { return !due.empty(); }
+    bool has_word() const { return !due.empty() || failed; }
     std::vector<table_id> tables;
     std::string prefix;
     std::size_t table = 0; ///< of `tables`, while filling
     std::string last;      ///< key, while filling
     std::vector<state_change> due;
+    std::optional<error> failed; ///< a transaction could not be expanded, which ends the watch
   };
 
   static bool covers(const watch& w, const mutation& m);
   static void take(watch& w, const mutation& m, revision rev);
   void touch(id name, watch& w, const mutation& m, revision rev);
+  committed_ptr with_member_rows(const committed_ptr& entry);
   void gather(const committed& entry, revision from);
   void tell(id name, watch& w, revision upto);
   void end(id name, const watch& w, const error& why);

@@ -25,7 +25,7 @@ void watch_hub_state::start(std::shared_ptr<const records::record_store> records
   store_ = std::move(records);
   head_ = store_->head();
   log_ = std::make_unique<log_tail>(store_);
-  logs_ = std::make_unique<log_watches>([this](auto who, const std::shared_ptr<const log_batch>& batch) {
+  logs_ = std::make_unique<log_watches>(*log_, [this](auto who, const std::shared_ptr<const log_batch>& batch) {
     if (shared_ != batch) { // one message for all who get the same
       shared_ = batch;
       message_ = caf::make_message(*batch);

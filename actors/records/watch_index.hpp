@@ -30,6 +30,14 @@ public:
           visit(watch);
   }
 
+  bool has_subjects() const { return !by_subject_.empty(); }
+  template <class F>
+  void each_with_subject(const std::string& subject, F visit) const {
+    if (const auto* list = find(by_subject_, subject))
+      for (const auto watch : *list)
+        visit(watch);
+  }
+
 private:
   using ids = std::vector<id>;
 
@@ -54,6 +62,10 @@ public:
 
   void add(id watch, table_id table, const std::string& prefix) { all_[table][prefix.size()][prefix].push_back(watch); }
   void remove(id watch, table_id table, const std::string& prefix);
+  bool has(table_id table) const {
+    const auto found = all_.find(table);
+    return found != all_.end() && !found->second.empty();
+  }
 
   template <class F>
   void each(table_id table, std::string_view key, F visit) const {

@@ -3,6 +3,7 @@
 #include "actors/support/request.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir {
 
@@ -55,6 +56,8 @@ void committer::attempt(caf::scheduled_actor* self, const std::shared_ptr<pendin
     return;
   }
   auto t = std::move(*built).take();
+  if (const auto settled = records::settle_groups(*state, t); !settled)
+    return work->done(settled);
   const auto broken = invariants ? (*invariants)(*state, t) : std::optional<invariant_violation>{};
   if (!broken)
     return work->done(broken.error());

@@ -24,8 +24,9 @@ bool wants(const log_filter& filter, const event& e);
 
 /// How a watch delivers the changes of a group of contents (docs/internals/groups.md).
 enum class content_events : std::uint8_t {
-  per_content, ///< an event and a whole content row for each member
-  per_set,     ///< as stored: one event, whose subject is the key of the set
+  per_content,  ///< an event for each member
+  with_records, ///< also a whole content row for each member, whichever events are wanted
+  per_set,      ///< as stored: one event, whose subject is the key of the set
 };
 
 /// From behind `after`: 0 is everything there ever was, the head only what is to come.

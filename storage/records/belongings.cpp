@@ -1,5 +1,7 @@
 #include "storage/records/belongings.hpp"
 
+#include "storage/records/content_groups.hpp"
+
 namespace weir::records {
 
 result<bool> belongings::ordered(const deal& d) const {
@@ -18,21 +20,11 @@ result<bool> belongings::has(const cid& piece) {
   if (auto known = pieces_.find(piece); known != pieces_.end())
     return known->second;
   bool mine = false;
-  status failed;
-  auto look = [&](std::string_view key, std::string_view, revision) {
-    auto parsed = decode_key<piece_contents::key_type>(key);
-    if (!parsed)
-      return true;
+  WEIR_CHECK(each_set_of_piece(records_, piece, [&](const content_set& set) -> result<bool> {
     ++looked_;
-    auto c = records_.find<content>(std::get<1>(*parsed));
-    if (!c)
-      failed = c.error();
-    else
-      mine = *c && (*c)->value.owner == owner_;
-    return failed.ok() && !mine;
-  };
-  WEIR_CHECK(records_.scan_raw(piece_contents::id, {encode_prefix(piece), {}}, look));
-  WEIR_CHECK(failed);
+    mine = set.sample.owner == owner_;
+    return !mine;
+  }));
   return pieces_.emplace(piece, mine).first->second;
 }
 

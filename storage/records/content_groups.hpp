@@ -10,9 +10,10 @@
 
 namespace weir::records {
 
-inline constexpr std::size_t max_group_members = 4096;
-/// A transaction takes no further set once it changes this many contents, because a watch expands it as a whole.
-inline constexpr std::size_t max_contents_per_transaction = 16'384;
+inline constexpr std::size_t max_group_members = 2048;
+/// A transaction takes no further set once it changes this many contents. A watch sends it as one message, with a
+/// record for each content, and released clients accept 8 MiB.
+inline constexpr std::size_t max_contents_per_transaction = 2048;
 
 /// One group that has members, or one loose content.
 struct content_set {

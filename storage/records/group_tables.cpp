@@ -49,6 +49,19 @@ index_keys index_of(const content_group& g) {
   return keys;
 }
 
+result<std::vector<content_id>> ids_in_group(const reader& state, const group_id& group, std::size_t limit,
+                                             const content_id& after) {
+  const auto prefix = encode_prefix(group);
+  std::vector<content_id> ids;
+  const auto add = [&](std::string_view key, std::string_view, revision) {
+    ids.push_back(content_id{std::string{key.substr(prefix.size())}});
+    return ids.size() < limit;
+  };
+  if (limit > 0)
+    WEIR_CHECK(state.scan_raw(group_members::id, {prefix, prefix + after.value}, add));
+  return ids;
+}
+
 std::string_view group_of_row(std::string_view row) {
   wire_reader in{row};
   return in.number() == member_tag ? in.string() : std::string_view{};
@@ -146,9 +159,8 @@ status scan_index(const reader& state, table_id index, const scan_range& range, 
     return true;
   }));
   for (const auto& [by, place, group] : groups) {
-    WEIR_TRY(const auto members, state.keys<group_members>(group));
-    for (const auto& member : members) {
-      const auto& id = std::get<1>(member);
+    WEIR_TRY(const auto members, ids_in_group(state, group));
+    for (const auto& id : members) {
       auto key = is_piece ? encode_key(std::forward_as_tuple(place, id, 0U)) : encode_key(std::tie(place, id));
       if (key.starts_with(range.prefix) && key > range.after)
         keys.push_back(std::move(key));

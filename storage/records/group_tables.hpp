@@ -44,6 +44,10 @@ struct group_index {
   static constexpr const char *by_owner = "o", *by_bucket = "b", *by_piece = "p";
 };
 
+/// In the order of ids.
+result<std::vector<content_id>> ids_in_group(const reader& state, const group_id& group, std::size_t limit = SIZE_MAX,
+                                             const content_id& after = {});
+
 // A row of the contents table is either a whole `content` or a member row. `decode<content>` fails on a member row.
 
 /// The group that a row names; empty for a loose content. It decodes nothing else.

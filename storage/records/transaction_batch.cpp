@@ -1,25 +1,64 @@
 #include "storage/records/transaction_batch.hpp"
 
+#include "storage/records/group_expansion.hpp"
+#include "storage/records/group_settlement.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/usage.hpp"
 
 namespace weir::records {
 
 void transaction_batch::add(transaction_builder next) {
   auto made = next.take();
+  if (!adapt_to_groups(made)) // a read has failed, so the batch must not commit: no content has this key
+    joined_.preconditions.push_back({table_id::contents, "unreadable", precondition::rule::present, {}});
   if (usage_)
     account(*this, made.mutations);
-  // A precondition on a key that the batch has written was read from the batch, and so it holds.
+  // A precondition on a key that the batch has written was read from the batch, and so it holds. The edits of a
+  // group are written without a precondition, so theirs stays.
   for (auto& condition : made.preconditions)
-    if (!written_.contains({condition.table, condition.key}))
+    if (condition.table == table_id::group_edits || !written_.contains({condition.table, condition.key}))
       joined_.preconditions.push_back(std::move(condition));
-  for (auto& change : made.mutations) {
-    const auto [known, is_new] = written_.try_emplace({change.table, change.key}, joined_.mutations.size());
-    if (is_new)
-      joined_.mutations.push_back(std::move(change));
-    else
-      joined_.mutations[known->second].value = std::move(change.value);
-  }
+  for (auto& change : made.mutations)
+    join(std::move(change));
+  has_set_events_ = has_set_events_ || std::ranges::any_of(made.events, is_set_event);
   std::ranges::move(made.events, std::back_inserter(joined_.events));
+}
+
+void transaction_batch::join(mutation change) {
+  const auto [known, is_new] = written_.try_emplace({change.table, change.key}, joined_.mutations.size());
+  if (is_new)
+    joined_.mutations.push_back(std::move(change));
+  else
+    joined_.mutations[known->second].value = std::move(change.value);
+}
+
+status transaction_batch::adapt_to_groups(transaction& next) {
+  WEIR_CHECK(loosen_moved_members(*this, next));
+  // These revisions come from the batch, and the store compares those from before it.
+  for (auto& condition : next.preconditions)
+    if (condition.table == table_id::group_edits
+        || (condition.table == table_id::contents && condition.must == precondition::rule::unchanged))
+      if (condition.at == next_revision()) {
+        WEIR_TRY(condition, precondition_from(base_, condition.table, condition.key));
+      }
+  for (const auto& m : next.mutations)
+    if (m.table == group_members::id && !m.value)
+      if (const auto key = decode_key<group_members::key_type>(m.key))
+        WEIR_CHECK(note_departure(std::get<content_id>(*key)));
+  return {};
+}
+
+/// A member that leaves its group keeps the group's events so far, and is listed under its piece again.
+status transaction_batch::note_departure(const content_id& id) {
+  if (has_set_events_) {
+    WEIR_TRY(const auto member, get<content>(id));
+    copy_group_events(joined_.events, member.value);
+  }
+  WEIR_TRY(const auto place, find<placement>({id, 0}));
+  if (place)
+    for (auto& [table, key] : index_of(place->value))
+      join({table, std::move(key), std::string{}});
+  return {};
 }
 
 status transaction_batch::add(result<transaction_builder> next) {

@@ -26,11 +26,15 @@ public:
 private:
   using place = std::pair<table_id, std::string>;
   revision next_revision() const { return revision{base_.at().value + 1}; }
+  void join(mutation change);
+  status adapt_to_groups(transaction& next);
+  status note_departure(const content_id& id);
   void account(const reader& before, const std::vector<mutation>& mutations) const;
 
   const reader& base_;
   transaction joined_;
   std::map<place, std::size_t> written_; ///< the index of each key's mutation
+  bool has_set_events_ = false;
   /// The rows of usage.hpp that the batch has changed. They are derived only once one of them has been read.
   mutable std::optional<std::map<std::string, std::optional<std::string>, std::less<>>> usage_;
   mutable status usage_derived_;

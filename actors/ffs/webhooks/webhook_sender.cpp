@@ -45,7 +45,9 @@ struct sender_state {
 
   void follow() {
     auto listener = caf::actor_cast<log_listener>(self);
-    self->request(d.hub, watch_time, atom::watch_v, open_log_watch{now.told, {kinds, {}, {}}}, listener)
+    // The contents of an instance are never grouped.
+    self->request(d.hub, watch_time, atom::watch_v, open_log_watch{now.told, {kinds, {}, {}}, content_events::per_set},
+                  listener)
         .then([](nothing) {}, [this](const caf::error& e) { refused(from_caf(e)); });
   }
 

@@ -1,5 +1,7 @@
 #include "actors/recovery/rebuild/batch_writer.hpp"
 
+#include "storage/records/content_groups.hpp"
+
 namespace weir::recovery {
 
 status batch_writer::add_row(const mutation& row) {
@@ -11,6 +13,7 @@ status batch_writer::add_row(const mutation& row) {
 }
 
 status batch_writer::commit(transaction t) {
+  WEIR_CHECK(records::settle_groups(*state(), t));
   if (!t.mutations.empty() || !t.events.empty())
     WEIR_CHECK(store_.commit(std::move(t), time_));
   return {};
@@ -18,7 +21,8 @@ status batch_writer::commit(transaction t) {
 
 status batch_writer::commit() {
   measured_ = size_ = 0;
-  WEIR_CHECK(commit(std::exchange(rows_, {})));
+  if (!rows_.mutations.empty())
+    WEIR_CHECK(store_.commit(std::exchange(rows_, {}), time_));
   return commit(std::exchange(batch_, records::transaction_builder{}).take());
 }
 

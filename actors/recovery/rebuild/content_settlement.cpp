@@ -7,6 +7,7 @@
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/recovery/rebuild/warm_adoption.hpp"
+#include "storage/records/group_tables.hpp"
 
 #include <algorithm>
 
@@ -33,7 +34,8 @@ public:
     } else if (!c_.is_stored(places.parts)) { // the marker of a part that never reached a provider
       reach(after, content_state::removed, c_.chain.head, c_.chain.time);
     }
-    c_.writer.batch().put(after, &before);
+    if (!records::same_shared_part(before, after))
+      c_.writer.batch().put(after, &before);
     return {};
   }
 
@@ -114,6 +116,9 @@ status roll_up_piece(const step_context& c, const cid& id) {
 } // namespace
 
 status settle_contents(const step_context& c) {
+  // Groups come first, so that their members need no change and stay in them.
+  WEIR_CHECK(c.writer.change_each<records::content_group>(
+      [](records::content_group& group) { return std::exchange(group.shared.local, false); }));
   content_settler settler{c};
   // The unknown contents that the pass adds are settled already, so it does no harm if it meets them.
   WEIR_CHECK(c.writer.for_each<content>(

@@ -12,6 +12,7 @@
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/support/service/access.hpp"
 #include "storage/pieces/piece_tree.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 
@@ -71,11 +72,10 @@ private:
   result<bool> is_unclaimed(const cid& id) const {
     WEIR_TRY(const auto known, staged_.find<piece>(id));
     bool is_free = !known || known->state != piece_state::retired;
-    WEIR_CHECK(staged_.state().scan_raw(records::piece_contents::id, {records::encode_prefix(id), {}},
-                                        [&is_free](std::string_view, std::string_view, revision) {
-                                          is_free = false;
-                                          return false;
-                                        }));
+    WEIR_CHECK(records::each_set_of_piece(staged_.state(), id, [&is_free](const records::content_set&) -> result<bool> {
+      is_free = false;
+      return false;
+    }));
     return is_free;
   }
 

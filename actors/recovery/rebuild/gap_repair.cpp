@@ -1,7 +1,8 @@
 #include "actors/recovery/rebuild/gap_repair.hpp"
 
 #include "actors/catalog/content_versions.hpp"
-#include "storage/records/content_order.hpp"
+#include "actors/catalog/rollup_rules.hpp"
+#include "storage/records/group_tables.hpp"
 
 namespace weir::recovery {
 
@@ -13,30 +14,25 @@ result<bool> lacks_record(const records::reader& state, const typename records::
   return !found.has_value();
 }
 
-status clear_index_table(batch_writer& writer, table_id table) {
-  constexpr std::size_t keys_at_once = 4000;
-  for (std::string after;;) {
-    std::vector<std::string> keys;
-    WEIR_CHECK(writer.state()->scan_raw(table, {{}, after}, [&keys](std::string_view key, std::string_view, revision) {
-      keys.emplace_back(key);
-      return keys.size() < keys_at_once;
-    }));
-    if (keys.empty())
-      return {};
-    for (const auto& key : keys)
-      WEIR_CHECK(writer.add_row({table, key, std::nullopt}));
-    WEIR_CHECK(writer.commit());
-    after = keys.back();
-  }
-}
-
-template <class R>
-status index_again(batch_writer& writer) {
-  return writer.for_each<R>([&writer](const records::reader&, const R& record) -> status {
-    for (auto& [table, key] : records::index_of(record))
-      WEIR_CHECK(writer.add_row({table, std::move(key), std::string{}}));
-    return {};
-  });
+/// A member whose group is missing gets the settings of its piece. A name list may correct them later.
+result<content> whole_member(const records::reader& state, std::string_view key, std::string_view row) {
+  WEIR_TRY(auto member, records::decode_content_row(key, row));
+  WEIR_TRY(const auto group, state.find<records::content_group>(member.group));
+  if (group)
+    return records::merge_member(std::move(member), group->value);
+  reach(member, content_state::stored, member.created_at, member.created);
+  WEIR_TRY(const auto place, state.find<placement>({member.id, 0}));
+  if (!place)
+    return member;
+  WEIR_TRY(const auto in, state.find<piece>(place->value.piece));
+  if (!in)
+    return member;
+  reach(member, content_state::packed, in->value.created_at, in->value.created);
+  member.bucket = in->value.bucket;
+  member.copies = in->value.copies;
+  member.providers = in->value.providers;
+  member.encryption = in->value.encrypted ? encryption_choice::on : encryption_choice::inherit;
+  return member;
 }
 
 result<bool> is_dangling_entry(const records::reader& state, const collection_entry& entry) {
@@ -80,18 +76,19 @@ status repair_versions(batch_writer& writer, version_totals& totals) {
 
 } // namespace
 
-status rebuild_indexes(batch_writer& writer) {
-  using enum table_id;
-  for (const auto table : {piece_contents, piece_deals, bucket_contents, cid_contents, content_order, content_entries,
-                           ffs_cid_jobs, ffs_open_jobs, ffs_due, records::content_versions::id})
-    WEIR_CHECK(clear_index_table(writer, table));
-  WEIR_CHECK(index_again<content>(writer));
-  WEIR_CHECK(index_again<placement>(writer));
-  WEIR_CHECK(index_again<deal>(writer));
-  WEIR_CHECK(index_again<collection_entry>(writer));
-  WEIR_CHECK(index_again<entry_version>(writer));
-  WEIR_CHECK(index_again<ffs::job>(writer));
-  return index_again<ffs::cid_entry>(writer);
+status dissolve_groups(batch_writer& writer) {
+  const auto state = writer.state();
+  status written;
+  WEIR_CHECK(state->scan_raw(table_id::contents, {}, [&](std::string_view key, std::string_view row, revision) {
+    if (records::group_of_row(row).empty())
+      return true;
+    const auto whole = whole_member(*state, key, row);
+    written = whole ? writer.add_row({table_id::contents, std::string{key}, records::encode(*whole)}) : whole.error();
+    return written.ok();
+  }));
+  if (!written)
+    return written.error();
+  return writer.erase_each<records::content_group>([](const auto&, const auto&) { return true; });
 }
 
 status erase_dangling_records(batch_writer& writer) {

@@ -346,7 +346,7 @@ status place_waiting_duplicates(const step_context& c) {
 status adopt_name_lists(const step_context& c, std::span<const cid> applied) {
   WEIR_TRY(const auto coverage, read_coverage(c, applied));
   if (coverage.has_gap())
-    WEIR_CHECK(rebuild_indexes(c.writer));
+    WEIR_CHECK(dissolve_groups(c.writer));
   WEIR_TRY(const auto chosen, choose_name_lists(c, coverage.has_gap()));
   list_adopter adopter{c, coverage};
   for (const auto* remote : chosen) {

@@ -156,7 +156,7 @@ kj::Promise<wire::Subscription::Client> open_watch(session_ptr s, watch_wish wis
   return revision_applied(node, out->wish().after)
       .then([&node, out] {
         return ask<nothing>(node, node.node->hub, hub_time, atom::watch_v,
-                            open_log_watch{out->wish().after, out->wish().filter.wanted}, out->self());
+                            out->wish().filter.watch_after(out->wish().after), out->self());
       })
       .then([made](nothing) mutable { return kj::mv(made); });
 }

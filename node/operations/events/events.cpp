@@ -1,10 +1,13 @@
 // The journal in pages: transactions with their events.
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "node/operations/events/transactions.hpp"
+#include "storage/records/group_expansion.hpp"
 
 namespace weir::api::event_ops {
 
 constexpr std::size_t max_examined_transactions = 50'000;
+/// A page ends after the transaction that reaches this number.
+constexpr std::size_t max_expanded_events = 50'000;
 
 struct list_request : event_selector {
   std::optional<revision> from;
@@ -30,6 +33,26 @@ struct event_page {
   }
 };
 
+/// Whether the filter shows an event that the transaction stores for a group.
+result<bool> shows_member_event(const records::record_store& store, const event_filter& filter, const committed& t) {
+  for (const auto& stored_event : t.events) {
+    if (!records::is_set_event(stored_event))
+      continue;
+    auto e = stored_event;
+    if (filter.shows(e))
+      return true;
+    for (const auto& subject : filter.wanted.subjects) {
+      e.subject = subject;
+      if (!filter.shows(e))
+        continue;
+      WEIR_TRY(const bool is_member, records::has_subject(store, stored_event, t.rev, subject));
+      if (is_member)
+        return true;
+    }
+  }
+  return false;
+}
+
 result<event_page> list(const context& c, const list_request& q) {
   const auto& store = *c.node->commits.records;
   event_page found{{}, {}, store.oldest(), store.head()};
@@ -43,15 +66,20 @@ result<event_page> list(const context& c, const list_request& q) {
       return no_such("instance", q.instance.value);
     filter.also = [r = c.newest(), &q](const event& e) { return ffs::concerns(*r, q.instance, e).value_or(false); };
   }
-  std::size_t examined = 0;
-  auto has_room = [&] { return position < found.head && found.items.size() < q.limit; };
+  std::size_t examined = 0, expanded = 0;
+  auto has_room = [&] {
+    return position < found.head && found.items.size() < q.limit && expanded < max_expanded_events;
+  };
   while (has_room() && examined < max_examined_transactions) {
     WEIR_TRY(const auto log, store.read_log(position, {1U << 20, q.limit}));
     if (log.empty())
       break;
     for (auto t = log.begin(); t != log.end() && has_room(); ++t, ++examined) {
       position = (*t)->rev;
-      if (auto view = filter.view_of(**t))
+      WEIR_TRY(const bool expands, shows_member_event(store, filter, **t));
+      WEIR_TRY(const auto entry, expands ? records::expand(store, *t) : *t);
+      expanded += expands ? entry->events.size() : 0;
+      if (auto view = filter.view_of(*entry))
         found.items.push_back(*std::move(view));
     }
   }

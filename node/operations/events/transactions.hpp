@@ -28,6 +28,9 @@ struct event_filter {
   std::function<snapshot()> newest{};       ///< needed with records, to find whose a deal is
 
   bool shows(const event& e) const { return who.sees(e.owner) && wants(wanted, e) && (!also || also(e)); }
+  open_log_watch watch_after(revision after) const {
+    return {after, wanted, with_records ? content_events::with_records : content_events::per_content};
+  }
   std::vector<record_change> changes_of(const committed& t) const;
   /// Nothing when the transaction has nothing to show. A change of a record alone counts only without a filter.
   std::optional<transaction_view> view_of(const committed& t) const;

@@ -30,11 +30,11 @@ struct watch_turns_test : ::testing::Test {
                            told[who].push_back(c.rev.value);
                          take(who, batch.ended);
                        }};
-  log_watches logs{[this](watch_id who, const std::shared_ptr<const log_batch>& batch) {
-    for (auto& entry : batch->entries)
-      told[who].push_back(entry->rev.value);
-    take(who, batch->ended);
-  }};
+  log_watches logs{log, [this](watch_id who, const std::shared_ptr<const log_batch>& batch) {
+                     for (auto& entry : batch->entries)
+                       told[who].push_back(entry->rev.value);
+                     take(who, batch->ended);
+                   }};
 
   void take(watch_id who, const error& why) {
     if (why.code != errc::none)
