@@ -4,6 +4,10 @@
 #include "actors/content/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
 
+#include <algorithm>
+#include <deque>
+#include <set>
+
 namespace weir::collections {
 
 namespace {
@@ -13,6 +17,22 @@ constexpr std::size_t max_pruned_at_once = 500, max_scanned_paths = 10'000;
 /// So many of the newer versions that stay are compared with one that is due: the newest, and those nearest to it.
 constexpr std::size_t max_compared_versions = 16;
 
+/// One pass removes at most this many delete markers from the end of a path's history.
+constexpr std::size_t max_trailing_markers = 20'000;
+
+/// The rules do not distinguish numbers of newer files from this one on.
+std::size_t max_counted_files(const collection_policy& policy) {
+  std::size_t count = policy.keep.last;
+  for (const auto& rule : policy.lifecycle)
+    if (rule.newer_noncurrent != 0)
+      count = std::max(count, std::size_t{rule.newer_noncurrent} + 1);
+  return count;
+}
+
+bool expires_current_files(const lifecycle_rule& rule) {
+  return rule.enabled && (rule.expire_days != 0 || rule.expire_date.value != 0);
+}
+
 struct permitted_version {
   found_version version;
   release_permit permit;
@@ -21,27 +41,76 @@ struct permitted_version {
 /// Decides what is due at one path, from its versions in the order of `each_version`.
 class prune_plan {
 public:
-  static result<prune_plan> make(const domain& env, const records::reader& state, const collection_policy& policy,
-                                 const std::string& path, const change_time& now) {
-    prune_plan plan{release_gate{env, state}, policy, now};
+  prune_plan(const domain& env, const records::reader& state, const collection_policy& policy, const change_time& now)
+      : state_{state}, gate_{env, state}, policy_{policy}, now_{now} {}
+
+  /// Reads the whole history once, and appends the ranges that have something due, newest first.
+  status search(const std::string& path, std::vector<version_range>& found) {
+    ranges_.push_back({path});
+    std::size_t count = 0;
     status considered;
-    WEIR_CHECK(each_version(state, policy.collection, path, [&plan, &considered](found_version v) {
-      considered = plan.consider(std::move(v));
+    WEIR_CHECK(each_version(state_, policy_.collection, path, [&](found_version v) {
+      const auto sequence = v.sequence;
+      considered = consider(std::move(v));
+      if (++count % max_pruned_at_once == 0) {
+        ranges_.back().last = sequence;
+        ranges_.push_back({path, sequence, 0, kept_sequences_});
+      }
       return considered.ok();
     }));
-    if (!considered)
-      return considered.error();
-    WEIR_CHECK(plan.settle_markers(true));
-    return plan;
+    WEIR_CHECK(considered ? settle_markers(true) : considered);
+    if (expiry)
+      due_ranges_.insert(0);
+    for (const auto index : due_ranges_)
+      found.push_back(std::move(ranges_[index]));
+    return {};
   }
 
-  std::vector<permitted_version> removals; ///< the first `max_pruned_at_once`; a delete marker follows what it hides
+  /// Fills `removals`. Its cost does not depend on the length of the history.
+  status decide(const version_range& range) {
+    std::size_t count = 0;
+    bool at_end = true;
+    status considered;
+    const auto visit = [&](found_version v) {
+      // The first range grows with every write since the search.
+      at_end = (v.is_current() || v.sequence >= range.last) && ++count <= 2 * max_pruned_at_once;
+      if (at_end)
+        considered = consider(std::move(v));
+      return at_end && considered.ok();
+    };
+    WEIR_TRY(const bool has_newer, range.below == 0 ? result<bool>{false} : note_newer_versions(range));
+    WEIR_CHECK(has_newer ? each_old_version(state_, policy_.collection, range.path, range.below, false, visit)
+                         : each_version(state_, policy_.collection, range.path, visit));
+    return considered ? settle_markers(at_end) : considered;
+  }
+
+  std::vector<permitted_version> removals; ///< a delete marker follows what it hides
   std::optional<release_permit> expiry;    ///< of the current file
   prune_outcome due;
 
 private:
-  prune_plan(const release_gate& gate, const collection_policy& policy, const change_time& now)
-      : gate_{gate}, policy_{policy}, now_{now} {}
+  /// Reads as many of the versions before the range as the rules need. Returns whether there are any.
+  result<bool> note_newer_versions(const version_range& range) {
+    const auto enough = max_counted_files(policy_);
+    bool has_newer = false;
+    WEIR_CHECK(each_version(state_, policy_.collection, range.path, [&](const found_version& v) {
+      if (!v.is_current() && v.sequence < range.below)
+        return false;
+      has_newer = true;
+      is_deleted_ = is_deleted_ || (v.latest && v.delete_marker);
+      if (v.is_current())
+        note_kept(v.entry.content);
+      files_ += v.delete_marker ? 0 : 1;
+      old_files_ += v.delete_marker || v.is_current() ? 0 : 1;
+      return files_ < enough;
+    }));
+    for (const auto sequence : range.kept) {
+      WEIR_TRY(const auto kept, state_.find<entry_version>({policy_.collection, range.path, ~sequence}));
+      if (kept)
+        note_kept(kept->value.entry.content);
+    }
+    return has_newer;
+  }
 
   /// Asks the gate, and notes what a version that stays is waiting for.
   result<std::optional<release_permit>> ask(const expiring_version& version) {
@@ -77,8 +146,9 @@ private:
   status consider(found_version v) {
     if (v.delete_marker) {
       is_deleted_ = is_deleted_ || v.latest;
-      if (markers_.size() < max_pruned_at_once)
-        markers_.push_back(std::move(v));
+      if (markers_.size() == max_trailing_markers)
+        markers_.pop_front();
+      markers_.push_back(std::move(v));
       return {};
     }
     const bool is_current = v.is_current();
@@ -108,6 +178,9 @@ private:
       }
     }
     note_kept(old.entry.content);
+    kept_sequences_.push_back(old.sequence);
+    if (kept_sequences_.size() == max_compared_versions)
+      kept_sequences_.erase(kept_sequences_.begin());
     return settle_markers(false);
   }
 
@@ -144,17 +217,23 @@ private:
   void remove(found_version v, const release_permit& permit) {
     ++due.versions;
     due.size += v.entry.size;
-    if (removals.size() < max_pruned_at_once)
-      removals.push_back({std::move(v), permit});
+    if (ranges_.empty())
+      return removals.push_back({std::move(v), permit});
+    const auto is_newer = [&v](const version_range& range) { return range.last > v.sequence; };
+    due_ranges_.insert(static_cast<std::size_t>(std::ranges::partition_point(ranges_, is_newer) - ranges_.begin()));
   }
 
+  const records::reader& state_;
   release_gate gate_;
   const collection_policy& policy_;
   const change_time& now_;
   std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
   bool is_deleted_ = false;
   std::vector<content_id> kept_; ///< of newer versions that stay; empty if the path was deleted
-  std::vector<found_version> markers_;
+  std::vector<std::uint64_t> kept_sequences_;
+  std::deque<found_version> markers_;
+  std::vector<version_range> ranges_; ///< only during a search
+  std::set<std::size_t> due_ranges_;
 };
 
 result<transaction_builder> expire_entry(const records::reader& state, const collection_id& id, const std::string& path,
@@ -190,36 +269,36 @@ result<prune_scan> find_due_paths(const domain& env, const records::reader& stat
   if (!has_expiry(policy))
     return prune_scan{};
   prune_scan scan{.next = after};
-  path_cursor paths{state, policy.collection, {}, policy.lifecycle.empty()};
+  path_cursor paths{state, policy.collection, {}, std::ranges::none_of(policy.lifecycle, expires_current_files)};
   for (std::size_t scanned = 0; scanned < max_scanned_paths && scan.paths.size() < max_pruned_at_once; ++scanned) {
     WEIR_TRY(scan.next, paths.next(scan.next));
     if (scan.next.empty())
       break;
-    WEIR_TRY(const auto plan, prune_plan::make(env, state, policy, scan.next, now));
+    prune_plan plan{env, state, policy, now};
+    WEIR_CHECK(plan.search(scan.next, scan.paths));
     add_outcome(scan.due, plan.due);
-    if (plan.due.versions + plan.due.expired != 0)
-      scan.paths.push_back(scan.next);
   }
   return scan;
 }
 
 result<transaction_builder> prune_paths(const domain& env, const records::reader& state, const collection_id& id,
-                                        std::vector<std::string>& paths, const change_time& when,
+                                        std::vector<version_range>& paths, const change_time& when,
                                         prune_outcome& removed) {
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
   records::transaction_batch batch{state};
+  // The oldest range goes first, so that the delete markers of the next one are then at the end of the history.
   while (!paths.empty() && removed.versions + removed.expired < max_pruned_at_once) {
-    WEIR_TRY(const auto plan, prune_plan::make(env, batch, policy, paths.back(), when));
+    prune_plan plan{env, batch, policy, when};
+    WEIR_CHECK(plan.decide(paths.back()));
     for (const auto& [version, permit] : plan.removals) {
       WEIR_CHECK(batch.add(remove_version(batch, version, permit, when)));
       add_outcome(removed, {1, version.entry.size});
     }
     if (plan.expiry)
-      WEIR_CHECK(batch.add(expire_entry(batch, id, paths.back(), *plan.expiry, when)));
+      WEIR_CHECK(batch.add(expire_entry(batch, id, paths.back().path, *plan.expiry, when)));
     removed.expired += plan.due.expired;
-    if (plan.removals.size() == plan.due.versions)
-      paths.pop_back();
+    paths.pop_back();
   }
   return std::move(batch).take();
 }

@@ -25,6 +25,28 @@ struct held_versions {
   std::int64_t delay_ms = 0;
 };
 
+constexpr const char* expiry_pass_table = "expiry-passes";
+
+/// The last pass over a collection that held nothing back. It spares a start the reading of every version.
+struct expiry_pass {
+  static constexpr std::uint32_t version = 1;
+  revision changed; ///< the last change of the collection or its policy before the pass
+  unix_ms next;     ///< when something is due; 0 is never
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("changed", s.changed);
+    v("next", s.next);
+  }
+};
+
+/// Each change of an entry or a version writes its collection.
+result<revision> last_collection_change(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(const auto parent, state.find<collection>(id));
+  WEIR_TRY(const auto policy, state.find<collection_policy>(id));
+  return parent && policy ? std::max(parent->rev, policy->rev) : state.at();
+}
+
 class version_expiry_service final : public service {
 public:
   version_expiry_service()
@@ -33,7 +55,8 @@ public:
                             event_kind::deal_active, event_kind::deal_checked, event_kind::piece_placed,
                             event_kind::piece_restored, event_kind::content_active, event_kind::content_restored,
                             event_kind::store_repaired, event_kind::chain_back},
-                 .parallel = 2}} {}
+                 .parallel = 2,
+                 .contents = content_events::per_set}} {}
 
 private:
   status start(const records::reader& state) override {
@@ -73,23 +96,44 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     WEIR_CO_TRY(const auto policy, policy_of(*newest(), collection_id{key}));
     if (!has_expiry(policy)) {
-      with_rules_.erase(key);
+      if (with_rules_.erase(key) != 0)
+        save_pass(key, std::nullopt);
       note_held(key, {}, now());
       co_return nothing{};
     }
-    with_rules_.insert(key);
+    WEIR_CO_TRY(const auto changed, last_collection_change(*newest(), collection_id{key}));
+    if (with_rules_.insert(key).second && resume_saved_pass(key, changed))
+      co_return nothing{};
     const auto began = now();
     const auto events_before = copy_events_;
     WEIR_AWAIT(const auto outcome, ask(prune_request{{key}}));
     if (outcome.next.value != 0)
       mark_at(key, full_hour_from(outcome.next));
     note_held(key, outcome, began);
+    save_pass(key,
+              outcome.held == 0 ? std::optional{records::encode(expiry_pass{changed, outcome.next})} : std::nullopt);
     if (outcome.waits_for_copies && copy_events_ != events_before)
       retry(key, held_[key]);
     else if (outcome.waits_for_copies) // a verdict also changes as time passes
       mark_at(key, full_hour_from(unix_ms{now().value + 1}));
     on_tick(current_epoch()); // the head may have arrived during the pass
     co_return nothing{};
+  }
+
+  /// Schedules the next pass as the last one did, if nothing has changed or become due since.
+  bool resume_saved_pass(const std::string& key, revision changed) {
+    const auto row = env().records().local_find(expiry_pass_table, key).value_or({});
+    const auto last = records::decode<expiry_pass>(row.value_or(""));
+    if (!last || last->changed != changed || (last->next.value != 0 && last->next <= now()))
+      return false;
+    if (last->next.value != 0)
+      mark_at(key, full_hour_from(last->next));
+    return true;
+  }
+
+  void save_pass(const std::string& key, std::optional<std::string> pass) {
+    const records::local_mutation row{expiry_pass_table, key, std::move(pass)};
+    std::ignore = env().records().local_write({&row, 1}, records::durability::lazy); // else a start repeats the pass
   }
 
   void note_held(const std::string& key, const prune_outcome& outcome, unix_ms began) {

@@ -1,6 +1,7 @@
 #include "actors/collections/version_reads.hpp"
 
 #include "messages/types/text.hpp"
+#include "storage/records/set_counts.hpp"
 
 namespace weir::collections {
 
@@ -29,17 +30,6 @@ std::string end_of_folder(const std::string& folder) {
   return folder + '\xff';
 }
 
-/// Visits the old versions of a path whose sequence number is below `below`, or all of them if that is 0.
-status each_old_version(const records::reader& state, const collection_id& id, const std::string& path,
-                        std::uint64_t below, bool first_is_latest, const std::function<bool(found_version)>& visit) {
-  const auto after = below == 0 ? std::string{} : records::encode_key(std::tuple{id, path, ~below});
-  return state.each<entry_version>(
-      [&](stored<entry_version> old) {
-        return visit({std::move(old.value), std::exchange(first_is_latest, false)});
-      },
-      {records::encode_prefix(id, path), after});
-}
-
 /// Visits the versions that a listing has after the one with this id, which may have been removed since.
 status each_version_after(const records::reader& state, const collection_id& id, const std::string& path,
                           const std::string& version_id, const std::function<bool(found_version)>& visit) {
@@ -52,6 +42,16 @@ status each_version_after(const records::reader& state, const collection_id& id,
 }
 
 } // namespace
+
+status each_old_version(const records::reader& state, const collection_id& id, const std::string& path,
+                        std::uint64_t below, bool first_is_latest, const std::function<bool(found_version)>& visit) {
+  const auto after = below == 0 ? std::string{} : records::encode_key(std::tuple{id, path, ~below});
+  return state.each<entry_version>(
+      [&](stored<entry_version> old) {
+        return visit({std::move(old.value), std::exchange(first_is_latest, false)});
+      },
+      {records::encode_prefix(id, path), after});
+}
 
 status each_version(const records::reader& state, const collection_id& id, const std::string& path,
                     const std::function<bool(found_version)>& visit) {
@@ -66,14 +66,21 @@ status each_version(const records::reader& state, const collection_id& id, const
 
 result<std::optional<found_version>> find_version(const records::reader& state, const collection_id& id,
                                                   const std::string& path, const std::string& version_id) {
-  const auto sequence = version_id.empty() ? std::optional<std::uint64_t>{0} : sequence_in(version_id);
+  auto sequence = version_id.empty() ? std::optional<std::uint64_t>{0} : sequence_in(version_id);
   if (!sequence)
     return invalid_version_id(version_id);
+  bool searches = false; // the version "null" can be anywhere, unless the index tells
+  if (version_id == null_version) {
+    WEIR_TRY(const auto indexed, records::null_version_sequences(state, id, path));
+    searches = !indexed;
+    if (indexed && !indexed->empty())
+      sequence = indexed->front();
+  }
   std::optional<found_version> found;
   auto take = [&](found_version v) {
     if (version_id.empty() || v.id() == version_id)
       found = std::move(v);
-    return !found && *sequence == 0; // only the version "null" has to be searched for
+    return !found && searches;
   };
   WEIR_CHECK(each_version(state, id, path, take));
   if (found || *sequence == 0)

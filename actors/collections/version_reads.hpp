@@ -18,6 +18,9 @@ struct found_version : entry_version {
 /// Visits the versions of a path, newest first, until `visit` returns false.
 status each_version(const records::reader& state, const collection_id& id, const std::string& path,
                     const std::function<bool(found_version)>& visit);
+/// Visits the old versions of a path whose sequence number is below `below`, or all of them if that is 0.
+status each_old_version(const records::reader& state, const collection_id& id, const std::string& path,
+                        std::uint64_t below, bool first_is_latest, const std::function<bool(found_version)>& visit);
 /// The version with this id, or the newest if the id is empty. Either can be a delete marker. errc::invalid_argument
 /// for a text that is no version id.
 result<std::optional<found_version>> find_version(const records::reader& state, const collection_id& id,
