@@ -54,6 +54,7 @@ cluster::api_actor::behavior_type api_component(cluster::api_actor::pointer self
         node->heartbeat.reset();
         if (node->watches)
           node->watches->end_all();
+        node->tally->prepare_stop();
         self->quit();
         return nothing{};
       },

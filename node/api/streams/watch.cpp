@@ -137,7 +137,8 @@ log_listener::behavior_type follower(log_listener::stateful_pointer<follower_sta
   self->state.hub = std::move(hub);
   self->state.service = std::move(service);
   auto listener = caf::actor_cast<log_listener>(self);
-  self->request(self->state.hub, hub_time, atom::watch_v, open_log_watch{self->state.totals->at(), {}}, listener)
+  self->request(self->state.hub, hub_time, atom::watch_v,
+                open_log_watch{self->state.totals->at(), {}, content_events::per_set}, listener)
       .then([](nothing) {},
             [](const caf::error& e) { spdlog::error("The summary will not be updated: {}", to_string(from_caf(e))); });
   return {[self](const log_batch& batch) {

@@ -3,6 +3,7 @@
 #include "actors/warm/records/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/tables.hpp"
 
 #include <algorithm>
@@ -88,24 +89,29 @@ void tally::apply(const committed& t) {
   at_ = revision{t.rev.value - 1};
   now_ = t.time;
   // A placement belongs to the owner of its content, so it is counted while that content exists.
+  std::map<std::string_view, const mutation*> placements; // the last of each key
   for (const auto& m : t.mutations)
-    if (m.table == table_id::piece_contents && !m.value)
-      count_placement(m);
+    if (m.table == table_id::placements && placements.insert_or_assign(m.key, &m).second)
+      uncount_placement(m);
+  for (const auto& m : t.mutations)
+    if (m.table == table_id::content_groups && m.value)
+      put_group(m);
   for (const auto& m : t.mutations)
     mutate(m);
   at_ = t.rev;
   history_.reset();
-  for (const auto& m : t.mutations)
-    if (m.table == table_id::piece_contents && m.value)
-      count_placement(m);
+  for (const auto& [key, m] : placements)
+    if (m->value)
+      count_placement(*m);
+  finish_groups();
   history_.reset();
   for (const auto& e : t.events) {
-    ++event_counts_[to_string(e.kind)];
+    event_counts_[to_string(e.kind)] += events_in(e);
     follow_job(e);
   }
   ++changes_since_checkpoint_;
   if (changes_since_checkpoint_ >= checkpoint_interval_ + contents_.size() + pieces_.size())
-    save_checkpoint();
+    save_checkpoint(checkpoint_interval_);
 }
 
 void tally::mutate(const mutation& m) {
@@ -113,7 +119,7 @@ void tally::mutate(const mutation& m) {
     return forget(m.table, m.key);
   switch (m.table) {
   case table_id::contents:
-    if (auto r = decoded<content>(m))
+    if (auto r = records::decode_content_row(m.key, *m.value))
       put(*r, true, m.fresh);
     return;
   case table_id::deals:
@@ -158,26 +164,26 @@ content_health tally::content_entry::health() const {
 void tally::count(const content_entry& e, std::int64_t sign) {
   auto add = [&](std::map<std::string, by_state>& to) {
     auto& total = to[e.owner.value][index(e.state)];
-    total.count += static_cast<std::uint64_t>(sign);
+    total.count += static_cast<std::uint64_t>(sign) * e.members;
     total.bytes += static_cast<std::uint64_t>(sign) * e.size;
   };
   add(owners_);
   if (e.state != content_state::removed) {
     auto& total = health_[e.owner.value][static_cast<std::size_t>(e.health())];
-    total.count += static_cast<std::uint64_t>(sign);
+    total.count += static_cast<std::uint64_t>(sign) * e.members;
     total.bytes += static_cast<std::uint64_t>(sign) * e.size;
   }
   if (!e.promised || e.verdict == data_verdict::lost || e.stands == upkeep::standing::none
       || e.stands == upkeep::standing::unmade)
     add(let_go_);
   if (e.stands != upkeep::standing::kept && e.state == content_state::degraded)
-    unrepaired_[e.owner.value] += static_cast<std::uint64_t>(sign);
-  local_blocks_ += static_cast<std::uint64_t>(sign) * e.local_blocks;
+    unrepaired_[e.owner.value] += static_cast<std::uint64_t>(sign) * e.members;
+  local_blocks_ += static_cast<std::uint64_t>(sign) * (e.local ? e.blocks : 0);
 }
 
 tally::counted_content tally::counted(const content& c) {
   counted_content made{
-      {c.owner, c.state, c.size, c.local ? c.blocks : 0, c.copies != 0, upkeep::standing::kept, verdict_of(c)}, {}};
+      {c.owner, c.state, c.size, c.blocks, c.local, c.copies != 0, upkeep::standing::kept, verdict_of(c), c.group}, {}};
   if (c.problem.any())
     made.issue = {
         "content",
@@ -193,38 +199,45 @@ tally::counted_content tally::counted(const content& c) {
 std::optional<tally::counted_content> tally::find_counted(const std::string& id) {
   for (const auto* kept : {&contents_, &recent_[0], &recent_[1]})
     if (const auto found = kept->find(id); found != kept->end())
-      return counted_content{found->second, {}};
-  if (loading_ == nullptr && !history_ && store_ != nullptr)
-    history_ = store_->view_at(at_).value_or(nullptr);
-  const auto* source = loading_ != nullptr ? loading_ : history_.get();
-  const auto record = source != nullptr ? source->find<content>(content_id{id}).value_or({}) : std::nullopt;
-  return record ? std::optional{counted(record->value)} : std::nullopt;
+      return as_member(found->second);
+  const auto* source = records_now();
+  const auto row = source != nullptr ? source->find_raw(table_id::contents, id).value_or({}) : std::nullopt;
+  const auto record = row ? records::decode_content_row(id, row->value) : fail(errc::not_found);
+  if (!record)
+    return std::nullopt;
+  return record->group.value.empty() ? counted(*record) : as_member(counted(*record).entry);
 }
 
+/// Bytes of contents at each gate, so that what lies between two gates can be
+/// read off; deals would count the same bytes once for each copy.
+void tally::note_flow(const content_entry* before, const content_entry& now) {
+  auto passed = [&](content_state gate) {
+    return now.state >= gate && now.state <= content_state::active && (before == nullptr || before->state < gate);
+  };
+  if (before == nullptr)
+    flow(came_in, now);
+  if (passed(content_state::packed))
+    flow(packed, now);
+  if (passed(content_state::proposed))
+    flow(proposed, now);
+  if (passed(content_state::active))
+    flow(active, now);
+}
+
+/// A member of a group needs only the fields of its own row.
 void tally::put(const content& c, bool live, bool fresh) {
   const auto known = fresh ? std::nullopt : find_counted(c.id.value);
-  const auto now = counted(c);
-  const auto before = known ? known->entry : content_entry{};
-  fresh = !known;
+  const auto now = c.group.value.empty() ? counted(c) : as_member(counted(c).entry);
   if (known) {
-    count(before, -1);
+    count(known->entry, -1);
+    count_member(known->entry, -1);
     troubles_.remove_counted(known->issue);
   }
   count(now.entry, 1);
+  count_member(now.entry, 1);
   ++changes_since_checkpoint_;
-  // Bytes of contents at each gate, so that what lies between two gates can be
-  // read off; deals would count the same bytes once for each copy.
-  auto passed = [&](content_state gate) {
-    return live && c.state >= gate && c.state <= content_state::active && (fresh || before.state < gate);
-  };
-  if (live && fresh)
-    flow(came_in, c);
-  if (passed(content_state::packed))
-    flow(packed, c);
-  if (passed(content_state::proposed))
-    flow(proposed, c);
-  if (passed(content_state::active))
-    flow(active, c);
+  if (live)
+    note_flow(known ? &known->entry : nullptr, now.entry);
   for (auto& cache : recent_)
     cache.erase(c.id.value);
   if (c.terms.own || !ffs::instance_of(c.owner).value.empty() || contents_.contains(c.id.value)) {
@@ -286,11 +299,6 @@ void tally::put(const ffs::cid_entry& e) {
   look_after(e.cold.content);
 }
 
-void tally::count_placement(const mutation& index_entry) {
-  if (const auto key = records::decode_key<records::piece_contents::key_type>(index_entry.key))
-    deals_.count_places(std::get<0>(*key), owner_of(std::get<1>(*key)), index_entry.value ? 1 : -1);
-}
-
 void tally::put(const bucket& b) {
   buckets_[b.id.value] = {b.owner, b.state, b.ready};
   troubles_.put("b" + b.id.value, {"bucket", b.id.value, b.global() ? "global" : b.name, b.owner, b.problem, "show"});
@@ -317,6 +325,7 @@ void tally::forget_content(const std::string& key) {
   if (!known)
     return;
   count(known->entry, -1);
+  count_member(known->entry, -1);
   troubles_.remove_counted(known->issue);
   for (auto* kept : {&contents_, &recent_[0], &recent_[1]})
     kept->erase(key);
@@ -354,7 +363,7 @@ void tally::forget(table_id table, const std::string& key) {
   }
 }
 
-void tally::flow(series which, const content& c) {
+void tally::flow(series which, const content_entry& c) {
   auto begins = now_.value / step_ms * step_ms;
   // A clock that was set back adds to the newest step.
   if (steps_.empty() || steps_.back().begins < begins)

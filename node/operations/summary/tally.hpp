@@ -3,8 +3,8 @@
 // committed: nothing is counted anew for a request. One pass over the records
 // at the start; afterwards each transaction costs what it changes.
 //
-// Only the contents of FFS are kept in memory. When another content changes, what it was before comes from a bounded
-// cache or from the history of the records. A large store starts from a checkpoint instead of a pass over its contents.
+// Only groups and the contents of FFS are kept in memory. When another content changes, what it was before comes from
+// a bounded cache or from the history of the records. A large store starts from a checkpoint and its groups.
 //
 // `health` counts the contents by their verdict (actors/content/verdict.hpp). The older totals divide the same
 // contents: *safe* has those whose verdict is safe, *on their way* those in a piece whose deals are being made or
@@ -31,6 +31,10 @@
 #include <unordered_map>
 #include <unordered_set>
 
+namespace weir::records {
+struct content_set;
+}
+
 namespace weir::api {
 
 using records::stored;
@@ -46,7 +50,10 @@ public:
   /// the journal has it (bounded, so that a start stays quick).
   status load_with_flow(records::record_store& store, unix_ms now);
   /// Needs `load_with_flow`. The next transaction; older ones than what was loaded are ignored.
+  /// It takes a transaction as it is stored, without the expansion of groups.
   void apply(const committed& t);
+  /// Writes a checkpoint unless the store is small, so that the next start has no journal to apply.
+  void prepare_stop();
 
   /// Makes the summary take the chain's newest head into account.
   void follow_chain(std::shared_ptr<const chain_view> chain) { chain_ = std::move(chain); }
@@ -80,10 +87,13 @@ private:
     owner_id owner;
     content_state state = content_state::stored;
     std::uint64_t size = 0;
-    std::uint64_t local_blocks = 0;
+    std::uint64_t blocks = 0;
+    bool local = true;
     bool promised = true;
     upkeep::standing stands = upkeep::standing::kept;
     data_verdict verdict = data_verdict::in_progress; ///< of the record alone
+    group_id group{};
+    std::uint64_t members = 1; ///< the number of contents that it stands for
 
     content_health health() const;
   };
@@ -107,16 +117,40 @@ private:
     trouble issue;
   };
 
+  struct group_entry {
+    counted_content shared;
+    cid piece;
+    std::uint64_t members = 0, size = 0, blocks = 0;
+    std::uint64_t reported = 0; ///< the members that `troubles_` counts
+
+    content_entry entry_for(std::uint64_t members, std::uint64_t bytes, std::uint64_t member_blocks) const;
+    content_entry total() const { return entry_for(members, size, blocks); }
+  };
+
+  // tally_groups.cpp
+  const records::reader* records_now();
+  /// Remembers the group without counting it.
+  group_entry& load_group(const records::content_set& set);
+  void put_group(const mutation& m);
+  /// Gives the entry the present state of its group, if it has one.
+  counted_content as_member(const content_entry& e) const;
+  void count_member(const content_entry& e, std::int64_t sign);
+  void withdraw_problem(const group_id& id, group_entry& group);
+  /// Reports the problems of the changed groups again, and forgets the empty ones.
+  void finish_groups();
+  std::uint64_t events_in(const event& e) const;
+  void uncount_placement(const mutation& m);
+  void count_placement(const mutation& m);
+
   static counted_content counted(const content& c);
   void reset(revision at);
   status load_contents(const records::reader& r);
   status load_others(const records::reader& r);
   status load_checkpoint();
-  void save_checkpoint();
+  void save_checkpoint(std::uint64_t min_contents);
   std::optional<counted_content> find_counted(const std::string& id);
   void put(const content& c, bool live, bool fresh);
   void put(const deal& d);
-  void count_placement(const mutation& index_entry);
   void put(const bucket& b);
   void put(const piece& p);
   void put(const ffs::cid_entry& e);
@@ -129,7 +163,8 @@ private:
   void mutate(const mutation& m);
   void count(const content_entry& e, std::int64_t sign);
   void forget_piece(const std::string& key);
-  void flow(series which, const content& c);
+  void note_flow(const content_entry* before, const content_entry& now);
+  void flow(series which, const content_entry& c);
   owner_id owner_of(const content_id& id);
 
   revision at_;
@@ -142,6 +177,8 @@ private:
   std::unordered_map<std::string, content_entry> contents_; ///< of FFS
   /// Recently changed contents without a problem. When the first is full it replaces the second.
   std::array<std::unordered_map<std::string, content_entry>, 2> recent_;
+  std::map<group_id, group_entry> groups_;
+  std::set<group_id> changed_groups_; ///< by the transaction that is applied
   deal_counts deals_;
   std::unordered_map<std::string, bucket_entry> buckets_;
   std::unordered_map<std::string, std::uint64_t> pieces_; ///< bytes of the local file

@@ -2,6 +2,8 @@
 #include "actors/warm/records/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/summary/tally.hpp"
+#include "storage/records/content_groups.hpp"
+#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -73,12 +75,18 @@ struct tally::checkpoint {
   }
 };
 
-void tally::save_checkpoint() {
+void tally::prepare_stop() {
+  constexpr std::uint64_t min_contents = 1000;
+  if (changes_since_checkpoint_ != 0)
+    save_checkpoint(min_contents);
+}
+
+void tally::save_checkpoint(std::uint64_t min_contents) {
   changes_since_checkpoint_ = 0;
   std::uint64_t contents = 0;
   for (const auto& [state, number] : contents_by_state())
     contents += number;
-  has_checkpoint_ = has_checkpoint_ || contents - contents_.size() >= checkpoint_interval_;
+  has_checkpoint_ = has_checkpoint_ || contents - contents_.size() >= min_contents;
   if (!has_checkpoint_ || store_ == nullptr)
     return;
   checkpoint saved{at_, now_};
@@ -138,6 +146,11 @@ status tally::load_checkpoint() {
     WEIR_TRY(const auto kept, then->get<content>(id));
     put(kept.value, false, true);
   }
+  WEIR_CHECK(records::each_set(*then, [this](const records::content_set& set) -> result<bool> {
+    if (set.is_group())
+      load_group(set);
+    return set.is_group();
+  }));
   has_checkpoint_ = true;
   changes_since_checkpoint_ = 0;
   return load_others(*then);
@@ -158,30 +171,20 @@ status tally::load(const records::reader& r) {
   return load_others(r);
 }
 
-/// Contents and placements are both ordered by the content's id, so they are read together in slices.
 status tally::load_contents(const records::reader& r) {
-  constexpr std::size_t slice = 4096;
-  records::scan_range next_contents, next_places;
-  for (bool more = true; more;) {
-    std::map<content_id, owner_id> owners;
-    auto take_content = [&](const stored<content>& c) {
-      put(c.value, false, true);
-      owners.emplace_hint(owners.end(), c.value.id, c.value.owner);
-      return owners.size() < slice;
-    };
-    WEIR_CHECK(r.each<content>(take_content, next_contents));
-    more = owners.size() == slice;
-    next_contents.after = more ? owners.rbegin()->first.value : "";
-    auto take_place = [&](const stored<placement>& p) {
-      if (more && p.value.content.value > next_contents.after)
-        return false;
-      deals_.count_places(p.value.piece, owners[p.value.content], 1);
-      next_places.after = records::table_of<placement>::encoded_key(p.value);
-      return true;
-    };
-    WEIR_CHECK(r.each<placement>(take_place, records::scan_range{next_places}));
-  }
-  return {};
+  return records::each_set(r, [&](const records::content_set& set) -> result<bool> {
+    if (set.is_group()) {
+      const auto& group = load_group(set);
+      count(group.total(), 1);
+      troubles_.add_counted(group.shared.issue, group.reported);
+    } else {
+      put(set.sample, false, true);
+    }
+    WEIR_TRY(const auto pieces, records::pieces_of_subject(r, set.key()));
+    for (const auto& piece : pieces)
+      deals_.count_places(piece, set.sample.owner, static_cast<std::int64_t>(set.count));
+    return true;
+  });
 }
 
 status tally::load_others(const records::reader& r) {

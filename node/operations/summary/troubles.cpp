@@ -53,12 +53,14 @@ void troubles::add_counted(const trouble& t, std::uint64_t count) {
     group.examples.insert_or_assign(t.subject, t);
 }
 
-void troubles::remove_counted(const trouble& t) {
+void troubles::remove_counted(const trouble& t, std::uint64_t count) {
   const auto of = t.problem.any() ? causes_.find(cause_of(t)) : causes_.end();
   if (of == causes_.end() || !of->second.counted.contains(t.owner))
     return;
   auto& [counted, keys, pieces] = of->second;
-  if (auto& group = counted[t.owner]; --group.count == 0)
+  auto& group = counted[t.owner];
+  group.count -= std::min(group.count, count);
+  if (group.count == 0)
     counted.erase(t.owner);
   else if (group.examples.size() > 1)
     group.examples.erase(t.subject);

@@ -33,7 +33,7 @@ public:
   void forget(const std::string& key);
   /// For contents, which can be millions: they are counted, and only some are kept as examples.
   void add_counted(const trouble& t, std::uint64_t count = 1);
-  void remove_counted(const trouble& t);
+  void remove_counted(const trouble& t, std::uint64_t count = 1);
   /// Visits one example and the count of each cause and owner.
   void each_counted(const std::function<void(const trouble&, std::uint64_t)>& visit) const;
 
