@@ -2,7 +2,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/entry_content.hpp"
+#include "actors/content/collection_sets.hpp"
 #include "actors/content/holes.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/datasets/records/source_failures.hpp"
@@ -139,6 +139,19 @@ void assessment::add(const assessment& part) {
 }
 
 result<assessment> assessor::operator()(const content& c) {
+  constexpr std::size_t max_cached_groups = 8192;
+  if (c.group.value.empty())
+    return assess_content(c);
+  if (const auto known = groups_.find(c.group); known != groups_.end())
+    return known->second;
+  WEIR_TRY(auto found, assess_content(c));
+  if (groups_.size() == max_cached_groups)
+    groups_.clear();
+  groups_.emplace(c.group, found);
+  return found;
+}
+
+result<assessment> assessor::assess_content(const content& c) {
   WEIR_TRY(auto found, assess_progress(state_, c));
   WEIR_TRY(const auto outlook, copies_.inspect(c));
   found.dates = {chain_.head_time, chain_.time_of(outlook.kept_until)};
@@ -154,20 +167,12 @@ result<assessment> assessor::operator()(const content& c) {
 
 result<assessment> assessor::operator()(const collection& c) {
   auto found = empty_group();
-  status outcome;
-  const auto add = [&](const content_id& id) -> status {
-    WEIR_TRY(const auto record, content_of_entry(state_, id));
-    WEIR_TRY(const auto part, (*this)(record));
+  const auto add = [&](const records::content_set& set, const records::collection_share&) -> result<bool> {
+    WEIR_TRY(const auto part, (*this)(set.sample));
     found.add(part);
-    return {};
+    return found.verdict != data_verdict::lost;
   };
-  const auto visit = [&](const records::stored<collection_entry>& entry) {
-    outcome = add(entry.value.content);
-    return outcome.ok() && found.verdict != data_verdict::lost;
-  };
-  WEIR_CHECK(state_.each<collection_entry>(visit, {records::encode_prefix(c.id), {}}));
-  if (!outcome)
-    return outcome.error();
+  WEIR_CHECK(each_entry_set(state_, c.id, add));
   return found;
 }
 

@@ -55,7 +55,7 @@ public:
   assessment empty_group() const { return {.dates = {chain_.head_time}}; }
 
   result<assessment> operator()(const content& c);
-  /// Reads the content of every entry. An empty collection is safe.
+  /// Reads one content of each group that has an entry. An empty collection is safe.
   result<assessment> operator()(const collection& c);
   /// Covers the CARs of the data set and its index. Paths that the scan skipped are not part of the data set.
   result<assessment> operator()(const dataset& set);
@@ -65,9 +65,12 @@ public:
   result<assessment> operator()(const ffs::cid_entry& entry);
 
 private:
+  result<assessment> assess_content(const content& c);
+
   const records::reader& state_;
   chain_evidence chain_;
   copy_inspector copies_;
+  std::map<group_id, assessment> groups_;
 };
 
 template <class Record>

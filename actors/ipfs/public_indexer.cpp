@@ -8,6 +8,7 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/records/group_expansion.hpp"
 
 #include <map>
 #include <set>
@@ -87,7 +88,8 @@ public:
       : service{{.events = {event_kind::public_added, event_kind::public_removed, event_kind::content_removed,
                             event_kind::content_restored, event_kind::content_stored, event_kind::fetch_done,
                             event_kind::replica_stored},
-                 .parallel = 4}},
+                 .parallel = 4,
+                 .contents = content_events::per_set}},
         blocks_{std::move(blocks)}, network_{std::move(network)} {
     serve(&public_indexer::publish);
   }
@@ -116,6 +118,8 @@ private:
       mark(key_of(root)); // its blocks may have arrived after it became public
     if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
       mark(key_of(cid_of(e.subject)));
+    else if (e.kind == event_kind::content_restored && records::is_set_event(e))
+      std::ignore = start(*newest()); // marks every unfinished root
     else if (e.kind == event_kind::content_removed || e.kind == event_kind::content_restored)
       mark(std::string{content_prefix} + e.subject);
     else // for the peers that get private blocks

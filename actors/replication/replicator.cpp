@@ -12,8 +12,8 @@ namespace replicating {
 class replicator : public service {
 public:
   replicator(car_supplier_actor supplier, deal_policy policy, std::shared_ptr<const dataset_backends> backends)
-      : service{{kinds(), 16}}, supplier_{std::move(supplier)}, policy_{std::move(policy)}, backends_{
-                                                                                                std::move(backends)} {}
+      : service{{.events = kinds(), .parallel = 16, .contents = content_events::per_set}},
+        supplier_{std::move(supplier)}, policy_{std::move(policy)}, backends_{std::move(backends)} {}
 
 private:
   static constexpr std::string_view files_key = "files of ";

@@ -7,6 +7,7 @@
 #include "actors/encryption/archive_context.hpp"
 #include "actors/risks/risk_survey.hpp"
 #include "actors/support/subscription.hpp"
+#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -65,7 +66,8 @@ result<bool> depends_on_source(const records::reader& state, const cid& piece_id
 class risk_service final : public service {
 public:
   explicit risk_service(car_supplier_actor supplier)
-      : service{{.events = risk_events(), .parallel = 4}}, supplier_{std::move(supplier)} {}
+      : service{{.events = risk_events(), .parallel = 4, .contents = content_events::per_set}}, supplier_{std::move(
+                                                                                                    supplier)} {}
 
 private:
   chain_view& chain() const { return *env().world.chain; }
@@ -113,11 +115,9 @@ private:
       return mark_with_related(named);
     if (watched_.empty() && e.kind != event_kind::content_wanted)
       return;
-    const auto mark_piece = [&](const stored<placement>& p) {
-      if (const auto key = p.value.piece.text(); e.kind == event_kind::content_wanted || watched_.contains(key))
+    for (const auto& id : records::pieces_of_subject(*newest(), e.subject).value_or({}))
+      if (const auto key = id.text(); e.kind == event_kind::content_wanted || watched_.contains(key))
         mark(key);
-    };
-    std::ignore = newest()->each<placement>(mark_piece, {records::encode_prefix(content_id{e.subject}), {}});
   }
 
   void mark_with_related(const std::string& key) {

@@ -2,6 +2,7 @@
 
 #include "actors/content/verdict.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 
@@ -48,7 +49,8 @@ result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bo
   return false;
 }
 
-void add_content(const content& c, const copy_outlook& outlook, bool reports_checks, risk_survey& survey) {
+void add_set(const records::content_set& set, const copy_outlook& outlook, bool reports_checks, risk_survey& survey) {
+  const auto& c = set.sample;
   auto& owners = survey.found.owners;
   for (const auto& risk : outlook.risks) {
     if (risk.piece != survey.found.piece || (risk.cause == risk_cause::retrieval && !reports_checks))
@@ -59,12 +61,17 @@ void add_content(const content& c, const copy_outlook& outlook, bool reports_che
       continue;
     if (known == owners.end())
       known = owners.insert(known, {c.owner, risk.cause, risk.problem, c.id, c.name});
-    ++known->contents;
+    if (c.id < known->example) { // so that a regrouping does not change the record
+      known->problem = risk.problem;
+      known->example = c.id;
+      known->name = c.name;
+    }
+    known->contents += set.count;
     keep_sooner(survey.kept_until, outlook.kept_until);
     // `is_sound` stands for the record's flag, which the rollup may not have written yet.
     if (c.state == content_state::active && outlook.is_sound && &risk == &outlook.risks.front()) {
-      ++known->safe_contents;
-      known->safe_bytes += c.size;
+      known->safe_contents += set.count;
+      known->safe_bytes += set.size;
     }
   }
 }
@@ -82,23 +89,19 @@ result<risk_survey> survey_piece(const records::reader& state, const cid& piece_
   survey.read_contents = is_possible || recorded;
   if (!survey.read_contents)
     return survey;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
   copy_inspector inspector{state, now};
-  content_id previous;
-  for (const auto& [same, id, part] : keys) {
-    if (std::exchange(previous, id) == id)
-      continue;
-    WEIR_TRY(const auto c, state.find<content>(id));
-    const auto verdict = c ? verdict_of(c->value) : data_verdict::unprotected;
+  WEIR_CHECK(records::each_set_of_piece(state, piece_id, [&](const records::content_set& set) -> result<bool> {
+    const auto verdict = verdict_of(set.sample);
     if (verdict == data_verdict::unprotected)
-      continue;
-    WEIR_TRY(const auto outlook, inspector.inspect(c->value));
+      return true;
+    WEIR_TRY(const auto outlook, inspector.inspect(set.sample));
     survey.is_short = survey.is_short || !outlook.is_sound;
     keep_sooner(survey.next_change, outlook.next_change);
     survey.related.insert(outlook.pieces.begin(), outlook.pieces.end());
     if (verdict != data_verdict::lost)
-      add_content(c->value, outlook, reports_checks, survey);
-  }
+      add_set(set, outlook, reports_checks, survey);
+    return true;
+  }));
   survey.related.erase(piece_id);
   return survey;
 }

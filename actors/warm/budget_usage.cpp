@@ -6,6 +6,7 @@
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/warm/forecast.hpp"
 #include "actors/warm/records/copies.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 
@@ -148,17 +149,20 @@ result<budget_usage> read_budget_usage(const records::reader& state, const price
 result<std::map<owner_id, std::uint32_t>> replaced_copies(const records::reader& state, const cid& piece_id) {
   std::map<owner_id, std::uint32_t> replaced;
   std::map<cid, std::uint32_t> holders;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
-  for (const auto& [in, id, part] : keys) {
-    WEIR_TRY(const auto c, state.find<content>(id));
-    if (part == old_part || !c || c->value.state > content_state::degraded || c->value.owner == recovery::catalog_owner)
+  WEIR_TRY(const auto sets, records::sets_of_piece(state, piece_id));
+  for (const auto& set : sets) {
+    const auto& c = set.sample;
+    if (c.state > content_state::degraded || c.owner == recovery::catalog_owner)
       continue;
-    WEIR_TRY(const auto old, state.find<placement>({id, old_part}));
-    if (old && !holders.contains(old->value.piece)) {
-      WEIR_TRY(holders[old->value.piece], count_warm_holders(state, old->value.piece));
+    WEIR_TRY(const auto places, places_of(state, c.id));
+    if (std::ranges::find(places.parts, piece_id, &placement::piece) == places.parts.end())
+      continue;
+    const auto& old = places.old;
+    if (old && !holders.contains(old->piece)) {
+      WEIR_TRY(holders[old->piece], count_warm_holders(state, old->piece));
     }
-    const std::uint32_t had = old ? holders[old->value.piece] : 0;
-    for (const auto& owner : {c->value.owner, owner_id{}}) {
+    const std::uint32_t had = old ? holders[old->piece] : 0;
+    for (const auto& owner : {c.owner, owner_id{}}) {
       auto& fewest = replaced.try_emplace(owner, had).first->second;
       fewest = std::min(fewest, had);
     }

@@ -8,6 +8,8 @@
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/warm/records/costs.hpp"
+#include "storage/records/content_groups.hpp"
+#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -16,9 +18,10 @@ namespace weir::warm {
 namespace {
 
 /// An upper bound of what a content takes in a CAR, so that a new piece never looks mostly dead.
-std::uint64_t max_packed_size(const content& c) {
+template <class Contents>
+std::uint64_t max_packed_size(const Contents& c, std::uint64_t count = 1) {
   constexpr std::uint64_t per_block = 80, per_content = 256;
-  return c.dag_size + c.blocks * per_block + per_content;
+  return c.dag_size + c.blocks * per_block + count * per_content;
 }
 
 bool was_just_removed(const content& c, epoch now) {
@@ -105,6 +108,19 @@ void remove_old_placement(const release_permit& /* permit */, const stored<conte
 
 } // namespace
 
+result<bool> seems_mostly_live(const records::reader& state, const piece& p) {
+  std::uint64_t live = 0, size = p.payload_size;
+  WEIR_CHECK(records::each_set_of_piece(state, p.cid, [&](const records::content_set& set) -> result<bool> {
+    if (!set.is_group())
+      return false;
+    WEIR_TRY(const auto at, state.get<placement>({set.sample.id, 0}));
+    size = p.encrypted ? std::min(size, at.value.length + p.catalog.size) : size;
+    live += max_packed_size(set, set.count);
+    return true;
+  }));
+  return 2 * live >= size;
+}
+
 result<repacking_plan> plan_repacking(const domain& env, const records::reader& state, const cid& piece_id) {
   WEIR_TRY(const auto found, state.get<piece>(piece_id));
   const auto& p = found.value;
@@ -154,7 +170,7 @@ result<repacking_plan> plan_repacking(const domain& env, const records::reader& 
 result<moved_contents> find_moved_contents(const domain& env, const records::reader& state, const cid& old) {
   moved_contents moved{.as_of = state.at()};
   std::map<cid, replacement_facts> replacements;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(old));
+  WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, old));
   for (const auto& [in, id, part] : keys) {
     if (part != old_part || moved.contents.size() == contents_per_move)
       continue;

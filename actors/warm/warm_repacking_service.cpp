@@ -31,14 +31,18 @@ result<bool> has_room_to_borrow(const domain& env) {
 class warm_repacking_service : public service_base {
 public:
   warm_repacking_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer)
-      : service_base{{.events = {event_kind::content_removed, event_kind::piece_placed}}, {}}, shelf_{std::move(shelf)},
-        restorer_{std::move(restorer)} {}
+      : service_base{{.events = {event_kind::content_removed, event_kind::piece_placed},
+                      .contents = content_events::per_set},
+                     {}},
+        shelf_{std::move(shelf)}, restorer_{std::move(restorer)} {}
 
 private:
   status start(const records::reader& state) override {
     return state.each<piece>([this](const stored<piece>& p) {
-      if (is_rented(p.value))
-        mark_at(p.value.cid.text(), epoch{0}); // waits for the first tick
+      if (!is_rented(p.value))
+        return;
+      unreviewed_.insert(p.value.cid.text());
+      mark_at(p.value.cid.text(), epoch{0}); // waits for the first tick
     });
   }
 
@@ -117,6 +121,14 @@ private:
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
     if (!p || !is_rented(p->value))
       co_return nothing{};
+    if (unreviewed_.erase(key) != 0) { // a start must not read every content
+      const auto estimate = [state = newest(), record = p->value] { return seems_mostly_live(*state, record); };
+      WEIR_AWAIT(const bool can_wait, run_blocking(pool_lane::read, estimate));
+      if (can_wait) { // a fixed epoch, so that restarts do not put the review off
+        mark_at(key, epoch{(current_epoch().value / repacking_review_interval + 1) * repacking_review_interval});
+        co_return nothing{};
+      }
+    }
     std::shared_ptr<const void> claim; // keeps a retrieved file between the steps
     while (can_make_copies()) {
       WEIR_AWAIT(const auto plan, plan_for(id));
@@ -138,6 +150,7 @@ private:
 
   std::shared_ptr<piece_shelf> shelf_;
   restorer_actor restorer_;
+  std::set<std::string> unreviewed_; ///< since the start
 };
 
 } // namespace

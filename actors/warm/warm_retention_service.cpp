@@ -11,6 +11,7 @@
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "actors/warm/warm_services.hpp"
+#include "storage/records/loose_contents.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::warm {
@@ -24,7 +25,8 @@ public:
                                  event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
                                  event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
                                  event_kind::archive_changed, event_kind::content_packed, event_kind::piece_placed},
-                      .parallel = 4},
+                      .parallel = 4,
+                      .contents = content_events::per_set},
                      {}},
         shelf_{std::move(shelf)}, supplier_{std::move(supplier)} {}
 
@@ -67,8 +69,8 @@ private:
     } else if (e.kind == event_kind::piece_retired) {
       mark_piece(cid_of(e.subject));
     } else if (to_string(e.kind).starts_with("content.") && e.kind != event_kind::content_active) {
-      (void)state->each<placement>([this](const stored<placement>& at) { mark_piece(at.value.piece); },
-                                   {records::encode_prefix(content_id{e.subject}), {}});
+      for (const auto& id : records::pieces_of_subject(*state, e.subject).value_or({}))
+        mark_piece(id);
     } else {
       for (const auto& id : std::exchange(waiting_pieces_, {}))
         mark_piece(id);

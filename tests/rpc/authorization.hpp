@@ -192,6 +192,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/collections", "ruo"},
     {"POST /api/v1/collections", "suo"},
     {"GET /api/v1/collections/{id}", "ruo"},
+    {"GET /api/v1/collections/{id}/settings", "ruo"},
     {"PATCH /api/v1/collections/{id}", "suo"},
     {"DELETE /api/v1/collections/{id}", "suo"},
     {"POST /api/v1/collections/{id}/commit", "suo"},

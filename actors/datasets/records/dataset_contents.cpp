@@ -6,6 +6,8 @@
 #include "actors/datasets/records/replications.hpp"
 #include "actors/encryption/archive_keys.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/records/content_groups.hpp"
+#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -27,15 +29,12 @@ status check_not_managed(const records::reader& state, const content_id& id, std
 
 bool is_unindexed_piece(const records::reader& state, const cid& piece_id) {
   bool unindexed = false;
-  const auto visit = [&](std::string_view key, std::string_view, revision) {
-    const auto parts = records::decode_key<records::piece_contents::key_type>(key);
-    if (!parts)
-      return true;
-    const auto mark = managed_content(state, std::get<1>(*parts)).value_or({});
+  const auto visit = [&](const records::content_set& set) -> result<bool> {
+    const auto mark = managed_content(state, set.sample.id).value_or({});
     unindexed = mark && !mark->is_index;
     return unindexed;
   };
-  return state.scan_raw(records::piece_contents::id, {records::encode_prefix(piece_id), {}}, visit) && unindexed;
+  return records::each_set_of_piece(state, piece_id, visit) && unindexed;
 }
 
 content_id content_id_for(const std::string& dataset_id, const cid& stored) {
@@ -114,7 +113,7 @@ status drop_content(const release_permit& /* permit */, const records::reader& s
 
 result<std::vector<named_car>> cars_named(const records::reader& state, const cid& name) {
   std::vector<records::placement_key> places;
-  WEIR_TRY(const auto in_piece, state.keys<records::piece_contents>(name));
+  WEIR_TRY(const auto in_piece, records::loose_keys_of_piece(state, name));
   WEIR_TRY(const auto with_root, state.keys<records::cid_contents>(name));
   places.reserve(in_piece.size() + with_root.size());
   for (const auto& key : in_piece)
@@ -147,7 +146,7 @@ result<placement> find_car(const records::reader& state, const std::string& data
 
 result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id) {
   std::vector<dataset_content> found;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
+  WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, piece_id));
   for (const auto& key : keys) {
     WEIR_TRY(const auto mark, managed_content(state, std::get<1>(key)));
     if (!mark || mark->is_index)

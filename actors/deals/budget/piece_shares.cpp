@@ -1,13 +1,40 @@
 #include "actors/deals/budget/piece_shares.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 
 namespace weir::budgets {
 
+result<std::optional<piece_shares>> piece_shares::of_single_owner(const records::reader& state, const cid& piece_id,
+                                                                  bool with_removed) {
+  piece_shares made;
+  auto& holders = made.stakes_[{}].holders;
+  bool is_single = true;
+  WEIR_CHECK(records::each_set_of_piece(state, piece_id, [&](const records::content_set& set) -> result<bool> {
+    const auto& c = set.sample;
+    const bool live = c.state <= content_state::degraded;
+    if (c.terms.own || (!live && !with_removed))
+      return true;
+    WEIR_TRY(const auto places, places_of(state, c.id));
+    if (std::ranges::find(places.parts, piece_id, &placement::piece) == places.parts.end())
+      return true;
+    holders.push_back({c.owner, c.copies, live});
+    made.max_copies_ = std::max(made.max_copies_, c.copies);
+    is_single = c.owner == holders.front().owner;
+    return is_single;
+  }));
+  return is_single ? std::optional{std::move(made)} : std::nullopt;
+}
+
 result<piece_shares> piece_shares::load(const records::reader& state, const cid& piece_id, const content_id& own,
                                         bool with_removed) {
+  if (own.value.empty()) {
+    WEIR_TRY(auto single, of_single_owner(state, piece_id, with_removed));
+    if (single)
+      return *std::move(single);
+  }
   piece_shares made;
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
   for (const auto& [in, id, part] : keys) {

@@ -34,6 +34,10 @@ private:
     std::vector<holder> holders;
   };
 
+  /// Needs no record for each content, because a single owner pays the whole price. Nothing if there are several.
+  static result<std::optional<piece_shares>> of_single_owner(const records::reader& state, const cid& piece_id,
+                                                             bool with_removed);
+
   std::map<cid, stake> stakes_; ///< by the root of the content
   std::uint32_t max_copies_ = 0;
 };

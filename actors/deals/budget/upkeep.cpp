@@ -4,6 +4,7 @@
 #include "actors/datasets/records/replications.hpp"
 #include "actors/deals/budget/budget.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 #include <set>
@@ -45,7 +46,7 @@ std::uint32_t upkeep_deals(const deal_plan& plan, const std::vector<deal>& deals
 }
 
 result<bool> continues_old_piece(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
+  WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, piece_id));
   for (const auto& [in, id, part] : keys) {
     WEIR_TRY(const auto old, state.find<placement>({id, old_part}));
     if (old && part != old_part)

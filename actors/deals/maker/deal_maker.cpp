@@ -5,6 +5,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir {
 
@@ -24,13 +25,14 @@ void maker_state::start() {
         promises.mark({x.value.piece, x.value.content});
     });
   if (seen)
-    seen = state->each<content>([&](const stored<content>& c) {
-      if (c.value.terms.open)
-        mark_content(c.value.id);
+    seen = records::each_set(*state, [&](const records::content_set& set) -> result<bool> {
+      if (set.sample.terms.open)
+        mark_content(set.sample.id);
+      return true;
     });
   if (!seen)
     spdlog::error("deal_maker: cannot read the records: {}", to_string(seen.error()));
-  follow_log(self, d, state->at(), kinds());
+  follow_log(self, d, state->at(), kinds(), content_events::per_set);
   self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
       .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
 }

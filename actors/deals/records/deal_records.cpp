@@ -3,6 +3,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_events.hpp"
 #include "actors/deals/records/provider_record.hpp"
+#include "storage/records/loose_contents.hpp"
 
 namespace weir {
 
@@ -37,7 +38,7 @@ result<std::vector<content>> contents_on_own_terms(const records::reader& state,
   std::vector<content> found;
   if (p.segments != 1)
     return found;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(p.cid));
+  WEIR_TRY(auto keys, records::loose_keys_of_piece(state, p.cid));
   for (auto& key : keys) {
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
     if (c && c->value.terms.own)

@@ -1,5 +1,7 @@
 #include "actors/deals/records/needs.hpp"
 
+#include "storage/records/loose_contents.hpp"
+
 #include <algorithm>
 
 namespace weir {
@@ -12,7 +14,7 @@ result<bool> wants_deals(const records::reader& state, const piece& p, const dea
   WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
   if (plan_deals(p, deals_for({}, deals), policy, now).wanted > 0)
     return true;
-  WEIR_TRY(auto contents, state.keys<records::piece_contents>(p.cid));
+  WEIR_TRY(auto contents, records::loose_keys_of_piece(state, p.cid));
   for (auto& key : contents) {
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
     if (c && c->value.terms.own && plan_deals(c->value, deals_for(c->value.id, deals), policy, now).wanted > 0)

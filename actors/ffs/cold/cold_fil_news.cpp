@@ -1,6 +1,7 @@
 // What became of the deals that jobs wait for: looked at when an event speaks of them, and with each tick.
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
+#include "storage/records/loose_contents.hpp"
 
 namespace weir::ffs {
 
@@ -14,7 +15,7 @@ void cold_fil_state::hear(const event& e) {
   auto piece_id = cid_of(named);
   if (piece_id.empty() || by_content.empty())
     return;
-  auto keys = d.look()->keys<records::piece_contents>(piece_id);
+  auto keys = records::loose_keys_of_piece(*d.look(), piece_id);
   for (std::size_t i = 0; keys && i < keys->size(); ++i)
     if (auto known = by_content.find(std::get<1>((*keys)[i])); known != by_content.end())
       look(known->second);

@@ -7,6 +7,7 @@
 #include "actors/retrieval/block_search.hpp"
 #include "messages/types/accounts.hpp"
 #include "storage/hash/cid_names.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <map>
 
@@ -68,9 +69,9 @@ private:
     WEIR_TRY(const auto found, state->find<piece>(id));
     bool foreign = false;
     if (found && found->value.encrypted) {
-      WEIR_TRY(const auto keys, state->keys<records::piece_contents>(id));
-      for (std::size_t i = 0; i < keys.size() && !foreign; ++i) {
-        WEIR_TRY(foreign, is_foreign_content(std::get<1>(keys[i])));
+      WEIR_TRY(const auto sets, records::sets_of_piece(*state, id));
+      for (std::size_t i = 0; i < sets.size() && !foreign; ++i) {
+        WEIR_TRY(foreign, is_foreign_content(sets[i].sample.id));
       }
     }
     return pieces_[id] = foreign;

@@ -105,7 +105,7 @@ result<name_coverage::piece_facts> name_coverage::facts_of(const cid& id) {
 }
 
 /// `named_at` is the revision that gave the content the name in question.
-result<bool> name_coverage::covers(const content_id& id, revision named_at) {
+result<bool> name_coverage::covers(const content_id& id, revision named_at, revision placed_at) {
   WEIR_TRY(const auto record, state_->find<content>(id));
   if (!record)
     return false;
@@ -114,7 +114,8 @@ result<bool> name_coverage::covers(const content_id& id, revision named_at) {
                                      {records::encode_prefix(id), {}}));
   const bool is_name_in_catalog = through_ != revision{} && named_at <= unchanged_until_;
   bool is_listed = !places.empty(), is_located = is_listed;
-  for (const auto& at : places) {
+  for (auto& at : places) {
+    at.rev = std::max(at.rev, placed_at);
     WEIR_TRY(const auto p, facts_of(at.value.piece));
     const bool was_packed_here = record->value.bucket == p.bucket;
     if (at.value.part == old_part) { // it comes last, and holds all of the content
@@ -129,6 +130,19 @@ result<bool> name_coverage::covers(const content_id& id, revision named_at) {
   }
   has_used_catalog_ = has_used_catalog_ || is_name_in_catalog;
   return is_name_in_catalog ? is_located : is_listed && named_at != revision{};
+}
+
+result<bool> name_coverage::may_cover_piece(const cid& id) {
+  if (id.empty())
+    return false;
+  WEIR_TRY(const auto p, facts_of(id));
+  if (p.has_placements || through_ == revision{})
+    return p.has_placements;
+  const auto then = store_->view_at(through_);
+  if (!then)
+    return true;
+  WEIR_TRY(const auto recorded, (*then)->find<piece>(id));
+  return recorded.has_value();
 }
 
 /// Whether the catalog has the content in that piece.

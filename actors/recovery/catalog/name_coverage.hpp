@@ -26,6 +26,13 @@ public:
   result<bool> covers_folder(const collection_id& id, const std::string& path);
   /// An entry of a folder that is covered. With `as_of`, the entry is the version of that time.
   result<bool> covers_entry(const collection_entry& entry, std::optional<unix_ms> as_of);
+  /// Whether all entries of a group's members are covered, given upper bounds of the revisions that wrote the entries
+  /// and the placements. If not, some of them may be.
+  result<bool> covers_group(const content_id& member, revision named_at, revision placed_at) {
+    return covers(member, named_at, placed_at);
+  }
+  /// False if nothing is covered that lies only in this piece, which may be empty.
+  result<bool> may_cover_piece(const cid& id);
   result<bool> covers_content(const content_id& id);
   /// For a data set or an FFS CID, which no name list has: its record, and each of its contents.
   result<bool> covers_record(table_id table, const std::string& key);
@@ -44,7 +51,7 @@ private:
     revision listed_at{};        ///< 0 unless a recovery would apply its name list
   };
 
-  result<bool> covers(const content_id& id, revision named_at);
+  result<bool> covers(const content_id& id, revision named_at, revision placed_at = {});
   result<piece_facts> facts_of(const cid& id);
   result<bool> was_placed_in(const content_id& id, const cid& piece_id) const;
   result<revision> last_renaming(table_id table, const std::string& key) const;

@@ -5,6 +5,7 @@
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/deals/estimate.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir::api::estuary {
 
@@ -25,9 +26,11 @@ error no_content_in_deal() {
 
 /// The content through which the caller sees the deal. The operator also sees a deal whose contents are gone.
 result<content> content_of_deal(const request& r, const records::reader& state, const deal& d) {
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(d.piece));
-  for (const auto& [piece, id, part] : keys)
-    if (d.content.value.empty() || d.content == id)
+  WEIR_TRY(auto sets, records::sets_of_piece(state, d.piece));
+  std::ranges::sort(sets, {},
+                    [](const records::content_set& set) -> const std::string& { return set.sample.id.value; });
+  for (const auto& set : sets)
+    if (const auto& id = set.sample.id; d.content.value.empty() || d.content == id)
       if (auto found = find_content(r.who, state, id.value); found || found.error().code != errc::not_found)
         return found;
   return r.who.admin ? result<content>{content{}} : no_content_in_deal();

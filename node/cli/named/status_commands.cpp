@@ -100,6 +100,18 @@ int print_summary(context& c, const resolved_name& name) {
   return 0;
 }
 
+/// Leaves out the events of writes to other collections. A change of this one has an event with its id.
+bool can_change_verdict(const resolved_name& name, const json::value& event) {
+  const auto& kind = event["kind"].text;
+  if (kind.starts_with("deal."))
+    return false;
+  if (name.kind != "collection" || event["subject"].text == name.id)
+    return true;
+  const auto unrelated = {"entry.",         "collection.",   "content.stored", "content.assigned", "content.removed",
+                          "bucket.created", "bucket.filled", "allocation.",    "replica."};
+  return std::ranges::none_of(unrelated, [&kind](const char* prefix) { return kind.starts_with(prefix); });
+}
+
 /// Returns the verdict once it is safe, or cannot become safe by waiting.
 result<std::string> await_verdict(context& c) {
   patience restarts{[&](const std::string& text) { c.note(text); }};
@@ -123,7 +135,7 @@ result<std::string> await_verdict(context& c) {
     if (std::exchange(shown, state) != state)
       c.note(state);
     WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, awaits_head ? head_wait : max_event_wait,
-                           [](const json::value& event) { return !event["kind"].text.starts_with("deal."); }));
+                           [&name](const json::value& event) { return can_change_verdict(name, event); }));
     return std::optional<std::string>{};
   };
   for (;;) {

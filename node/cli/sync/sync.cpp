@@ -17,6 +17,13 @@ struct sync_totals {
   std::uint64_t files = 0, bytes = 0, updated = 0, deleted = 0;
 };
 
+/// Avoids the cost of the collection's verdict, unless the node is of an earlier release and lacks the route.
+result<json::value> read_settings(context& c, const std::string& name) {
+  const auto route = "/collections/" + coded(name);
+  auto found = c.node().get(route + "/settings");
+  return !found && found.error().code == errc::not_found ? c.node().get(route) : found;
+}
+
 /// Creates or changes the collection, unless this is a dry run.
 result<sync_target> prepare_target(context& c) {
   constexpr std::string_view s3_prefix = "s3://";
@@ -25,7 +32,7 @@ result<sync_target> prepare_target(context& c) {
   WEIR_TRY(const auto encryption, chosen_encryption(c));
   auto name = c.argument(1);
   sync_target target{{}, given.get("to")};
-  auto found = c.node().get("/collections/" + coded(name));
+  auto found = read_settings(c, name);
   const auto is_missing = [&found] { return !found && found.error().code == errc::not_found; };
   if (is_missing() && name.starts_with(s3_prefix)) {
     const auto [bucket, path] = take_apart(name.substr(s3_prefix.size()));
@@ -33,7 +40,7 @@ result<sync_target> prepare_target(context& c) {
       return fail(errc::usage, "Give the name of the collection after s3://.");
     name = bucket;
     target.folder = path.empty() ? target.folder : path + "/" + target.folder;
-    found = c.node().get("/collections/" + coded(name));
+    found = read_settings(c, name);
   }
   target.folder += target.folder.empty() || target.folder.ends_with('/') ? "" : "/";
   if (!target.folder.empty() && !is_safe_path(target.folder.substr(0, target.folder.size() - 1)))

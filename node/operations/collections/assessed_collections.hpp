@@ -1,5 +1,5 @@
 #pragma once
-// Collections with their verdicts. A verdict reads every entry of its collection, so these run in the background.
+// Collections with their verdicts. A verdict reads every group of its collection, so these run in the background.
 #include "actors/collections/version_reads.hpp"
 #include "actors/content/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"

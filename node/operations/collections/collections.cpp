@@ -40,6 +40,12 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   return found;
 }
 
+result<collection_view> settings(const context& c, const collection_request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(auto found, find_collection(c.who, *r, q.id));
+  return collection_view::of(*r, std::move(found));
+}
+
 operations table() {
   return {
       define<collections::create_request>("collections.create", "POST /collections", allow::appender,
@@ -47,6 +53,8 @@ operations table() {
       define<list_assessed_collections>("collections.list", "GET /collections", allow::reader,
                                         "List your collections."),
       define<get_assessed_collection>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
+      define<settings>("collections.settings", "GET /collections/{id}/settings", allow::reader,
+                       "Show a collection without its verdict."),
       define<collections::change_request>("collections.change", "PATCH /collections/{id}", allow::writer,
                                           "Rename a collection or change its settings."),
       define<collections::remove_request>("collections.remove", "DELETE /collections/{id}", allow::writer,

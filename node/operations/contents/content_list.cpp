@@ -5,6 +5,7 @@
 #include "node/operations/contents/content_paths.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
+#include "storage/records/set_counts.hpp"
 
 #include <set>
 
@@ -15,7 +16,7 @@ namespace {
 constexpr std::size_t max_named_contents = 200; ///< what fits in a request's target
 constexpr std::size_t max_page_paths = 5000;    ///< a page ends with the content that reaches it
 
-/// All of the caller's contents, and the records that the list is true of.
+/// Sorted ids that include every content of the answer, and the records that the list is true of.
 struct owned_contents {
   std::vector<content_id> ids;
   snapshot records;
@@ -28,12 +29,16 @@ result<std::vector<content_id>> indexed_ids(const records::reader& r, const Part
   records::scan_range range{records::encode_prefix(part), {}};
   if (!after.empty())
     range.after = records::encode_key(typename Index::key_type{part, content_id{after}});
-  WEIR_CHECK(r.scan_raw(Index::id, range, [&](std::string_view key, std::string_view, revision) {
+  WEIR_CHECK(records::scan_index(r, Index::id, range, [&](std::string_view key, std::string_view, revision) {
     if (auto decoded = records::decode_key<typename Index::key_type>(key))
       ids.push_back(std::get<1>(*decoded));
     return ids.size() < max_examined;
   }));
   return ids;
+}
+
+bool is_in_wanted_state(const content_list_request& q, const content& c) {
+  return q.state ? c.state == *q.state : q.removed || c.state != content_state::removed;
 }
 
 class content_lister {
@@ -69,8 +74,7 @@ private:
   }
 
   status take(content& c) {
-    const bool in_state = q_.state ? c.state == *q_.state : q_.removed || c.state != content_state::removed;
-    if (!in_state || !who_.sees(c.owner) || !matches(c))
+    if (!is_in_wanted_state(q_, c) || !who_.sees(c.owner) || !matches(c))
       return {};
     WEIR_TRY(const bool shown, q_.standalone ? is_standalone(records_, c.id) : true);
     if (!shown)
@@ -100,7 +104,7 @@ private:
 
   status by_ids(const std::vector<content_id>& ids) {
     std::size_t done = 0;
-    while (done < ids.size() && page_.items.size() < limit_)
+    while (done < std::min(ids.size(), max_examined) && page_.items.size() < limit_)
       WEIR_CHECK(take(ids[done++]));
     if (done < ids.size() || done == max_examined)
       page_.next = ids[done - 1].value;
@@ -183,6 +187,47 @@ std::optional<owned_contents> owned_by_caller(const context& c, const content_li
   return ids ? std::optional{owned_contents{*std::move(ids), std::move(newest)}} : std::nullopt;
 }
 
+/// Spares a filter that few contents pass a scan of all. Nothing if the sets do not save much.
+result<std::optional<owned_contents>> selected_by_sets(const context& c, const content_list_request& q) {
+  constexpr std::uint64_t min_saving = 4, max_selected = 100'000;
+  std::optional<owned_contents> found;
+  if ((!q.state && !q.standalone) || q.at || !q.ids.empty() || q.cid || !q.bucket.empty())
+    return found;
+  auto state = c.newest();
+  std::vector<records::content_set> groups;
+  std::vector<content_id> ids;
+  std::uint64_t skipped = 0, cost = 0;
+  const auto limit = q.sort.empty() ? max_selected : max_examined;
+  const auto is_worth_it = [&] { return cost * min_saving < skipped && cost < limit; };
+  WEIR_CHECK(records::each_set(*state, [&](records::content_set set) -> result<bool> {
+    ++cost;
+    const bool can_match = c.who.sees(set.sample.owner) && is_in_wanted_state(q, set.sample);
+    if (!set.is_group()) { // these come last
+      if (can_match)
+        ids.push_back(set.sample.id);
+      return is_worth_it();
+    }
+    WEIR_TRY(const auto owned, can_match&& q.standalone ? records::min_owned_members(*state, set.group())
+                                                        : result<std::uint64_t>{std::uint64_t{0}});
+    if (can_match && owned < set.count) {
+      cost += set.count;
+      groups.push_back(std::move(set));
+    } else {
+      skipped += set.count;
+    }
+    return cost < limit;
+  }));
+  if (!is_worth_it())
+    return found;
+  for (const auto& set : groups) {
+    WEIR_TRY(const auto members, records::member_ids(*state, set));
+    ids.insert(ids.end(), members.begin(), members.end());
+  }
+  std::ranges::sort(ids);
+  found = {std::move(ids), std::move(state)};
+  return found;
+}
+
 } // namespace
 
 void content_list_request::describe(schema::builder& f) {
@@ -199,7 +244,9 @@ void content_list_request::describe(schema::builder& f) {
 
 task<page<content_with_deals>> list_contents(const context& c, const content_list_request& q) {
   auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
-    const auto owned = owned_by_caller(c, q);
+    WEIR_TRY(auto owned, selected_by_sets(c, q));
+    if (!owned)
+      owned = owned_by_caller(c, q);
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r, evidence_for(c, q.at)}.run(owned);
   };

@@ -1,5 +1,6 @@
 #include "node/operations/contents/kept.hpp"
 
+#include "actors/catalog/same_cid.hpp"
 #include "actors/content/unverified.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/retrieval/block_search.hpp"
@@ -14,15 +15,15 @@ namespace {
 /// A content of the caller's: local ones first, and unverified ones last.
 result<std::optional<content>> content_of(const caller& who, const records::reader& r, const std::vector<cid>& names) {
   std::optional<content> best;
-  for (const auto& name : names) {
-    WEIR_TRY(auto keys, r.keys<records::cid_contents>(name));
-    for (const auto& key : keys) {
-      WEIR_TRY(auto found, r.find<content>(std::get<1>(key)));
-      bool theirs = found && who.sees(found->value.owner) && found->value.state != content_state::removed;
-      if (theirs && (!best || best->unverified || (found->value.local && !best->local)))
-        best = std::move(found->value);
-    }
-  }
+  const auto can_improve = [&best] { return !best || best->unverified || !best->local; };
+  const auto visit = [&](const records::stored<content>& found) -> result<bool> {
+    bool theirs = who.sees(found.value.owner) && found.value.state != content_state::removed;
+    if (theirs && (!best || best->unverified || (found.value.local && !best->local)))
+      best = found.value;
+    return can_improve();
+  };
+  for (const auto& name : names)
+    WEIR_CHECK(each_with_cid(r, name, visit));
   return best;
 }
 

@@ -1,5 +1,6 @@
 #include "node/operations/dag/caller_blocks.hpp"
 
+#include "actors/catalog/same_cid.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
@@ -107,13 +108,13 @@ result<bool> caller_blocks::is_own_root(const cid& id) const {
     WEIR_TRY(const auto pinned, find_pin(*records_, pins_as(scope_.owner), name));
     if (pinned && pinned->recursive)
       return true;
-    WEIR_TRY(const auto keys, state->keys<records::cid_contents>(name));
-    for (const auto& key : keys) {
-      WEIR_TRY(const auto found, state->find<content>(std::get<1>(key)));
-      if (found && found->value.owner == scope_.owner && found->value.state != content_state::removed
-          && !found->value.unverified)
-        return true;
-    }
+    bool is_own = false;
+    WEIR_CHECK(each_with_cid(*state, name, [&](const records::stored<content>& c) -> result<bool> {
+      is_own = c.value.owner == scope_.owner && c.value.state != content_state::removed && !c.value.unverified;
+      return !is_own;
+    }));
+    if (is_own)
+      return true;
   }
   return false;
 }

@@ -7,6 +7,7 @@
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/deals/estimate.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <set>
@@ -166,10 +167,11 @@ result<reencryption_plan> plan_for(const caller& who, const records::reader& sta
   for (const auto& name : q.names)
     WEIR_CHECK(select_named(who, state, name, ids));
   if (q.all)
-    WEIR_CHECK(state.each<content>([&](const stored<content>& c) {
-      if (c.value.owner == who.owner && c.value.encryption == encryption_choice::inherit
-          && c.value.state <= content_state::degraded)
-        ids.insert(c.value.id);
+    WEIR_CHECK(records::each_set_of_owner(state, who.owner, [&](const records::content_set& set) -> result<bool> {
+      if (set.sample.encryption == encryption_choice::inherit && set.sample.state <= content_state::degraded) {
+        WEIR_TRY(const auto members, records::member_ids(state, set));
+        ids.insert(members.begin(), members.end());
+      }
       return ids.size() <= reencryption_plan::max_contents;
     }));
   return plan_reencryption(state, std::vector(ids.begin(), ids.end()), max_piece);

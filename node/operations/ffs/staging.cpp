@@ -1,6 +1,8 @@
 // The data that instances hold on this node, staged or hot, and the collection of stale staged data.
 #include "node/operations/core/pages.hpp"
 
+#include "storage/records/content_groups.hpp"
+
 namespace weir::schema {
 
 void describe(builder& f, ffs::pinned& p) {
@@ -18,6 +20,18 @@ bool is_staged(const content& x) {
   return x.use == content_use::stage && x.state == content_state::stored;
 }
 
+/// In the order of their ids. A staged content is never in a group.
+result<std::vector<content>> staged_contents(const records::reader& r) {
+  std::vector<content> found;
+  WEIR_CHECK(records::each_set(r, [&found](records::content_set set) -> result<bool> {
+    if (is_staged(set.sample))
+      found.push_back(std::move(set.sample));
+    return true;
+  }));
+  std::ranges::sort(found, {}, &content::id);
+  return found;
+}
+
 task<page<ffs::pinned>> list_pinned(const context& c, const no_request&) {
   return c.run_blocking(pool_lane::read, [r = c.newest()]() -> result<page<ffs::pinned>> {
     page<ffs::pinned> found{{}, {}, r->at()};
@@ -25,10 +39,9 @@ task<page<ffs::pinned>> list_pinned(const context& c, const no_request&) {
       if (e.value.hot.enabled)
         found.items.push_back({e.value.cid, e.value.instance, false, e.value.hot.since});
     }));
-    WEIR_CHECK(r->each<content>([&](const stored<content>& x) {
-      if (is_staged(x.value))
-        found.items.push_back({x.value.cid, ffs::instance_of(x.value.owner), true, x.value.created});
-    }));
+    WEIR_TRY(const auto staged, staged_contents(*r));
+    for (const auto& x : staged)
+      found.items.push_back({x.cid, ffs::instance_of(x.owner), true, x.created});
     return found;
   });
 }
@@ -42,11 +55,9 @@ struct collect_request {
 };
 
 result<std::vector<content>> staged_before(const records::reader& r, unix_ms cutoff) {
-  std::vector<content> found;
-  WEIR_CHECK(r.each<content>([&](stored<content> x) {
-    if (is_staged(x.value) && x.value.created < cutoff && !ffs::instance_of(x.value.owner).value.empty())
-      found.push_back(std::move(x.value));
-  }));
+  WEIR_TRY(auto found, staged_contents(r));
+  std::erase_if(found,
+                [cutoff](const content& x) { return x.created >= cutoff || ffs::instance_of(x.owner).value.empty(); });
   return found;
 }
 

@@ -1,5 +1,6 @@
 #include "node/operations/resolve/name_recovery.hpp"
 
+#include "actors/content/collection_sets.hpp"
 #include "actors/content/entry_content.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "node/operations/core/evidence.hpp"
@@ -38,12 +39,38 @@ status name_recovery_check::count(bool is_covered, const content_id& id, const s
   if (is_covered)
     return {};
   WEIR_TRY(const auto record, content_of_entry(state_, id));
-  WEIR_TRY(const auto safety, assess_(record));
-  const bool waits = safety.verdict == data_verdict::in_progress || safety.verdict == data_verdict::unprotected;
+  WEIR_TRY(const bool waits, waits_for_deals(record));
   ++(waits ? found_.waiting : found_.missing);
-  if (!waits && !label.empty() && found_.examples.size() < max_examples)
-    found_.examples.push_back(datasets::escape_name(label));
+  if (!waits && !label.empty())
+    examples_.insert(label);
+  if (examples_.size() > max_examples)
+    examples_.erase(std::prev(examples_.end()));
   return {};
+}
+
+result<bool> name_recovery_check::waits_for_deals(const content& c) {
+  WEIR_TRY(const auto safety, assess_(c));
+  return safety.verdict == data_verdict::in_progress || safety.verdict == data_verdict::unprotected;
+}
+
+status name_recovery_check::add_set(const records::stored<collection>& parent, const records::content_set& set,
+                                    const records::collection_share& share) {
+  if (set.is_group()) {
+    // A member's placement is no newer than its joining, which wrote the share.
+    WEIR_TRY(const bool is_covered, coverage_.covers_group(set.sample.id, std::min(share.rev, parent.rev), share.rev));
+    if (is_covered)
+      return {};
+    WEIR_TRY(const bool waits, waits_for_deals(set.sample));
+    WEIR_TRY(const bool may_cover, coverage_.may_cover_piece(set.group_piece));
+    if (waits && !may_cover) {
+      found_.waiting += share.entries;
+      return {};
+    }
+  }
+  return each_entry_in_set(state_, parent.value.id, set, [this](const collection_entry& entry) -> result<bool> {
+    WEIR_CHECK(add_entry(entry));
+    return true;
+  });
 }
 
 status name_recovery_check::add_entry(const collection_entry& entry) {
@@ -84,6 +111,8 @@ result<bool> name_recovery_check::is_rebuilt_from_index() {
 result<name_recovery> name_recovery_check::finish() {
   WEIR_TRY(const bool has_name, covers_name());
   const auto* rival = recovery::find_rival(review_.survey, review_.retrievable);
+  for (const auto& path : examples_)
+    found_.examples.push_back(datasets::escape_name(path));
   const auto files = found_.missing;
   found_.missing += has_name ? 0 : 1;
   found_.recoverable = found_.missing == 0 && found_.waiting == 0;

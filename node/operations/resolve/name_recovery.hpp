@@ -2,6 +2,9 @@
 // Whether the seed words would bring back what a name means, under that name.
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "node/operations/resolve/resolved_name.hpp"
+#include "storage/records/set_counts.hpp"
+
+#include <set>
 
 namespace weir::api {
 
@@ -17,12 +20,16 @@ public:
   name_recovery_check& operator=(const name_recovery_check&) = delete;
 
   status add_entry(const collection_entry& entry);
+  /// The entries that the collection has of one set. It reads them only if their answers can differ.
+  status add_set(const records::stored<collection>& parent, const records::content_set& set,
+                 const records::collection_share& share);
   /// A content of a name that is no collection.
   status add_content(const content_id& id);
   result<name_recovery> finish();
 
 private:
   status count(bool is_covered, const content_id& id, const std::string& label);
+  result<bool> waits_for_deals(const content& c);
   result<bool> covers_name();
   result<bool> is_rebuilt_from_index();
 
@@ -33,6 +40,7 @@ private:
   recovery::name_coverage coverage_;
   assessor assess_;
   name_recovery found_;
+  std::set<std::string> examples_; ///< the first missing paths
   bool finds_all_pieces_ = true;
 };
 

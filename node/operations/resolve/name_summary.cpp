@@ -2,6 +2,7 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/collections/version_reads.hpp"
+#include "actors/content/collection_sets.hpp"
 #include "actors/content/entry_content.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/records/replications.hpp"
@@ -24,10 +25,11 @@ class price_share {
 public:
   explicit price_share(const records::reader& state) : state_{state} {}
 
-  status add(const content& c) {
+  /// Adds `count` contents of the set that has `c`.
+  status add(const content& c, std::uint64_t count, std::uint64_t dag_size) {
     WEIR_TRY(const auto places, places_of(state_, c.id));
     for (const auto& place : places.readable())
-      weights_[{place.piece, c.terms.own ? c.id : content_id{}}] += weight_of(c, place);
+      weights_[{place.piece, c.terms.own ? c.id : content_id{}}] += weight_of(count, dag_size, place);
     return {};
   }
 
@@ -62,19 +64,20 @@ public:
   }
 
 private:
-  static std::uint64_t weight_of(const content& c, const placement& place) {
-    return c.dag_size / std::max<std::uint32_t>(place.parts, 1) + 1;
+  static std::uint64_t weight_of(std::uint64_t count, std::uint64_t dag_size, const placement& place) {
+    return dag_size / std::max<std::uint32_t>(place.parts, 1) + count;
   }
 
   result<std::uint64_t> total_weight(const cid& piece_id) const {
-    WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(piece_id));
     std::uint64_t total = 0;
-    for (const auto& key : keys) {
-      WEIR_TRY(const auto record, state_.find<content>(std::get<1>(key)));
-      WEIR_TRY(const auto place, state_.find<placement>({std::get<1>(key), std::get<2>(key)}));
-      if (record && place && record->value.state != content_state::removed)
-        total += weight_of(record->value, place->value);
-    }
+    WEIR_CHECK(records::each_set_of_piece(state_, piece_id, [&](const records::content_set& set) -> result<bool> {
+      const auto add = [&](const records::stored<placement>& place) {
+        total += place.value.piece == piece_id ? weight_of(set.count, set.dag_size, place.value) : 0;
+      };
+      if (set.sample.state != content_state::removed)
+        WEIR_CHECK(state_.each<placement>(add, {records::encode_prefix(set.sample.id), {}}));
+      return true;
+    }));
     return total;
   }
 
@@ -121,15 +124,21 @@ private:
     if (!counted_.insert(id).second)
       return {};
     WEIR_TRY(const auto record, content_of_entry(state_, id));
+    return add_contents(record, 1, record.dag_size);
+  }
+
+  /// Adds `count` contents of the set that has `record`.
+  status add_contents(const content& record, std::uint64_t count, std::uint64_t dag_size) {
     WEIR_TRY(const auto part, assess_(record));
-    if (summary_.contents++ == 0 || part.verdict > summary_.safety.verdict)
-      summary_.example = id;
+    if (summary_.contents == 0 || part.verdict > summary_.safety.verdict)
+      summary_.example = record.id;
+    summary_.contents += count;
     summary_.safety.add(part);
-    summary_.local += record.local ? 1 : 0;
+    summary_.local += record.local ? count : 0;
     const std::array counts{&summary_.safe, &summary_.in_progress, &summary_.unprotected, &summary_.at_risk,
                             &summary_.lost};
-    ++*counts.at(static_cast<std::size_t>(part.verdict));
-    return with_cost_ ? prices_.add(record) : status{};
+    *counts.at(static_cast<std::size_t>(part.verdict)) += count;
+    return with_cost_ ? prices_.add(record, count, dag_size) : status{};
   }
 
   /// The contents have the same data, so it is as safe as the best of them.
@@ -172,8 +181,33 @@ private:
     return listed.next;
   }
 
+  status add_whole_collection(const collection_id& id) {
+    WEIR_TRY(const auto parent, state_.get<collection>(id));
+    summary_.size = parent.value.size;
+    records::content_set worst;
+    const auto add = [&](const records::content_set& set, const records::collection_share& share) -> result<bool> {
+      summary_.files += share.files;
+      WEIR_CHECK(set.is_group() ? add_contents(set.sample, share.contents, share.dag_size)
+                                : add_contents(set.sample, 1, set.dag_size));
+      if (summary_.example == set.sample.id)
+        worst = set;
+      if (names_)
+        WEIR_CHECK(names_->add_set(parent, set, share));
+      return true;
+    };
+    WEIR_CHECK(each_entry_set(state_, id, add));
+    if (!worst.is_group())
+      return {};
+    return each_entry_in_set(state_, id, worst, [this](const collection_entry& entry) -> result<bool> {
+      summary_.example = entry.content;
+      return false;
+    });
+  }
+
   status add_collection(const resolved_name& found) {
     const collection_id id{found.id};
+    if (found.path.empty() && !found.time)
+      return add_whole_collection(id);
     collections::list_query query{collections::as_folder(found.path), {}, {}};
     do {
       WEIR_TRY(query.after, add_page(id, query, found.time));

@@ -1,0 +1,17 @@
+#pragma once
+// The current files of a collection, by the sets of their contents.
+#include "storage/records/set_counts.hpp"
+
+namespace weir {
+
+/// Visits each set that has a current entry, until `visit` returns false. The sample of a group need not be in the
+/// collection. A removed content appears as `content_of_entry` gives it.
+status
+each_entry_set(const records::reader& state, const collection_id& id,
+               const std::function<result<bool>(const records::content_set&, const records::collection_share&)>& visit);
+
+/// Visits the collection's entries whose content is in the set, until `visit` returns false.
+status each_entry_in_set(const records::reader& state, const collection_id& id, const records::content_set& set,
+                         const std::function<result<bool>(const collection_entry&)>& visit);
+
+} // namespace weir
