@@ -1,7 +1,7 @@
 #pragma once
 // Writes the bytes of collection entries. Each object becomes a content, in the same transaction as its entry.
-// Small objects that arrive together share one sync of the block store. A larger one gets a writer with a thread of
-// its own (object_writer.hpp).
+// Small objects that arrive together, or during a commit, share one sync of the block store and one transaction. A
+// larger one gets a writer with a thread of its own (object_writer.hpp).
 //
 // in:  small objects, requests for a writer
 // out: finished objects, which the collections service commits

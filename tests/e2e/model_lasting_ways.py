@@ -153,4 +153,4 @@ class ScannedFile(DatasetFile):
 HISTORY, VAULT, FFS, SCANNED = Version("history"), Version("vault"), RenewedFfsCid(), ScannedFile()
 # With their weights. Estuary and the pinning service cannot choose the copies, and six of them cost more time.
 LASTING_WAYS: dict[Way, float] = {WAYS["add"]: 4, WAYS["collection"]: 1, WAYS["s3"]: 1, WAYS["kubo"]: 1, WAYS["estuary"]: 0.5,
-                                WAYS["pinning"]: 0.5, FFS: 1, HISTORY: 4, VAULT: 2, SCANNED: 6}
+                                WAYS["pinning"]: 0.5, WAYS["batch"]: 1, FFS: 1, HISTORY: 4, VAULT: 2, SCANNED: 6}

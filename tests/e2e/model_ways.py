@@ -89,6 +89,20 @@ class Collection(Way):
         return True
 
 
+class Batch(Collection):
+    """Its batch also has a file that is refused, and one with the same block that is removed at once."""
+
+    def store(self, site: Site, item: Item) -> None:
+        item.data = item.data[:128 << 10]
+        twin = Item(self, f"twin-of-{item.name}", item.data)
+        listed = json.dumps([{"path": path, "size": len(item.data)} for path in (twin.name, "", item.name)])
+        outcomes = site.as_user("PUT", f"{self.base}/batch?overwrite=true", f"{listed}\n".encode() + item.data * 3)["items"]
+        check([outcome["code"] for outcome in outcomes] == ["none", "invalid-path", "none"], f"the batch ended with {outcomes}")
+        self.remove(site, twin)
+
+    overwrite = store
+
+
 class VersionedCollection(Collection):
     """`ref` has the id and the bytes of each version, oldest first. Every read also compares the old ones."""
     base = "/api/v1/collections/history"
@@ -297,4 +311,5 @@ class DatasetFile(Way):
 
 
 WAYS: dict[str, Way] = {"add": Add(), "collection": Collection(), "s3": S3Object(), "kubo": KuboPin(), "estuary": EstuaryUpload(),
-                        "pinning": ServicePin(), "ffs": FfsCid(), "dataset": DatasetFile(), "versions": VersionedCollection()}
+                        "pinning": ServicePin(), "ffs": FfsCid(), "dataset": DatasetFile(), "versions": VersionedCollection(),
+                        "batch": Batch()}
