@@ -4,6 +4,7 @@
 #include "actors/collections/append_only.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/holdings/usage.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -99,9 +100,12 @@ result<transaction_builder> edit_queue::build_group(const records::reader& newes
     edit.built = batch.add(std::move(t));
     taken_ = std::max(taken_, i + 1);
   }
-  if (!created.empty())
+  if (service_.env().cluster && !created.empty())
     WEIR_CHECK(batch.add(replicate_created(service_.env(), batch, created)));
-  return std::move(batch).take();
+  auto joined = std::move(batch).take();
+  if (created.size() > 1)
+    WEIR_CHECK(records::group_contents(newest, joined));
+  return joined;
 }
 
 /// An edit's own error also waits for the commit, because it may follow from the edits before it.
