@@ -74,7 +74,8 @@ void content_holes::report_incomplete(const content_id& id, const cid& block) {
 void content_holes::report_without_holder() {
   const auto state = domain_.look();
   (void)each_waiting(*state, [&](const content& c) {
-    if (waits_for_packing(c) && !has_holes(c) && cluster::has_no_holder(*state, cluster::content_object(c.id)))
+    if (waits_for_packing(c) && !has_holes(c)
+        && cluster::has_no_holder(*state, cluster::object_of_content(*state, c.id)))
       tell(c.id, {errc::not_found, "No member of the cluster has the content any more, and it has no deals. Add it "
                                    "again from its source."});
     return status{};

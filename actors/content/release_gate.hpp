@@ -19,6 +19,9 @@ struct release_decision {
 };
 
 struct deal_policy;
+namespace cluster {
+class block_needs;
+}
 namespace warm {
 struct set_record;
 }
@@ -61,8 +64,9 @@ public:
 
   /// This member's replica of a pin, content or piece, once a transaction has shown that other members replace it.
   result<release_decision> member_replica(const std::string& object_id) const;
-  /// This member's blocks of a content, which its pieces or other members may have taken over.
-  result<release_decision> member_blocks(const content_id& id) const;
+  /// This member's blocks of a content, which its pieces or other members may have taken over. `needs` must read the
+  /// same snapshot as the gate.
+  result<release_decision> member_blocks(const content_id& id, cluster::block_needs& needs) const;
 
   // Warm copies: release_gate_warm.cpp
 

@@ -18,17 +18,17 @@ result<release_decision> release_gate::member_replica(const std::string& object_
   return release_decision{.permit = release_permit{is_wanted ? release_reason::redundant : release_reason::unwanted}};
 }
 
-result<release_decision> release_gate::member_blocks(const content_id& id) const {
+result<release_decision> release_gate::member_blocks(const content_id& id, cluster::block_needs& needs) const {
   WEIR_TRY(const auto c, state_.find<content>(id));
   if (!c)
     return release_decision{.permit = release_permit{release_reason::unwanted}};
   if (!c->value.local)
     return content_blocks(c->value);
-  WEIR_TRY(const bool is_needed, cluster::needs_block_replicas(*env_.cluster, state_, c->value));
+  WEIR_TRY(const bool is_needed, needs(c->value));
   if (!is_needed)
     return release_decision{.permit = release_permit{release_reason::redundant}};
   // Without a replicated object it may have left its piece since, and then these blocks are its only copy.
-  const auto object = cluster::content_object(id);
+  WEIR_TRY(const auto object, cluster::find_object_of_content(state_, id));
   return cluster::is_replicated(state_, object) ? member_replica(object.value) : release_decision{};
 }
 

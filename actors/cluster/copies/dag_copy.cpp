@@ -1,6 +1,9 @@
 #include "actors/cluster/copies/dag_copy.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/catalog/same_cid.hpp"
+#include "actors/cluster/copies/small_dags.hpp"
+#include "actors/cluster/objects/batches.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/holdings/fetched_blocks.hpp"
 #include "actors/holdings/holdings.hpp"
@@ -15,7 +18,11 @@ namespace {
 /// The other members that have the content's blocks or one of its pieces. None if this member has all of it.
 result<std::vector<member>> sources_of_content(const cluster_context& cluster, const records::reader& state,
                                                const content& c) {
-  WEIR_TRY(auto sources, holders_of(cluster, state, content_object(c.id)));
+  WEIR_TRY(const auto object, find_object_of_content(state, c.id));
+  WEIR_TRY(const bool has_blocks, is_holder(cluster, state, object));
+  if (has_blocks)
+    return std::vector<member>{};
+  WEIR_TRY(auto sources, holders_of(cluster, state, object));
   WEIR_TRY(const auto places, places_of(state, c.id));
   const auto parts = places.readable();
   bool has_pieces = !parts.empty();
@@ -27,8 +34,7 @@ result<std::vector<member>> sources_of_content(const cluster_context& cluster, c
       if (std::ranges::find(sources, m.id, &member::id) == sources.end())
         sources.push_back(m);
   }
-  WEIR_TRY(const bool has_blocks, is_holder(cluster, state, content_object(c.id)));
-  std::erase_if(sources, [&](const member& m) { return has_blocks || has_pieces || m.id == cluster.self; });
+  std::erase_if(sources, [&](const member& m) { return has_pieces || m.id == cluster.self; });
   return sources;
 }
 
@@ -39,12 +45,16 @@ temporary_blocks::~temporary_blocks() {
     spdlog::warn("cannot release the blocks that were copied from other members; they are kept until the next start");
 }
 
+status temporary_blocks::open() {
+  if (!holder_.value.empty())
+    return {};
+  holder_ = content_id{d_.world.uuid()};
+  return ledger_.start_upload(holder_);
+}
+
 status temporary_blocks::copy(const cid& root, const std::vector<member>& sources, const std::stop_token& stop,
                               const std::shared_ptr<std::atomic<std::uint64_t>>& progress) {
-  if (holder_.value.empty()) {
-    holder_ = content_id{d_.world.uuid()};
-    WEIR_CHECK(ledger_.start_upload(holder_));
-  }
+  WEIR_CHECK(open());
   const auto blocks = std::make_shared<fetched_blocks>(d_.records(), ledger_, holder_,
                                                        std::make_unique<rehashed_blocks>(ledger_.blocks()));
   dag_request request{.root = root, .origins = origins_of(sources), .by_operator = true};
@@ -56,35 +66,59 @@ status temporary_blocks::copy(const cid& root, const std::vector<member>& source
 }
 
 status temporary_blocks::borrow(const content& c) {
-  if (!d_.cluster)
-    return {};
-  WEIR_TRY(const auto sources, sources_of_content(*d_.cluster, *d_.look(), c));
-  auto copied = sources.empty() ? status{} : copy(c.cid, sources, {});
-  if (copied || (copied.error().code != errc::timeout && copied.error().code != errc::not_found))
-    return copied;
-  return fail(errc::unreachable,
-              "The members that hold content " + c.id.value + " do not deliver it. See `weir cluster peers`.");
+  return borrow(std::span{&c, 1});
 }
 
 status temporary_blocks::borrow(std::span<const content> contents) {
-  for (const auto& c : contents)
-    WEIR_CHECK(borrow(c));
+  if (!d_.cluster)
+    return {};
+  struct transfer {
+    std::vector<member> sources;
+    std::vector<const content*> contents;
+  };
+  std::map<std::string, transfer> by_sources;
+  for (const auto state = d_.look(); const auto& c : contents) {
+    WEIR_TRY(auto sources, sources_of_content(*d_.cluster, *state, c));
+    std::string key;
+    for (const auto& m : sources)
+      key.append(m.id).append(" ");
+    if (!sources.empty())
+      by_sources.try_emplace(key, transfer{std::move(sources), {}}).first->second.contents.push_back(&c);
+  }
+  for (const auto& [key, wanted] : by_sources)
+    for (const auto& batch : plan_batches(wanted.contents))
+      WEIR_CHECK(borrow_batch(batch, wanted.sources));
+  return {};
+}
+
+status temporary_blocks::borrow_batch(const std::vector<const content*>& batch, const std::vector<member>& sources) {
+  WEIR_CHECK(open());
+  WEIR_TRY(const auto missing, copy_small_dags(d_, ledger_, batch, sources, holder_));
+  for (const auto* c : missing) {
+    auto copied = copy(c->cid, sources, {});
+    if (copied)
+      continue;
+    if (copied.error().code != errc::timeout && copied.error().code != errc::not_found)
+      return copied;
+    return fail(errc::unreachable, std::string{"The members that hold content "}
+                                       .append(c->id.value)
+                                       .append(" do not deliver it. See `weir cluster peers`."));
+  }
   return {};
 }
 
 result<bool> temporary_blocks::borrow(const cid& root, const owner_id& owner) {
   if (!d_.cluster)
     return false;
-  const auto state = d_.look();
-  WEIR_TRY(const auto keys, state->keys<records::cid_contents>(root));
-  for (const auto& key : keys) {
-    WEIR_TRY(const auto c, state->get<content>(std::get<1>(key)));
-    if (c.value.local && !c.value.unverified && (owner.value.empty() || c.value.owner == owner)) {
-      WEIR_CHECK(borrow(c.value));
-      return true;
-    }
-  }
-  return false;
+  std::optional<content> found;
+  WEIR_CHECK(each_with_cid(*d_.look(), root, [&](const stored<content>& c) -> result<bool> {
+    if (c.value.local && !c.value.unverified && (owner.value.empty() || c.value.owner == owner))
+      found = c.value;
+    return !found;
+  }));
+  if (found)
+    WEIR_CHECK(borrow(*found));
+  return found.has_value();
 }
 
 status temporary_blocks::give_to(const content_id& id) {

@@ -1,5 +1,5 @@
 #pragma once
-// Copies the DAGs of contents from other members over bitswap. The calls block.
+// Copies the DAGs of contents from other members. The calls block.
 #include "actors/cluster/objects/replicas.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
@@ -28,6 +28,9 @@ public:
   status give_to(const content_id& id);
 
 private:
+  status open();
+  status borrow_batch(const std::vector<const content*>& batch, const std::vector<member>& sources);
+
   const domain& d_;
   block_ledger& ledger_;
   content_id holder_; ///< empty until the first copy

@@ -2,8 +2,13 @@
 
 #include "actors/cluster/objects/replicas.hpp"
 #include "actors/support/request.hpp"
+#include "actors/support/service/ask.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/file.hpp"
+
+#include <caf/event_based_actor.hpp>
+
+#include <future>
 
 #include <fcntl.h>
 
@@ -153,6 +158,22 @@ private:
 };
 
 } // namespace
+
+result<std::string> call_member(const domain& d, const member_id& to, const char* method, std::string body) {
+  if (*d.stopping)
+    return fail(errc::cancelled);
+  auto answer = std::make_shared<std::promise<result<peer_reply>>>();
+  auto answered = answer->get_future();
+  const peer_call call{to, method, std::move(body), std::chrono::seconds{30}};
+  d.cluster->peers->home_system().spawn(
+      [answer = std::move(answer), peers = d.cluster->peers, call](caf::event_based_actor* self) {
+        ask_actor(self, std::chrono::minutes{1}, peers, call).then([answer](result<peer_reply> reply) {
+          answer->set_value(std::move(reply));
+        });
+      });
+  WEIR_TRY(auto reply, answered.get());
+  return std::move(reply.body);
+}
 
 void read_block_from_members(caf::scheduled_actor* self, const domain& d, const cid& block, const member_id& first,
                              const std::function<void(const result<bytes>&, const member_id&)>& done) {

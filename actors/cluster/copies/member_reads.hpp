@@ -42,6 +42,9 @@ struct index_page {
   }
 };
 
+/// A `peer_call` for blocking work, so never for a shared thread of actors.
+result<std::string> call_member(const domain& d, const member_id& to, const char* method, std::string body);
+
 /// Asks the responsive members in turn for a block, and verifies it. `first` is asked first, and `done` is told which
 /// member had it. errc::not_found.
 void read_block_from_members(caf::scheduled_actor* self, const domain& d, const cid& block, const member_id& first,

@@ -1,6 +1,7 @@
 #include "actors/cluster/data/data_server.hpp"
 
 #include "actors/cluster/copies/member_reads.hpp"
+#include "actors/cluster/copies/small_dags.hpp"
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/support/file.hpp"
@@ -28,6 +29,10 @@ result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_re
     WEIR_TRY(auto block, serve_user_block(d, shelf.blocks(), call.body));
     return peer_reply{std::move(block)};
   }
+  if (call.method == dags_method) {
+    WEIR_TRY(auto blocks, serve_small_dags(shelf.blocks(), call.body));
+    return peer_reply{std::move(blocks)};
+  }
   WEIR_TRY(const auto request, records::decode<data_request>(call.body));
   if (request.id.empty())
     return fail(errc::invalid_argument, "The request names no CID.");
@@ -44,7 +49,7 @@ result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_re
 peer_handler::behavior_type data_server(peer_handler::pointer self, const domain& d,
                                         const std::shared_ptr<piece_shelf>& shelf) {
   prepare(self);
-  for (const auto* method : {block_method, piece_method, index_method, user_block_method})
+  for (const auto* method : {block_method, dags_method, piece_method, index_method, user_block_method})
     self->send(d.cluster->peers, register_method{method, call_policy::members, peer_handler{self}});
   return {[d, shelf](const peer_request& call) { return reply(serve_data(d, *shelf, call)); }};
 }

@@ -4,8 +4,8 @@
 // is no longer needed.
 //
 // in:  events of contents, pieces, replicas and members (log watch)
-// out: replication.changed, replication.stopped; releases blocks that pieces have taken over
-// Survives a restart: nothing. It compares all records once the member has caught up.
+// out: allocation.changed, allocation.removed; releases blocks that pieces have taken over
+// Survives a restart: nothing. They compare the objects with the pieces and the ledger once the member has caught up.
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"
@@ -20,5 +20,6 @@ namespace weir::cluster {
 enum class registrar_role : std::uint8_t { member, leader };
 
 std::shared_ptr<service> make_replica_registrar(std::shared_ptr<piece_shelf> shelf, registrar_role role);
+std::shared_ptr<service> make_leader_registrar();
 
 } // namespace weir::cluster

@@ -1,7 +1,7 @@
 #include "actors/cluster/data/user_blocks.hpp"
 
+#include "actors/cluster/copies/member_reads.hpp"
 #include "actors/cluster/objects/replicas.hpp"
-#include "actors/datasets/list_exchange.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
@@ -62,7 +62,7 @@ private:
   bool ask_members(const cid& id, bytes& out) {
     const auto body = records::encode(block_request{id, owner_, request_.by_operator});
     for (auto next = members_.begin(); next != members_.end();) {
-      const auto answer = datasets::call_member(d_, *next, user_block_method, body);
+      const auto answer = call_member(d_, *next, user_block_method, body);
       if (answer && verify_block(id, as_bytes(*answer))) {
         out = to_bytes(as_bytes(*answer));
         std::iter_swap(members_.begin(), next);

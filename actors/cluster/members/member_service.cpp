@@ -30,13 +30,6 @@ result<stored<member>> find_member(const records::reader& r, const std::string& 
   return members.front();
 }
 
-/// The member's copies in any state. Reads the whole table of replicas.
-result<std::uint64_t> count_copies(const records::reader& r, const member_id& id) {
-  std::uint64_t count = 0;
-  WEIR_CHECK(r.each<replica>([&](const stored<replica>& copy) { count += copy.value.member == id ? 1 : 0; }));
-  return count;
-}
-
 /// This member's addresses come first.
 result<join_token> new_join_token(const request_context& c) {
   join_token token{bytes(32), {}};
@@ -114,7 +107,9 @@ task<drain_view> drain(const request_context& c, const drain_request& q) {
   WEIR_AWAIT_CHECK(c.commit(build));
   crash_point("cluster.draining");
   WEIR_AWAIT(const auto state, c.ask(component_timeout, c.env().cluster->consensus, get_state{}));
-  auto count = [state, id = view.id] { return count_copies(*state.snapshot, id); };
+  auto count = [cluster = c.env().cluster, state, id = view.id] {
+    return copies_left_to_drain(*cluster, *state.snapshot, id);
+  };
   WEIR_AWAIT(view.remaining, c.run_blocking(pool_lane::read, count));
   co_return view;
 }

@@ -55,7 +55,7 @@ struct drain_view {
     f("id", id);
     f("name", name);
     f("draining", draining);
-    f("remaining", remaining, "The copies that the member still has.");
+    f("remaining", remaining, "The copies that the member still has. If it is down, those that no others replace yet.");
   }
 };
 

@@ -1,6 +1,8 @@
 #include "actors/cluster/members/removal_check.hpp"
 
 #include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/allocation.hpp"
+#include "actors/cluster/objects/batches.hpp"
 
 namespace weir::cluster {
 
@@ -39,7 +41,7 @@ status add_object(const cluster_context& cluster, const records::reader& state, 
         && (is_allocated(m.id) || !is_allocated(own.member) || !plan.is_up))
       others.holders.push_back(m.id);
   if (others.holders.empty())
-    ++plan.only_copies;
+    plan.only_copies += count_of(others.object);
   else if (plan.objects.size() < max_verified)
     plan.objects.push_back(std::move(others));
   else
@@ -102,6 +104,41 @@ task<nothing> verify_in_time(const service& owner, removal_plan plan, const memb
 }
 
 } // namespace removal_checking
+
+result<std::uint64_t> copies_left_to_drain(const cluster_context& cluster, const records::reader& state,
+                                           const member_id& id) {
+  WEIR_TRY(const auto members, read_roster(cluster, state));
+  const auto* drained = find_candidate(members, id);
+  const bool is_down = drained != nullptr && drained->member.draining && !drained->responsive;
+  std::uint64_t left = 0, only_copies = 0;
+  const auto count_unless_replaced = [&](const replica& own) -> status {
+    WEIR_TRY(const auto object, state.find<replicated_object>(own.object));
+    if (!object || own.state != replica_state::held)
+      return {};
+    WEIR_TRY(const auto replicas, replicas_of(state, own.object));
+    WEIR_TRY(const auto holders, holders_of(cluster, state, own.object));
+    left += copies_that_replace(id, object->value, members, replicas).empty() ? 1 : 0;
+    only_copies += drained->failed && holders.empty() ? count_of(object->value) : 0;
+    return {};
+  };
+  status counted;
+  WEIR_CHECK(state.each<replica>([&](const stored<replica>& copy) {
+    if (copy.value.member == id && is_down)
+      counted = count_unless_replaced(copy.value);
+    else if (copy.value.member == id)
+      ++left;
+    return counted.ok();
+  }));
+  if (!counted)
+    return counted.error();
+  if (only_copies > 0)
+    return fail(errc::precondition,
+                "The member is down and has the only copy of " + std::to_string(only_copies)
+                    + " pins, contents or pieces. Start it, and the drain continues. If it is gone for good, run "
+                      "`weir cluster remove --force`.",
+                drained->member.name);
+  return left;
+}
 
 task<nothing> check_removal(const request_context& c, member_id leaving) {
   using namespace removal_checking;

@@ -58,5 +58,10 @@ void write_object(const std::optional<stored<replicated_object>>& before, const 
                   transaction_builder& t);
 /// Adds the record with a precondition on the previous one.
 void write_replica(const std::optional<stored<replica>>& before, const replica& after, transaction_builder& t);
+/// The event that `write_object` emits.
+event allocation_event(const replicated_object& object);
+/// Emits that this member has lost its copy, and returns the record that the caller must write.
+replica announce_loss(const cluster_context& cluster, const replicated_object& object, const error& why,
+                      transaction_builder& t);
 
 } // namespace weir::cluster

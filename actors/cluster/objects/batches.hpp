@@ -3,6 +3,7 @@
 // the contents' groups. No content ever joins an existing batch, so a copy of a batch has every content that is in it.
 #include "actors/cluster/objects/replicas.hpp"
 
+#include <set>
 #include <span>
 
 namespace weir::cluster {
@@ -38,8 +39,12 @@ struct batched_content {
 };
 
 bool is_batch(const object_id& id);
+/// The number of contents in a batch; 1 for any other object.
+std::uint64_t count_of(const replicated_object& object);
+/// The object that a content of the batch would have alone.
+replicated_object as_own_object(replicated_object batch, const content& c);
 
-/// The contents that are in a batch now, or the one content of a plain object.
+/// The contents that are in a batch now, in the order of their ids, or the one content of a plain object.
 result<std::vector<content_id>> contents_of(const records::reader& state, const object_id& id);
 
 /// Partitions contents by owner and by the limits of a batch. A large content is alone.
@@ -51,15 +56,15 @@ status create_batch(const cluster_context& cluster, const records::reader& state
 
 /// Stops replicating these contents of the batch, and the batch itself if none is left. The event lists them, so that
 /// the members release their blocks.
-status remove_from_batch(const records::reader& state, const object_id& id, std::span<const content_id> leaving,
+status remove_from_batch(const records::reader& state, const object_id& id, const std::set<content_id>& leaving,
                          const std::string& reason, transaction_builder& t);
 /// The contents that have left a batch with this event.
 std::vector<content_id> contents_that_left(const event& e);
 
-/// Gives each of the contents its own object, with the batch's allocations and copies, and records this member's copy
-/// of it as failed. So a damaged content does not stop the others from counting or from being copied.
+/// Gives each of the contents its own object, with the batch's allocations and copies, so that a damaged content does
+/// not stop the others from counting or from being copied. An error in `own_copy` records this member's copies as lost.
 status detach_from_batch(const cluster_context& cluster, const records::reader& state, const object_id& id,
-                         std::span<const content_id> failed, const error& why, transaction_builder& t);
+                         std::span<const content_id> contents, const status& own_copy, transaction_builder& t);
 
 } // namespace weir::cluster
 

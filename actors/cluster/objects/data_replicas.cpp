@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/cluster/objects/batches.hpp"
 #include "actors/support/request.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <map>
 #include <numeric>
@@ -131,32 +132,51 @@ result<bool> block_needs::operator()(const content& c) {
   if (!c.local || c.state == content_state::removed)
     return false;
   WEIR_TRY(const auto pieces, complete_pieces_of(state_, c.id));
+  WEIR_TRY(const auto lacking, first_without_copies(pieces));
+  return lacking || pieces.empty();
+}
+
+result<std::optional<cid>> block_needs::first_without_copies(const std::vector<cid>& pieces) {
   for (const auto& id : pieces) {
     if (!pieces_.contains(id)) {
       WEIR_TRY(pieces_[id], has_enough_copies(cluster_, state_, id));
     }
     if (!pieces_[id])
-      return true;
+      return std::optional{id};
   }
-  return pieces.empty();
-}
-
-result<bool> needs_block_replicas(const cluster_context& cluster, const records::reader& state, const content& c) {
-  return block_needs{cluster, state}(c);
+  return std::optional<cid>{};
 }
 
 status replicate_content(const domain& d, const records::reader& state, const content& c, transaction_builder& t) {
-  if (!d.cluster || is_replicated(state, object_of_content(state, c.id)))
-    return {};
-  return replicate(
-      *d.cluster, state,
-      {.id = content_object(c.id), .owner = c.owner, .root = c.cid, .size = c.dag_size, .reason = "stored"}, true, t);
+  return replicate_contents(d, state, {&c, 1}, t);
 }
 
 status replicate_contents(const domain& d, const records::reader& state, std::span<const content> contents,
                           transaction_builder& t) {
-  for (const auto& c : contents)
-    WEIR_CHECK(replicate_content(d, state, c, t));
+  if (!d.cluster)
+    return {};
+  WEIR_TRY(const bool has_batches, records::groups_available(state));
+  const auto replicate_alone = [&](const content& c) {
+    if (has_batches)
+      t.must_be_absent<batched_content>(c.id);
+    return replicate(
+        *d.cluster, state,
+        {.id = content_object(c.id), .owner = c.owner, .root = c.cid, .size = c.dag_size, .reason = "stored"}, true, t);
+  };
+  std::vector<const content*> batchable;
+  for (const auto& c : contents) {
+    WEIR_TRY(const auto object, find_object_of_content(state, c.id));
+    if (is_replicated(state, object))
+      continue;
+    WEIR_TRY(const auto earlier_copy, state.find<replica>({object, d.cluster->self})); // it may be releasing
+    if (has_batches && !earlier_copy)
+      batchable.push_back(&c);
+    else
+      WEIR_CHECK(replicate_alone(c));
+  }
+  for (const auto& batch : plan_batches(batchable))
+    WEIR_CHECK(batch.size() == 1 ? replicate_alone(*batch[0])
+                                 : create_batch(*d.cluster, state, d.world.uuid(), batch, t));
   return {};
 }
 

@@ -28,17 +28,16 @@ void when_caught_up(caf::scheduled_actor* self, const domain& d, const std::func
 result<bool> has_enough_copies(const cluster_context& cluster, const records::reader& state, const cid& piece_id);
 /// The pieces of a content, or none if it is not completely packed.
 result<std::vector<cid>> complete_pieces_of(const records::reader& state, const content_id& id);
-/// Whether the content is local and one of its pieces is missing or has too few copies.
-result<bool> needs_block_replicas(const cluster_context& cluster, const records::reader& state, const content& c);
 
-/// `needs_block_replicas` for many contents. It examines each piece once.
+/// Tells which contents need replicas of their blocks. It examines each piece once.
 class block_needs {
 public:
   block_needs(const cluster_context& cluster, const records::reader& state) : cluster_{cluster}, state_{state} {}
 
+  /// Whether the content is local and one of its pieces is missing or has too few copies.
   result<bool> operator()(const content& c);
-  /// The pieces that it has examined, and whether each has enough copies.
-  const std::map<cid, bool>& pieces() const { return pieces_; }
+  /// The first of the pieces that fails `has_enough_copies`.
+  result<std::optional<cid>> first_without_copies(const std::vector<cid>& pieces);
 
 private:
   const cluster_context& cluster_;

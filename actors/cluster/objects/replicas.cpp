@@ -112,11 +112,17 @@ void write_object(const std::optional<stored<replicated_object>>& before, const 
     t.erase(expiry_of(before->value));
   if (after.pin.expires.value != 0)
     t.put(expiry_of(after));
+  t.say(allocation_event(after));
+}
+
+event allocation_event(const replicated_object& object) {
   std::string allocations;
-  for (const auto& id : after.allocations)
-    allocations += (allocations.empty() ? "" : ",") + id;
-  t.say(event_kind::allocation_changed, after.id.value, after.owner,
-        {fact("cid", after.root), fact("allocations", allocations), fact("reason", after.reason)});
+  for (const auto& id : object.allocations)
+    allocations.append(allocations.empty() ? "" : ",").append(id);
+  return {event_kind::allocation_changed,
+          object.id.value,
+          object.owner,
+          {fact("cid", object.root), fact("allocations", allocations), fact("reason", object.reason)}};
 }
 
 void write_replica(const std::optional<stored<replica>>& before, const replica& after, transaction_builder& t) {
@@ -191,14 +197,19 @@ status report_lost(const cluster_context& cluster, const records::reader& state,
   if (!before || before->value.state != replica_state::held)
     return {};
   WEIR_TRY(const auto object, state.find<replicated_object>(id));
-  replica lost{.object = id, .member = cluster.self, .state = replica_state::failed};
+  t.update(*before, announce_loss(cluster, object ? object->value : replicated_object{.id = id}, why, t));
+  return {};
+}
+
+replica announce_loss(const cluster_context& cluster, const replicated_object& object, const error& why,
+                      transaction_builder& t) {
+  replica lost{.object = object.id, .member = cluster.self, .state = replica_state::failed};
   lost.problem = {why.code, "The copy was lost. " + why.message};
   lost.changed = cluster.replication->wall();
-  t.update(*before, lost);
-  t.say(event_kind::replica_failed, id.value, object ? object->value.owner : owner_id{},
-        {fact("cid", object ? object->value.root : cid{}), fact("member", cluster.self),
-         fact("code", std::string{to_string(why.code)}), fact("reason", lost.problem.message)});
-  return {};
+  t.say(event_kind::replica_failed, object.id.value, object.owner,
+        {fact("cid", object.root), fact("member", cluster.self), fact("code", std::string{to_string(why.code)}),
+         fact("reason", lost.problem.message)});
+  return lost;
 }
 
 result<std::vector<stored<replica>>> replicas_of(const records::reader& state, const object_id& id) {

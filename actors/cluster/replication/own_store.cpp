@@ -1,4 +1,5 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
+#include "actors/catalog/same_cid.hpp"
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/objects/components.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
@@ -188,14 +189,14 @@ private:
         }))
       return other_members();
     for (const auto& name : names_of(object.root)) {
-      WEIR_TRY(const auto keys, state->keys<records::cid_contents>(name));
-      for (const auto& key : keys) {
-        WEIR_TRY(const auto found, state->get<content>(std::get<1>(key)));
+      bool is_own = false;
+      WEIR_CHECK(each_with_cid(*state, name, [&](const stored<content>& found) -> result<bool> {
         const auto& c = found.value;
-        if (c.owner != object.owner || c.state == content_state::removed || !c.local || c.unverified)
-          continue;
+        is_own = c.owner == object.owner && c.state != content_state::removed && c.local && !c.unverified;
+        return !is_own;
+      }));
+      if (is_own)
         return other_members(); // its copies may be those of the content or of its pieces
-      }
     }
     return std::vector<member>{};
   }

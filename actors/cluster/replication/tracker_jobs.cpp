@@ -1,4 +1,5 @@
 #include "actors/cluster/copies/release_check.hpp"
+#include "actors/cluster/objects/batches.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
 #include "actors/content/release_gate.hpp"
@@ -84,9 +85,17 @@ task<nothing> tracker_state::fetch_and_record(const replicated_object& object) {
   fetch_replica request{object, holders_of(*d.cluster, *d.look(), id).value_or({}), j.stop.get_token(), j.progress};
   std::erase_if(request.sources, [this](const member& m) { return m.id == d.cluster->self; });
   mark_fetching(id, true);
-  WEIR_AWAIT(const auto size, ask_actor(self, holder_timeout, holder_of(id), std::move(request)));
+  const auto undelivered = request.failed;
+  WEIR_AWAIT_RESULT(const auto size, ask_actor(self, holder_timeout, holder_of(id), std::move(request)));
+  if (!undelivered->empty()) {
+    WEIR_AWAIT_CHECK(detach(id, *undelivered, status{}));
+    jobs.at(id).changed = true; // the rest of the batch starts again at once
+    co_return fail(errc::cancelled);
+  }
+  if (!size)
+    co_return size.error();
   crash_point("cluster.replica_fetched");
-  auto build = [&](const records::reader& newest) { return record_copy(*this, newest, object, size); };
+  auto build = [&](const records::reader& newest) { return record_copy(*this, newest, object, *size); };
   WEIR_AWAIT_RESULT(auto recorded, commit(build));
   if (recorded || kind_of(id) != object_kind::pin
       || (recorded.error().code != errc::disk_full && recorded.error().code != errc::forbidden))
@@ -94,6 +103,15 @@ task<nothing> tracker_state::fetch_and_record(const replicated_object& object) {
   // Only the owner's quota or account refuses a copy. The bytes must not stay, and another member would not help.
   WEIR_AWAIT_RESULT(std::ignore, ask_actor(self, holder_timeout, holder_of(id), release_replica{id}));
   co_return fail(errc::forbidden, recorded.error().message);
+}
+
+task<nothing> tracker_state::detach(const object_id& batch, const std::vector<content_id>& contents,
+                                    const status& own_copy) const {
+  return commit([this, batch, contents, own_copy](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_CHECK(detach_from_batch(*d.cluster, newest, batch, contents, own_copy, t));
+    return t;
+  });
 }
 
 task<nothing> tracker_state::record_failure(object_id id, error why) {
@@ -222,9 +240,15 @@ task<nothing> tracker_state::check(object_id id, own_records r) {
   if (const auto& j = jobs.at(id); j.depth != check_depth::presence)
     request.on_read =
         paced_reads(j.stop.get_token(), j.depth == check_depth::hash ? 0 : d.cluster->settings.scrub_rate);
+  const auto lost = request.failed;
   WEIR_AWAIT_RESULT(auto checked, ask_actor(self, holder_timeout, holder_of(id), std::move(request)));
   if (checked || (checked.error().code != errc::not_found && checked.error().code != errc::corrupt))
     co_return checked;
+  if (!lost->empty()) {
+    spdlog::warn("{}: this member has lost {} of its contents: {}", id.value, lost->size(), to_string(checked.error()));
+    WEIR_AWAIT_RESULT(std::ignore, detach(id, *lost, to_status(checked))); // the next check finds the loss again
+    co_return fail(errc::corrupt, checked.error().message, checked.error().value);
+  }
   spdlog::warn("{}: this member's copy is lost: {}", id.value, to_string(checked.error()));
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;

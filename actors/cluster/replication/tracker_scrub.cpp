@@ -111,7 +111,7 @@ task<std::string> tracker_state::scrub(check_depth depth, std::string cursor) {
       const auto copy = d.look()->get<replica>({*next, d.cluster->self});
       if (outcome)
         ++verified;
-      else if (copy && copy->value.state == replica_state::failed)
+      else if (outcome.error().code == errc::corrupt || (copy && copy->value.state == replica_state::failed))
         ++damaged;
       else if (outcome.error().code != errc::not_found && outcome.error().code != errc::cancelled)
         ++unreadable; // otherwise it was released, or a more urgent verification has taken over

@@ -134,6 +134,7 @@ struct tracker_state {
   replica_holder_actor holder_of(const object_id& id) const;
   task<nothing> fetch(replicated_object object, std::uint32_t attempts);
   task<nothing> fetch_and_record(const replicated_object& object);
+  task<nothing> detach(const object_id& batch, const std::vector<content_id>& contents, const status& own_copy) const;
   task<nothing> record_failure(object_id id, error why);
   task<nothing> release(object_id id, own_records r);
   task<nothing> delete_bytes(release_permit permit, const object_id& id);

@@ -1,5 +1,6 @@
 // Who held a CID at a past moment, and why that changed. The journal keeps the state at every revision, so the
 // revisions that changed an object are found by bisection and no separate trail is written.
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
@@ -163,6 +164,27 @@ status add_changes(const context& c, const history& past, revision at, audit_vie
   return {};
 }
 
+/// Adds the batches that a content was in when it was stored, at the revision `asked`, and now.
+status add_batches(const records::record_store& store, const content_id& id, revision asked, std::set<object_id>& ids) {
+  const auto head = store.head();
+  auto first = std::min(store.oldest().value, head.value);
+  for (auto last = head.value; first < last;) {
+    const auto middle = first + (last - first) / 2;
+    WEIR_TRY(const auto state, store.view_at(revision{middle}));
+    WEIR_TRY(const auto record, state->find<content>(id));
+    if (record)
+      last = middle;
+    else
+      first = middle + 1;
+  }
+  for (const auto at : {revision{first}, asked, head}) {
+    WEIR_TRY(const auto state, store.view_at(at));
+    WEIR_TRY(auto object, cluster::find_object_of_content(*state, id));
+    ids.insert(std::move(object));
+  }
+  return {};
+}
+
 result<audit_view> read_audit(const context& c, const audit_request& q) {
   const auto& store = *c.node->commits.records;
   WEIR_TRY(const auto at, revision_of(c, q.at));
@@ -176,6 +198,11 @@ result<audit_view> read_audit(const context& c, const audit_request& q) {
     WEIR_TRY(const auto more, objects_of_cid(c, *view, q.cid));
     ids.insert(more.begin(), more.end());
   }
+  std::set<object_id> batches;
+  for (const auto& id : ids)
+    if (cluster::kind_of(id) == cluster::object_kind::content)
+      WEIR_CHECK(add_batches(store, content_id{cluster::name_of(id)}, at, batches));
+  ids.merge(batches);
   history past{store, std::move(ids)};
   WEIR_TRY(const auto revisions, past.changed_revisions(at));
   for (auto changed = revisions.rbegin(); changed != revisions.rend(); ++changed)

@@ -1,5 +1,6 @@
 #include "node/operations/cluster/condition.hpp"
 
+#include "actors/cluster/objects/batches.hpp"
 #include "node/operations/cluster/copy_status.hpp"
 
 #include <charconv>
@@ -121,11 +122,12 @@ result<cluster::object_census> take_census(const cluster::cluster_context& clust
     const auto view = view_object(state, members, o.value);
     if (!view)
       return;
-    ++census.states[view->state];
-    census.lost += view->holders.empty() && (view->kind != "pin" || view->pin.blocks > 0) ? 1 : 0;
-    ++census.mastered[view->master];
+    const auto count = cluster::count_of(o.value);
+    census.states[view->state] += count;
+    census.lost += view->holders.empty() && (view->kind != "pin" || view->pin.blocks > 0) ? count : 0;
+    census.mastered[view->master] += count;
     for (const auto& holder : view->holders)
-      ++census.copies[holder];
+      census.copies[holder] += count;
   }));
   census.at = state.at();
   census.taken = std::chrono::steady_clock::now();

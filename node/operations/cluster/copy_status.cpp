@@ -1,7 +1,10 @@
 #include "node/operations/cluster/copy_status.hpp"
 
+#include "actors/catalog/same_cid.hpp"
 #include "actors/cluster/members/member_service.hpp"
+#include "actors/cluster/objects/batches.hpp"
 #include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "node/operations/cluster/condition.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -46,21 +49,45 @@ result<std::vector<copy_parts>> parts_of_cid(const context& c, const records::re
   if (c.who.admin)
     found.push_back({cluster::piece_object(root)});
   std::size_t contents = 0;
-  for (const auto& name : names_of(root)) {
-    WEIR_TRY(const auto keys, state.keys<records::cid_contents>(name));
-    for (const auto& [unused, id] : keys) {
-      WEIR_TRY(const auto record, state.get<content>(id));
-      if (!c.who.sees(record.value.owner) || ++contents > max_contents)
-        continue;
-      found.push_back({cluster::content_object(id)});
-      auto& pieces = found.emplace_back();
-      if (record.value.local && record.value.state != content_state::removed)
-        WEIR_CHECK(state.each<placement>(
-            [&](const stored<placement>& p) { pieces.push_back(cluster::piece_object(p.value.piece)); },
-            {records::encode_prefix(id), {}}));
-    }
-  }
+  const auto add = [&](const stored<content>& record) -> result<bool> {
+    if (!c.who.sees(record.value.owner))
+      return true;
+    if (++contents > max_contents)
+      return false;
+    found.push_back({cluster::content_object(record.value.id)});
+    auto& pieces = found.emplace_back();
+    if (record.value.local && record.value.state != content_state::removed)
+      WEIR_CHECK(state.each<placement>(
+          [&](const stored<placement>& p) { pieces.push_back(cluster::piece_object(p.value.piece)); },
+          {records::encode_prefix(record.value.id), {}}));
+    return true;
+  };
+  for (const auto& name : names_of(root))
+    WEIR_CHECK(each_with_cid(state, name, add));
   return found;
+}
+
+/// A content of a batch is shown as if it had its own object, with the batch's copies.
+object_view view_in_batch(const object_view& batch, const content& c) {
+  auto view = batch;
+  view.batch = batch.id;
+  static_cast<replicated_object&>(view) = cluster::as_own_object(batch, c);
+  return view;
+}
+
+result<std::optional<object_view>> find_view(const records::reader& state, const cluster::roster& members,
+                                             const object_id& id) {
+  const content_id name{cluster::name_of(id)};
+  const bool is_content = cluster::kind_of(id) == cluster::object_kind::content;
+  WEIR_TRY(const auto replicated_as, is_content ? cluster::find_object_of_content(state, name) : id);
+  WEIR_TRY(const auto object, state.find<replicated_object>(replicated_as));
+  if (!object)
+    return std::optional<object_view>{};
+  WEIR_TRY(auto view, view_object(state, members, object->value));
+  if (replicated_as == id)
+    return std::optional{std::move(view)};
+  WEIR_TRY(const auto record, state.get<content>(name));
+  return std::optional{view_in_batch(view, record.value)};
 }
 
 std::string state_of(const object_view& view, const cluster::roster& members) {
@@ -104,23 +131,52 @@ struct list_request : page_request {
   }
 };
 
+/// Appends the contents of a batch that follow the request's cursor. If the page fills up first, it returns a cursor
+/// into the batch: its id, a slash and a content's id.
+result<std::string> list_batch(const records::reader& state, const object_view& batch, const list_request& q,
+                               std::vector<object_view>& items) {
+  WEIR_TRY(const auto ids, cluster::contents_of(state, batch.id));
+  std::string cursor;
+  for (const auto& id : ids) {
+    if (items.size() == q.limit)
+      return cursor;
+    if (cursor.assign(batch.id.value).append("/").append(id.value) <= q.after)
+      continue;
+    WEIR_TRY(const auto record, state.find<content>(id));
+    if (record)
+      items.push_back(view_in_batch(batch, record->value));
+  }
+  return std::string{};
+}
+
 result<page<object_view>> read_objects(const context& c, const list_request& q) {
   WEIR_CHECK(q.check_present());
   const auto state = c.newest();
   WEIR_TRY(const auto members, read_roster(*c.node->cluster, *state));
   page<object_view> found;
+  std::string inside_batch;
   auto take = [&](const replicated_object& o) -> status {
     if (!c.who.sees(o.owner))
       return {};
     WEIR_TRY(auto view, view_object(*state, members, o));
-    if (q.states.empty() || std::ranges::count(q.states, view.state) > 0)
+    if (!q.states.empty() && std::ranges::count(q.states, view.state) == 0)
+      return {};
+    if (cluster::is_batch(o.id)) {
+      WEIR_TRY(inside_batch, list_batch(*state, view, q, found.items));
+    } else {
       found.items.push_back(std::move(view));
+    }
     return {};
   };
+  auto after = q.after;
+  if (const object_id batch{after.substr(0, after.rfind('/'))}; cluster::is_batch(batch))
+    after = batch.value.substr(0, batch.value.size() - 1); // the scan resumes with that batch
   // A cursor names the last object examined, so a user's list must not pass over other owners' objects.
-  const records::scan_range range{c.who.admin ? "" : cluster::pin_prefix(c.who.owner), q.after};
+  const records::scan_range range{c.who.admin ? "" : cluster::pin_prefix(c.who.owner), after};
   WEIR_CHECK(
       scan_page<replicated_object>(*state, range, q.limit, found, take, [](const auto& o) { return o.id.value; }));
+  if (!inside_batch.empty())
+    found.next = inside_batch;
   return found;
 }
 
@@ -135,7 +191,7 @@ task<cid_status> recover(const context& c, const recover_cid_request& q) {
   cluster::recover_objects request{{}, q.only_here};
   for (const auto& object : found.objects)
     if (c.who.sees(object.owner))
-      request.ids.push_back(object.id);
+      request.ids.push_back(object.batch.value.empty() ? object.id : object.batch);
   WEIR_AWAIT_CHECK(c.ask(std::move(request)));
   co_return read_status(c, q.cid);
 }
@@ -277,7 +333,7 @@ void copy_view::describe(schema::builder& f) {
 
 void object_view::describe(schema::builder& f) {
   f.named("ReplicatedObject");
-  f("id", id, "The subject of its events.");
+  f("id", id, "The subject of its events, unless it has a `batch`.");
   f("kind", kind).one_of("pin content piece");
   f("cid", root);
   f("name", pin.name, "Of a pin.");
@@ -292,6 +348,7 @@ void object_view::describe(schema::builder& f) {
   f("master", master);
   f("reason", reason, "Of the last change to its members or options.");
   f("copies", copies);
+  f("batch", batch, "Of a content that is copied together with others: the subject of their events.");
 }
 
 void cid_status::describe(schema::builder& f) {
@@ -343,15 +400,14 @@ result<cid_status> status_of_cid(const context& c, const records::reader& state,
   for (const auto& parts : all) {
     std::map<cluster::member_id, std::size_t> held;
     for (const auto& id : parts) {
-      WEIR_TRY(const auto object, state.find<replicated_object>(id));
-      if (!object)
+      WEIR_TRY(auto view, cluster_status_ops::find_view(state, members, id));
+      if (!view)
         continue;
-      WEIR_TRY(auto view, view_object(state, members, object->value));
-      for (const auto& holder : view.holders)
+      for (const auto& holder : view->holders)
         if (++held[holder] == parts.size())
           holders.insert(holder);
       if (std::ranges::count(found.objects, id, &object_view::id) == 0)
-        found.objects.push_back(std::move(view));
+        found.objects.push_back(*std::move(view));
     }
   }
   found.holders.assign(holders.begin(), holders.end());

@@ -16,6 +16,7 @@ struct object_view : cluster::replicated_object {
   std::int64_t min = 0, max = 0;
   std::vector<cluster::member_id> holders;
   std::vector<copy_view> copies;
+  cluster::object_id batch{};
   void describe(schema::builder& f);
 };
 
