@@ -94,8 +94,8 @@ private:
       if (!consider_contents(*state, e))
         mark(scan_key);
     } else if (e.kind == event_kind::allocation_changed) {
-      if (kind_of(object) != object_kind::pin && contents_that_left(e).empty()
-          && may_end(*state, object).value_or(true))
+      const bool is_old_batch = is_batch(object) && fact_of(e, "reason") != "stored";
+      if (kind_of(object) != object_kind::pin && !is_old_batch && may_end(*state, object).value_or(true))
         add(object);
     } else if (!name.starts_with("replica.")) {
       consider_piece(*state, cid_of(e.subject));

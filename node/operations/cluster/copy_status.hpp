@@ -5,6 +5,8 @@
 
 namespace weir::api {
 
+inline constexpr const char* object_states = "replicated replicating degraded failed";
+
 struct copy_view : cluster::pin_info {
   std::string name;
   bool allocated = false, responsive = false;
