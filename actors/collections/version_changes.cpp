@@ -76,6 +76,8 @@ status path_change::supersede(bool keep_content) {
     uncount(after_, *current_);
   if (policy_.versioning == versioning_state::off)
     return current_ ? overwrite({*current_}, true, keep_content) : status{};
+  if (!current_ && totals_.versions == 0) // saves a search for each file of a first upload
+    return {};
   WEIR_TRY(auto newest, find_version(state_, after_.id, path_, {}));
   if (newest)
     time_ = time_after(newest->entry, when_);

@@ -50,8 +50,12 @@ result<sync_target> prepare_target(context& c) {
     c.note("note: the name of the new collection is '" + name + "'. For a folder of a collection, pass --to PATH.");
   if (is_missing() && dry_run)
     return target;
-  if (is_missing())
-    found = c.node().send("POST", "/collections", one_member("name", name));
+  if (is_missing()) {
+    auto settings = json::object({{"name", name}});
+    if (encryption == "on") // an append-only key cannot change it afterwards
+      member_at(settings, "encryption") = json_string(encryption);
+    found = c.node().send("POST", "/collections", settings.dump());
+  }
   WEIR_TRY(const auto collection, std::move(found));
   target.route = "/collections/" + collection["id"].text;
   target.has_modes = collection.has("versioning");
