@@ -16,6 +16,7 @@ constexpr std::string_view tag_header = "x-weir-tag"; ///< one for each tag: its
 constexpr std::string_view lead_header = "x-weir-chain-lead";
 constexpr std::string_view replaced_header = "x-weir-replaced"; ///< the epoch, a space and the lead
 constexpr std::string_view protected_header = "x-weir-protected", locked_copies_header = "x-weir-locked-copies";
+constexpr std::string_view appended_header = "x-weir-appended";
 constexpr std::string_view mode_header = "x-amz-meta-mode";
 constexpr std::size_t version_id_digits = 16;
 constexpr std::uint32_t permission_bits = 07777, file_type_bits = 0170000;
@@ -83,6 +84,7 @@ void record_writing(collection_entry& entry, const clock_reading& when) {
   replace_header(entry.headers, lead_header, lead > clock_reading::tolerance_ms ? std::to_string(lead) : "");
   replace_header(entry.headers, replaced_header, {}); // a copy of an old version has these
   replace_header(entry.headers, protected_header, {});
+  replace_header(entry.headers, appended_header, {});
 }
 
 replacement_head head_when_replaced(const entry_version& old) {
@@ -113,6 +115,14 @@ unix_ms protected_until(const collection_entry& old) {
 void protect_from_rules(entry_version& old) {
   constexpr std::int64_t period_ms = 30LL * 86'400'000;
   replace_header(old.entry.headers, protected_header, std::to_string(old.replaced.value + period_ms));
+}
+
+bool protects_previous(const collection_entry& entry) {
+  return !header_of(entry.headers, appended_header).empty();
+}
+
+void set_protects_previous(collection_entry& entry) {
+  replace_header(entry.headers, appended_header, "1");
 }
 
 version_lock lock_of(const std::vector<entry_header>& headers) {

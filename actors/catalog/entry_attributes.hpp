@@ -45,6 +45,10 @@ void clear_replacement(entry_version& old);
 unix_ms protected_until(const collection_entry& old);
 /// Protects the version from rules for 30 days after `replaced`.
 void protect_from_rules(entry_version& old);
+/// Whether an append-only key wrote this version in place of another. A recovery from name lists needs to know, because
+/// the list of the other version was written while that was current.
+bool protects_previous(const collection_entry& entry);
+void set_protects_previous(collection_entry& entry);
 
 struct version_lock {
   lock_mode mode = lock_mode::none;

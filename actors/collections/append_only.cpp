@@ -25,19 +25,27 @@ status enforce_append_only(const caller& who, const records::reader& state, tran
     return {};
   auto edit = t.take();
   std::set<collection_id> written;
+  std::set<records::table_of<collection_entry>::key_type> with_history;
   for (auto& m : edit.mutations) {
-    if (m.table == table_id::collection_entries) {
-      const auto key = records::decode_key<records::table_of<collection_entry>::key_type>(m.key);
-      written.insert(key ? std::get<0>(*key) : collection_id{});
-    } else if (m.table == table_id::entry_versions) {
-      if (!m.value)
-        return check_may_remove_version(who);
-      WEIR_TRY(auto old, records::decode<entry_version>(*m.value));
-      written.insert(old.entry.collection);
-      if (!old.delete_marker) {
-        protect_from_rules(old);
-        m.value = records::encode(old);
-      }
+    if (m.table != table_id::entry_versions)
+      continue;
+    if (!m.value)
+      return check_may_remove_version(who);
+    WEIR_TRY(auto old, records::decode<entry_version>(*m.value));
+    written.insert(old.entry.collection);
+    with_history.emplace(old.entry.collection, old.entry.path);
+    old.delete_marker ? set_protects_previous(old.entry) : protect_from_rules(old);
+    m.value = records::encode(old);
+  }
+  for (auto& m : edit.mutations) {
+    if (m.table != table_id::collection_entries)
+      continue;
+    const auto key = records::decode_key<records::table_of<collection_entry>::key_type>(m.key);
+    written.insert(key ? std::get<0>(*key) : collection_id{});
+    if (key && m.value && with_history.contains(*key)) {
+      WEIR_TRY(auto entry, records::decode<collection_entry>(*m.value));
+      set_protects_previous(entry);
+      m.value = records::encode(entry);
     }
   }
   for (const auto& id : written)

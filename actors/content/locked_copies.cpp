@@ -57,12 +57,10 @@ result<transaction_builder> change_unless_locked(const records::reader& state, c
   if (out.copies >= before.value.copies)
     return t;
   WEIR_TRY(const auto locked, locked_copies(state, before.value, now));
-  if (out.copies < locked)
-    return fail(
-        errc::forbidden,
-        "The number of copies cannot be lowered. A version of this file is locked, and keeps the copies that it "
-        "had then until the lock ends.",
-        std::to_string(out.copies), std::to_string(locked));
+  if (const auto lock = out.copies < locked ? collections::check_no_locks(state, out.id, now) : status{}; !lock)
+    return fail(lock.error().code,
+                "The number of copies cannot be lowered below " + std::to_string(locked) + ". " + lock.error().message,
+                lock.error().value);
   return t;
 }
 
