@@ -24,6 +24,8 @@ struct credential {
 /// Whether the row of the operation admits the credential with this letter.
 inline bool row_admits(const access_row& row, char letter) {
   auto has = [&row](char wanted) { return row.who.find(wanted) != std::string_view::npos; };
+  if (letter == 'n' || letter == 'z')
+    return has(letter) || row_admits(row, letter == 'n' ? 'k' : 'y');
   return row.who == "*" || has(letter) || (letter == 'k' && has('u') && (has('r') || row.what.starts_with("GET ")));
 }
 
@@ -106,6 +108,8 @@ struct authorization : testing::Test {
          {"a user key as a password", 'u', key, credential::form::basic},
          {"a read key", 'k', token_from("/users/alice/keys", R"({"level":"read"})")},
          {"an upload key", 'p', token_from("/users/alice/keys", R"({"level":"upload"})")},
+         {"an append-only key", 'n', token_from("/users/alice/keys", R"({"level":"append"})")},
+         {"an append-only token", 'n', token_from("/tokens", R"({"name":"log","owner":"local","appendOnly":true})")},
          {"an admin token", 'o', admin},
          {"an admin's key", 'o', token_from("/users", R"({"name":"chief","admin":true})")},
          {"an admin's key of the level user", 'u', token_from("/users/chief/keys")}});
@@ -119,6 +123,8 @@ struct authorization : testing::Test {
     };
     add("an S3 key", 'x', R"({"owner":"alice"})");
     add("a read-only S3 key", 'y', R"({"owner":"alice","readOnly":true})");
+    // Its owner has no bucket without versions, which would refuse the key for another reason.
+    add("an append-only S3 key", 'z', R"({"owner":"carol","appendOnly":true})");
     add("a revoked S3 key", credential::invalid, "{}");
     must("DELETE", "/s3/keys/" + credentials.back().id);
     const auto revoked = token_from("/tokens", R"({"name":"gone","admin":true})");

@@ -16,7 +16,11 @@ struct credentials_service : test::service_fixture {
     return caller_of(token, *records->snapshot(), unix_ms{wall});
   }
   caller new_user(const std::string& name) { return *identify(request(accounts::create_user{name})->token); }
-  create_share_link link_of(const owner_id& owner) const { return {owner, {}, {}}; }
+  collection_entry file{collection_id{"album"}, "photo", content_id{"bytes"}};
+  create_share_link link_of(const owner_id& owner) {
+    EXPECT_TRUE(records->commit(transaction_builder{}.put<collection_entry>(file, nullptr).take(), {}));
+    return {owner, file, {}};
+  }
   static std::string token_in(const created_share& link) { return link.url.substr(link.url.rfind('/') + 1); }
   bool serves(const created_share& link) const {
     return find_share(*records->snapshot(), token_in(link), unix_ms{wall}).ok();
