@@ -20,6 +20,8 @@ void mark_replaced_by(entry_version& old, const collection_entry& newer) {
   when.has_chain = true;
   when.last_head = unix_ms{newer.modified.value + collections::lead_when_written(newer)};
   collections::record_replacement(old, when.time, when);
+  if (!old.delete_marker && collections::protects_previous(newer))
+    collections::protect_from_rules(old);
 }
 
 } // namespace
