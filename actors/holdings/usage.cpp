@@ -4,7 +4,7 @@
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/holdings/unpinned_usage.hpp"
 #include "messages/types/accounts.hpp"
-#include "storage/records/content_order.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>
@@ -15,17 +15,6 @@ namespace weir::accounts {
 namespace {
 
 constexpr std::uint32_t share_count = 16;
-
-using order = records::content_order;
-
-status each_key_of(const records::reader& state, const owner_id& owner,
-                   const std::function<bool(order::key_type&)>& visit) {
-  return state.scan_raw(order::id, {records::encode_prefix(order::of_owner(owner)), {}},
-                        [&](std::string_view key, std::string_view, revision) {
-                          auto parts = records::decode_key<order::key_type>(key);
-                          return !parts || visit(*parts);
-                        });
-}
 
 /// The owner's bytes on this node that are in no record.
 result<std::uint64_t> unrecorded_bytes(const records::reader& state, const records::record_store& local,
@@ -139,8 +128,9 @@ result<change_kind> kind_of_change(const records::reader& state, std::span<const
 result<std::optional<std::vector<content_id>>> content_ids_of(const records::reader& state, const owner_id& owner,
                                                               std::size_t limit) {
   std::vector<content_id> ids;
-  WEIR_CHECK(each_key_of(state, owner, [&](order::key_type& key) {
-    ids.push_back(std::move(std::get<3>(key)));
+  WEIR_CHECK(records::each_set_of_owner(state, owner, [&](const records::content_set& set) -> result<bool> {
+    WEIR_TRY(auto members, records::member_ids(state, set));
+    std::ranges::move(members, std::back_inserter(ids));
     return ids.size() < limit;
   }));
   std::ranges::sort(ids);

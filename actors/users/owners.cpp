@@ -8,6 +8,7 @@
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/queue/job_records.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir::accounts {
 
@@ -44,8 +45,13 @@ result<bool> owns_anything(const records::record_store& store, const owner_id& n
   const auto state = store.snapshot();
   WEIR_CHECK((find_owned<collection_name, share_link, dag_fetch, service_pin, queue::queue_job>(
       *state, name, records::encode_prefix(name), owned)));
-  WEIR_CHECK((find_owned<access_token, s3_key, bucket, dataset, replication, provider_profile,
-                         cluster::replicated_object, content>(*state, name, {}, owned)));
+  WEIR_CHECK(
+      (find_owned<access_token, s3_key, bucket, dataset, replication, provider_profile, cluster::replicated_object>(
+          *state, name, {}, owned)));
+  WEIR_CHECK(records::each_set_of_owner(*state, name, [&owned](const records::content_set&) -> result<bool> {
+    owned = true;
+    return false;
+  }));
   return owned;
 }
 
