@@ -27,6 +27,12 @@
 #include "actors/buckets/gc.hpp"
 #include "actors/buckets/processor.hpp"
 
+// Stored contents
+#include "actors/content/evictor.hpp"
+#include "actors/content/local_copy_service.hpp"
+#include "actors/deals/rollup.hpp"
+#include "actors/maintenance/regrouper.hpp"
+
 // Collections
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_expiry.hpp"
@@ -82,6 +88,12 @@
 
 #else
 // clang-format off
+
+// Stored contents
+WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
+WEIR_SERVICE(rollup,       options.core, make_rollup())
+WEIR_SERVICE(regrouper,    options.core, make_regrouper())
+WEIR_SERVICE(local_copies, options.api,  make_local_copy_service(shelf, actors.copy_checker, actors.restorer))
 
 // Buckets
 WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker(actors.deal_maker))

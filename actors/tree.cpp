@@ -113,6 +113,8 @@ private:
     };
     auto enter = [this, id](const caf::strong_actor_ptr& relay) {
       actors.directory->add(id, caf::actor_cast<service_actor>(relay));
+      if (id.name == service_ids::evictor.name)
+        forward_releases(caf::actor_cast<caf::weak_actor_ptr>(relay));
     };
     actors.started.push_back({std::string{id.name}, id.placement});
     children_.push_back({enter, spawn});
@@ -197,13 +199,15 @@ private:
 
   /// The stores outlive the actors, so their callbacks hold weak handles.
   void forward_store_events() {
-    auto evictor = caf::actor_cast<caf::weak_actor_ptr>(actors.evictor);
     auto repairer = caf::actor_cast<caf::weak_actor_ptr>(actors.block_repairer);
-    ledger->on_release([evictor] { send_if_alive<dropper_actor>(evictor, atom::flush_v); });
-    shelf->on_unclaimed([evictor](const cid& piece) { send_if_alive<dropper_actor>(evictor, atom::wake_v, piece); });
     parts.blocks->on_damage([repairer](const cid& block, const std::string& file) {
       send_if_alive<mender_actor>(repairer, atom::wake_v, block, file);
     });
+  }
+
+  void forward_releases(const caf::weak_actor_ptr& evictor) {
+    ledger->on_release([evictor] { wake_evictor(evictor); });
+    shelf->on_unclaimed([evictor](const cid& piece) { wake_evictor(evictor, piece); });
   }
 
   // The rest is for the rows of the table.

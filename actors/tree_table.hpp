@@ -21,12 +21,10 @@
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
-#include "actors/content/dropper.hpp"
 #include "actors/content/mender.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_reader.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
-#include "actors/deals/rollup.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/encryption/reading/decrypting_fetcher.hpp"
@@ -77,16 +75,12 @@ WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
            spawn_piece_prover(system, env(), parts.pieces))
 WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher || clustered(),
            spawn_restorer(system, env(), shelf, actors.piece_fetcher))
-WEIR_ACTOR(evictor,          dropper_actor,          every_node,  true,
-           spawn_dropper(system, env(), shelf, actors.restorer, options.deals))
 WEIR_ACTOR(car_supplier,     car_supplier_actor,     every_node,  parts.datasets,
            spawn_car_supplier(system, env(), shelf, parts.pieces.parent_path() / "datasets", parts.datasets))
 WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
            spawn_mender(system, env(), shelf, actors.piece_fetcher, actors.restorer))
 
 // Deals
-WEIR_ACTOR(rollup,           rollup_actor,           leader_only, options.core,
-           spawn_rollup(system, env()))
 WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
            spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
 WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,

@@ -1,7 +1,9 @@
 #include "actors/catalog/invariants.hpp"
 
 #include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
+#include "storage/records/group_settlement.hpp"
+#include "storage/records/group_tables.hpp"
 
 #include <algorithm>
 #include <map>
@@ -41,7 +43,8 @@ bool is_binding(const collections::version_lock& lock, unix_ms now) {
 
 class invariant_checker {
 public:
-  invariant_checker(const records::reader& state, transaction& t, unix_ms now) : state_{state}, t_{t}, now_{now} {}
+  invariant_checker(const records::reader& state, transaction& t, unix_ms now)
+      : state_{state}, after_{state, t}, t_{t}, now_{now} {}
 
   result<finding> run() {
     for (const auto& m : t_.mutations) {
@@ -60,7 +63,9 @@ private:
     case table_id::deals:
       return check_deal(m);
     case table_id::contents:
-      return check_content(m);
+      return check_content(content_id{m.key});
+    case table_id::content_groups:
+      return check_group(m);
     case table_id::collection_entries:
       return check_version<collection_entry>(m);
     case table_id::entry_versions:
@@ -123,23 +128,63 @@ private:
     return is_needed ? last_copy(name, "The deal is the last copy of its piece.") : finding{};
   }
 
-  /// Most writes of a content leave it local, and cost no read.
-  result<finding> check_content(const mutation& m) {
-    std::optional<content> after;
-    if (m.value) {
-      WEIR_TRY(after, records::decode<content>(*m.value));
-      if (after->local)
-        return finding{};
-      if (after->state == content_state::removed)
-        return check_removal(after->id);
+  /// Checks the members that the transaction does not write themselves. One of them stands for all, except where a rule
+  /// depends on its entries. The preconditions exclude a member that joins or leaves meanwhile.
+  result<finding> check_group(const mutation& m) {
+    WEIR_TRY(const auto after, read_after<records::content_group>(m.key));
+    if (after && after->shared.local)
+      return finding{};
+    WEIR_TRY(const auto set, records::find_set(state_, group_id{m.key}));
+    if (!set)
+      return finding{};
+    transaction_builder requirements;
+    records::require_unchanged(requirements, *set);
+    std::ranges::copy(requirements.look().preconditions, std::back_inserter(t_.preconditions));
+    const bool checks_each = !after || after->shared.state == content_state::removed;
+    WEIR_TRY(const auto members, members_to_check(*set, checks_each));
+    for (const auto& id : members) {
+      if (is_rewritten(id))
+        continue;
+      if (!after)
+        return last_copy(id.value, "Only a group without members can be deleted.");
+      WEIR_TRY(auto found, check_content(id));
+      if (found || !checks_each)
+        return found;
     }
-    WEIR_TRY(const auto before, read<content>(m.key));
+    return finding{};
+  }
+
+  bool is_rewritten(const content_id& id) const { return after_.written(table_id::contents, id.value) != nullptr; }
+
+  /// The sample is enough while the transaction treats all members alike.
+  result<std::vector<content_id>> members_to_check(const content_set& set, bool needs_all) const {
+    const auto is_of_content = [](const mutation& m) {
+      return m.table == table_id::contents || m.table == table_id::placements;
+    };
+    if (needs_all || std::ranges::any_of(t_.mutations, is_of_content))
+      return records::member_ids(state_, set, set.count);
+    return std::vector{set.sample.id};
+  }
+
+  result<std::optional<content>> content_after(const content_id& id) const {
+    WEIR_TRY(auto found, after_.find<content>(id));
+    return found ? std::optional{std::move(found->value)} : std::nullopt;
+  }
+
+  result<finding> check_content(const content_id& id) {
+    WEIR_TRY(const auto after, content_after(id));
+    if (after && after->local)
+      return finding{};
+    if (after && after->state == content_state::removed)
+      return check_removal(id);
+    WEIR_TRY(const auto before, read<content>(id.value));
     if (!before || before->state == content_state::removed)
       return finding{};
     const auto& name = before->id.value;
     if (!after)
       return last_copy(name, "Only the record of a removed content can be deleted.");
-    if (!before->local || (after->state == content_state::failed && after->may_be_dropped) || is_found_missing(name))
+    if (!before->local || (after->state == content_state::failed && after->may_be_dropped) || is_found_missing(name)
+        || is_found_missing(records::set_key(*after)))
       return finding{};
     WEIR_TRY(const auto places, places_of(state_, before->id));
     const auto parts = places.readable();
@@ -244,13 +289,29 @@ private:
   /// Whether a content that is not removed and matches is still placed in the piece after the transaction. A content
   /// that joins a piece writes the piece's record, so the contents need no preconditions.
   result<bool> has_content(const cid& piece_id, bool (*matches)(const content&)) {
-    WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(piece_id));
-    for (const auto& key : keys) {
-      const auto* const moved = written(table_id::piece_contents, records::encode_key(key));
-      if (std::get<2>(key) == old_part || (moved != nullptr && !moved->value))
-        continue;
-      WEIR_TRY(const auto c, read_after<content>(records::encode_key(std::get<1>(key)), false));
-      if (c && c->state != content_state::removed && matches(*c))
+    const auto has_none = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+      if (part == old_part)
+        return true;
+      WEIR_TRY(const auto members, members_to_check(set, false));
+      for (const auto& id : members) {
+        WEIR_TRY(const auto c, content_after(id));
+        if (!c || c->state == content_state::removed || !matches(*c))
+          continue;
+        WEIR_TRY(const bool stays, stays_in(piece_id, id));
+        if (stays)
+          return false;
+      }
+      return true;
+    };
+    WEIR_TRY(const bool none, each_placed_set(state_, piece_id, has_none));
+    return !none;
+  }
+
+  result<bool> stays_in(const cid& piece_id, const content_id& id) const {
+    WEIR_TRY(const auto places, places_of(state_, id));
+    for (const auto& at : places.parts) {
+      WEIR_TRY(const auto after, after_.find<placement>({id, at.part}));
+      if (after && after->value.piece == piece_id)
         return true;
     }
     return false;
@@ -261,10 +322,14 @@ private:
   }
 
   /// Whether the transaction records that the content's blocks have vanished from the disk.
-  bool is_found_missing(const std::string& id) const {
-    return std::ranges::any_of(t_.events, [&id](const event& e) {
-      return e.subject == id && std::ranges::any_of(e.fields, [](const auto& f) { return f.first == "missing"; });
-    });
+  bool is_found_missing(const std::string& subject) {
+    if (!missing_) {
+      missing_.emplace();
+      for (const auto& e : t_.events)
+        if (std::ranges::any_of(e.fields, [](const auto& f) { return f.first == "missing"; }))
+          missing_->insert(e.subject);
+    }
+    return missing_->contains(subject);
   }
 
   const mutation* written(table_id table, const std::string& key) {
@@ -277,20 +342,26 @@ private:
 
   /// Reads a record as it is before the transaction.
   template <class Record>
-  result<std::optional<Record>> read(const std::string& key, bool must_stay = true) {
+  result<std::optional<Record>> read(const std::string& key) {
     constexpr auto table = records::table_of<Record>::id;
     WEIR_TRY(const auto raw, state_.find_raw(table, key));
-    if (must_stay && required_.emplace(table, key).second)
-      t_.preconditions.push_back(raw ? precondition{table, key, precondition::rule::unchanged, raw->rev}
-                                     : precondition{table, key, precondition::rule::absent, {}});
-    return raw ? decode_some<Record>(raw->value) : std::optional<Record>{};
+    precondition requirement{table, key, precondition::rule::absent, {}};
+    std::optional<Record> found;
+    if (raw) {
+      WEIR_TRY(auto record, records::detail::read_stored<Record>(state_, key, raw->value, raw->rev));
+      requirement = {table, key, precondition::rule::unchanged, record.rev};
+      found = std::move(record.value);
+    }
+    if (required_.emplace(table, key).second)
+      t_.preconditions.push_back(std::move(requirement));
+    return found;
   }
 
   template <class Record>
-  result<std::optional<Record>> read_after(const std::string& key, bool must_stay = true) {
+  result<std::optional<Record>> read_after(const std::string& key) {
     const auto* const m = written(records::table_of<Record>::id, key);
     if (m == nullptr)
-      return read<Record>(key, must_stay);
+      return read<Record>(key);
     return m->value ? decode_some<Record>(*m->value) : std::optional<Record>{};
   }
 
@@ -301,12 +372,13 @@ private:
   }
 
   const records::reader& state_;
+  records::pending_contents after_;
   transaction& t_;
   unix_ms now_;
   std::set<std::pair<table_id, std::string>> required_;
   // These are filled on their first use.
   std::map<std::pair<table_id, std::string_view>, const mutation*> written_;
-  std::optional<std::set<std::string_view>> unlinked_;
+  std::optional<std::set<std::string_view>> unlinked_, missing_;
   std::optional<std::map<version_identity, collections::version_lock>> written_versions_;
   collection_id last_collection_;
   bool last_has_object_lock_ = false;

@@ -31,4 +31,14 @@ status record_piece(const records::reader& state, const piece& made, transaction
   return {};
 }
 
+status record_local_piece(const records::reader& state, const cid& id, transaction_builder& t) {
+  WEIR_TRY(auto p, state.get<piece>(id));
+  auto after = p.value;
+  after.local = true;
+  t.update(p, after);
+  if (!p.value.local)
+    t.say(event_kind::piece_restored, id.text(), {}, {fact("paddedSize", after.padded_size)});
+  return {};
+}
+
 } // namespace weir

@@ -1,5 +1,5 @@
 // The gate's rules for the files of pieces and the blocks of contents.
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/content/sparse_pieces.hpp"
@@ -33,16 +33,14 @@ struct remote_need {
 
 result<remote_need> remote_need_of(const records::reader& state, const cid& piece_id, const deal_policy& policy) {
   remote_need need{.is_generated = datasets::has_car_source(state, piece_id)};
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
-  for (const auto& [in, id, part] : keys) {
-    if (part == old_part) // it holds its blocks itself, or is in another piece
-      continue;
-    WEIR_TRY(const auto c, state.find<content>(id));
-    if (!c || is_given_up(c->value))
-      continue;
-    need.copies = std::max(need.copies, std::clamp(c->value.copies, 1U, max_verified_copies));
-    need.renew_before = std::max(need.renew_before, policy_for(c->value.terms, policy).renew_before);
-  }
+  WEIR_CHECK(each_placed_set(state, piece_id, [&](const content_set& set, std::uint32_t part) {
+    const auto& c = set.sample;
+    if (part != old_part && !is_given_up(c)) { // one that has left holds its blocks itself, or is in another piece
+      need.copies = std::max(need.copies, std::clamp(c.copies, 1U, max_verified_copies));
+      need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
+    }
+    return true;
+  }));
   return need;
 }
 

@@ -1,5 +1,5 @@
 // The gate's rules for warm storage. A market deal runs out by itself, but rent runs until its piece is removed.
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/replications.hpp"
@@ -17,9 +17,9 @@ namespace {
 /// What the contents of a piece need of the deals that were made on the same terms.
 struct warm_need {
   std::uint32_t copies = 0;
-  std::string keeps_all;                   ///< why no copy may go; empty if some may
-  bool has_offloaded = false;              ///< a content is only with providers
-  std::vector<stored<content>> unpromised; ///< live contents that will be left with their local copy alone
+  std::string keeps_all;               ///< why no copy may go; empty if some may
+  bool has_offloaded = false;          ///< a content is only with providers
+  std::vector<content_set> unpromised; ///< live contents that will be left with their local copy alone
 };
 using warm_needs = std::map<content_id, warm_need>;
 
@@ -44,15 +44,16 @@ const char* why_all_copies_stay(const content& c, std::uint32_t part) {
 result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, bool has_read_local_copy,
                                  surplus_copies& found) {
   warm_needs needs;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(p.cid));
-  for (const auto& [in, id, part] : keys) {
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (!c || c->value.state == content_state::removed)
-      continue;
-    const auto& value = c->value;
-    auto& need = needs[value.terms.own ? id : content_id{}];
+  const auto add = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    const auto& value = set.sample;
+    if (value.state == content_state::removed)
+      return true;
+    auto& need = needs[value.terms.own ? value.id : content_id{}];
     if (part != old_part) // so that the copies of a piece that all have left are listed as held
       need.copies = std::max(need.copies, value.copies);
+    WEIR_TRY(const auto old, state.find<placement>({value.id, old_part}));
+    if (old && old->value.piece == p.cid) // it may have been packed into the same piece again
+      part = old_part;
     found.is_waiting = found.is_waiting || part == old_part;
     need.has_offloaded = need.has_offloaded || (!value.local && !p.local && !has_read_local_copy);
     if (const auto* const why = why_all_copies_stay(value, part)) {
@@ -62,9 +63,11 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
                        "copy or its source can be read again.";
       found.needs_local_copy = true;
     } else if (value.copies == 0) {
-      need.unpromised.push_back(*std::move(c));
+      need.unpromised.push_back(set);
     }
-  }
+    return true;
+  };
+  WEIR_CHECK(each_placed_set(state, p.cid, add));
   return needs;
 }
 
@@ -102,8 +105,8 @@ status require_evidence(const records::reader& state, const std::vector<deal>& k
     t.must_be_unchanged(present);
   }
   if (need.copies == 0) // so that an offload which has counted these copies conflicts
-    for (const auto& c : need.unpromised)
-      t.update(c, c.value);
+    for (const auto& set : need.unpromised)
+      records::update_set(t, set, set.sample);
   return {};
 }
 
@@ -191,13 +194,13 @@ result<release_decision> release_gate::rented_piece(const deal& ended) const {
   WEIR_TRY(const auto deals, deals_of_piece(state_, ended.piece));
   if (!p || p->value.local || has_verified_copy(deals, env_.clock->now()))
     return allow("warm-copy", name, release_reason::redundant);
-  WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(ended.piece));
-  for (const auto& [in, id, part] : keys) {
-    WEIR_TRY(const auto c, state_.find<content>(id));
-    if (c && c->value.state != content_state::removed && c->value.copies > 0 && !c->value.local)
-      return hold("warm-copy", name,
-                  "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
-  }
+  const auto can_do_without = [](const content_set& set, std::uint32_t) {
+    return set.sample.state == content_state::removed || set.sample.copies == 0 || set.sample.local;
+  };
+  WEIR_TRY(const bool is_unwanted, each_placed_set(state_, ended.piece, can_do_without));
+  if (!is_unwanted)
+    return hold("warm-copy", name,
+                "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
   return allow("warm-copy", name, release_reason::unwanted);
 }
 

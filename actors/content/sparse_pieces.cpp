@@ -1,6 +1,6 @@
 #include "actors/content/sparse_pieces.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/salvage.hpp"
@@ -13,34 +13,44 @@ namespace {
 /// A smaller gain is not worth a retrieval for each later deal.
 constexpr std::uint64_t min_freed_bytes = 1 << 20;
 
-/// Visits the contents that are stored in the piece's file until `visit` returns false. Returns false in that case.
-result<bool> all_local_contents(const records::reader& state, const cid& piece_id,
-                                const std::function<result<bool>(const content&, std::uint32_t part)>& visit) {
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
-  for (const auto& [of, id, part] : keys) {
-    WEIR_TRY(const auto c, state.find<content>(id));
-    if (part == old_part || !c || !c->value.local || c->value.state == content_state::removed)
-      continue;
-    WEIR_TRY(const bool go_on, visit(c->value, part));
-    if (!go_on)
-      return false;
-  }
-  return true;
+/// The members of a larger group are not read, so its identical contents count separately. That only keeps a file.
+constexpr std::uint64_t max_compared_members = 64;
+
+/// Visits the sets that are stored in the piece's file until `visit` returns false. Returns false in that case.
+result<bool> all_local_sets(const records::reader& state, const cid& piece_id, const placed_set_visitor& visit) {
+  return each_placed_set(state, piece_id, [&visit](const content_set& set, std::uint32_t part) -> result<bool> {
+    if (part == old_part || !set.sample.local || set.sample.state == content_state::removed)
+      return true;
+    return visit(set, part);
+  });
+}
+
+/// The bytes of the set's DAGs that are not among `roots` yet.
+result<std::uint64_t> distinct_dag_size(const records::reader& state, const content_set& set, std::set<cid>& roots) {
+  if (set.count > max_compared_members)
+    return set.dag_size;
+  WEIR_TRY(const auto members, records::members_of(state, set));
+  std::uint64_t size = 0;
+  for (const auto& member : members)
+    size += roots.insert(member.value.cid).second ? member.value.dag_size : 0;
+  return size;
 }
 
 /// Returns the piece, and the pieces that have other parts of its contents.
 std::set<cid> with_sibling_pieces(const records::reader& state, const cid& piece_id) {
   std::set<cid> found{piece_id};
-  for (const auto& key : state.keys<records::piece_contents>(piece_id).value_or({}))
-    for (const auto& at : places_of(state, std::get<1>(key)).value_or({}).parts)
+  (void)each_loose_content(state, piece_id, {}, [&](const content_set& set, std::uint32_t) {
+    for (const auto& at : places_of(state, set.sample.id).value_or({}).parts)
       found.insert(at.piece);
+    return true;
+  });
   return found;
 }
 
 } // namespace
 
 result<bool> has_local_contents(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(const bool none, all_local_contents(state, piece_id, [](const content&, std::uint32_t) { return false; }));
+  WEIR_TRY(const bool none, all_local_sets(state, piece_id, [](const content_set&, std::uint32_t) { return false; }));
   return !none;
 }
 
@@ -49,21 +59,28 @@ result<bool> is_needed_locally(const records::reader& state, const cid& piece_id
   const auto payload = p.value.encrypted ? p.value.file_size() : p.value.payload_size;
   std::set<cid> roots;
   std::uint64_t kept = 0;
-  const auto stays_sparse = [&](const content& c, std::uint32_t part) -> result<bool> {
+  const auto stays_sparse = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    const auto& c = set.sample;
     if (c.terms.own || verdict_of(c) != data_verdict::safe)
       return false;
     WEIR_TRY(const auto at, state.get<placement>({c.id, part}));
-    kept += roots.insert(c.cid).second ? c.dag_size : 0;
+    WEIR_TRY(const auto size, distinct_dag_size(state, set, roots));
+    kept += size;
     return at.value.parts == 1 && kept < payload / 2 && kept + min_freed_bytes <= payload;
   };
-  WEIR_TRY(const bool sparse, all_local_contents(state, piece_id, stays_sparse));
+  WEIR_TRY(const bool sparse, all_local_sets(state, piece_id, stays_sparse));
   return !sparse;
 }
 
 result<bool> hold_local_contents(piece_shelf& shelf, const records::reader& state, const cid& piece_id,
                                  const std::function<status()>& go_on) {
-  return all_local_contents(state, piece_id,
-                            [&](const content& c, std::uint32_t) { return hold_blocks(shelf, c, go_on); });
+  return all_local_sets(state, piece_id, [&](const content_set& set, std::uint32_t) -> result<bool> {
+    WEIR_TRY(const auto members, records::members_of(state, set, set.count));
+    for (const auto& member : members)
+      if (auto held = hold_blocks(shelf, member.value, go_on); !held || !*held)
+        return held;
+    return true;
+  });
 }
 
 bool is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks, const cid& piece_id,

@@ -1,24 +1,26 @@
 #include "actors/deals/rollup.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/support/piece_throttle.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
-#include "actors/support/work_queue.hpp"
-#include "messages/support/log.hpp"
-
-#include <algorithm>
+#include "actors/support/subscription.hpp"
 
 namespace weir {
 
 namespace {
 
-constexpr std::size_t contents_per_transaction = 500;
+constexpr std::size_t sets_per_rollup = 500;
+constexpr const char* all_pieces_to_roll = "all pieces";
 
-/// Its deals keep contents until those have new ones.
+/// Whether the piece's deals keep contents that are being repacked. In doubt they do.
 bool is_left(const records::reader& state, const cid& piece_id) {
-  auto keys = state.keys<records::piece_contents>(piece_id);
-  return keys && std::ranges::any_of(*keys, [](auto& key) { return std::get<2>(key) == old_part; });
+  bool found = false;
+  const auto scanned = state.scan_raw(table_id::piece_contents, {records::encode_prefix(piece_id), {}},
+                                      [&found](std::string_view key, std::string_view, revision) {
+                                        const auto parts = records::decode_key<records::piece_contents::key_type>(key);
+                                        found = !parts || std::get<2>(*parts) == old_part;
+                                        return !found;
+                                      });
+  return found || !scanned;
 }
 
 /// A piece without a target of its own takes its state from its contents, which can span several pieces.
@@ -35,21 +37,11 @@ result<std::set<cid>> other_pieces_moved_by(const records::reader& state, const 
   return others;
 }
 
-struct rollup_state {
-  explicit rollup_state(rollup_actor::pointer self) : self{self} {}
+class rollup final : public service {
+public:
+  rollup() : service{{.events = kinds(), .parallel = 4, .contents = content_events::per_set}} {}
 
-  void start() {
-    auto state = d.look();
-    auto seen = state->each<piece>([&](const stored<piece>& p) {
-      if (p.value.state != piece_state::retired || is_left(*state, p.value.cid))
-        pieces.mark(p.value.cid);
-    });
-    if (!seen)
-      spdlog::error("rollup: cannot read the piece records: {}", to_string(seen.error()));
-    follow_log(self, d, state->at(), kinds());
-    work();
-  }
-
+private:
   static std::vector<event_kind> kinds() {
     using enum event_kind;
     return {deal_intended,   deal_proposed,   deal_rejected,    deal_published, deal_activated,   deal_active,
@@ -58,85 +50,61 @@ struct rollup_state {
             deal_unhealthy,  piece_restored,  content_restored, store_damaged};
   }
 
-  void hear(const event& e) {
-    if (e.kind == event_kind::piece_built || e.kind == event_kind::piece_problem || e.kind == event_kind::piece_restored
-        || e.kind == event_kind::store_damaged)
-      pieces.mark(cid_of(e.subject));
-    else if (auto named = fact_of(e, "piece"); !named.empty())
-      mark_piece(cid_of(named), e.kind == event_kind::content_requeued);
-    else
-      mark_pieces_of(content_id{e.subject},
-                     e.kind == event_kind::content_removed || e.kind == event_kind::content_restored);
-    work();
-  }
-
-  void mark_piece(const cid& id, bool throttled) {
-    if (!throttled)
-      return pieces.mark(id);
-    throttle.request(self, d, id, [this, id] { self->send(rollup_actor{self}, atom::wake_v, id); });
-  }
-
-  void mark_pieces_of(const content_id& id, bool throttled) {
-    auto mark = [&](const stored<placement>& p) { mark_piece(p.value.piece, throttled); };
-    auto seen = d.look()->each<placement>(mark, {records::encode_prefix(id), {}});
-    if (!seen)
-      spdlog::error("rollup: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
-  }
-
-  void work() {
-    if (std::exchange(in_work, true))
-      return;
-    while (auto next = d.stopping->load() ? std::nullopt : pieces.take())
-      roll(*next);
-    in_work = false;
-  }
-
-  void roll(const cid& id, const content_id& after = {}) {
-    auto next = std::make_shared<content_id>();
-    auto others = std::make_shared<std::set<cid>>();
-    auto build = [this, id, after, next, others](const records::reader& newest) -> result<transaction_builder> {
-      WEIR_TRY(auto t, roll_up(newest, id, d.clock->now(), d.world.wall(), contents_per_transaction, *next = after));
-      WEIR_TRY(*others, other_pieces_moved_by(newest, id, t.look()));
-      return t;
-    };
-    d.commits.commit(self, build, [this, id, next, others](const status& s) {
-      if (s)
-        for (const auto& other : *others)
-          pieces.mark(other);
-      if (!s && s.error().code != errc::shutting_down)
-        spdlog::error("rollup: cannot update the state of piece {}: {}", id.text(), to_string(s.error()));
-      if (s && !next->value.empty())
-        return roll(id, *next);
-      pieces.done(id);
-      work();
+  status start(const records::reader& state) override {
+    return state.each<piece>([&](const stored<piece>& p) {
+      if (p.value.state != piece_state::retired || is_left(state, p.value.cid))
+        mark(p.value.cid.text());
     });
   }
 
-  static constexpr const char* name = "rollup";
-  rollup_actor::pointer self;
-  domain d;
-  work_queue<cid> pieces{4};
-  piece_throttle throttle;
-  bool in_work = false; ///< what is done at once comes back here: no recursion
-};
+  void on_event(const event& e) override {
+    using enum event_kind;
+    if (e.kind == piece_built || e.kind == piece_problem || e.kind == piece_restored || e.kind == store_damaged)
+      return mark_piece(cid_of(e.subject), false);
+    const bool is_throttled = (e.kind == content_requeued || e.kind == content_removed || e.kind == content_restored)
+                              && records::group_of_key(e.subject).value.empty();
+    if (const auto named = fact_of(e, "piece"); !named.empty())
+      return mark_piece(cid_of(named), is_throttled);
+    const auto pieces = pieces_of_subject(*newest(), e.subject);
+    if (!pieces || !*pieces)
+      return mark(all_pieces_to_roll);
+    for (const auto& id : **pieces)
+      mark_piece(id, is_throttled);
+  }
 
-rollup_actor::behavior_type rollup(self_of<rollup_actor, rollup_state> self, domain d) {
-  prepare(self);
-  self->state.d = std::move(d);
-  self->state.start();
-  return {
-      log_handler(self, self->state.d, rollup_state::kinds(), [self](const event& e) { self->state.hear(e); }),
-      [self](atom::wake, const cid& piece_id) {
-        self->state.pieces.mark(piece_id);
-        self->state.work();
-      },
-  };
-}
+  void mark_piece(const cid& id, bool is_throttled) {
+    if (id.empty())
+      return;
+    is_throttled ? throttle_.request(self(), env(), id, [this, id] { mark(id.text()); }) : mark(id.text());
+  }
+
+  task<nothing> reconcile(const std::string& key) override {
+    if (key == all_pieces_to_roll)
+      co_return to_result(start(*newest()));
+    const auto id = cid_of(key);
+    content_id cursor;
+    std::set<cid> others;
+    do {
+      const auto build = [&, from = cursor](const records::reader& state) -> result<transaction_builder> {
+        WEIR_TRY(auto t, roll_up(state, id, current_epoch(), now(), sets_per_rollup, cursor = from));
+        WEIR_TRY(auto moved, other_pieces_moved_by(state, id, t.look()));
+        others.merge(moved);
+        return t;
+      };
+      WEIR_AWAIT_CHECK(commit(build));
+      for (const auto& other : std::exchange(others, {}))
+        mark(other.text());
+    } while (!cursor.value.empty() && !env().stopping->load());
+    co_return nothing{};
+  }
+
+  piece_throttle throttle_;
+};
 
 } // namespace
 
-rollup_actor spawn_rollup(caf::actor_system& system, domain d) {
-  return system.spawn(rollup, std::move(d));
+std::shared_ptr<service> make_rollup() {
+  return std::make_shared<rollup>();
 }
 
 } // namespace weir

@@ -1,23 +1,21 @@
 #pragma once
-// Keeps the stations of pieces and contents in step with the deals.
+// Keeps the states of pieces and contents in step with the deals. A group of contents moves with one write.
 //
-// in:  events of deals, pieces and contents (log watch)
-// out: transactions that move pieces and contents along their life lines, with
-//      content.proposed … content.active, piece.placed, piece.degraded
-// Survives a restart: nothing of its own; at its start it looks at every piece
-// that somebody still needs.
-#include "actors/support/handles.hpp"
-#include "actors/support/subscription.hpp"
-#include "actors/support/types.hpp"
+// It emits content.proposed to content.active, content.lost, piece.placed, piece.degraded and piece.retired. An item
+// is a piece, and a start marks every piece that is still needed.
+#include "actors/support/service/service.hpp"
 
 namespace weir {
 
-/// One transaction for one piece and those of its contents that moved, at most
-/// `limit` of them, beginning after the content `after`. It sets `after` to where the next call continues, or clears
-/// it; the piece itself moves in that last call. Plain logic.
+namespace service_ids {
+inline constexpr service_id rollup{"rollup", actor_placement::leader_only};
+}
+
+/// Builds one transaction for a piece and at most `limit` of its sets. `after` is a cursor: pass an empty one first,
+/// and call again until it is empty. The piece itself moves in the last call.
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece, epoch now, unix_ms time,
                                     std::size_t limit, content_id& after);
 
-rollup_actor spawn_rollup(caf::actor_system& system, domain d);
+std::shared_ptr<service> make_rollup();
 
 } // namespace weir

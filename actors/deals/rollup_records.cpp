@@ -1,5 +1,5 @@
 // The transaction that moves a piece and its contents along their life lines.
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/replications.hpp"
@@ -27,8 +27,8 @@ bool is_damaged(const content& c) {
 
 /// A piece's state depends only on which kinds of contents it has, and a list of all could take over 100 MiB.
 struct distinct_contents {
-  void add(content c) {
-    ++count;
+  void add(content c, std::uint64_t members) {
+    count += static_cast<std::uint32_t>(members);
     if (kinds.emplace(c.state, c.copies, c.terms.own).second)
       one_of_each.push_back(std::move(c));
   }
@@ -44,7 +44,6 @@ struct rolling {
   unix_ms time;
   transaction_builder made;
   std::map<std::pair<cid, content_id>, deal_tally> tallies; ///< a content is named where it has terms of its own
-  std::set<content_id> leaving;                             ///< its deals keep them, but it promises them nothing
   std::map<cid, bool> with_copy;
 
   result<deal_tally> tally_of(const cid& piece_id, const content_id& own) {
@@ -53,19 +52,6 @@ struct rolling {
       return known->second;
     WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
     return tallies[{piece_id, own}] = tally(deals_for(own, deals));
-  }
-
-  result<std::vector<content_id>> contents_of(const cid& piece_id) {
-    std::vector<content_id> ids;
-    WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-    for (auto& [of, id, part] : keys) {
-      if (!ids.empty() && ids.back() == id)
-        continue;
-      if (part == old_part)
-        leaving.insert(id);
-      ids.push_back(std::move(id));
-    }
-    return ids;
   }
 
   /// Of what is packed anew the deals of the old piece count beside those of the new one.
@@ -189,7 +175,7 @@ struct rolling {
   }
 
   /// True when it changed.
-  result<bool> move_content(const stored<content>& before, const piece& p, content& after) {
+  result<bool> move_set(const content_set& before, const piece& p, content& after) {
     WEIR_TRY(auto places, places_of(state, after.id));
     bool is_old = places.old && places.old->piece == p.cid;
     WEIR_TRY(bool arrived, has_moved(after, places));
@@ -208,27 +194,26 @@ struct rolling {
     WEIR_TRY(after.lost, is_lost(after, places));
     after.at_risk =
         s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; });
-    bool other_health = after.lost != before.value.lost || after.at_risk != before.value.at_risk;
-    bool moved = after.state != before.value.state;
-    bool other_problem = after.problem.message != before.value.problem.message;
-    if (!moved && !arrived && !other_problem && !other_health && after.failing_since == before.value.failing_since)
+    bool other_health = after.lost != before.sample.lost || after.at_risk != before.sample.at_risk;
+    bool moved = after.state != before.sample.state;
+    bool other_problem = after.problem.message != before.sample.problem.message;
+    if (!moved && !arrived && !other_problem && !other_health && after.failing_since == before.sample.failing_since)
       return false;
-    made.update(before, after);
-    say_station(after, p, moved, arrived);
-    if ((after.lost || is_damaged(after)) && !before.value.lost && !is_damaged(before.value))
-      made.say(event_kind::content_lost, after.id.value, after.owner,
-               {fact("name", after.name), fact("cid", after.cid)});
+    records::update_set(made, before, after);
+    say_station(before, after, p, moved, arrived);
+    if ((after.lost || is_damaged(after)) && !before.sample.lost && !is_damaged(before.sample))
+      records::say_for_set(made, before, event_kind::content_lost, {fact("name", after.name), fact("cid", after.cid)});
     if (other_problem)
-      made.say(event_kind::content_problem, after.id.value, after.owner, {fact("message", after.problem.message)});
+      records::say_for_set(made, before, event_kind::content_problem, {fact("message", after.problem.message)});
     return true;
   }
 
   /// Where no copy is promised any more, no promise is kept or broken.
-  void say_station(const content& c, const piece& p, bool moved, bool arrived) {
+  void say_station(const content_set& before, const content& c, const piece& p, bool moved, bool arrived) {
     if (c.copies != 0 && (moved || (arrived && c.state == content_state::active)))
-      made.say(event_of(c.state), c.id.value, c.owner, {fact("piece", p.cid), fact("cid", c.cid)});
+      records::say_for_set(made, before, event_of(c.state), {fact("piece", p.cid), fact("cid", c.cid)});
     else if (moved)
-      made.say(event_kind::content_changed, c.id.value, c.owner, {fact("name", c.name), fact("copies", c.copies)});
+      records::say_for_set(made, before, event_kind::content_changed, {fact("name", c.name), fact("copies", c.copies)});
   }
 };
 
@@ -236,37 +221,41 @@ struct rolling {
 
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
                                     std::size_t limit, content_id& after) {
+  // The piece moves only in a call that has read all its sets. That also finds contents that were regrouped meanwhile.
+  const content_id from_start{"*"};
   const auto from = std::exchange(after, {});
-  rolling r{state, now, time, {}, {}, {}, {}};
+  const bool reads_all = from.value.empty() || from == from_start;
+  rolling r{state, now, time, {}, {}, {}};
   WEIR_TRY(auto p, state.find<piece>(piece_id));
   if (!p)
     return std::move(r.made);
-  WEIR_TRY(auto ids, r.contents_of(piece_id));
-  // Those of earlier calls come last, and are only read.
-  const auto done = std::ranges::upper_bound(ids, from);
-  const auto to_move = static_cast<std::size_t>(ids.end() - done);
-  std::rotate(ids.begin(), done, ids.end());
   distinct_contents staying;
-  WEIR_TRY(auto t, r.tally_of(piece_id, {}));
-  std::size_t moved = 0;
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (moved == limit && i < to_move) {
-      after = ids[i - 1];
-      return std::move(r.made);
-    }
-    WEIR_TRY(auto c, state.find<content>(ids[i]));
-    if (!c)
-      continue;
-    auto value = c->value;
-    if (i < to_move && value.state >= content_state::packed && value.state != content_state::removed
+  std::size_t moved_sets = 0, moved_contents = 0;
+  auto last = from_start;
+  const auto visit = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    if (moved_sets >= limit || moved_contents >= records::max_contents_per_transaction)
+      return false;
+    auto value = set.sample;
+    if (value.state >= content_state::packed && value.state != content_state::removed
         && value.state != content_state::failed) {
-      WEIR_TRY(bool changed, r.move_content(*c, p->value, value));
-      moved += changed;
+      WEIR_TRY(const bool changed, r.move_set(set, p->value, value));
+      moved_sets += changed;
+      moved_contents += changed ? set.count : 0;
     }
-    if (!r.leaving.contains(value.id))
-      staying.add(std::move(value));
+    if (!set.is_group())
+      last = value.id;
+    if (part != old_part) // its deals keep such a content, but it has no target for it
+      staying.add(std::move(value), set.count);
+    return true;
+  };
+  WEIR_TRY(const bool has_ended,
+           reads_all ? each_placed_set(state, piece_id, visit) : each_loose_content(state, piece_id, from, visit));
+  if (has_ended && reads_all) {
+    WEIR_TRY(const auto deals, r.tally_of(piece_id, {}));
+    r.move_piece(*p, staying, deals);
+  } else {
+    after = has_ended ? from_start : last;
   }
-  r.move_piece(*p, staying, t);
   return std::move(r.made);
 }
 

@@ -7,6 +7,7 @@
 namespace weir {
 
 status note_borrowed(records::record_store& records, const content_id& id, bool borrowed);
+status forget_borrowed(records::record_store& records, std::span<const content_id> ids);
 bool is_borrowed(const records::record_store& records, const content_id& id);
 std::vector<content_id> all_borrowed(const records::record_store& records);
 

@@ -41,7 +41,7 @@ result<std::vector<stored<content>>> piece_losses::losers(const records::reader&
       continue;
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
     if (c && c->value.local && c->value.state >= content_state::packed && !shelf_->ledger().holds_anything(c->value.id)
-        && !cluster::is_replicated(state, cluster::content_object(c->value.id)))
+        && !cluster::is_replicated(state, cluster::object_of_content(state, c->value.id)))
       found.push_back(*std::move(c));
   }
   return found;

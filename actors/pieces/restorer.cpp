@@ -1,6 +1,7 @@
 #include "actors/pieces/restorer.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/catalog/piece_records.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/pieces/block_filler.hpp"
 #include "actors/pieces/piece_fetching.hpp"
@@ -20,17 +21,6 @@ namespace weir {
 using records::fact;
 
 namespace {
-
-/// Written even if nothing changes: a drop that is under way fails.
-status say_local(const records::reader& newest, const cid& id, transaction_builder& t) {
-  WEIR_TRY(auto p, newest.get<piece>(id));
-  auto after = p.value;
-  after.local = true;
-  t.update(p, after);
-  if (!p.value.local)
-    t.say(event_kind::piece_restored, id.text(), {}, {fact("paddedSize", after.padded_size)});
-  return {};
-}
 
 struct restorer_state {
   explicit restorer_state(restorer_actor::pointer self) : self{self} {}
@@ -158,7 +148,7 @@ struct restorer_state {
       if (c.value.local || c.value.state == content_state::removed)
         return t;
       for (auto& [id, claim] : x->brought)
-        WEIR_CHECK(say_local(newest, id, t));
+        WEIR_CHECK(record_local_piece(newest, id, t));
       x->what.local = true;
       x->what.unverified = false;
       t.update(c, x->what);

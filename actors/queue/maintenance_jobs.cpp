@@ -1,5 +1,6 @@
 // The kinds gc, check, backup and offload.
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
+#include "actors/content/local_copy_service.hpp"
 #include "actors/content/sparse_pieces.hpp"
 #include "actors/maintenance/store_report.hpp"
 #include "actors/queue/backups.hpp"
@@ -12,55 +13,69 @@ namespace weir::queue {
 
 namespace {
 
-struct offload_progress {
-  offload_policy policy;
-  std::vector<content> page;
-  content_id after; ///< the highest id that was read
-  std::uint64_t done = 0, bytes = 0, failed = 0;
-  std::string problem;                 ///< the last one
-  std::map<cid, std::uint64_t> pieces; ///< the offloaded bytes in each piece
+/// Each set as its key and one member, which finds the set again if it is merged into another.
+using listed_sets = std::vector<std::pair<std::string, content_id>>;
 
-  void add(const records::reader& state, const content& c) {
-    bytes += c.size;
-    const auto parts = places_of(state, c.id).value_or({}).parts;
-    for (const auto& at : parts)
-      pieces[at.piece] += c.size / parts.size();
-  }
-
-  std::string summary(const records::reader& state) const {
-    std::uint64_t kept = 0;
-    for (const auto& [id, size] : pieces)
-      kept += is_needed_locally(state, id).value_or(false) ? size : 0;
-    auto text = "Offloaded " + std::to_string(done) + " contents of " + std::to_string(bytes) + " bytes.";
-    if (kept > 0)
-      text += " " + std::to_string(kept) + " bytes stay on disk, in pieces that local contents still need.";
-    return text;
-  }
-};
-
-/// One content that cannot be offloaded does not keep the others here.
-status offload_next(job_run& run, const std::shared_ptr<offload_progress>& p) {
-  if (p->page.empty()) {
-    WEIR_TRY(p->page, offload_candidates(*run.d.look(), p->policy, 1000, p->after));
-  }
-  if (p->page.empty()) {
-    const auto summary = p->summary(*run.d.look());
-    if (p->failed > 0)
-      return fail(errc::precondition, summary + " " + std::to_string(p->failed) + " failed. " + p->problem);
-    run.finish(summary);
-    return {};
-  }
-  const auto next = std::move(p->page.back());
-  p->page.pop_back();
-  p->after = std::max(p->after, next.id);
-  auto count = [&run, p](const result<content>& offloaded) {
-    ++(offloaded ? p->done : p->failed);
-    if (offloaded)
-      p->add(*run.d.look(), *offloaded);
-    p->problem = offloaded ? p->problem : offloaded.error().message;
-    return offload_next(run, p);
+result<listed_sets> list_offloadable_sets(const records::reader& state, const offload_policy& policy) {
+  listed_sets found;
+  const auto take = [&](const content_set& set) {
+    if (set.is_group() ? policy.admits_set_of(set.sample) && set.size >= policy.min_size : policy.admits(set.sample))
+      found.emplace_back(set.key(), set.sample.id);
+    return true;
   };
-  return run.ask<content>(run.services.content, count, offload_content{next.owner, next.id});
+  WEIR_CHECK(policy.owners.size() == 1 ? records::each_set_of_owner(state, *policy.owners.begin(), take)
+                                       : records::each_set(state, take));
+  return found;
+}
+
+/// Takes sets off the list until their admitted members fill a request.
+result<std::vector<content_id>> take_offloadable(const records::reader& state, const offload_policy& policy,
+                                                 listed_sets& sets) {
+  std::vector<content_id> ids;
+  std::set<std::string> taken;
+  for (; !sets.empty() && ids.size() < change_local_copies::max_ids / 2; sets.pop_back()) {
+    WEIR_TRY(auto set, records::find_set(state, sets.back().first));
+    if (!set) {
+      WEIR_TRY(set, records::find_set(state, sets.back().second.value));
+    }
+    if (!set || !policy.admits_set_of(set->sample) || !taken.insert(set->key()).second)
+      continue;
+    WEIR_TRY(const auto members, records::members_of(state, *set));
+    for (const auto& member : members)
+      if (policy.admits(member.value))
+        ids.push_back(member.value.id);
+  }
+  return ids;
+}
+
+std::string offload_summary(const records::reader& state, const local_copy_outcome& done) {
+  std::uint64_t kept = 0;
+  for (const auto& [id, size] : done.pieces)
+    kept += is_needed_locally(state, id).value_or(false) ? size : 0;
+  auto text = "Offloaded " + std::to_string(done.changed) + " contents of " + std::to_string(done.bytes) + " bytes.";
+  if (kept > 0)
+    text += " " + std::to_string(kept) + " bytes stay on disk, in pieces that local contents still need.";
+  return text;
+}
+
+/// One piece that cannot be offloaded does not keep the others here.
+task<std::string> offload_by_policy(job_run& run, offload_policy policy) {
+  WEIR_CO_TRY(auto sets, list_offloadable_sets(*run.d.look(), policy));
+  local_copy_outcome done;
+  change_local_copies request;
+  while (!sets.empty() || !done.next.empty()) {
+    request.after = done.next;
+    if (request.after.empty()) {
+      WEIR_CO_TRY(request.ids, take_offloadable(*run.d.look(), policy, sets));
+    }
+    WEIR_AWAIT(const auto step, run.d.directory->ask(run.self, change_local_copies::service, {}, request));
+    done.add(step);
+  }
+  auto summary = offload_summary(*run.d.look(), done);
+  if (done.failed > 0)
+    co_return fail(errc::precondition,
+                   summary + " " + std::to_string(done.failed) + " failed. " + done.errors.back().message);
+  co_return summary;
 }
 
 } // namespace
@@ -97,13 +112,13 @@ status run_backup(job_run& run) {
 
 status run_offload(job_run& run) {
   const auto& settings = run.job.settings;
-  const auto progress = std::make_shared<offload_progress>();
+  offload_policy policy;
   if (!run.job.by_operator)
-    progress->policy.owners = {run.job.owner};
-  progress->policy.created_before.value =
-      run.d.world.wall().value - static_cast<std::int64_t>(settings.older_than) * 1000;
-  progress->policy.min_size = settings.min_size;
-  return offload_next(run, progress);
+    policy.owners = {run.job.owner};
+  policy.created_before.value = run.d.world.wall().value - static_cast<std::int64_t>(settings.older_than) * 1000;
+  policy.min_size = settings.min_size;
+  offload_by_policy(run, std::move(policy)).then([&run](const result<std::string>& outcome) { run.finish(outcome); });
+  return {};
 }
 
 } // namespace weir::queue

@@ -6,15 +6,21 @@
 
 namespace weir::queue {
 
+bool offload_policy::admits_set_of(const content& c) const {
+  return c.local && !c.terms.own && (owners.empty() || owners.contains(c.owner))
+         && (any_state ? c.state != content_state::removed : verdict_of(c) == data_verdict::safe);
+}
+
+bool offload_policy::admits(const content& c) const {
+  return admits_set_of(c) && c.created <= created_before && c.size >= min_size;
+}
+
 result<std::vector<content>> offload_candidates(const records::reader& state, const offload_policy& policy,
                                                 std::size_t limit, const content_id& after) {
   std::vector<content> found;
   auto visit = [&](records::stored<content> record) {
     auto& c = record.value;
-    const bool replicated = verdict_of(c) == data_verdict::safe;
-    if (c.local && !c.terms.own && (policy.any_state ? c.state != content_state::removed : replicated)
-        && (policy.owners.empty() || policy.owners.contains(c.owner)) && c.created <= policy.created_before
-        && c.size >= policy.min_size)
+    if (policy.admits(c))
       found.push_back(std::move(c));
     return found.size() < limit;
   };

@@ -11,6 +11,10 @@ struct offload_policy {
   unix_ms created_before{INT64_MAX};
   std::uint64_t min_size = 0;
   bool any_state = false; ///< also contents whose deals are not all active, which cannot be offloaded yet
+
+  /// Looks only at the fields that the members of a group share.
+  bool admits_set_of(const content& c) const;
+  bool admits(const content& c) const;
 };
 
 /// Returns up to `limit` contents with ids above `after`, oldest first.

@@ -14,13 +14,9 @@ using alert_log_actor = caf::typed_actor<follows_log>;
 using copy_checker_actor = caf::typed_actor<caf::replies_to<atom::status, content_id>::with<nothing>,
                                             caf::replies_to<atom::start, cid, content_id>::with<nothing>>;
 using transfer_monitor_actor = caf::typed_actor<follows_log, caf::reacts_to<tick>>;
-using dropper_actor =
-    caf::typed_actor<follows_log, caf::reacts_to<atom::wake, content_id>, caf::reacts_to<atom::wake, cid>,
-                     caf::reacts_to<atom::flush>, caf::reacts_to<tick>>;
 /// `wake`: this block was found damaged, in this file of a user's or in the store. `commit`: this is its good copy.
 using mender_actor =
     caf::typed_actor<caf::reacts_to<atom::wake, cid, std::string>, caf::reacts_to<atom::commit, cid, chunk>>;
-using rollup_actor = caf::typed_actor<follows_log, caf::reacts_to<atom::wake, cid>>;
 /// `wake`: the file is damaged or gone, whatever was known of it.
 using restorer_actor =
     caf::typed_actor<caf::replies_to<atom::start, cid>::with<nothing>, caf::replies_to<restore_content>::with<content>,

@@ -49,9 +49,9 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
   EXPECT_EQ(
       names_without_services(),
       (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "warm_fetcher", "piece_fetcher", "restorer",
-                                "evictor", "block_repairer", "copy_checker", "chain_watcher", "retriever",
-                                "block_importer", "keeper", "content", "object_store", "dataset_reader", "eraser"}));
-  for (const char* name : {"accounts", "credentials", "collections", "pins", "deletions"})
+                                "block_repairer", "copy_checker", "chain_watcher", "retriever", "block_importer",
+                                "keeper", "content", "object_store", "dataset_reader", "eraser"}));
+  for (const char* name : {"accounts", "credentials", "collections", "pins", "deletions", "evictor"})
     EXPECT_TRUE(runs(name)) << name;
   for (const char* name : {"replicator", "auctions"})
     EXPECT_FALSE(runs(name)) << name;

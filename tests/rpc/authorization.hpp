@@ -212,6 +212,8 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/collections/{id}/summary", "ruo"},
     {"PATCH /api/v1/collections/{id}/entry", "suo"},
     {"POST /api/v1/collections/{id}/prune", "suo"},
+    {"POST /api/v1/collections/{id}/offload", "suo"},
+    {"POST /api/v1/collections/{id}/restore", "suo"},
     {"POST /api/v1/collections/{id}/documents", "suo"},
     {"PUT /api/v1/collections/{id}/data", "suno"},
     {"POST /api/v1/collections/{id}/put-many", "suno"},

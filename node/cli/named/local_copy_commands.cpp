@@ -46,6 +46,58 @@ public:
   group_change(context& c, bool offloads) : c_{c}, offloads_{offloads}, dry_run_{c.given().has("dry-run")} {}
 
   result<int> run(const resolved_name& name) {
+    WEIR_TRY(const bool is_done, name.kind == "collection" ? change_together(name) : result<bool>{false});
+    if (!is_done)
+      WEIR_CHECK(change_each(name));
+    report(name);
+    return failed_ == 0 ? 0 : 1;
+  }
+
+private:
+  /// Returns false if the node or its leader may be of an earlier release, which lacks the operation.
+  result<bool> change_together(const resolved_name& name) {
+    std::string after;
+    std::uint64_t outdated = 0;
+    do {
+      const auto page =
+          c_.node().send("POST", name.route() + (offloads_ ? "/offload" : "/restore"), body_for(name, after));
+      if (!page && after.empty() && (page.error().code == errc::not_found || page.error().code == errc::unsupported))
+        return false;
+      if (!page)
+        return page.error();
+      record_page(*page);
+      outdated += (*page)["outdated"].u64().value_or(0);
+      after = (*page)["next"].text;
+    } while (!after.empty());
+    if (outdated > 0)
+      c_.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
+              + ", so older ones are used.");
+    return true;
+  }
+
+  std::string body_for(const resolved_name& name, const std::string& after) const {
+    auto body = json::object({{"path", name.path}, {"after", after}});
+    if (!name.time.empty())
+      body.members.emplace_back("asOf", json::scalar(json::parse(name.time).value_or({})));
+    if (offloads_) {
+      body.members.emplace_back("force", json::scalar(c_.given().has("force")));
+      body.members.emplace_back("dryRun", json::scalar(dry_run_));
+    }
+    return body.dump();
+  }
+
+  void record_page(const json::value& page) {
+    auto shown = failed_;
+    for (const auto& each : page["failures"].items)
+      if (++shown <= max_shown_errors)
+        c_.fail(fail(errc_from_name(each["problem"]["code"].text), each["problem"]["message"].text, each["name"].text));
+    changed_ += page["contents"].u64().value_or(0);
+    bytes_ += page["bytes"].u64().value_or(0);
+    unchanged_ += page["unchanged"].u64().value_or(0);
+    failed_ += page["failed"].u64().value_or(0);
+  }
+
+  status change_each(const resolved_name& name) {
     WEIR_TRY(const auto ids, content_ids(c_, name, offloads_));
     crew workers{c_.node(), parallel_changes};
     for (auto next = ids.begin(); next != ids.end();) {
@@ -61,11 +113,9 @@ public:
       }));
     }
     workers.finish();
-    report(name);
-    return failed_ == 0 ? 0 : 1;
+    return {};
   }
 
-private:
   status change(client& node, const json::value& content) const {
     if (dry_run_ && content["state"].text != "active")
       return fail(errc::precondition, "A content can be offloaded only when all its deals are active.");

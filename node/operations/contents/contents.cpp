@@ -2,6 +2,8 @@
 #include "node/operations/contents/contents.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/cluster/context.hpp"
+#include "actors/content/local_copy_service.hpp"
 #include "actors/queue/offload_policy.hpp"
 #include "actors/support/types.hpp"
 #include "node/operations/contents/content_paths.hpp"
@@ -94,15 +96,28 @@ task<reclaimed_space> reclaim(const context& c, const reclaim_request& q) {
     return queue::offload_candidates(*r, policy, max_candidates);
   }));
   reclaimed_space freed{.candidates = found.size()};
-  for (auto next = found.begin(); next != found.end() && freed.bytes < q.bytes; ++next) {
-    if (!q.dry_run) {
-      WEIR_AWAIT_RESULT(const auto offloaded, call(c, offload_request{{next->id.value}}));
-      if (!offloaded) {
+  change_local_copies chosen;
+  for (std::uint64_t bytes = 0; chosen.ids.size() < found.size() && bytes < q.bytes;) {
+    bytes += found[chosen.ids.size()].dag_size;
+    chosen.ids.push_back(found[chosen.ids.size()].id);
+  }
+  const bool runs_checks = !c.node->cluster || c.node->cluster->leading;
+  for (bool goes_on = runs_checks && !q.dry_run; goes_on;) {
+    WEIR_AWAIT(const auto done, c.ask(chosen));
+    chosen.after = done.next;
+    if (!done.errors.empty())
+      freed.problem = {done.errors[0].code, done.errors[0].message};
+    goes_on = !done.next.empty() && !freed.problem;
+  }
+  for (const auto& each : std::span{found}.first(chosen.ids.size())) {
+    if (!runs_checks && !q.dry_run && !freed.problem) { // a leader of any release takes this request
+      WEIR_AWAIT_RESULT(const auto offloaded, call(c, offload_request{{each.id.value}}));
+      if (!offloaded)
         freed.problem = {offloaded.error().code, offloaded.error().message};
-        break;
-      }
     }
-    freed.bytes += freed.contents.emplace_back(*next).dag_size;
+    WEIR_CO_TRY(const auto now, c.newest()->find<content>(each.id));
+    if (q.dry_run || (now && !now->value.local))
+      freed.bytes += freed.contents.emplace_back(each).dag_size;
   }
   co_return freed;
 }

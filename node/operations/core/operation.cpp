@@ -16,6 +16,7 @@ namespace weir::api {
   X(collection)                                                                                                        \
   X(entry)                                                                                                             \
   X(version)                                                                                                           \
+  X(local_copy)                                                                                                        \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \

@@ -1,0 +1,129 @@
+#include "actors/content/block_release.hpp"
+
+#include "actors/content/release_gate.hpp"
+#include "actors/support/held_releases.hpp"
+#include "storage/support/crash_point.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+constexpr const char* released_groups_table = "released-groups"; // group → `release_mark`
+
+/// It changes when the group is offloaded or restored, or gains a member.
+std::string release_mark(const content_set& set) {
+  return (set.sample.local ? "local " : "dropped ") + std::to_string(set.count);
+}
+
+status write_release_mark(const domain& d, const group_id& group, std::optional<std::string> mark) {
+  if (group.value.empty())
+    return {};
+  const records::local_mutation row{released_groups_table, group.value, std::move(mark)};
+  return d.records().local_write({&row, 1}, records::durability::lazy);
+}
+
+bool may_hold_blocks(const domain& d, const block_ledger& ledger, const content_set& set) {
+  if (!set.is_group())
+    return ledger.holds_anything(set.sample.id);
+  const auto mark = d.records().local_find(released_groups_table, set.group().value);
+  return !mark || *mark != release_mark(set);
+}
+
+void unlist_held_content(const domain& d, const std::string& id) {
+  if (d.held)
+    d.held->set({"content", id, {}});
+}
+
+status remove_marks_of_dissolved_groups(const domain& d, const records::reader& state) {
+  std::vector<records::local_mutation> rows;
+  WEIR_CHECK(d.records().local_scan(released_groups_table, {}, [&](std::string_view group, std::string_view) {
+    if (const auto found = state.find_raw(table_id::content_groups, group); found && !*found)
+      rows.push_back({released_groups_table, std::string{group}, std::nullopt});
+    return true;
+  }));
+  return rows.empty() ? status{} : d.records().local_write(rows, records::durability::lazy);
+}
+
+} // namespace
+
+status check_running(const domain& d) {
+  return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
+}
+
+status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& piece_id) {
+  if (d.cluster) // the references are this member's replica, which the registrar releases
+    return {};
+  return records::each_set_of_piece(*d.look(), piece_id, [&](const content_set& listed) -> result<bool> {
+    WEIR_CHECK(check_running(d));
+    if (!listed.sample.local || !may_hold_blocks(d, shelf.ledger(), listed))
+      return true;
+    const auto state = d.look(); // a member may have left the piece since the scan began
+    WEIR_TRY(const auto set, records::find_set(*state, listed.key()));
+    if (!set)
+      return true;
+    WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
+    WEIR_TRY(const bool is_complete, shelf.release_packed(*state, members));
+    if (is_complete)
+      WEIR_CHECK(write_release_mark(d, set->group(), release_mark(*set)));
+    return true;
+  });
+}
+
+status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::string& key, held_contents& held) {
+  WEIR_CHECK(check_running(d));
+  const auto state = d.look();
+  WEIR_TRY(const auto set, records::find_set(*state, key));
+  if (!set || set->sample.local || set->sample.id.value != key)
+    unlist_held_content(d, key);
+  if (!set)
+    return {};
+  if (set->sample.local) {
+    unlist_held_content(d, set->sample.id.value);
+    return write_release_mark(d, set->group(), std::nullopt);
+  }
+  if (set->sample.state == content_state::removed)
+    crash_point("remove.before_drop");
+  else
+    crash_point("offload.before_drop");
+  WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
+  WEIR_TRY(const auto decision, release_gate(d, *state).content_blocks(set->sample));
+  std::optional mark{release_mark(*set)};
+  if (decision.permit) {
+    WEIR_CHECK(ledger.release_copies(*decision.permit, members));
+  } else if (std::ranges::any_of(members, [&](const content_id& id) { return ledger.holds_anything(id); })) {
+    held.insert(set->sample.id);
+    mark.reset();
+  } else {
+    unlist_held_content(d, set->sample.id.value);
+  }
+  crash_point("offload.after_drop");
+  return write_release_mark(d, set->group(), std::move(mark));
+}
+
+result<held_contents> release_all_dropped_blocks(const domain& d, block_ledger& ledger) {
+  held_contents held;
+  status first_failure;
+  WEIR_CHECK(records::each_set(*d.look(), [&](const content_set& set) -> result<bool> {
+    WEIR_CHECK(check_running(d));
+    if (!set.sample.local && may_hold_blocks(d, ledger, set))
+      if (auto released = release_dropped_blocks(d, ledger, set.key(), held); first_failure)
+        first_failure = std::move(released);
+    return true;
+  }));
+  if (!first_failure)
+    return first_failure.error();
+  WEIR_CHECK(remove_marks_of_dissolved_groups(d, *d.look()));
+  return held;
+}
+
+status forget_released_groups(const domain& d, const records::reader& state, const cid& piece_id) {
+  return records::each_set_of_piece(state, piece_id, [&d](const content_set& set) -> result<bool> {
+    if (set.sample.local)
+      WEIR_CHECK(write_release_mark(d, set.group(), std::nullopt));
+    return set.is_group();
+  });
+}
+
+} // namespace weir
