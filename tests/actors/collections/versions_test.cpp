@@ -8,6 +8,7 @@
 #include "messages/types/replication.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_batch.hpp"
+#include "tests/support/counting_reader.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <map>
@@ -136,6 +137,90 @@ struct versioned_collection : testing::Test {
     return std::ranges::count_if(all, [](const auto& c) { return c.value.state != content_state::removed; });
   }
 };
+
+struct long_history : versioned_collection {
+  /// Writes the path "k" once for each "f", and deletes it for each "-". All versions share one content.
+  void write(const std::string& pattern, int times) {
+    const auto state = store->snapshot();
+    const content file{content_id{"shared"}, made.owner};
+    records::transaction_batch batch{*state};
+    if (!state->get<content>(file.id))
+      batch.add(std::move(transaction_builder{}.create(file)));
+    for (int i = 0; i < times; ++i)
+      for (const char step : pattern) {
+        ++now.value;
+        collection_entry entry{made.id, "k", file.id};
+        auto change = *path_change::begin(batch, made.id, "k", {{}, now});
+        ASSERT_TRUE(step == 'f' ? change.put(entry).ok() : change.remove(false).ok());
+        ASSERT_TRUE(batch.add(std::move(change).finish()));
+      }
+    commit(std::move(batch).take());
+  }
+
+  std::string history() const {
+    std::string found;
+    EXPECT_TRUE(each_version(*store->snapshot(), made.id, "k", [&found](const found_version& v) {
+      found += v.delete_marker ? '-' : 'f';
+      return true;
+    }));
+    return found;
+  }
+
+  prune_scan search(const policy_change& rule) {
+    commit(change_policy(*store->snapshot(), local_operator, made, rule, false));
+    return *find_due_paths(domain{}, *store->snapshot(), *policy_of(*store->snapshot(), made.id), {}, now);
+  }
+
+  /// Returns the most rows that one transaction has read.
+  std::size_t apply(prune_scan scan) {
+    std::size_t max_rows = 0;
+    for (prune_outcome removed; !scan.paths.empty();) {
+      const test::counting_reader state{store->snapshot()};
+      commit(prune_paths(domain{}, state, made.id, scan.paths, {{}, now}, removed));
+      max_rows = std::max(max_rows, state.rows);
+    }
+    return max_rows;
+  }
+};
+
+TEST_F(long_history, one_pass_removes_all_due_files_and_markers) {
+  write("-f", 900);
+  const auto scan = search({.keep_last = 2});
+  EXPECT_EQ(scan.due.versions, 1797U);
+  apply(scan);
+  EXPECT_EQ(history(), "f-f");
+}
+
+TEST_F(long_history, a_transaction_does_not_read_the_versions_that_stay) {
+  write("f", 4);
+  now.value += 10 * test_day;
+  write("f", 2100);
+  EXPECT_LT(apply(search({.keep_within = retention_span{86'400}})), 600U);
+  EXPECT_EQ(history().size(), 2101U);
+}
+
+TEST_F(long_history, versions_that_go_after_the_search_no_longer_count) {
+  write("f", 620);
+  const auto scan = search({.keep_last = 600});
+  for (int i = 0; i < 5; ++i) {
+    const auto state = store->snapshot();
+    commit(remove_unwanted_version(*state, **find_version(*state, made.id, "k", {}), {{}, now}, false));
+  }
+  apply(scan);
+  EXPECT_EQ(history().size(), 600U);
+}
+
+TEST_F(long_history, the_null_version_is_found_without_a_search) {
+  for (const bool exists : {false, true}) {
+    commit(change_policy(*store->snapshot(), local_operator, made, {.versions = !exists}, false));
+    write("f", 1);
+    commit(change_policy(*store->snapshot(), local_operator, made, {.versions = true}, false));
+    write("-", 100);
+    const test::counting_reader state{store->snapshot()};
+    EXPECT_EQ(find_version(state, made.id, "k", "null")->has_value(), exists);
+    EXPECT_LT(state.rows, 10U);
+  }
+}
 
 TEST_F(versioned_collection, pruning_keeps_the_last_days_and_nothing_else) {
   commit(change_policy(*store->snapshot(), local_operator, made, {.keep_daily = 5}, false));

@@ -2,7 +2,9 @@
 #include "node/operations/schema/json.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_builder.hpp"
+#include "tests/support/counting_reader.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <random>
@@ -53,6 +55,47 @@ transaction random_change(const records::reader& state, std::mt19937_64& random)
   return (before ? t.update(*before, changed) : t.create(changed)).take();
 }
 
+/// Makes some contents equal and groups them, or changes a whole set.
+transaction random_group_change(const records::reader& state, std::mt19937_64& random) {
+  records::transaction_builder t;
+  const auto first = random() % 370;
+  if (const auto set = *records::find_set(state, std::to_string(first)); set && set->is_group()) {
+    auto changed = set->sample;
+    changed.state = static_cast<content_state>(random() % 8);
+    changed.local = random() % 2 == 0;
+    changed.problem = random() % 2 == 0 ? problem{} : problem{errc::no_providers, "common"};
+    records::update_set(t, *set, changed);
+    return t.take();
+  }
+  const auto piece = piece_number(random() % 40);
+  for (auto number = first; number < first + 30; ++number) {
+    content changed{content_id{std::to_string(number)}, owners.at(number % 3)};
+    changed.size = changed.blocks = number;
+    const auto before = *state.find<content>(changed.id);
+    const auto placed = *state.find<placement>({changed.id, 0});
+    before ? t.update(*before, changed) : t.create(changed);
+    if (first % 2 == 0)
+      t.put(placement{changed.id, 0, 1, piece}, placed ? &placed->value : nullptr);
+  }
+  EXPECT_TRUE(records::group_contents(state, t, {.join_existing = true}));
+  return t.take();
+}
+
+TEST(tally_changes, a_group_is_loaded_without_its_members) {
+  const test::temp_dir dir;
+  const auto store = *records::record_store::open(dir / "records");
+  records::transaction_builder t;
+  for (int i = 0; i < 500; ++i)
+    t.create(content{content_id{std::to_string(i)}, owners[0]});
+  ASSERT_TRUE(records::group_contents(*store->snapshot(), t));
+  ASSERT_TRUE(store->commit(t.take(), unix_ms{1}));
+  const test::counting_reader state{store->snapshot()};
+  api::tally totals;
+  ASSERT_TRUE(totals.load(state));
+  EXPECT_EQ(totals.contents_by_state().at("stored"), 500U);
+  EXPECT_LT(state.rows, 20U);
+}
+
 TEST(tally_changes, followed_and_restored_totals_equal_counted_ones) {
   constexpr std::uint64_t checkpoint_interval = 100;
   const test::temp_dir dir;
@@ -65,7 +108,10 @@ TEST(tally_changes, followed_and_restored_totals_equal_counted_ones) {
   ASSERT_TRUE(followed.load_with_flow(*store, unix_ms{1}));
   std::mt19937_64 random{29};
   for (std::int64_t step = 1; step <= 1500; ++step) {
-    followed.apply(**store->commit(random_change(*store->snapshot(), random), unix_ms{step}));
+    const auto state = store->snapshot();
+    auto change = step > 500 && step % 7 == 0 ? random_group_change(*state, random) : random_change(*state, random);
+    ASSERT_TRUE(records::settle_groups(*state, change));
+    followed.apply(**store->commit(std::move(change), unix_ms{step}));
     if (step % 250 != 0)
       continue;
     api::tally counted, restored{checkpoint_interval};
@@ -73,6 +119,7 @@ TEST(tally_changes, followed_and_restored_totals_equal_counted_ones) {
     ASSERT_TRUE(restored.load_with_flow(*store, unix_ms{step}));
     ASSERT_EQ(totals_of(followed), totals_of(counted)) << step;
     ASSERT_EQ(totals_of(restored), totals_of(counted)) << step;
+    followed = std::move(restored);
   }
   EXPECT_TRUE(*store->local_find("summary", "checkpoint"));
 }
