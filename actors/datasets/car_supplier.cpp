@@ -118,7 +118,7 @@ struct car_supplier {
     while (commp.size() < size) {
       const cluster::data_request range{
           p.cid, commp.size(), std::min(cluster::max_piece_range, size - commp.size()), {}};
-      WEIR_TRY(const auto data, call_member(d, from, cluster::piece_method, records::encode(range)));
+      WEIR_TRY(const auto data, cluster::call_member(d, from, cluster::piece_method, records::encode(range)));
       if (data.size() != range.length)
         return fail(errc::corrupt, "A member's file of the CAR is incomplete.", from);
       commp.update(as_bytes(data));

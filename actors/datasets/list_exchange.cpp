@@ -1,5 +1,6 @@
 #include "actors/datasets/list_exchange.hpp"
 
+#include "actors/cluster/copies/member_reads.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/records/dataset_records.hpp"
 #include "actors/support/prepare.hpp"
@@ -10,8 +11,6 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
-
-#include <future>
 
 #include <fcntl.h>
 
@@ -87,10 +86,11 @@ status copy_list(const domain& d, const fs::path& folder, const cluster::member_
   part.transfer = d.world.uuid();
   for (bool more = true; more; part.offset += part_size) {
     part.data.clear();
-    WEIR_TRY(part.data, send ? read_list_part(folder, part) : call_member(d, peer, get_method, records::encode(part)));
+    WEIR_TRY(part.data,
+             send ? read_list_part(folder, part) : cluster::call_member(d, peer, get_method, records::encode(part)));
     more = part.data.size() == part_size;
     if (send)
-      WEIR_CHECK(call_member(d, peer, put_method, records::encode(part)));
+      WEIR_CHECK(cluster::call_member(d, peer, put_method, records::encode(part)));
     else
       WEIR_CHECK(write_list_part(folder, part));
   }
@@ -127,22 +127,6 @@ cluster::peer_handler::behavior_type list_server(cluster::peer_handler::pointer 
 }
 
 } // namespace exchange
-
-result<std::string> call_member(const domain& d, const cluster::member_id& to, const char* method, std::string body) {
-  if (*d.stopping)
-    return fail(errc::cancelled);
-  auto answer = std::make_shared<std::promise<result<cluster::peer_reply>>>();
-  auto answered = answer->get_future();
-  const cluster::peer_call call{to, method, std::move(body), std::chrono::seconds{30}};
-  d.cluster->peers->home_system().spawn(
-      [answer = std::move(answer), peers = d.cluster->peers, call](caf::event_based_actor* self) {
-        ask_actor(self, std::chrono::minutes{1}, peers, call).then([answer](result<cluster::peer_reply> reply) {
-          answer->set_value(std::move(reply));
-        });
-      });
-  WEIR_TRY(auto reply, answered.get());
-  return std::move(reply.body);
-}
 
 status fetch_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
                   const cid& list) {

@@ -10,9 +10,6 @@
 
 namespace weir::datasets {
 
-/// A `peer_call` for blocking work, so never for a shared thread of actors. It needs a cluster.
-result<std::string> call_member(const domain& d, const cluster::member_id& to, const char* method, std::string body);
-
 /// errc::unreachable if neither this member nor one that is up has the list.
 status fetch_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
 /// Fetches the list even if this member has a file of it, which is then replaced.

@@ -195,7 +195,7 @@ watch_service::watch_service(services& node, loop::host& host, loop::uv_loop& ow
     : node_{node}, host_{host}, owner_{owner}, requests_{node, owner} {}
 
 void watch_service::open(const http_call& c, event_filter filter, revision after) {
-  host_.spawn_patient(watcher, shared_from_this(), c, filter, node_.hub, open_log_watch{after, filter.wanted});
+  host_.spawn_patient(watcher, shared_from_this(), c, filter, node_.hub, filter.watch_after(after));
 }
 
 void watch_service::follow_tally() {

@@ -100,16 +100,23 @@ int print_summary(context& c, const resolved_name& name) {
   return 0;
 }
 
-/// Leaves out the events of writes to other collections. A change of this one has an event with its id.
-bool can_change_verdict(const resolved_name& name, const json::value& event) {
-  const auto& kind = event["kind"].text;
-  if (kind.starts_with("deal."))
-    return false;
-  if (name.kind != "collection" || event["subject"].text == name.id)
-    return true;
-  const auto unrelated = {"entry.",         "collection.",   "content.stored", "content.assigned", "content.removed",
-                          "bucket.created", "bucket.filled", "allocation.",    "replica."};
-  return std::ranges::none_of(unrelated, [&kind](const char* prefix) { return kind.starts_with(prefix); });
+/// Waits for an event that can change the verdict. A collection ignores writes to others, and the steps of each file.
+status await_change(context& c, const resolved_name& name, const std::string& from, std::chrono::milliseconds timeout) {
+  constexpr const char* collection_kinds =
+      "entry,collection,piece,chain,risk,warm,store,dataset,bucket.problem,content.active,content.degraded,"
+      "content.failed,content.problem,content.lost,content.changed,content.offloaded,content.restored,content.wanted";
+  const auto matters = [&name](const json::value& event) {
+    const auto& kind = event["kind"].text;
+    if (name.kind == "collection" && (kind.starts_with("entry.") || kind.starts_with("collection.")))
+      return event["subject"].text == name.id;
+    return !kind.starts_with("deal.");
+  };
+  if (name.kind == "collection") {
+    auto ended = await_event(c.node(), {{"from", from}, {"kind", collection_kinds}}, timeout, matters);
+    if (ended || ended.error().code != errc::invalid_argument) // else the node's release lacks one of the kinds
+      return ended;
+  }
+  return await_event(c.node(), {{"from", from}}, timeout, matters);
 }
 
 /// Returns the verdict once it is safe, or cannot become safe by waiting.
@@ -134,8 +141,7 @@ result<std::string> await_verdict(context& c) {
     const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)
       c.note(state);
-    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, awaits_head ? head_wait : max_event_wait,
-                           [&name](const json::value& event) { return can_change_verdict(name, event); }));
+    WEIR_CHECK(await_change(c, name, node["revision"].string(), awaits_head ? head_wait : max_event_wait));
     return std::optional<std::string>{};
   };
   for (;;) {
