@@ -48,18 +48,26 @@ result<std::map<content_id, content>> moved_members(const reader& state, transac
   return moved;
 }
 
-/// Whether the transaction writes the row of every member that the group has in `state`.
-result<bool> writes_all_members(const reader& state, const pending_contents& after, const std::string& group) {
+/// The id of a member whose row the transaction does not write; empty if there is none. It passes over the lowest ids,
+/// because parallel requests often take the members in that order.
+result<std::string> unwritten_member(const reader& state, const pending_contents& after, const std::string& group) {
+  constexpr std::size_t max_passed = 32;
   const auto prefix = encode_prefix(group);
-  bool all = true;
+  std::string found;
+  std::size_t passed = 0;
   WEIR_CHECK(state.scan_raw(group_members::id, {prefix, {}}, [&](std::string_view key, std::string_view, revision) {
-    all = after.written(table_id::contents, key.substr(prefix.size())) != nullptr;
-    return all;
+    key.remove_prefix(prefix.size());
+    if (after.written(table_id::contents, key) != nullptr)
+      return true;
+    found = key;
+    return ++passed < max_passed;
   }));
-  return all;
+  return found;
 }
 
-result<std::vector<content_group>> emptied_groups(const reader& state, const transaction& t) {
+/// For each group that is kept, it requires that one member stays. Otherwise the last members could leave in parallel
+/// transactions, of which none deletes the group.
+result<std::vector<content_group>> emptied_groups(const reader& state, transaction& t) {
   const pending_contents after{state, t};
   std::set<std::string_view> in_use;
   for (const auto& m : t.mutations)
@@ -69,9 +77,12 @@ result<std::vector<content_group>> emptied_groups(const reader& state, const tra
   for (const auto& m : t.mutations) {
     if (m.table != table_id::group_edits || !m.value || in_use.contains(m.key))
       continue;
-    WEIR_TRY(const bool is_empty, writes_all_members(state, after, m.key));
-    if (!is_empty)
+    WEIR_TRY(const auto remaining, unwritten_member(state, after, m.key));
+    if (!remaining.empty()) {
+      WEIR_TRY(auto stays, precondition_from(state, table_id::contents, remaining));
+      t.preconditions.push_back(std::move(stays));
       continue;
+    }
     WEIR_TRY(auto group, after.find<content_group>(group_id{m.key}));
     if (group)
       emptied.push_back(std::move(group->value));

@@ -1,5 +1,6 @@
 // The first byte chooses the record, the rest is what a table would hold.
 #include "storage/records/codec.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/fuzz/fuzz.hpp"
@@ -20,6 +21,11 @@ void use(std::string_view data) {
     auto key = records::encode_key(records::table_of<R>::key(*record));
     fuzz::require(records::decode_key<typename records::table_of<R>::key_type>(key).has_value());
   }
+}
+
+void use_member_row(std::string_view data) {
+  if (const auto member = records::decode_content_row("id", data); member && !member->group.value.empty())
+    fuzz::require(records::encode_member_row(*member, member->group) == data);
 }
 
 void use_journal(std::string_view data) {
@@ -43,6 +49,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     break;
   case 1:
     use<content>(text);
+    use<records::content_group>(text);
+    use_member_row(text);
     break;
   case 2:
     use<bucket>(text);
