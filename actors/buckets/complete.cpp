@@ -18,9 +18,6 @@ using records::fact;
 
 namespace {
 
-/// Keeps a transaction small even when every content has the longest name.
-constexpr std::size_t contents_per_step = 2048;
-
 result<bool> waits_in(const bucket_id& id, const records::reader& state, const content& c) {
   return c.bucket == id ? awaits_packing(state, c) : result<bool>{false};
 }
@@ -69,17 +66,16 @@ result<transaction_builder> mark_for_encryption(const records::reader& state, co
 
 completion_steps::completion_steps(bucket_id id, built_pieces built) : id_{std::move(id)}, built_{std::move(built)} {
   // The parts of a content become neighbours, because one transaction must place them all.
-  const auto split =
-      std::ranges::stable_partition(built_.placements, [](const placement& at) { return at.parts == 1; });
+  const auto split = std::ranges::partition(built_.placements, [](const placement& at) { return at.parts == 1; });
   std::ranges::sort(split, {}, [](const placement& at) { return std::tie(at.content, at.part); });
 }
 
 result<std::vector<completion_steps::placed_content>> completion_steps::choose(const records::reader& state) {
   std::vector<placed_content> chosen;
-  chosen.reserve(std::min(contents_per_step, built_.placements.size()));
+  chosen.reserve(std::min(records::max_contents_per_transaction, built_.placements.size()));
   for (end_ = begin_; !is_last(); ++end_) {
     const auto& at = built_.placements[end_];
-    if (chosen.size() >= contents_per_step && at.part == 0)
+    if (chosen.size() >= records::max_contents_per_transaction && at.part == 0)
       break;
     WEIR_TRY(auto c, state.find<content>(at.content));
     WEIR_TRY(const bool waits, c ? waits_in(id_, state, c->value) : result<bool>{false});

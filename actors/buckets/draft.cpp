@@ -254,8 +254,7 @@ status bucket_draft::assign(const std::string& key) {
 
 bool bucket_draft::is_full() const {
   constexpr std::size_t max_sets = 128;
-  return assigned_.size() >= max_sets
-         || assigned_contents_ >= (has_split_ ? records::max_group_members : records::max_contents_per_transaction);
+  return assigned_.size() >= max_sets || assigned_contents_ >= records::max_contents_per_transaction;
 }
 
 result<bucket> bucket_draft::create(const create_bucket& spec) {

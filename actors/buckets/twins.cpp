@@ -1,5 +1,6 @@
 #include "actors/buckets/twins.hpp"
 
+#include "actors/catalog/same_cid.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/salvage.hpp"
@@ -34,27 +35,37 @@ status lost_twins::move_out(const content& c) {
       {records::encode_prefix(c.id), {}});
 }
 
-status lost_twins::follow(const content& c, const placement& at) {
-  // The first content of a CID takes all its lost twins, so the others need not read them again.
-  if (c.terms.own || first_of_cid_.try_emplace({c.cid, needs_encryption(c)}, c.id).first->second != c.id)
-    return {};
-  WEIR_TRY(auto keys, state_.keys<records::cid_contents>(c.cid));
-  for (auto& [root, id] : keys) {
-    WEIR_TRY(auto twin, state_.get<content>(id));
-    if (needs_encryption(twin.value) != needs_encryption(c))
-      continue;
-    auto [whom, fresh] = follows_.try_emplace(id);
-    if (fresh && id != c.id) {
-      WEIR_TRY(bool lost, is_lost(twin.value));
-      if (lost) {
-        whom->second = c.id;
-        WEIR_CHECK(move_out(twin.value));
-        made_.must_be_unchanged(twin);
-        made_.say(event_kind::content_packed, id.value, twin.value.owner, {fact("piece", at.piece)});
-      }
+result<std::vector<content_id>> lost_twins::take_twins_of(const content& c, const cid& new_piece) {
+  std::vector<content_id> taken;
+  std::set<group_id> intact;
+  WEIR_CHECK(each_with_cid(state_, c.cid, [&](const stored<content>& found) -> result<bool> {
+    const auto& twin = found.value;
+    if (twin.id == c.id || needs_encryption(twin) != needs_encryption(c) || intact.contains(twin.group))
+      return true;
+    WEIR_TRY(const bool lost, is_lost(twin));
+    if (lost) {
+      WEIR_CHECK(move_out(twin));
+      made_.must_be_unchanged(found);
+      made_.say(event_kind::content_packed, twin.id.value, twin.owner, {fact("piece", new_piece)});
+      taken.push_back(twin.id);
+    } else if (!twin.group.value.empty()) {
+      intact.insert(twin.group);
     }
-    if (whom->second != c.id)
-      continue;
+    return true;
+  }));
+  return taken;
+}
+
+status lost_twins::follow(const content& c, const placement& at) {
+  if (c.terms.own)
+    return {};
+  const auto [known, is_first] = followed_.try_emplace({c.cid, needs_encryption(c)}, followed{c.id, {}});
+  if (is_first) {
+    WEIR_TRY(known->second.twins, take_twins_of(c, at.piece));
+  }
+  if (known->second.first != c.id)
+    return {};
+  for (const auto& id : known->second.twins) {
     auto place = at;
     place.content = id;
     made_.put(place, static_cast<const placement*>(nullptr));
@@ -63,19 +74,8 @@ status lost_twins::follow(const content& c, const placement& at) {
 }
 
 status lost_twins::leave() {
-  for (auto& [id, gone] : left_) {
-    WEIR_TRY(auto p, state_.get<piece>(id));
-    std::vector<content> left;
-    WEIR_TRY(auto keys, state_.keys<records::piece_contents>(id));
-    for (auto& [of, content_id, part] : keys) {
-      if (gone.contains(content_id))
-        continue;
-      WEIR_TRY(auto c, state_.find<content>(content_id));
-      if (c)
-        left.push_back(std::move(c->value));
-    }
-    leave_in(p, left, made_);
-  }
+  for (const auto& [id, gone] : left_)
+    WEIR_CHECK(leave_piece(state_, id, gone, made_));
   return {};
 }
 

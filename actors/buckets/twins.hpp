@@ -22,15 +22,20 @@ public:
   status leave();
 
 private:
+  struct followed {
+    content_id first; ///< the first content of a CID takes all its lost twins
+    std::vector<content_id> twins;
+  };
+
+  result<std::vector<content_id>> take_twins_of(const content& c, const cid& new_piece);
   result<bool> is_lost(const content& c) const;
   status move_out(const content& c);
 
   const records::reader& state_;
   std::set<cid> built_;
   transaction_builder& made_;
-  std::map<content_id, content_id> follows_;                ///< whom; empty: it has lost nothing
-  std::map<std::pair<cid, bool>, content_id> first_of_cid_; ///< by CID and encryption
-  std::map<cid, std::set<content_id>> left_;                ///< piece → who was in it
+  std::map<std::pair<cid, bool>, followed> followed_; ///< by CID and encryption
+  std::map<cid, std::set<content_id>> left_;          ///< piece → who was in it
 };
 
 } // namespace weir

@@ -81,7 +81,7 @@ result<built_pieces> pack_distinct(const packing_context& context, const build_p
                                    const built_pieces& earlier) {
   constexpr int max_resizes = 2; // there are three kinds: market, warm, and warm with indexing
   for (int resizes = 0;; ++resizes) {
-    WEIR_TRY(auto made, context.packer.pack(context.state, order, options));
+    WEIR_TRY(auto made, context.packer.pack(order, options));
     WEIR_TRY(const auto size, largest_of_other_kind(context.state, earlier, made));
     if (size == 0 || resizes == max_resizes || options.min_piece >= options.max_piece)
       return made;
@@ -109,6 +109,7 @@ result<std::vector<packing_group>> sort_contents(const packing_context& context,
   };
   for (auto& c : std::exchange(order.contents, {}))
     WEIR_CHECK(sort(c, false));
+  std::ranges::sort(order.ids); // neighbouring records are read together
   for (const auto& id : std::exchange(order.ids, {})) {
     WEIR_TRY(auto c, context.state.find<content>(id));
     if (c && c->value.state != content_state::removed)

@@ -34,6 +34,7 @@ constexpr std::uint64_t bytes_together = 16 << 20;
 /// Every entry of the index that a piece's segments give.
 std::vector<block_index::entry> index_entries(const planned_piece& plan, const written_piece& written) {
   std::vector<block_index::entry> entries;
+  entries.reserve(plan[0].blocks.size());
   for (std::size_t i = 0; i < plan.size(); ++i) {
     auto at = written.segments[i].offset + car_header(header_roots(plan[i])).size();
     for (auto& b : plan[i].blocks) {
@@ -46,41 +47,35 @@ std::vector<block_index::entry> index_entries(const planned_piece& plan, const w
   return entries;
 }
 
-piece make_piece(const planned_piece& plan, const written_piece& written, const build_pieces& order, const domain& d,
-                 bool approve_padding) {
-  piece p;
-  p.awaits_approval = approve_padding && is_mostly_padding(written.payload_size, written.padded_size);
-  p.cid = written.id;
-  p.padded_size = written.padded_size;
-  p.payload_size = written.payload_size;
-  p.bucket = order.bucket;
-  p.segments = static_cast<std::uint32_t>(plan.size());
-  p.created_at = d.clock->now();
-  p.created = d.world.wall();
-  p.copies = 0;
-  for (auto& s : plan)
-    p.contents += static_cast<std::uint32_t>(s.contents.size());
-  std::set<content_id> planned;
-  for (auto& s : plan)
-    for (auto& part : s.contents)
-      planned.insert(part.content);
-  std::set<owner_id> owners;
-  for (auto& c : order.contents)
-    if (planned.contains(c.id)) {
-      p.copies = std::max(p.copies, c.terms.own ? 0 : c.copies);
-      p.providers = c.providers;
-      p.awaits_approval &= !c.allow_padding;
-      owners.insert(c.owner);
-    }
-  p.root = owners.size() > 1 ? neutral_root() : plan[0].contents[0].root;
-  return p;
-}
-
-void add_placements(const planned_piece& plan, const written_piece& written, std::vector<placement>& out) {
+/// Takes the ids and roots out of the plan.
+void add_placements(planned_piece plan, const written_piece& written, std::vector<placement>& out) {
+  std::size_t count = 0;
+  for (auto& s : plan) {
+    s.blocks = std::vector<planned_block>{};
+    count += s.contents.size();
+  }
+  if (out.empty())
+    out.reserve(count);
   for (std::size_t i = 0; i < plan.size(); ++i)
     for (auto& part : plan[i].contents)
-      out.push_back({part.content, part.part, part.parts, written.id, static_cast<std::uint32_t>(i),
-                     written.segments[i].offset, written.segments[i].length, part.root});
+      out.push_back({std::move(part.content), part.part, part.parts, written.id, static_cast<std::uint32_t>(i),
+                     written.segments[i].offset, written.segments[i].length, std::move(part.root)});
+}
+
+/// What a content contributes to the record of its piece.
+struct packing_settings {
+  owner_id owner;
+  std::uint32_t copies = 0;
+  bool has_own_terms = false, allow_padding = false;
+  provider_filter providers;
+
+  friend auto operator<=>(const packing_settings&, const packing_settings&) = default;
+};
+
+/// A folder lies in one range of a piece. Contents without a path come first, in the order in which they were stored.
+std::string packing_order_key(const content& c, const std::string& first_path) {
+  return first_path.empty() ? '0' + records::encode_prefix(static_cast<std::uint64_t>(c.created.value), c.id)
+                            : '1' + first_path;
 }
 
 /// A block is not here, or not what it was.
@@ -93,6 +88,60 @@ error lack_of(const content& c, const error& e) {
 }
 
 } // namespace
+
+struct piece_packer::job {
+  const build_pieces& order;
+  const piece_options& options;
+  cluster::temporary_blocks& from_members;
+  snapshot state{};
+  std::optional<name_lister> names{}; ///< set for encrypted pieces
+  std::set<packing_settings> distinct_settings{};
+  std::vector<const packing_settings*> settings{}; ///< by the content's number
+  built_pieces out{};
+
+  /// Visits the order's contents in pages. The flag says that they were read from `state`.
+  status each_page(const std::function<status(std::span<const content>, bool)>& visit) const {
+    constexpr std::size_t page_size = 1024;
+    WEIR_CHECK(visit(order.contents, false));
+    std::vector<content> page;
+    for (const auto& id : order.ids) {
+      WEIR_TRY(auto c, state->find<content>(id));
+      if (c && c->value.state != content_state::removed)
+        page.push_back(std::move(c->value));
+      if (page.size() == page_size) {
+        WEIR_CHECK(visit(page, true));
+        page.clear();
+      }
+    }
+    return visit(page, true);
+  }
+
+  /// Numbers the content and lists its names. Returns its first path.
+  result<std::string> add(content_blocks& planned, const content& c, bool is_from_state) {
+    const auto& providers = is_from_state ? order.contents.at(0).providers : c.providers;
+    planned.number = static_cast<std::uint32_t>(settings.size());
+    settings.push_back(&*distinct_settings.insert({c.owner, c.copies, c.terms.own, c.allow_padding, providers}).first);
+    if (!names)
+      return first_path_of(*state, c.id);
+    const auto room = room_for_names(planned, options);
+    if (is_from_state)
+      return names->add(planned, &c, room);
+    WEIR_TRY(const auto record, state->find<content>(c.id));
+    return names->add(planned, record ? &record->value : nullptr, room);
+  }
+
+  std::vector<std::vector<content_blocks>> split_by_copies(std::vector<content_blocks> contents) const {
+    if (std::ranges::all_of(distinct_settings, [this](const auto& s) { return s.copies == settings[0]->copies; })) {
+      std::vector<std::vector<content_blocks>> all;
+      all.push_back(std::move(contents));
+      return all;
+    }
+    std::map<content_id, std::uint32_t> copies;
+    for (const auto& c : contents)
+      copies[c.content] = settings[c.number]->copies;
+    return by_copies(std::move(contents), copies, options);
+  }
+};
 
 status piece_packer::go_on() const {
   if (domain_.stopping->load(std::memory_order_relaxed))
@@ -121,12 +170,34 @@ result<content_blocks> piece_packer::list(const content& c) {
 }
 
 /// The damaged block was put aside: whose it is cannot be listed any more.
-error piece_packer::blame(const build_pieces& order, const error& e) {
-  if (is_lack(e))
-    for (auto& c : order.contents)
-      if (auto listed = list(c); !listed && is_lack(listed.error()))
+error piece_packer::blame(const job& work, const error& e) {
+  if (!is_lack(e))
+    return e;
+  const auto searched = work.each_page([&](std::span<const content> page, bool) -> status {
+    for (const auto& c : page)
+      if (const auto listed = list(c); !listed && is_lack(listed.error()))
         return lack_of(c, e);
-  return e;
+    return {};
+  });
+  return searched ? e : searched.error();
+}
+
+result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
+  std::vector<content_blocks> contents;
+  std::vector<std::string> keys;
+  contents.reserve(work.order.contents.size() + work.order.ids.size());
+  keys.reserve(contents.capacity());
+  WEIR_CHECK(work.each_page([&](std::span<const content> page, bool is_from_state) -> status {
+    WEIR_CHECK(work.from_members.borrow(page));
+    for (const auto& c : page) {
+      WEIR_TRY(contents.emplace_back(), list(c));
+      WEIR_TRY(const auto path, work.add(contents.back(), c, is_from_state));
+      keys.push_back(packing_order_key(c, path));
+    }
+    return {};
+  }));
+  std::ranges::sort(contents, {}, [&keys](const content_blocks& c) { return std::tie(keys[c.number], c.number); });
+  return contents;
 }
 
 status piece_packer::write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink) {
@@ -152,64 +223,74 @@ status piece_packer::write_segment(const planned_segment& s, const std::function
   return s.zero_terminated ? sink(bytes{0}) : status{};
 }
 
-status piece_packer::pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                                built_pieces& out) {
+result<piece> piece_packer::make_piece(const planned_piece& plan, const written_piece& written, const job& work) const {
+  WEIR_TRY(const auto source, domain_.look()->find<bucket>(work.order.bucket));
+  piece p;
+  p.awaits_approval = work.options.approve_padding && !(source && source->value.allow_padding)
+                      && is_mostly_padding(written.payload_size, written.padded_size);
+  p.cid = written.id;
+  p.padded_size = written.padded_size;
+  p.payload_size = written.payload_size;
+  p.bucket = work.order.bucket;
+  p.segments = static_cast<std::uint32_t>(plan.size());
+  p.created_at = domain_.clock->now();
+  p.created = domain_.world.wall();
+  p.copies = 0;
+  std::set<owner_id> owners;
+  for (const auto& s : plan)
+    for (const auto& part : s.contents) {
+      const auto& c = *work.settings[part.number];
+      ++p.contents;
+      p.copies = std::max(p.copies, c.has_own_terms ? 0 : c.copies);
+      p.providers = c.providers;
+      p.awaits_approval &= !c.allow_padding;
+      owners.insert(c.owner);
+    }
+  p.root = owners.size() > 1 ? neutral_root() : plan[0].contents[0].root;
+  return p;
+}
+
+status piece_packer::pack_piece(planned_piece plan, job& work) {
+  auto& out = work.out;
   std::vector<segment_source> sources;
   for (auto& s : plan)
     sources.push_back({s.car_size, [this, &s](const auto& sink) { return write_segment(s, sink); }});
-  auto unfinished = shelf_.unfinished(order.bucket);
-  WEIR_TRY(auto written, write_piece_file(unfinished, sources, {options.min_piece, options.max_piece}));
+  auto unfinished = shelf_.unfinished(work.order.bucket);
+  WEIR_TRY(auto written, write_piece_file(unfinished, sources, {work.options.min_piece, work.options.max_piece}));
   out.claims.push_back(shelf_.claim(written.id)); // it may have been here before, and be on its way out
   WEIR_CHECK(index_.add(written.id, index_entries(plan, written)));
   WEIR_CHECK(name_piece_file(unfinished, shelf_.path_of(written.id)));
   if (shelf_.blocks().pack_at(shelf_.path_of(written.id))) // of the file before, which may have been damaged
     WEIR_CHECK(shelf_.put_up(written.id, true));
   shelf_.note_good(written.id, true);
-  WEIR_TRY(const bool approve, needs_padding_approval(order.bucket, options));
-  out.pieces.push_back(make_piece(plan, written, order, domain_, approve));
-  add_placements(plan, written, out.placements);
+  WEIR_TRY(out.pieces.emplace_back(), make_piece(plan, written, work));
+  add_placements(std::move(plan), written, out.placements);
   return {};
 }
 
-result<bool> piece_packer::needs_padding_approval(const bucket_id& id, const piece_options& options) const {
-  WEIR_TRY(const auto source, domain_.look()->find<bucket>(id));
-  return options.approve_padding && !(source && source->value.allow_padding);
-}
-
-status piece_packer::pack_encrypted(const planned_piece& plan, const name_lister& names, const build_pieces& order,
-                                    const piece_options& options, built_pieces& out) {
+status piece_packer::pack_encrypted(planned_piece plan, job& work) {
   const auto& car = plan[0];
   written_piece written{.segments = {{.length = car.car_size}}};
-  encrypted_pack_order wanted{order.bucket,
+  encrypted_pack_order wanted{work.order.bucket,
                               {car.car_size, [this, &car](const auto& sink) { return write_segment(car, sink); }},
-                              index_entries(plan, written),
+                              [&plan, &written] { return index_entries(plan, written); },
                               {},
-                              [&names, &car](const byte_sink& sink) { return names.write(car, sink); }};
+                              [&work, &car](const byte_sink& sink) { return work.names->write(car, sink); }};
   wanted.placements.reserve(car.contents.size());
-  add_placements(plan, written, wanted.placements);
-  WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, std::move(wanted), options));
-  out.claims.push_back(std::move(pack.claim));
+  for (const auto& part : car.contents)
+    wanted.placements.push_back({part.content, part.part, part.parts, {}, 0, 0, car.car_size, part.root});
+  WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, std::move(wanted), work.options));
+  work.out.claims.push_back(std::move(pack.claim));
   written.id = pack.record.cid;
   written.padded_size = pack.record.padded_size;
   written.payload_size = pack.record.payload_size;
-  WEIR_TRY(const bool approve, needs_padding_approval(order.bucket, options));
-  auto made = make_piece(plan, written, order, domain_, approve);
+  WEIR_TRY(auto made, make_piece(plan, written, work));
   set_envelope(made, envelope_of(pack.record), pack.record.cipher.seed);
   made.catalog = pack.record.catalog;
-  made.names = names.origin_of(car);
-  out.pieces.push_back(std::move(made));
-  add_placements(plan, written, out.placements);
+  made.names = work.names->origin_of(car);
+  work.out.pieces.push_back(std::move(made));
+  add_placements(std::move(plan), written, work.out.placements);
   return {};
-}
-
-result<built_pieces> piece_packer::pack(const records::reader& state, const build_pieces& order,
-                                        const piece_options& options) {
-  build_pieces whole{order.bucket, order.contents};
-  for (const auto& id : order.ids) {
-    WEIR_TRY(auto c, state.get<content>(id));
-    whole.contents.push_back(std::move(c.value));
-  }
-  return pack(whole, options);
 }
 
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
@@ -218,42 +299,25 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     return fail(errc::internal, "Encrypted and plain contents cannot share a piece.", order.bucket.value);
   if (encrypt && !domain_.archive)
     return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
-  std::vector<content_blocks> contents;
-  contents.reserve(order.contents.size());
   cluster::temporary_blocks from_members{domain_, shelf_.ledger()};
-  WEIR_TRY(const auto ordered, in_path_order(*domain_.look(), order.contents));
-  for (const auto* c : ordered) {
-    WEIR_CHECK(from_members.borrow(*c));
-    WEIR_TRY(auto blocks, list(*c));
-    contents.push_back(std::move(blocks));
-  }
-  std::optional<name_lister> names;
-  name_sizes reserved;
+  job work{order, options, from_members};
   if (encrypt) {
-    WEIR_TRY(names, name_lister::create(domain_, order.bucket));
-    for (const auto& c : contents) {
-      WEIR_TRY(reserved[c.content], names->reserve(c, room_for_names(c, options)));
-    }
+    auto spool = shelf_.unfinished(bucket_id{order.bucket.value + ".names"});
+    WEIR_TRY(work.names, name_lister::create(domain_, order.bucket, std::move(spool)));
   }
-  built_pieces out;
-  out.refused = encrypt ? too_large_to_encrypt(contents, options, reserved) : too_large_of(contents, options);
-  if (!out.refused.empty())
-    return out;
-  std::map<content_id, std::uint32_t> copies;
-  for (auto& c : order.contents)
-    copies[c.id] = c.copies;
-  for (auto& together : by_copies(std::move(contents), copies, options)) {
-    WEIR_TRY(auto plan, encrypt ? plan_encrypted_pieces(std::move(together), options, reserved)
-                                : plan_pieces(std::move(together), options));
-    for (auto& p : plan) {
-      const auto packed = encrypt ? pack_encrypted(p, *names, order, options, out) : pack_piece(p, order, options, out);
-      if (!packed)
-        return blame(order, packed.error());
-      p.clear();
-    }
+  work.state = encrypt ? work.names->state() : domain_.look();
+  WEIR_TRY(auto contents, list_all(work));
+  work.out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
+  if (!work.out.refused.empty())
+    return std::move(work.out);
+  for (auto& together : work.split_by_copies(std::move(contents))) {
+    WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
+    for (auto& p : plan)
+      if (const auto packed = encrypt ? pack_encrypted(std::move(p), work) : pack_piece(std::move(p), work); !packed)
+        return blame(work, packed.error());
   }
   crash_point("piece.before_record");
-  return out;
+  return std::move(work.out);
 }
 
 namespace {

@@ -11,15 +11,12 @@ namespace weir {
 
 namespace {
 
-status write_block_offsets(const std::vector<block_index::entry>& blocks, const byte_sink& out) {
+result<bytes> encode_offsets_of(const std::vector<block_index::entry>& blocks) {
   bytes encoded;
   encrypted::block_offsets_encoder encoder{encoded};
-  for (const auto& b : blocks) {
-    WEIR_CHECK(out(encoded));
-    encoded.clear();
+  for (const auto& b : blocks)
     WEIR_CHECK(encoder.add({b.block, b.offset, b.length}));
-  }
-  return out(encoded);
+  return encoded;
 }
 
 /// Runs `produce` once to learn its size, so that its bytes need not be kept.
@@ -56,11 +53,10 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
   WEIR_TRY(const auto keys, current_keys(archive));
   const piece_limits limits{options.min_piece, options.max_piece};
   encrypted_pack made;
-  WEIR_TRY(auto offsets,
-           measured_source([&order](const byte_sink& out) { return write_block_offsets(order.blocks, out); }));
+  WEIR_TRY(auto offsets, encode_offsets_of(order.blocks()));
   WEIR_TRY(auto names, measured_source(order.write_names));
   std::vector<encrypted::attachment> attachments{
-      {encrypted::attachment_kind::block_offsets, std::move(offsets)},
+      encrypted::attachment_of(encrypted::attachment_kind::block_offsets, std::move(offsets)),
       {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(std::move(names), keys.catalog)}};
   WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
   WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits));
@@ -81,7 +77,7 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
   made.claim = shelf.claim(built.id);
   WEIR_CHECK(name_piece_file(pack, shelf.path_for(made.record)));
   WEIR_CHECK(name_piece_file(cid_list, shelf.cid_list_path(built.id)));
-  WEIR_CHECK(index.add(built.id, order.blocks));
+  WEIR_CHECK(index.add(built.id, order.blocks()));
   shelf.note_good(built.id, true);
   return made;
 }

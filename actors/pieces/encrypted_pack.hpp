@@ -10,9 +10,10 @@ namespace weir {
 
 struct encrypted_pack_order {
   bucket_id bucket;
-  segment_source car;                     ///< the data, without attachments
-  std::vector<block_index::entry> blocks; ///< in the order of `car`
-  std::vector<placement> placements;      ///< with an empty `piece`
+  segment_source car; ///< the data, without attachments
+  /// Lists the blocks in the order of `car`. It is called twice, so that the list need not be kept in between.
+  std::function<std::vector<block_index::entry>()> blocks;
+  std::vector<placement> placements; ///< with an empty `piece`
   /// Streams the name list without its HMAC. It is called twice.
   std::function<status(const byte_sink&)> write_names;
 };

@@ -10,7 +10,7 @@
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
-#include <map>
+#include <numeric>
 #include <unordered_set>
 #include <utility>
 
@@ -31,11 +31,6 @@ using item_indexes = std::vector<std::size_t>;
 
 bool fits_plain_car(const plain_measure& measure, std::uint64_t room) {
   return measure.plain_size() <= room && name_list_overhead + measure.names <= encrypted::max_name_list_size;
-}
-
-plain_measure measure_of_names(const name_sizes& names, const content_id& id) {
-  const auto found = names.find(id);
-  return {.names = found == names.end() ? 0 : found->second};
 }
 
 /// Appends the piece, or several if they save a provider at least `worth_a_piece`.
@@ -68,66 +63,103 @@ void divide_encrypted(item_indexes whole, std::span<const plain_measure> items, 
   out.push_back(std::move(whole));
 }
 
-/// A content, or a part of one that is too large for a piece.
-struct encrypted_item {
-  planned_segment segment;
-  plain_measure measure;
-};
+/// Refers to the contents by their positions, so that a full bucket's CIDs and ids are in memory once.
+class encrypted_planner {
+public:
+  encrypted_planner(std::vector<content_blocks> contents, const piece_options& options)
+      : contents_{std::move(contents)}, options_{options}, room_{encrypted::max_plain_size(options.max_piece)} {}
 
-/// Cuts the blocks, in their order, wherever a piece is full. `ids` are contents with this root, and each part has
-/// their `names`.
-void cut_encrypted(content_blocks c, const std::vector<content_id>& ids, const plain_measure& names, std::uint64_t room,
-                   std::vector<encrypted_item>& out) {
-  const auto first = out.size();
-  for (auto& block : c.blocks) {
-    const auto more = plain_measure::of_block(block);
-    if (out.size() == first || !fits_plain_car(out.back().measure + more, room))
-      out.push_back({{}, plain_measure::of_root(block.id) + names});
-    out.back().measure = out.back().measure + more;
-    out.back().segment.blocks.push_back(std::move(block));
+  std::vector<planned_piece> plan() {
+    std::vector<std::uint32_t> by_root(contents_.size());
+    std::iota(by_root.begin(), by_root.end(), 0U);
+    const auto root_of = [this](std::size_t i) -> const cid& { return contents_[i].root; };
+    std::ranges::stable_sort(by_root, {}, root_of);
+    items_.reserve(contents_.size());
+    measures_.reserve(contents_.size());
+    for (std::size_t i = 0; i < contents_.size(); ++i)
+      if (const positions twins{std::ranges::equal_range(by_root, root_of(i), {}, root_of)}; twins[0] == i)
+        cut_with_twins(twins);
+    std::vector<planned_piece> pieces;
+    for (const auto& chosen : distribute_encrypted(std::exchange(measures_, {}), options_))
+      pieces.emplace_back().push_back(merge(chosen));
+    return pieces;
   }
-  const auto parts = static_cast<std::uint32_t>(out.size() - first);
-  for (std::uint32_t part = 0; part < parts; ++part) {
-    auto& segment = out[first + part].segment;
-    for (const auto& id : ids)
-      segment.contents.push_back({id, part, parts, segment.blocks[0].id});
-  }
-}
 
-/// Plans the contents `ids`, which all have the blocks of `c`. If their names fit no piece together, as with thousands
-/// of empty files, the blocks are repeated in each piece that has some of the names.
-void cut_with_twins(content_blocks c, const std::vector<content_id>& ids, const name_sizes& names,
-                    const piece_options& options, std::uint64_t room, std::vector<encrypted_item>& out) {
-  const auto name_room = ids.size() == 1 ? 0 : room_for_names(c, options);
-  std::vector<content_id> batch;
-  plain_measure used;
-  for (const auto& id : ids) {
-    const auto more = measure_of_names(names, id);
-    if (!batch.empty() && used.names + more.names > name_room)
-      cut_encrypted(c, std::exchange(batch, {}), std::exchange(used, {}), room, out);
-    batch.push_back(id);
-    used = used + more;
-  }
-  cut_encrypted(std::move(c), batch, used, room, out);
-}
+private:
+  using positions = std::span<const std::uint32_t>;
 
-planned_segment merge_encrypted(std::vector<encrypted_item>& items, const item_indexes& chosen) {
-  planned_segment merged;
-  std::unordered_set<std::string> seen;
-  for (const auto i : chosen) {
-    auto& segment = items[i].segment;
-    std::ranges::move(segment.contents, std::back_inserter(merged.contents));
-    // By the whole CID: other programs look a block up under the CID that links to it.
-    for (auto& block : segment.blocks)
-      if (seen.emplace(as_text(block.id.data())).second) {
-        merged.car_size += car_frame_size(block.id, block.size);
-        merged.blocks.push_back(std::move(block));
+  /// Contents with one root, or a part of them if they are too large for a piece.
+  struct item {
+    positions twins;
+    std::span<planned_block> blocks; ///< of the first twin
+    std::uint32_t part = 0, parts = 1;
+  };
+
+  /// If the names of the twins fit no piece together, as with thousands of empty files, the blocks are repeated in each
+  /// piece that has some of the names.
+  void cut_with_twins(positions twins) {
+    const auto name_room = twins.size() == 1 ? 0 : room_for_names(contents_[twins[0]], options_);
+    while (!twins.empty()) {
+      plain_measure used{.names = contents_[twins[0]].names};
+      std::size_t count = 1;
+      for (; count < twins.size() && used.names + contents_[twins[count]].names <= name_room; ++count)
+        used.names += contents_[twins[count]].names;
+      cut(twins.first(count), used);
+      twins = twins.subspan(count);
+    }
+  }
+
+  /// Cuts the blocks, in their order, wherever a piece is full. Each part has the `names`.
+  void cut(positions twins, const plain_measure& names) {
+    const auto first = items_.size();
+    for (auto& block : contents_[twins[0]].blocks) {
+      const auto more = plain_measure::of_block(block);
+      if (items_.size() == first || !fits_plain_car(measures_.back() + more, room_)) {
+        items_.push_back({twins, {&block, 1}, static_cast<std::uint32_t>(items_.size() - first)});
+        measures_.push_back(plain_measure::of_root(block.id) + names);
       }
-    segment = {};
+      measures_.back() = measures_.back() + more;
+      items_.back().blocks = {items_.back().blocks.data(), &block + 1};
+    }
+    for (auto i = first; i < items_.size(); ++i)
+      items_[i].parts = static_cast<std::uint32_t>(items_.size() - first);
   }
-  merged.car_size += car_header(header_roots(merged)).size();
-  return merged;
-}
+
+  planned_segment merge(const item_indexes& chosen) {
+    std::size_t parts = 0, blocks = 0;
+    for (const auto i : chosen) {
+      parts += items_[i].twins.size();
+      blocks += items_[i].blocks.size();
+    }
+    planned_segment merged;
+    merged.contents.reserve(parts);
+    merged.blocks.reserve(blocks); // `seen` points into it
+    // By the whole CID: other programs look a block up under the CID that links to it.
+    std::unordered_set<std::string_view> seen;
+    for (const auto i : chosen) {
+      const auto& next = items_[i];
+      for (const auto twin : next.twins)
+        merged.contents.push_back(
+            {contents_[twin].content, next.part, next.parts, next.blocks[0].id, contents_[twin].number});
+      for (auto& block : next.blocks)
+        if (!seen.contains(as_text(block.id.data()))) {
+          merged.car_size += car_frame_size(block.id, block.size);
+          seen.insert(as_text(merged.blocks.emplace_back(std::move(block)).id.data()));
+        }
+      if (next.parts == 1)
+        for (const auto twin : next.twins)
+          std::ignore = std::exchange(contents_[twin], {}); // an assignment would keep the strings' memory
+    }
+    merged.car_size += car_header(header_roots(merged)).size();
+    return merged;
+  }
+
+  std::vector<content_blocks> contents_;
+  piece_options options_;
+  std::uint64_t room_;
+  std::vector<item> items_;
+  std::vector<plain_measure> measures_; ///< parallel to `items_`
+};
 
 } // namespace
 
@@ -161,10 +193,9 @@ std::uint64_t room_for_names(const content_blocks& c, const piece_options& optio
 }
 
 std::vector<cid> header_roots(const planned_segment& car) {
-  auto roots = car.roots();
+  auto roots = car.roots(filecoin::cbor_max_elements);
   std::size_t count = 0;
-  for (auto size = car_header_overhead; count < std::min<std::size_t>(roots.size(), filecoin::cbor_max_elements);
-       ++count) {
+  for (auto size = car_header_overhead; count < roots.size(); ++count) {
     size += plain_measure::of_root(roots[count]).roots;
     if (size > max_car_header)
       break;
@@ -190,12 +221,12 @@ std::vector<item_indexes> distribute_encrypted(std::span<const plain_measure> it
   return pieces;
 }
 
-std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents, const piece_options& options,
-                                             const name_sizes& names) {
+std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents,
+                                             const piece_options& options) {
   const auto room = encrypted::max_plain_size(options.max_piece);
   std::vector<unpackable> found;
   for (const auto& c : contents) {
-    const auto listed = measure_of_names(names, c.content);
+    const plain_measure listed{.names = c.names};
     const auto block = std::ranges::find_if(c.blocks, [&](const planned_block& b) {
       return !fits_plain_car(plain_measure::of_root(b.id) + plain_measure::of_block(b) + listed, room);
     });
@@ -209,28 +240,10 @@ std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& 
 }
 
 result<std::vector<planned_piece>> plan_encrypted_pieces(std::vector<content_blocks> contents,
-                                                         const piece_options& options, const name_sizes& names) {
-  if (auto refused = too_large_to_encrypt(contents, options, names); !refused.empty())
+                                                         const piece_options& options) {
+  if (auto refused = too_large_to_encrypt(contents, options); !refused.empty())
     return std::move(refused[0].why);
-  std::map<cid, std::vector<content_id>> of_root;
-  for (const auto& c : contents)
-    of_root[c.root].push_back(c.content);
-  const auto room = encrypted::max_plain_size(options.max_piece);
-  std::vector<encrypted_item> items;
-  items.reserve(of_root.size());
-  for (auto& c : contents)
-    if (const auto& ids = of_root[c.root]; ids[0] == c.content)
-      cut_with_twins(std::move(c), ids, names, options, room, items);
-  contents = std::vector<content_blocks>{};
-  of_root.clear();
-  std::vector<plain_measure> measures;
-  measures.reserve(items.size());
-  for (const auto& item : items)
-    measures.push_back(item.measure);
-  std::vector<planned_piece> pieces;
-  for (const auto& chosen : distribute_encrypted(measures, options))
-    pieces.emplace_back().push_back(merge_encrypted(items, chosen));
-  return pieces;
+  return encrypted_planner{std::move(contents), options}.plan();
 }
 
 } // namespace weir

@@ -4,7 +4,6 @@
 // Pure arithmetic.
 #include "actors/pieces/plan.hpp"
 
-#include <map>
 #include <span>
 
 namespace weir {
@@ -28,8 +27,6 @@ struct plain_measure {
   std::uint64_t padded_size(const piece_options& options) const;
 };
 
-/// The bytes that each content adds to a name list, in each piece that has a part of it.
-using name_sizes = std::map<content_id, std::uint64_t>;
 /// What a file of `weir sync` with a path of 60 bytes adds, for estimates.
 inline constexpr std::uint64_t typical_name_size = 640;
 
@@ -45,11 +42,10 @@ std::vector<std::vector<std::size_t>> distribute_encrypted(std::span<const plain
                                                            const piece_options& options);
 
 /// The contents with a block that does not fit the largest encrypted piece.
-std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents, const piece_options& options,
-                                             const name_sizes& names = {});
+std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents, const piece_options& options);
 
 /// Each piece has its contents in the given order. errc::too_large for a content of `too_large_to_encrypt`.
 result<std::vector<planned_piece>> plan_encrypted_pieces(std::vector<content_blocks> contents,
-                                                         const piece_options& options, const name_sizes& names = {});
+                                                         const piece_options& options);
 
 } // namespace weir

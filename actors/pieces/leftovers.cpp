@@ -3,6 +3,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/pieces/borrowed.hpp"
+#include "actors/pieces/remaining_contents.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/pieces/wanted_part.hpp"
 #include "actors/support/prepare.hpp"
@@ -117,22 +118,6 @@ result<std::set<content_id>> leftovers_of(const records::reader& state, const ci
   return wanted.can_leave && is_little(wanted, p.value) ? std::move(wanted.who) : std::set<content_id>{};
 }
 
-namespace {
-
-result<std::vector<content>> contents_beside(const records::reader& state, const cid& piece_id,
-                                             const std::set<content_id>& who) {
-  std::vector<content> found;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-  for (auto& [of, id, part] : keys) {
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (c && part != old_part && !who.contains(id))
-      found.push_back(std::move(c->value));
-  }
-  return found;
-}
-
-} // namespace
-
 result<transaction_builder> pack_anew(const records::reader& state, const cid& piece_id,
                                       const std::set<content_id>& who) {
   transaction_builder t;
@@ -149,14 +134,13 @@ result<transaction_builder> pack_anew(const records::reader& state, const cid& p
     t.update(c, after);
     t.say(event_kind::content_requeued, id.value, after.owner, {fact("piece", piece_id)});
   }
-  WEIR_TRY(auto wanted, wanted_part_of(state, piece_id));
-  WEIR_TRY(auto left, contents_beside(state, piece_id, who));
+  WEIR_TRY(const auto left, remaining_in(state, piece_id, who));
   WEIR_TRY(auto p, state.get<piece>(piece_id));
   auto after = p.value;
-  after.contents = static_cast<std::uint32_t>(left.size());
+  after.contents = left.count;
   after.problem = {};
-  if (wanted.who != who) {
-    after.copies = promised_copies(left);
+  if (std::ranges::any_of(left.samples, wants_its_piece)) {
+    after.copies = promised_copies(left.samples);
     t.update(p, after);
     return t;
   }

@@ -17,6 +17,8 @@ using encrypted::name_list_line;
 
 /// What the number and the root of a part can add to a content's line.
 constexpr std::uint64_t listed_part_size = 256;
+/// What a content's line gains if some of its names are left out.
+constexpr std::uint64_t truncation_flag_size = std::string_view{R"("allNames":false,)"}.size();
 
 /// The delete marker that hides the path of an old version, if there is one.
 result<std::optional<entry_version>> marker_over(const records::reader& state, const collection_entry& old) {
@@ -68,32 +70,23 @@ status write_list_line(const result<std::string>& line, const byte_sink& out) {
 
 } // namespace
 
-result<std::vector<const content*>> in_path_order(const records::reader& state, const std::vector<content>& contents) {
-  std::vector<std::pair<std::string, const content*>> keyed;
-  keyed.reserve(contents.size());
-  for (const auto& c : contents) {
-    const auto prefix = records::encode_prefix(c.id);
-    auto& first = keyed.emplace_back("", &c).first;
-    // After the content, the keys of both indexes have the collection and the path.
-    for (const auto table : {records::content_entries::id, records::content_versions::id})
-      if (first.empty())
-        WEIR_CHECK(state.scan_raw(table, {prefix, {}}, [&](std::string_view key, std::string_view, revision) {
-          first = key.substr(prefix.size());
-          return false;
-        }));
-  }
-  std::ranges::sort(keyed);
-  std::vector<const content*> ordered;
-  ordered.reserve(keyed.size());
-  for (const auto& [key, c] : keyed)
-    ordered.push_back(c);
-  return ordered;
+result<std::string> first_path_of(const records::reader& state, const content_id& id) {
+  const auto prefix = records::encode_prefix(id);
+  std::string first;
+  // After the content, the keys of both indexes have the collection and the path.
+  for (const auto table : {records::content_entries::id, records::content_versions::id})
+    if (first.empty())
+      WEIR_CHECK(state.scan_raw(table, {prefix, {}}, [&](std::string_view key, std::string_view, revision) {
+        first = key.substr(prefix.size());
+        return false;
+      }));
+  return first;
 }
 
-result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket) {
+result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket, std::filesystem::path spool) {
   // The mark is read first, because it is cleared after the new generation is committed.
   WEIR_TRY(const bool is_restored, recovery::has_restored_mark(*d.commits.records));
-  name_lister made;
+  name_lister made{std::move(spool)};
   made.state_ = d.look();
   const auto& state = *made.state_;
   made.header_ = {.at = state.at(), .time = d.world.wall(), .height = d.clock->now(), .bucket = bucket};
@@ -110,60 +103,67 @@ result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket
   return made;
 }
 
-result<std::uint64_t> name_lister::reserve(const content_blocks& planned, std::uint64_t room) {
-  const auto& id = planned.content;
-  WEIR_TRY(const auto found, state_->find<content>(id));
-  if (!found)
-    return std::uint64_t{0};
-  const auto& c = found->value;
-  WEIR_TRY(const auto own_line,
-           name_list_line(encrypted::listed_content{.record = c, .root = c.cid, .has_all_names = false}));
-  std::uint64_t size = own_line.size() + (planned.blocks.size() == 1 ? 0 : listed_part_size);
-  std::size_t count = 0;
-  std::set<collection_id> counted;
-  WEIR_CHECK(each_name_of(*state_, id, [&](const listed_name& name) -> result<bool> {
-    auto& parent = collection_lines_[name.entry.collection];
+result<std::string> name_lister::add(content_blocks& planned, const content* c, std::uint64_t room) {
+  starts_.push_back(spool_.size());
+  std::string first_path;
+  if (c == nullptr || c->state == content_state::removed || planned.blocks.empty())
+    return first_path;
+  WEIR_TRY(const auto own_line, name_list_line(encrypted::listed_content{.record = *c, .root = planned.blocks[0].id}));
+  WEIR_CHECK(spool_.append(own_line));
+  planned.names = own_line.size() + truncation_flag_size + (planned.blocks.size() == 1 ? 0 : listed_part_size);
+  std::set<const std::string*> counted;
+  WEIR_CHECK(each_name_of(*state_, c->id, [&](const listed_name& name) -> result<bool> {
+    if (first_path.empty())
+      first_path = records::encode_prefix(name.entry.collection, name.entry.path);
+    auto& [reference, parent] = *collection_lines_.try_emplace('#' + name.entry.collection.value + '\n').first;
     if (parent.empty()) {
       WEIR_TRY(parent, listed_collection_line(*state_, name.entry.collection));
     }
-    const auto line = name_list_line(name, c);
-    const auto parent_size = counted.insert(name.entry.collection).second ? parent.size() : 0;
-    if (!line || size + parent_size + line->size() > room) {
-      truncated_[id] = count;
+    const auto line = name_list_line(name, *c);
+    const auto parent_size = counted.insert(&parent).second ? parent.size() : 0;
+    if (!line || planned.names + parent_size + line->size() > room) {
+      truncated_.insert(planned.number);
       return false;
     }
-    size += parent_size + line->size();
-    ++count;
+    planned.names += parent_size + line->size();
+    if (parent_size != 0)
+      WEIR_CHECK(spool_.append(reference));
+    WEIR_CHECK(spool_.append(*line));
     return true;
   }));
-  return size;
+  return first_path;
+}
+
+/// The spooled line is that of a content in one part, with all its names.
+status name_lister::write_content_line(const planned_part& part, std::string_view spooled, const byte_sink& out) const {
+  const bool has_all_names = !truncated_.contains(part.number);
+  if (part.parts == 1 && has_all_names)
+    return out(as_bytes(spooled));
+  WEIR_TRY(auto c, state_->get<content>(part.content));
+  const encrypted::listed_content item{std::move(c.value), part.part, part.parts, part.root, has_all_names};
+  return write_list_line(name_list_line(item), out);
 }
 
 status name_lister::write(const planned_segment& car, const byte_sink& out) const {
   WEIR_CHECK(write_list_line(name_list_line(header_), out));
-  std::set<collection_id> written;
+  std::set<const std::string*> written;
   for (const auto& part : car.contents) {
-    WEIR_TRY(auto found, state_->find<content>(part.content));
-    if (!found || found->value.state == content_state::removed)
-      continue;
-    const encrypted::listed_content item{std::move(found->value), part.part, part.parts, part.root,
-                                         !truncated_.contains(part.content)};
-    WEIR_CHECK(write_list_line(name_list_line(item), out));
-    auto left = item.has_all_names ? SIZE_MAX : truncated_.at(part.content);
-    WEIR_CHECK(each_name_of(*state_, part.content, [&](const listed_name& name) -> result<bool> {
-      if (left-- == 0)
-        return false;
-      if (written.insert(name.entry.collection).second)
-        WEIR_CHECK(out(as_bytes(collection_lines_.at(name.entry.collection))));
-      WEIR_CHECK(write_list_line(name_list_line(name, item.record), out));
-      return true;
+    const auto end = part.number + 1 < starts_.size() ? starts_[part.number + 1] : spool_.size();
+    bool is_first = true;
+    WEIR_CHECK(spool_.each_line(starts_.at(part.number), end, [&](std::string_view line) {
+      if (std::exchange(is_first, false))
+        return write_content_line(part, line, out);
+      const auto parent = collection_lines_.find(line);
+      if (parent == collection_lines_.end())
+        return out(as_bytes(line));
+      return written.insert(&parent->second).second ? out(as_bytes(parent->second)) : status{};
     }));
   }
   return {};
 }
 
 listed_names name_lister::origin_of(const planned_segment& car) const {
-  const auto is_truncated = [this](const planned_part& part) { return truncated_.contains(part.content); };
+  const auto is_truncated = [this](const planned_part& part) { return truncated_.contains(part.number); };
   if (!may_record_ || std::ranges::any_of(car.contents, is_truncated))
     return {};
   return {header_.lineage, header_.at};

@@ -1,38 +1,46 @@
 #pragma once
-// Produces the name lists of one packing from one snapshot. It reads the names again for each use instead of keeping
-// them: to reserve their room, to size a list and to write it. Every call blocks.
+// Produces the name lists of one packing from one snapshot. It reads and encodes the names of each content once, and
+// keeps the lines in a spool. Every call blocks.
+#include "actors/pieces/line_spool.hpp"
 #include "actors/pieces/plan.hpp"
 #include "actors/support/domain.hpp"
 #include "storage/encrypted/name_list.hpp"
 
 #include <map>
+#include <set>
 
 namespace weir {
 
-/// The contents ordered by the collection and path of their first name, so that a folder lies in one range of a piece.
-/// Contents without a path come first, in their given order.
-result<std::vector<const content*>> in_path_order(const records::reader& state, const std::vector<content>& contents);
+/// The collection and path of the content's first name, as a key. Empty if it has none.
+result<std::string> first_path_of(const records::reader& state, const content_id& id);
 
 class name_lister {
 public:
   /// `d.archive` must be set.
-  static result<name_lister> create(const domain& d, const bucket_id& bucket);
+  static result<name_lister> create(const domain& d, const bucket_id& bucket, std::filesystem::path spool);
 
-  /// The most bytes that the content adds to a list. The names that exceed `room` are left out of all lists.
-  result<std::uint64_t> reserve(const content_blocks& planned, std::uint64_t room);
-  /// Streams the list of a piece, without its HMAC. Each content must have been reserved.
+  const snapshot& state() const { return state_; }
+  /// Adds the content with the next `number`, sets `planned.names`, and returns its `first_path_of`. `c` is its record
+  /// in `state`, or null. The names that exceed `room` are left out of all lists.
+  result<std::string> add(content_blocks& planned, const content* c, std::uint64_t room);
+  /// Streams the list of a piece, without its HMAC. Each content must have been added.
   status write(const planned_segment& car, const byte_sink& out) const;
   /// For the piece's record. It is empty if the list lacks a name, or if older members could not read the record.
   listed_names origin_of(const planned_segment& car) const;
 
 private:
-  name_lister() = default;
+  explicit name_lister(std::filesystem::path spool) : spool_{std::move(spool)} {}
 
-  std::shared_ptr<const records::reader> state_;
+  status write_content_line(const planned_part& part, std::string_view spooled, const byte_sink& out) const;
+
+  snapshot state_;
   encrypted::name_list_header header_;
   bool may_record_ = false;
-  std::map<collection_id, std::string> collection_lines_;
-  std::map<content_id, std::size_t> truncated_; ///< how many names are listed, where that is not all
+  /// For each content its line, and then those of its names. A reference precedes its first name in each collection.
+  line_spool spool_;
+  std::vector<std::uint64_t> starts_;                                ///< in `spool_`, by the content's number
+  std::map<std::string, std::string, std::less<>> collection_lines_; ///< by their references
+  std::set<std::uint32_t> truncated_;                                ///< the contents whose names are not all listed
 };
 
 } // namespace weir

@@ -12,6 +12,7 @@
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/support/sparse_file.hpp"
 
 namespace weir {
@@ -27,12 +28,12 @@ result<std::set<cid>> old_pieces_in(const records::reader& state, const cid& id)
   WEIR_TRY(bool nobody, is_with_nobody(state, id));
   if (!nobody)
     return found;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(id));
-  for (auto& [of, who, part] : keys) {
-    WEIR_TRY(auto old, state.find<placement>({who, old_part}));
-    if (old && part != old_part)
-      found.insert(old->value.piece);
-  }
+  WEIR_CHECK(records::each_set_of_piece(state, id, [&](const records::content_set& set) -> result<bool> {
+    WEIR_TRY(const auto places, places_of(state, set.sample.id));
+    if (places.old && std::ranges::count(places.parts, id, &placement::piece) != 0)
+      found.insert(places.old->piece);
+    return true;
+  }));
   return found;
 }
 

@@ -7,10 +7,9 @@
 #include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
+#include "storage/pieces/piece_file.hpp"
 
 namespace weir {
-
-class name_lister;
 
 /// Long, synchronous. Errors name the content (value): errc::not_found or
 /// errc::corrupt for a block that is missing or damaged; errc::disk_full,
@@ -21,20 +20,20 @@ public:
       : shelf_{shelf}, blocks_{shelf.blocks()}, index_{index}, domain_{d} {}
 
   /// The pieces are encrypted if the contents need it; errc::internal if only some of them do.
+  /// Those of `order.ids` share the encryption and the providers of the first of `order.contents`.
   result<built_pieces> pack(const build_pieces& order, const piece_options& options);
-  /// Reads the contents of `order.ids` from `state`.
-  result<built_pieces> pack(const records::reader& state, const build_pieces& order, const piece_options& options);
 
 private:
+  struct job;
+
   result<content_blocks> list(const content& c);
-  status pack_piece(const planned_piece& plan, const build_pieces& order, const piece_options& options,
-                    built_pieces& out);
-  status pack_encrypted(const planned_piece& plan, const name_lister& names, const build_pieces& order,
-                        const piece_options& options, built_pieces& out);
-  result<bool> needs_padding_approval(const bucket_id& id, const piece_options& options) const;
+  result<std::vector<content_blocks>> list_all(job& work);
+  status pack_piece(planned_piece plan, job& work);
+  status pack_encrypted(planned_piece plan, job& work);
+  result<piece> make_piece(const planned_piece& plan, const written_piece& written, const job& work) const;
   status write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink);
   /// Names the content that cannot be packed for this.
-  error blame(const build_pieces& order, const error& e);
+  error blame(const job& work, const error& e);
   status go_on() const;
 
   piece_shelf& shelf_;

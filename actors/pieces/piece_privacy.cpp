@@ -1,32 +1,34 @@
 #include "actors/pieces/piece_privacy.hpp"
 
+#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/same_cid.hpp"
+#include "storage/records/content_groups.hpp"
+
 namespace weir {
 
 namespace {
 
 /// A removed content counts for as long as its record exists.
 result<bool> owns_root(const records::reader& state, const owner_id& owner, const cid& root) {
-  WEIR_TRY(const auto keys, state.keys<records::cid_contents>(root));
-  for (const auto& key : keys) {
-    WEIR_TRY(const auto found, state.find<content>(std::get<1>(key)));
-    if (found && found->value.owner == owner)
-      return true;
-  }
-  return false;
+  bool owns = false;
+  WEIR_CHECK(each_with_cid(state, root, [&](const records::stored<content>& c) -> result<bool> {
+    owns = c.value.owner == owner;
+    return !owns;
+  }));
+  return owns;
 }
 
 /// Whether `root` is the first block of a later part of a split content of the owner.
 result<bool> owns_part(const records::reader& state, const owner_id& owner, const cid& piece, const cid& root) {
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece));
-  for (const auto& [same, id, part] : keys) {
-    if (part == 0)
-      continue;
-    WEIR_TRY(const auto place, state.find<placement>({id, part}));
-    WEIR_TRY(const auto found, state.find<content>(id));
-    if (place && found && place->value.root == root && found->value.owner == owner)
+  bool owns = false;
+  WEIR_CHECK(records::each_set_of_piece(state, piece, [&](const records::content_set& set) -> result<bool> {
+    if (set.sample.owner != owner)
       return true;
-  }
-  return false;
+    WEIR_TRY(const auto places, places_of(state, set.sample.id));
+    owns = std::ranges::any_of(places.parts, [&](const placement& at) { return at.piece == piece && at.root == root; });
+    return !owns;
+  }));
+  return owns;
 }
 
 } // namespace

@@ -1,6 +1,7 @@
 #include "actors/pieces/plain_copies.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/catalog/same_cid.hpp"
 #include "actors/deals/records/deal_records.hpp"
 
 #include <algorithm>
@@ -20,17 +21,18 @@ status plain_copies::add_piece(const records::reader& state, const cid& piece) {
 
 result<plain_copies> plain_copies_of(const records::reader& state, const content& c) {
   std::set<cid> pieces;
-  WEIR_TRY(const auto keys, state.keys<records::cid_contents>(c.cid));
-  for (const auto& [root, id] : keys) {
-    WEIR_TRY(const auto twin, state.find<content>(id));
-    if (!twin || twin->value.owner != c.owner)
-      continue;
-    WEIR_TRY(const auto places, places_of(state, id));
+  std::set<group_id> groups;
+  WEIR_CHECK(each_with_cid(state, c.cid, [&](const records::stored<content>& twin) -> result<bool> {
+    const auto& group = twin.value.group;
+    if (twin.value.owner != c.owner || (!group.value.empty() && !groups.insert(group).second))
+      return true;
+    WEIR_TRY(const auto places, places_of(state, twin.value.id));
     for (const auto& at : places.parts)
       pieces.insert(at.piece);
     if (places.old)
       pieces.insert(places.old->piece);
-  }
+    return true;
+  }));
   plain_copies found;
   for (const auto& id : pieces) {
     WEIR_TRY(const auto p, state.find<piece>(id));

@@ -3,6 +3,7 @@
 #include "actors/pieces/dense_plan.hpp"
 #include "actors/pieces/piece_room.hpp"
 #include "storage/car/car_header.hpp"
+#include "storage/filecoin/cbor.hpp"
 #include "storage/pieces/piece_file.hpp"
 
 #include <algorithm>
@@ -37,10 +38,9 @@ std::vector<planned_segment> cut(content_blocks c, std::uint64_t room) {
   std::uint64_t size = 0;
   for (auto& b : c.blocks) {
     auto frame = car_frame_size(b.id, b.size);
-    auto header = car_header({b.id}).size();
     if (parts.empty() || size + frame > room) {
-      parts.push_back({{{c.content, static_cast<std::uint32_t>(parts.size()), 1, b.id}}, {}, 0});
-      size = header;
+      parts.push_back({{{c.content, static_cast<std::uint32_t>(parts.size()), 1, b.id, c.number}}, {}, 0});
+      size = car_header({b.id}).size();
     }
     size += frame;
     parts.back().blocks.push_back(std::move(b));
@@ -55,18 +55,21 @@ std::vector<planned_segment> cut(content_blocks c, std::uint64_t room) {
 /// Small contents one after the other into shared segments.
 class sharing {
 public:
-  void add(planned_segment s, std::vector<planned_segment>& out) {
+  void add(planned_segment s, const piece_options& options, std::vector<planned_segment>& out) {
+    if (closes_shared_segment(open_.car_size, s.car_size, options)
+        || open_.contents.size() == filecoin::cbor_max_elements)
+      flush(out);
+    open_.car_size += s.car_size; // an upper bound, because one header is shorter than those that it replaces
     for (auto& b : s.blocks)
       if (seen_.insert(std::string{as_text(b.id.multihash())}).second)
         open_.blocks.push_back(std::move(b));
+      else
+        open_.car_size -= car_frame_size(b.id, b.size);
     open_.contents.push_back(std::move(s.contents[0]));
-    measure(open_);
-    if (open_.car_size >= shared_below)
-      flush(out);
   }
   void flush(std::vector<planned_segment>& out) {
     if (!open_.contents.empty())
-      out.push_back(std::move(open_));
+      measure(out.emplace_back(std::move(open_)));
     open_ = {};
     seen_.clear();
   }
@@ -80,12 +83,17 @@ private:
 class same_roots {
 public:
   explicit same_roots(std::vector<content_blocks>& contents) {
-    std::unordered_map<std::string, content_id> first;
-    std::erase_if(contents, [&](const content_blocks& c) {
-      auto [known, fresh] = first.try_emplace(c.root.text(), c.content);
-      if (!fresh)
-        others_[known->second].push_back(c.content);
-      return !fresh;
+    std::unordered_map<std::string_view, const content_id*> first;
+    std::vector<bool> is_repeated;
+    is_repeated.reserve(contents.size());
+    for (const auto& c : contents) {
+      const auto [known, is_new] = first.try_emplace(as_text(c.root.data()), &c.content);
+      if (!is_new)
+        others_[*known->second].emplace_back(c.content, c.number);
+      is_repeated.push_back(!is_new);
+    }
+    std::erase_if(contents, [&](const content_blocks& c) -> bool {
+      return is_repeated[static_cast<std::size_t>(&c - contents.data())];
     });
   }
 
@@ -95,14 +103,14 @@ public:
     for (auto& planned : s.contents) {
       all.push_back(planned);
       if (auto found = others_.find(planned.content); found != others_.end())
-        for (auto& id : found->second)
-          all.push_back({id, planned.part, planned.parts, planned.root});
+        for (auto& [id, number] : found->second)
+          all.push_back({id, planned.part, planned.parts, planned.root, number});
     }
     s.contents = std::move(all);
   }
 
 private:
-  std::map<content_id, std::vector<content_id>> others_;
+  std::map<content_id, std::vector<std::pair<content_id, std::uint32_t>>> others_;
 };
 
 /// Curio indexes a piece as one CAR, up to the first zero where a frame would begin. If the next segment followed a
@@ -124,12 +132,20 @@ std::optional<error> look_at_sizes(const content_blocks& c, std::uint64_t room) 
 
 } // namespace
 
-std::vector<cid> planned_segment::roots() const {
+std::vector<cid> planned_segment::roots(std::size_t limit) const {
   std::vector<cid> all;
   for (auto& c : contents)
-    if (all.empty() || all.back() != c.root)
+    if (all.size() < limit && (all.empty() || all.back() != c.root))
       all.push_back(c.root);
   return all;
+}
+
+bool closes_shared_segment(std::uint64_t size, std::uint64_t more, const piece_options& options) {
+  if (size == 0)
+    return false;
+  const auto room = room_in(std::max(piece_size_for(size), shared_below));
+  // A segment that is exactly full would need a terminating zero.
+  return size + more >= room_in(options.max_piece) || (size + more >= room && size + piece_size_for(room) / 8 >= room);
 }
 
 std::vector<unpackable> too_large_of(const std::vector<content_blocks>& contents, const piece_options& options) {
@@ -150,7 +166,7 @@ result<std::vector<planned_piece>> plan_pieces(std::vector<content_blocks> conte
       return *std::move(why);
     auto parts = cut(std::move(c), room_in(options.max_piece));
     if (!options.dense && parts.size() == 1 && parts[0].car_size < shared_below)
-      shared.add(std::move(parts[0]), segments);
+      shared.add(std::move(parts[0]), options, segments);
     else
       std::move(parts.begin(), parts.end(), std::back_inserter(segments));
   }

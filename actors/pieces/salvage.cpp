@@ -7,6 +7,7 @@
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/pieces/files/rehashed_blocks.hpp"
+#include "actors/pieces/remaining_contents.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
@@ -73,16 +74,20 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
   return whole;
 }
 
-void leave_in(const stored<piece>& p, std::span<const content> left, transaction_builder& t) {
+status leave_piece(const records::reader& state, const cid& piece_id, const std::set<content_id>& leaving,
+                   transaction_builder& t) {
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  WEIR_TRY(const auto left, remaining_in(state, piece_id, leaving, true));
   auto after = p.value;
-  after.contents = static_cast<std::uint32_t>(left.size());
-  if (is_needed(left))
-    after.copies = promised_copies(left);
-  if (after.state != piece_state::retired && !is_needed(left)) {
+  after.contents = left.count;
+  if (is_needed(left.samples))
+    after.copies = promised_copies(left.samples);
+  if (after.state != piece_state::retired && !is_needed(left.samples)) {
     after.state = piece_state::retired;
     t.say(event_kind::piece_retired, after.cid.text());
   }
   t.update(p, after);
+  return {};
 }
 
 namespace {
@@ -91,19 +96,10 @@ namespace {
 result<transaction_builder> let_out(const records::reader& state, const cid& piece_id,
                                     const std::set<content_id>& contents, epoch now, unix_ms time) {
   transaction_builder t;
-  WEIR_TRY(auto p, state.get<piece>(piece_id));
-  std::vector<content> left;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-  for (auto& [of, id, part] : keys) {
-    WEIR_TRY(auto at, state.get<placement>({id, part}));
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (!c)
-      continue;
-    if (!contents.contains(id)) {
-      left.push_back(std::move(c->value));
-      continue;
-    }
-    auto after = c->value;
+  for (const auto& id : contents) {
+    WEIR_TRY(const auto at, state.get<placement>({id, 0}));
+    WEIR_TRY(const auto c, state.get<content>(id));
+    auto after = c.value;
     after.local = true; // it may have been lost with the file
     after.bucket = {};
     if (was_never_active(after)) { // what was safe once stays where it is
@@ -112,11 +108,11 @@ result<transaction_builder> let_out(const records::reader& state, const cid& pie
       reach(after, content_state::stored, now, time);
     }
     t.remove(at);
-    t.update(*c, after);
+    t.update(c, after);
     t.say(event_kind::content_requeued, id.value, after.owner, {fact("piece", piece_id)});
   }
   if (!t.empty())
-    leave_in(p, left, t); // deals that are being made of it are not
+    WEIR_CHECK(leave_piece(state, piece_id, contents, t)); // deals that are being made of it are not
   return t;
 }
 

@@ -20,8 +20,9 @@ result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::functi
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
                                         const std::function<status()>& go_on);
 
-/// The piece has only these contents from now on, and is retired when none of them needs it.
-void leave_in(const stored<piece>& p, std::span<const content> left, transaction_builder& t);
+/// Updates the record of a piece that these contents leave, and retires it if no other needs it.
+status leave_piece(const records::reader& state, const cid& piece_id, const std::set<content_id>& leaving,
+                   transaction_builder& t);
 
 /// Those of these contents that the piece does not keep are unassigned again, where nobody else has it; it is retired
 /// when nobody is left in it. A step for `commit_steps`.

@@ -4,6 +4,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/pieces/leftovers.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -17,16 +18,24 @@ bool is_settled(const content& c) {
   return c.state == content_state::active || c.state == content_state::degraded;
 }
 
-/// What is with providers only, and promised no more, ends with their deals.
-bool is_wanted(const content& c) {
-  bool lives = c.state != content_state::removed && c.state != content_state::failed;
-  return lives && (c.copies != 0 || c.local);
-}
+struct wanted_set {
+  records::content_set set;
+  std::optional<std::uint32_t> part; ///< that lies in the piece; none if the set is on its way into another one
+  bool can_leave = false;            ///< it is in this piece alone, and nothing is under way that it has to wait for
+};
 
-/// It is in this piece alone, and nothing is under way that would have to be waited for.
-result<bool> can_be_packed_anew(const records::reader& state, const content& c, const placement& at) {
-  WEIR_TRY(auto old, state.find<placement>({c.id, old_part}));
-  return is_settled(c) && !c.terms.own && at.parts == 1 && !old;
+status each_wanted_set(const records::reader& state, const cid& piece_id,
+                       const std::function<result<bool>(const wanted_set&)>& visit) {
+  return records::each_set_of_piece(state, piece_id, [&](records::content_set set) -> result<bool> {
+    if (!wants_its_piece(set.sample))
+      return true;
+    WEIR_TRY(const auto places, places_of(state, set.sample.id));
+    const auto at = std::ranges::find(places.parts, piece_id, &placement::piece);
+    if (at == places.parts.end())
+      return visit({std::move(set), std::nullopt});
+    const bool can_leave = is_settled(set.sample) && !set.sample.terms.own && at->parts == 1 && !places.old;
+    return visit({std::move(set), at->part, can_leave});
+  });
 }
 
 /// About what a content takes in an encrypted piece of its own. It includes the fixed overhead, so that a piece that
@@ -38,38 +47,39 @@ std::uint64_t encrypted_share(const content& c) {
 
 } // namespace
 
+bool wants_its_piece(const content& c) {
+  bool lives = c.state != content_state::removed && c.state != content_state::failed;
+  return lives && (c.copies != 0 || c.local);
+}
+
 result<wanted_part> wanted_part_of(const records::reader& state, const cid& piece_id) {
   wanted_part found;
-  std::map<std::uint32_t, std::uint64_t> segments; // small contents share them
-  std::map<cid, std::uint64_t> dags;               // all contents of an encrypted piece share one segment
-  WEIR_TRY(const auto p, state.find<piece>(piece_id));
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-  for (auto& [of, id, part] : keys) {
-    if (part == old_part) // it is on its way into another piece
-      continue;
-    WEIR_TRY(auto at, state.get<placement>({id, part}));
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (!c || !is_wanted(c->value))
-      continue;
-    WEIR_TRY(bool can, can_be_packed_anew(state, c->value, at.value));
-    found.can_leave &= can;
-    found.who.insert(id);
-    if (p && p->value.encrypted)
-      dags[c->value.cid] = encrypted_share(c->value);
-    else
-      segments[at.value.segment] = at.value.length;
-  }
-  for (const auto& [root, size] : dags)
-    found.bytes += size;
-  for (auto& [number, length] : segments)
-    found.bytes += length;
+  std::set<std::uint32_t> segments; // small contents share them
+  std::set<cid> roots;              // all contents of an encrypted piece share one segment
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  WEIR_CHECK(each_wanted_set(state, piece_id, [&](const wanted_set& wanted) -> result<bool> {
+    if (!wanted.part)
+      return true;
+    found.can_leave &= wanted.can_leave;
+    WEIR_TRY(const auto members, records::members_of(state, wanted.set));
+    for (const auto& c : members) {
+      found.who.insert(c.value.id);
+      if (p.value.encrypted) {
+        found.bytes += roots.insert(c.value.cid).second ? encrypted_share(c.value) : 0;
+        continue;
+      }
+      WEIR_TRY(const auto at, state.get<placement>({c.value.id, *wanted.part}));
+      found.bytes += segments.insert(at.value.segment).second ? at.value.length : 0;
+    }
+    return is_little(found, p.value);
+  }));
+  found.can_leave &= is_little(found, p.value);
   return found;
 }
 
 namespace {
 
 struct promised_alike {
-  std::set<content_id> who;
   bool can_leave = true;
   std::uint64_t bytes = 0;
 };
@@ -80,22 +90,31 @@ struct promises_of_piece {
 
 result<promises_of_piece> promises_in(const records::reader& state, const cid& piece_id) {
   promises_of_piece found;
-  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
-  for (auto& [of, id, part] : keys) {
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (!c || !is_wanted(c->value) || c->value.copies == 0)
-      continue;
-    if (part == old_part) {
-      found.leaving += c->value.dag_size;
-      continue;
+  WEIR_CHECK(each_wanted_set(state, piece_id, [&found](const wanted_set& wanted) -> result<bool> {
+    if (wanted.set.sample.copies == 0)
+      return true;
+    if (!wanted.part) {
+      found.leaving += wanted.set.dag_size;
+      return true;
     }
-    WEIR_TRY(auto at, state.get<placement>({id, part}));
-    WEIR_TRY(bool can, can_be_packed_anew(state, c->value, at.value));
-    auto& alike = found.alike[c->value.copies];
-    alike.who.insert(id);
-    alike.can_leave &= can;
-    alike.bytes += c->value.dag_size;
-  }
+    auto& alike = found.alike[wanted.set.sample.copies];
+    alike.can_leave &= wanted.can_leave;
+    alike.bytes += wanted.set.dag_size;
+    return true;
+  }));
+  return found;
+}
+
+result<std::set<content_id>> wanted_with_copies(const records::reader& state, const cid& piece_id,
+                                                std::uint32_t copies) {
+  std::set<content_id> found;
+  WEIR_CHECK(each_wanted_set(state, piece_id, [&](const wanted_set& wanted) -> result<bool> {
+    if (wanted.part && wanted.set.sample.copies == copies) {
+      WEIR_TRY(const auto ids, records::member_ids(state, wanted.set));
+      found.insert(ids.begin(), ids.end());
+    }
+    return true;
+  }));
   return found;
 }
 
@@ -126,7 +145,7 @@ result<std::set<content_id>> promised_too_much_for(const records::reader& state,
     further = std::min(further, most - have);
   // Sizes of pieces are powers of two. More copies may be promised to one content after the other, until to all.
   auto apart = std::max(2 * (promises.leaving + them.bytes), least);
-  return apart < p.padded_size / most * further ? std::move(them.who) : std::set<content_id>{};
+  return apart < p.padded_size / most * further ? wanted_with_copies(state, p.cid, most) : std::set<content_id>{};
 }
 
 bool is_little(const wanted_part& wanted, const piece& of) {

@@ -12,7 +12,11 @@ struct wanted_part {
   bool can_leave = true;   ///< all of them, to be packed anew
   std::uint64_t bytes = 0; ///< of the piece
 };
+/// Stops as soon as the part is not little. It is then incomplete, and cannot leave.
 result<wanted_part> wanted_part_of(const records::reader& state, const cid& piece);
+
+/// False for a content that is only with providers and needs no copies any more: it ends with their deals.
+bool wants_its_piece(const content& c);
 
 /// Who was promised more copies than everybody else in the piece, where deals of a piece apart cost less than the
 /// further deals of this one. Empty as well when one of them cannot leave.

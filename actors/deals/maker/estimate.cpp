@@ -44,7 +44,7 @@ std::vector<piece_batch> batches_for(const std::vector<content_blocks>& contents
       segments.push_back({{}, {}, (size - 1) % room + 1});
       continue;
     }
-    if (shared + size > room || shared >= shared_below)
+    if (closes_shared_segment(shared, size, options))
       segments.push_back({{}, {}, std::exchange(shared, 0)});
     shared += size;
   }

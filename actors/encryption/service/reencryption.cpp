@@ -5,6 +5,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/encryption/encryption_rules.hpp"
+#include "actors/pieces/remaining_contents.hpp"
 
 #include <algorithm>
 #include <map>
@@ -61,29 +62,14 @@ content marked_for_encryption(content c) {
   return c;
 }
 
-/// The contents that stay in a piece.
-result<std::vector<content>> remaining_contents(const records::reader& state, const cid& piece_id,
-                                                const std::set<content_id>& leaving) {
-  std::vector<content> found;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
-  for (const auto& [of, id, part] : keys) {
-    if (part == old_part || leaving.contains(id))
-      continue;
-    WEIR_TRY(auto c, state.find<content>(id));
-    if (c)
-      found.push_back(std::move(c->value));
-  }
-  return found;
-}
-
 status leave_plain_piece(const records::reader& state, const cid& id, const std::set<content_id>& leaving,
                          transaction_builder& t) {
   WEIR_TRY(const auto before, state.get<piece>(id));
-  WEIR_TRY(const auto left, remaining_contents(state, id, leaving));
+  WEIR_TRY(const auto left, remaining_in(state, id, leaving));
   auto after = before.value;
-  after.contents = static_cast<std::uint32_t>(left.size());
-  if (is_needed(left)) {
-    after.copies = promised_copies(left);
+  after.contents = left.count;
+  if (is_needed(left.samples)) {
+    after.copies = promised_copies(left.samples);
   } else if (after.state != piece_state::retired) {
     after.state = piece_state::retired;
     after.awaits_approval = false;
@@ -130,8 +116,8 @@ result<reencryption_plan> plan_reencryption(const records::reader& state, std::s
   std::uint64_t used = 0;
   for (auto& [piece_id, contents] : by_piece) {
     WEIR_CHECK(plan.plain.add_piece(state, piece_id));
-    WEIR_TRY(const auto left, remaining_contents(state, piece_id, leaving));
-    if (is_needed(left))
+    WEIR_TRY(const auto left, remaining_in(state, piece_id, leaving));
+    if (is_needed(left.samples))
       plan.shared_pieces.push_back(piece_id);
     for (auto& c : contents) {
       const auto size = c.dag_size + c.blocks * bytes_per_block;

@@ -21,7 +21,7 @@ content_blocks blocks_to_encrypt(const std::string& name, std::uint64_t size, st
 }
 
 /// The padded size of the piece, from the attachment as it is really encoded.
-std::uint64_t encrypted_size_of(const planned_piece& plan, const name_sizes& names = {}) {
+std::uint64_t encrypted_size_of(const planned_piece& plan, std::uint64_t names_of_each = 0) {
   EXPECT_EQ(plan.size(), 1U);
   std::vector<encrypted::block_offset> offsets;
   std::uint64_t end = car_header(header_roots(plan[0])).size();
@@ -31,9 +31,7 @@ std::uint64_t encrypted_size_of(const planned_piece& plan, const name_sizes& nam
   }
   EXPECT_EQ(end, plan[0].car_size);
   const auto attached = encrypted::attachment_frames_size(encrypted::encode_block_offsets(offsets)->size());
-  std::uint64_t list_size = 350; // a real header and HMAC
-  for (const auto& part : plan[0].contents)
-    list_size += names.empty() ? 0 : names.at(part.content);
+  const auto list_size = 350 + plan[0].contents.size() * names_of_each; // with a real header and HMAC
   return *encrypted::planned_size(end + attached + encrypted::attachment_frames_size(list_size)
                                   + encrypted::directory_frame_size);
 }
@@ -99,29 +97,29 @@ TEST(encrypted_plan, many_contents_share_a_piece_whose_header_a_reader_accepts) 
 TEST(encrypted_plan, every_part_has_room_for_the_most_names_that_a_content_may_have) {
   const piece_options options{.max_piece = 64 << 10};
   for (std::uint64_t block_size = 100; block_size < 63'000; block_size = block_size * 17 / 16) {
-    const auto large = blocks_to_encrypt("large", 200'000, block_size);
-    const name_sizes names{{large.content, room_for_names(large, options)}};
-    const auto plan = plan_encrypted_pieces({large}, options, names);
+    auto large = blocks_to_encrypt("large", 200'000, block_size);
+    large.names = room_for_names(large, options);
+    const auto plan = plan_encrypted_pieces({large}, options);
     ASSERT_TRUE(plan) << block_size;
     for (const auto& each : *plan)
-      EXPECT_LE(encrypted_size_of(each, names), options.max_piece) << block_size;
+      EXPECT_LE(encrypted_size_of(each, large.names), options.max_piece) << block_size;
   }
 }
 
 TEST(encrypted_plan, equal_files_whose_names_fit_no_piece_are_spread_over_several) {
   const piece_options options{.max_piece = 64 << 10};
   std::vector contents(1000, blocks_to_encrypt("same", 10));
-  name_sizes names;
+  std::size_t count = 0;
   for (auto& c : contents) {
-    c.content.value = std::to_string(names.size());
-    names[c.content] = 500;
+    c.content.value = std::to_string(count++);
+    c.names = 500;
   }
-  const auto plan = plan_encrypted_pieces(contents, options, names);
+  const auto plan = plan_encrypted_pieces(contents, options);
   ASSERT_TRUE(plan);
   EXPECT_LE(plan->size(), 11U);
   std::size_t next = 0;
   for (const auto& each : *plan) {
-    EXPECT_LE(encrypted_size_of(each, names), options.max_piece);
+    EXPECT_LE(encrypted_size_of(each, 500), options.max_piece);
     EXPECT_EQ(each[0].blocks.size(), 1U);
     for (const auto& part : each[0].contents)
       EXPECT_EQ(part.content.value, std::to_string(next++));

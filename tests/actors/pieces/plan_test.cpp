@@ -29,6 +29,21 @@ TEST(piece_plan, large_contents_have_segments_of_their_own_and_small_ones_share)
   EXPECT_EQ(segments[1].roots().size(), 3u);
 }
 
+TEST(piece_plan, shared_segments_are_nearly_full_whatever_the_size_of_the_files) {
+  for (std::uint64_t size = 500; size < shared_below - 200; size = size * 5 / 4) {
+    std::vector<content_blocks> contents;
+    while (contents.size() * size < 2'500'000)
+      contents.push_back(content_of(std::to_string(contents.size()), {size}));
+    const auto segments = plan_pieces(contents, {})->at(0);
+    ASSERT_GT(segments.size(), 1U) << size;
+    for (const auto& s : std::span{segments}.first(segments.size() - 1)) {
+      const auto padded = piece_size_for(s.car_size);
+      EXPECT_GT(s.car_size, padded / 100 * 85) << size;
+      EXPECT_TRUE(padded >= shared_below && padded <= 1 << 20) << size;
+    }
+  }
+}
+
 TEST(piece_plan, a_block_that_two_small_contents_hold_is_in_their_segment_once) {
   auto a = content_of("same", {10, 20});
   auto b = a;

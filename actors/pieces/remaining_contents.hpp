@@ -1,0 +1,18 @@
+#pragma once
+// What stays in a piece when contents leave it.
+#include "storage/records/reader.hpp"
+
+#include <set>
+
+namespace weir {
+
+struct remaining_contents {
+  std::vector<content> samples; ///< one for each set
+  std::uint32_t count = 0;
+};
+
+/// With `counts_old_places`, this includes the contents that only wait for the deals of their new piece.
+result<remaining_contents> remaining_in(const records::reader& state, const cid& piece,
+                                        const std::set<content_id>& leaving, bool counts_old_places = false);
+
+} // namespace weir
