@@ -1,5 +1,7 @@
 #include "actors/catalog/old_place.hpp"
 
+#include "actors/catalog/placed_sets.hpp"
+
 namespace weir {
 
 std::vector<placement> content_places::readable() const {
@@ -29,19 +31,12 @@ result<bool> awaits_packing(const records::reader& state, const content& c) {
 }
 
 status each_waiting(const records::reader& state, const std::function<status(const content&)>& visit) {
-  std::vector<bucket_id> buckets{bucket_id{}};
-  WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& b) {
-    if (b.value.state != bucket_state::complete)
-      buckets.push_back(b.value.id);
-  }));
-  for (auto& id : buckets) {
-    WEIR_TRY(auto keys, state.keys<records::bucket_contents>(id));
-    for (auto& key : keys) {
-      WEIR_TRY(auto c, state.get<content>(std::get<1>(key)));
-      WEIR_CHECK(visit(c.value));
-    }
-  }
-  return {};
+  return each_waiting_set(state, [&](const content_set& set) -> status {
+    WEIR_TRY(const auto members, records::members_of(state, set, set.count));
+    for (const auto& member : members)
+      WEIR_CHECK(visit(member.value));
+    return {};
+  });
 }
 
 } // namespace weir

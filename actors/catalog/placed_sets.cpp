@@ -41,6 +41,21 @@ result<bool> each_loose_content(const records::reader& state, const cid& piece_i
   return outcome;
 }
 
+status each_waiting_set(const records::reader& state, const std::function<status(const content_set&)>& visit) {
+  std::vector<bucket_id> buckets{bucket_id{}};
+  WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& b) {
+    if (b.value.state != bucket_state::complete)
+      buckets.push_back(b.value.id);
+  }));
+  const auto visit_all = [&visit](const content_set& set) -> result<bool> {
+    WEIR_CHECK(visit(set));
+    return true;
+  };
+  for (const auto& id : buckets)
+    WEIR_CHECK(records::each_set_of_bucket(state, id, visit_all));
+  return {};
+}
+
 result<std::optional<std::set<cid>>> pieces_of_subject(const records::reader& state, const std::string& subject) {
   std::optional pieces{std::set<cid>{}};
   if (const auto id = records::group_of_key(subject); !id.value.empty()) {

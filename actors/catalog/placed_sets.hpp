@@ -18,6 +18,9 @@ result<bool> each_placed_set(const records::reader& state, const cid& piece_id, 
 result<bool> each_loose_content(const records::reader& state, const cid& piece_id, const content_id& after,
                                 const placed_set_visitor& visit);
 
+/// `each_waiting` for sets.
+status each_waiting_set(const records::reader& state, const std::function<status(const content_set&)>& visit);
+
 /// The pieces, including an old place, of the content or group that a `content.*` event names. Nothing if the group
 /// has been dissolved since, so that the caller has to examine all pieces.
 result<std::optional<std::set<cid>>> pieces_of_subject(const records::reader& state, const std::string& subject);

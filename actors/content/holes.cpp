@@ -1,6 +1,6 @@
 #include "actors/content/holes.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "messages/support/log.hpp"
 
@@ -23,9 +23,12 @@ bool has_holes(const content& c) {
 }
 
 void content_holes::start(const records::reader& state) {
-  auto seen = each_waiting(state, [&](const content& c) -> status {
-    if (has_holes(c))
-      known_[c.id] = c.cid;
+  auto seen = each_waiting_set(state, [&](const content_set& set) -> status {
+    if (!has_holes(set.sample))
+      return {};
+    WEIR_TRY(const auto members, records::members_of(state, set));
+    for (const auto& member : members)
+      known_[member.value.id] = member.value.cid;
     return {};
   });
   if (!seen)

@@ -76,10 +76,7 @@ result<bool> hold_local_contents(piece_shelf& shelf, const records::reader& stat
                                  const std::function<status()>& go_on) {
   return all_local_sets(state, piece_id, [&](const content_set& set, std::uint32_t) -> result<bool> {
     WEIR_TRY(const auto members, records::members_of(state, set, set.count));
-    for (const auto& member : members)
-      if (auto held = hold_blocks(shelf, member.value, go_on); !held || !*held)
-        return held;
-    return true;
+    return hold_blocks(shelf, members, go_on);
   });
 }
 

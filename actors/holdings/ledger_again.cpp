@@ -1,7 +1,7 @@
 // The rows of the ledger are in local tables, which no journal can give back.
 // What is in no piece yet lives by them alone: when they are lost, their lack
 // must not be taken for "nobody needs it".
-#include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/cluster/objects/pins.hpp"
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/ledger.hpp"
@@ -50,8 +50,8 @@ result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
           c.id.value, id.text(), to_string(read.error()));
     return {};
   };
+  WEIR_CHECK(start_upload(c.id)); // so that an interrupted walk is repeated
   WEIR_CHECK(walk_dag(c.cid, open));
-  WEIR_CHECK(sync());
   WEIR_CHECK(finish_upload(c.id));
   return rebuilt;
 }
@@ -62,8 +62,7 @@ void block_ledger::hold_again(const records::reader& state) {
   const bool clustered = cluster::is_clustered(state).value_or(false);
   std::size_t count = 0;
   auto look = [&](const content& c) -> status {
-    WEIR_TRY(bool needed, lives_by_rows(state, c));
-    if (!needed || (whole && !lacks_rows(c.id)))
+    if (whole && !lacks_rows(c.id))
       return {};
     if (clustered && !blocks_->has(c.cid)) // other members have it
       return {};
@@ -71,18 +70,31 @@ void block_ledger::hold_again(const records::reader& state) {
     count += rebuilt ? 1 : 0; // a kill right after its commit leaves an unfinished upload that has all its references
     return {};
   };
+  // The uploads of a batch finish after all its references are synced, so one member speaks for it. That member is
+  // repaired last. Copies from other members and repacked contents give no such evidence.
+  auto look_at_set = [&](const content_set& set) -> status {
+    WEIR_TRY(const bool needed, lives_by_rows(state, set.sample));
+    const auto is_packed = [](const moment& m) { return m.state >= static_cast<std::uint8_t>(content_state::packed); };
+    const bool is_new_batch = whole && !clustered && std::ranges::none_of(set.sample.life, is_packed);
+    if (!needed || (is_new_batch && !lacks_rows(set.sample.id)))
+      return {};
+    WEIR_TRY(const auto members, records::members_of(state, set, set.count));
+    for (auto member = members.rbegin(); member != members.rend(); ++member)
+      WEIR_CHECK(look(member->value));
+    return {};
+  };
   auto look_at_all = [&]() -> status {
-    status failed;
-    WEIR_CHECK(state.each<content>([&](const records::stored<content>& c) {
-      failed = look(c.value);
-      return failed.ok();
+    WEIR_CHECK(records::each_set(state, [&](const content_set& set) -> result<bool> {
+      WEIR_CHECK(look_at_set(set));
+      return true;
     }));
-    WEIR_CHECK(failed);
     records::local_mutation mark{std::string{records::local_mark_table}, std::string{records::local_mark},
                                  std::string{records::pins_are_left}};
     return records_->local_write({&mark, 1}, records::durability::synced);
   };
-  complete_ = whole ? each_waiting(state, look) : look_at_all();
+  complete_ = whole ? each_waiting_set(state, look_at_set) : look_at_all();
+  if (complete_ && count > 0)
+    complete_ = sync();
   if (count > 0)
     spdlog::warn("local tables were lost or truncated: rebuilt the block references of {} contents", count);
   if (!complete_)

@@ -38,20 +38,33 @@ result<bool> can_leave(const records::reader& state, const content& c, const pla
 } // namespace
 
 result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::function<status()>& go_on) {
-  const bool held = shelf.ledger().holds_anything(c.id); // its piece was never served
-  rehashed_blocks blocks{shelf.blocks()};
-  held_sink sink{shelf.ledger(), c.id};
-  auto done = for_each_block(c.cid, blocks, [&](const cid& id, bytes_view block) -> status {
-    WEIR_CHECK(go_on());
-    return sink.put(id, block);
-  });
-  if (done)
-    done = sink.commit();
+  const stored<content> one{c, {}};
+  return hold_blocks(shelf, std::span{&one, 1}, go_on);
+}
+
+result<bool> hold_blocks(piece_shelf& shelf, std::span<const stored<content>> contents,
+                         const std::function<status()>& go_on) {
+  auto& ledger = shelf.ledger();
+  std::vector<content_id> new_holders; // the others hold blocks because their piece was never served
+  const auto done = [&]() -> status {
+    rehashed_blocks blocks{shelf.blocks()};
+    const auto writer = shelf.blocks().writer();
+    for (const auto& c : contents) {
+      if (!ledger.holds_anything(c.value.id))
+        new_holders.push_back(c.value.id);
+      WEIR_CHECK(for_each_block(c.value.cid, blocks, [&](const cid& id, bytes_view block) -> status {
+        WEIR_CHECK(go_on());
+        if (id.hash_code() != hash_code::identity)
+          WEIR_CHECK(ledger.hold(c.value.id, id));
+        return writer->put(id, block);
+      }));
+    }
+    WEIR_CHECK(writer->commit());
+    return ledger.sync();
+  }();
   if (done)
     return true;
-  if (!held)
-    if (auto released = shelf.ledger().release(c.id); !released)
-      return released.error();
+  WEIR_CHECK(ledger.release_all(new_holders));
   if (done.error().code == errc::not_found || done.error().code == errc::corrupt)
     return false;
   return done.error();

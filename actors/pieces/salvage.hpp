@@ -14,6 +14,9 @@ namespace weir {
 /// The blocks of a content that is packed are held one by one from now on, as before. False when it is not whole here:
 /// then nothing changes.
 result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::function<status()>& go_on);
+/// The same for all of these or none, with one sync.
+result<bool> hold_blocks(piece_shelf& shelf, std::span<const stored<content>> contents,
+                         const std::function<status()>& go_on);
 
 /// Contents of the piece that are whole here. Their blocks are held one by one
 /// from now on, as before they were packed.

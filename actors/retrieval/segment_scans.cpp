@@ -1,6 +1,7 @@
 #include "actors/retrieval/segment_scans.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/catalog/same_cid.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -86,15 +87,16 @@ result<std::vector<placement>> unindexed_segments(const records::reader& state, 
                                                   const cid& root) {
   std::vector<placement> found;
   for (const auto& name : names_of(root)) {
-    WEIR_TRY(auto keys, state.keys<records::cid_contents>(name));
-    keys.resize(std::min(keys.size(), max_contents_of_root));
-    for (const auto& key : keys) {
-      WEIR_TRY(const auto segments, scannable_segments(state, std::get<1>(key)));
+    std::size_t visited = 0;
+    const auto add = [&](const records::stored<content>& c) -> result<bool> {
+      WEIR_TRY(const auto segments, scannable_segments(state, c.value.id));
       for (const auto& segment : segments)
         if (!index.contains(segment.piece)
             && std::ranges::none_of(found, [&](const placement& at) { return is_same_segment(at, segment); }))
           found.push_back(segment);
-    }
+      return ++visited < max_contents_of_root;
+    };
+    WEIR_CHECK(each_with_cid(state, name, add));
   }
   return found;
 }

@@ -1,5 +1,6 @@
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/own_pack.hpp"
+#include "storage/blocks/pack_counts.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/verify_many.hpp"
 
@@ -53,13 +54,16 @@ status block_store::writer_impl::commit() {
 
 block_store::block_store(std::unique_ptr<state> s) : state_{std::move(s)} {}
 
-block_store::~block_store() = default;
+block_store::~block_store() {
+  save_pack_counts(*state_->packed, folder());
+}
 
 result<std::unique_ptr<block_store>> block_store::open(const std::filesystem::path& folder, const options& o) {
   WEIR_TRY(auto files, flatfs::open(folder));
   // What a killed process had written and not synced is read as if it were there for good.
   WEIR_CHECK(files->sync());
   WEIR_TRY(auto packed, pack_set::open(folder));
+  load_pack_counts(*packed, folder);
   auto made = std::make_unique<state>(std::move(files), std::move(packed), o);
   for (const auto& p : made->packed->unsettled())
     WEIR_CHECK(made->remove_loose_of(p, true));
@@ -177,7 +181,7 @@ status block_store::remove(const cid& id) {
   for (const auto& where : places)
     where.in->let_go += frame_size(id.multihash(), where.place);
   state_->group.forget(id.multihash());
-  return state_->files->remove(id.multihash());
+  return state_->files->has_folders() ? state_->files->remove(id.multihash()) : status{};
 }
 
 status block_store::check(const cid& id) {

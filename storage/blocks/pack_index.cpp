@@ -9,6 +9,10 @@ using namespace pack_rows;
 namespace {
 
 constexpr std::size_t index_buffer = 4 << 20, room_for_index = 3 * index_buffer;
+/// One lookup that misses costs about as much as reading this many rows in order.
+constexpr std::uint64_t blocks_per_miss = 32;
+/// A longer log is written to a table at the close, so that the next start does not replay it.
+constexpr std::uint64_t max_replayed_bytes = 256 << 10;
 
 } // namespace
 
@@ -23,6 +27,8 @@ pack_index::pack_index(std::unique_ptr<database> db) : db_{std::move(db)} {}
 
 pack_index::~pack_index() {
   db_->filling = {}; // it reads the rest
+  if (const auto source = db_->files.current(); source && db_->written_bytes > max_replayed_bytes)
+    source->flush();
 }
 
 result<std::unique_ptr<pack_index>> pack_index::open(const std::filesystem::path& folder) {
@@ -35,14 +41,14 @@ result<std::unique_ptr<pack_index>> pack_index::open(const std::filesystem::path
     made->bytes_held = take_varint(in, 10).value_or(0);
   }
   made->filtered = !totals; // nothing was ever written
-  std::unique_ptr<pack_index> index{new pack_index{std::move(made)}};
-  index->fill_filter();
-  return index;
+  made->misses_until_filter = static_cast<std::int64_t>(made->blocks / blocks_per_miss);
+  return std::unique_ptr<pack_index>{new pack_index{std::move(made)}};
 }
 
-/// Beside all else. A large index is not read for it: the filter would say little.
-void pack_index::fill_filter() {
-  if (db_->filtered || db_->blocks > packed_filter::good_for)
+/// Fills the filter in the background once enough lookups have missed, so that a start does not read the index. The
+/// filter of a very large index would say little.
+void pack_index::note_miss() const {
+  if (db_->filtered || db_->blocks > packed_filter::good_for || db_->misses_until_filter-- != 0)
     return;
   db_->filling = std::jthread{[this](const std::stop_token& stop) {
     db_->filtered = for_each([&](bytes_view multihash, const pack_places&) {
@@ -57,6 +63,8 @@ result<pack_places> pack_index::find(bytes_view multihash) const {
     return pack_places{*place};
   const auto generation = db_->recent.generation();
   WEIR_TRY(auto places, db_->read(key_of(multihash)));
+  if (places.empty())
+    note_miss();
   if (places.size() == 1)
     db_->recent.insert(multihash, places[0], generation);
   return places;

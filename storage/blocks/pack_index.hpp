@@ -82,7 +82,7 @@ public:
 private:
   struct database;
   explicit pack_index(std::unique_ptr<database> db);
-  void fill_filter();
+  void note_miss() const;
   status flush(bool sync);
   std::unique_ptr<database> db_;
 };

@@ -55,7 +55,10 @@ struct pack_index::database {
   mutable place_cache recent;
   packed_filter packed;
   std::atomic<bool> filtered{false}; ///< all blocks are in `packed`
-  std::jthread filling;              ///< puts those there that were in the index when it was opened
+  std::atomic<std::int64_t> misses_until_filter{0};
+  std::uint64_t written_bytes = 0;  ///< since it was opened
+  std::uint64_t removed_blocks = 0; ///< since it was compacted
+  std::jthread filling;             ///< puts those there that were in the index when it was opened
 
   result<pack_places> read(const std::string& key) const {
     if (filtered && !packed.may_have(as_bytes(key).subspan(1)))
@@ -93,6 +96,7 @@ struct pack_index::database {
       bytes_held += after[0].size;
     } else if (!before.empty() && after.empty()) {
       --blocks;
+      ++removed_blocks;
       bytes_held -= before[0].size;
     }
   }
@@ -107,6 +111,7 @@ struct pack_index::database {
   /// `fresh`: nothing that had a place before has another one now.
   status write(leveldb::WriteBatch& batch, bool sync, bool fresh = false) {
     put_totals(batch);
+    written_bytes += batch.ApproximateSize();
     auto target = files.writable();
     if (!target)
       if (const std::unique_lock no_lookups{lookups, std::chrono::milliseconds{10}}; no_lookups)

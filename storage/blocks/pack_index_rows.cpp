@@ -72,11 +72,25 @@ status pack_index::remove_pack(std::uint32_t pack) {
   return forget_pack(pack);
 }
 
+/// LevelDB keeps deleted rows until later writes push them down, which an offloaded archive never sees. So the index is
+/// compacted when it has halved. That cannot be interrupted, so a large one is left to LevelDB.
 status pack_index::forget_pack(std::uint32_t pack) {
-  std::lock_guard lock{db_->mutex};
+  constexpr std::uint64_t min_removed = 1024, max_remaining = 500'000;
+  std::unique_lock lock{db_->mutex};
   leveldb::WriteBatch batch;
   batch.Delete(key_of(pack));
-  return db_->write(batch, true);
+  WEIR_CHECK(db_->write(batch, true));
+  if (db_->removed_blocks < std::max(min_removed, db_->blocks.load()) || db_->blocks > max_remaining)
+    return {};
+  db_->removed_blocks = 0;
+  WEIR_TRY(const auto source, db_->opened());
+  // LevelDB rewrites the lowest table only if a newer one overlaps it. This key and the totals enclose all others.
+  source->flush();
+  batch.Delete("a");
+  WEIR_CHECK(db_->write(batch, false, true));
+  lock.unlock();
+  source->db().CompactRange(nullptr, nullptr);
+  return {};
 }
 
 result<std::vector<std::uint32_t>> pack_index::packs() const {
