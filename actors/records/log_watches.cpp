@@ -34,6 +34,14 @@ void log_watches::remove(id name) {
 /// Calls `visit(name, watch)` for whom it interests, once or more.
 template <class F>
 void log_watches::each_wanting(const committed& entry, F visit) {
+  // Regrouping has no events. A watch for all sets still gets it, so that it can keep its counts up to date.
+  if (entry.events.empty() && records::needs_expansion(entry))
+    index_.candidates({}, [&](id name) {
+      auto& w = watches_.at(name);
+      if (w.contents == content_events::per_set && w.filter.kinds.empty() && w.filter.subjects.empty()
+          && !w.filter.owner)
+        visit(name, w);
+    });
   for (auto& e : entry.events) {
     index_.candidates(e, [&](id name) {
       auto& w = watches_.at(name);

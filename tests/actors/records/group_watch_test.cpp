@@ -55,7 +55,7 @@ TEST_F(group_watch_test, filters_apply_to_the_members_at_each_revision) {
   EXPECT_EQ(event_counts({{}, {{}, {test::numbered_content(0).id.value}, {}}}).size(), 2U);
   EXPECT_EQ(event_counts({{}, {{event_kind::content_changed}, {}, owner_id{"ann"}}}).size(), 2U);
   EXPECT_EQ(event_counts({{}, {{}, {test::numbered_content(1).id.value}, owner_id{"bob"}}}), sizes{});
-  EXPECT_EQ(event_counts({{}, {}, content_events::per_set}), (sizes{1, 1, 1}));
+  EXPECT_EQ(event_counts({{}, {}, content_events::per_set}), (sizes{1, 1, 0, 1}));
 }
 
 TEST_F(group_watch_test, a_watch_ends_if_its_transaction_is_compacted_before_the_expansion) {
