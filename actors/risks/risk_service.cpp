@@ -1,5 +1,6 @@
 #include "actors/risks/risk_service.hpp"
 
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/content/verdict.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/source_failures.hpp"
@@ -7,7 +8,6 @@
 #include "actors/encryption/archive_context.hpp"
 #include "actors/risks/risk_survey.hpp"
 #include "actors/support/subscription.hpp"
-#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -115,7 +115,11 @@ private:
       return mark_with_related(named);
     if (watched_.empty() && e.kind != event_kind::content_wanted)
       return;
-    for (const auto& id : records::pieces_of_subject(*newest(), e.subject).value_or({}))
+    const auto pieces = pieces_of_subject(*newest(), e.subject).value_or({});
+    if (!pieces)
+      for (const auto& key : std::set{watched_})
+        mark(key);
+    for (const auto& id : pieces.value_or(std::set<cid>{}))
       if (const auto key = id.text(); e.kind == event_kind::content_wanted || watched_.contains(key))
         mark(key);
   }

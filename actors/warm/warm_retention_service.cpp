@@ -1,5 +1,6 @@
 // The service that ends the deals of warm copies which are no longer needed. An item is a piece.
 #include "actors/catalog/old_place.hpp"
+#include "actors/catalog/placed_sets.hpp"
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
@@ -11,7 +12,6 @@
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "actors/warm/warm_services.hpp"
-#include "storage/records/loose_contents.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::warm {
@@ -69,7 +69,10 @@ private:
     } else if (e.kind == event_kind::piece_retired) {
       mark_piece(cid_of(e.subject));
     } else if (to_string(e.kind).starts_with("content.") && e.kind != event_kind::content_active) {
-      for (const auto& id : records::pieces_of_subject(*state, e.subject).value_or({}))
+      const auto pieces = pieces_of_subject(*state, e.subject).value_or({});
+      if (!pieces)
+        std::ignore = start(*state);
+      for (const auto& id : pieces.value_or(std::set<cid>{}))
         mark_piece(id);
     } else {
       for (const auto& id : std::exchange(waiting_pieces_, {}))

@@ -1,8 +1,5 @@
 #include "storage/records/loose_contents.hpp"
 
-#include "storage/records/content_groups.hpp"
-#include "storage/records/group_tables.hpp"
-
 namespace weir::records {
 
 result<std::vector<piece_contents::key_type>> loose_keys_of_piece(const reader& state, const cid& piece) {
@@ -19,19 +16,6 @@ result<std::vector<piece_contents::key_type>> loose_keys_of_piece(const reader& 
   if (!decoded)
     return decoded.error();
   return found;
-}
-
-result<std::vector<cid>> pieces_of_subject(const reader& state, const std::string& subject) {
-  std::vector<cid> pieces;
-  if (const auto id = group_of_key(subject); !id.value.empty()) {
-    WEIR_TRY(const auto group, state.find<content_group>(id));
-    if (group && !group->value.piece.empty())
-      pieces.push_back(group->value.piece);
-    return pieces;
-  }
-  WEIR_CHECK(state.each<placement>([&pieces](const stored<placement>& at) { pieces.push_back(at.value.piece); },
-                                   {encode_prefix(content_id{subject}), {}}));
-  return pieces;
 }
 
 } // namespace weir::records

@@ -102,9 +102,6 @@ int print_summary(context& c, const resolved_name& name) {
 
 /// Waits for an event that can change the verdict. A collection ignores writes to others, and the steps of each file.
 status await_change(context& c, const resolved_name& name, const std::string& from, std::chrono::milliseconds timeout) {
-  constexpr const char* collection_kinds =
-      "entry,collection,piece,chain,risk,warm,store,dataset,bucket.problem,content.active,content.degraded,"
-      "content.failed,content.problem,content.lost,content.changed,content.offloaded,content.restored,content.wanted";
   const auto matters = [&name](const json::value& event) {
     const auto& kind = event["kind"].text;
     if (name.kind == "collection" && (kind.starts_with("entry.") || kind.starts_with("collection.")))
@@ -112,7 +109,13 @@ status await_change(context& c, const resolved_name& name, const std::string& fr
     return !kind.starts_with("deal.");
   };
   if (name.kind == "collection") {
-    auto ended = await_event(c.node(), {{"from", from}, {"kind", collection_kinds}}, timeout, matters);
+    query filter{{"from", from}};
+    for (const char* kind :
+         {"entry", "collection", "piece", "chain", "risk", "warm", "store", "dataset", "bucket.problem",
+          "content.active", "content.degraded", "content.failed", "content.problem", "content.lost", "content.changed",
+          "content.offloaded", "content.restored", "content.wanted"})
+      filter.emplace_back("kind", kind);
+    auto ended = await_event(c.node(), filter, timeout, matters);
     if (ended || ended.error().code != errc::invalid_argument) // else the node's release lacks one of the kinds
       return ended;
   }

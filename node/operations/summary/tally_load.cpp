@@ -3,7 +3,6 @@
 #include "messages/support/log.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "storage/records/content_groups.hpp"
-#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
@@ -180,9 +179,10 @@ status tally::load_contents(const records::reader& r) {
     } else {
       put(set.sample, false, true);
     }
-    WEIR_TRY(const auto pieces, records::pieces_of_subject(r, set.key()));
-    for (const auto& piece : pieces)
-      deals_.count_places(piece, set.sample.owner, static_cast<std::int64_t>(set.count));
+    const auto count_place = [&](const stored<placement>& at) {
+      deals_.count_places(at.value.piece, set.sample.owner, static_cast<std::int64_t>(set.count));
+    };
+    WEIR_CHECK(r.each<placement>(count_place, {records::encode_prefix(set.sample.id), {}}));
     return true;
   });
 }
