@@ -93,7 +93,8 @@
 WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
 WEIR_SERVICE(rollup,       options.core, make_rollup())
 WEIR_SERVICE(regrouper,    options.core, make_regrouper())
-WEIR_SERVICE(local_copies, options.api,  make_local_copy_service(shelf, actors.copy_checker, actors.restorer))
+WEIR_SERVICE(local_copies, options.api,
+             make_local_copy_service(shelf, actors.copy_checker, actors.restorer, {require_credential}))
 
 // Buckets
 WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker(actors.deal_maker))

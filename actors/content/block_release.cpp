@@ -1,5 +1,6 @@
 #include "actors/content/block_release.hpp"
 
+#include "actors/content/local_copy_changes.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/support/held_releases.hpp"
 #include "storage/support/crash_point.hpp"
@@ -12,9 +13,9 @@ namespace {
 
 constexpr const char* released_groups_table = "released-groups"; // group → `release_mark`
 
-/// It changes when the group is offloaded or restored, or gains a member.
+/// It changes when the group is offloaded or restored, and when a member joins.
 std::string release_mark(const content_set& set) {
-  return (set.sample.local ? "local " : "dropped ") + std::to_string(set.count);
+  return (set.sample.local ? "local " : "dropped ") + std::to_string(set.members_rev.value);
 }
 
 status write_release_mark(const domain& d, const group_id& group, std::optional<std::string> mark) {
@@ -44,6 +45,21 @@ status remove_marks_of_dissolved_groups(const domain& d, const records::reader& 
     return true;
   }));
   return rows.empty() ? status{} : d.records().local_write(rows, records::durability::lazy);
+}
+
+/// Visits at least the sets that hold blocks. Usually few do, while the removed contents can be millions.
+status each_possible_holder(const records::reader& state, const block_ledger& ledger,
+                            const records::set_visitor& visit) {
+  constexpr std::size_t max_holders = 1024;
+  std::vector<content_id> holders{content_id{}};
+  do {
+    if (holders.size() > max_holders)
+      return records::each_set(state, visit);
+    WEIR_TRY(auto next, ledger.next_holder(holders.back()));
+    holders.push_back(std::move(next));
+  } while (!holders.back().value.empty());
+  return each_share(state, std::span{holders}.subspan(1, holders.size() - 2),
+                    [&visit](set_share share) { return visit(std::move(share.set)); });
 }
 
 } // namespace
@@ -105,7 +121,7 @@ status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::
 result<held_contents> release_all_dropped_blocks(const domain& d, block_ledger& ledger) {
   held_contents held;
   status first_failure;
-  WEIR_CHECK(records::each_set(*d.look(), [&](const content_set& set) -> result<bool> {
+  WEIR_CHECK(each_possible_holder(*d.look(), ledger, [&](const content_set& set) -> result<bool> {
     WEIR_CHECK(check_running(d));
     if (!set.sample.local && may_hold_blocks(d, ledger, set))
       if (auto released = release_dropped_blocks(d, ledger, set.key(), held); first_failure)

@@ -69,8 +69,7 @@ void refuse_locked(const records::reader& state, const clock_reading& now, set_s
   });
 }
 
-result<plan> make_plan(const records::reader& state, const caller& who, change_local_copies request,
-                       const clock_reading& now) {
+result<plan> make_plan(const records::reader& state, const caller& who, change_local_copies request) {
   std::ranges::sort(request.ids);
   request.ids.erase(std::unique(request.ids.begin(), request.ids.end()), request.ids.end());
   plan made;
@@ -85,8 +84,6 @@ result<plan> make_plan(const records::reader& state, const caller& who, change_l
     } else if (request.dry_run) {
       WEIR_CHECK(count_change(state, share, made.outcome));
     } else {
-      if (request.force)
-        refuse_locked(state, now, share, made.outcome);
       WEIR_TRY(const auto piece_id, common_piece(state, share.set));
       const auto name = piece_id.empty() ? std::string{} : piece_id.text();
       for (auto& id : share.ids) {
@@ -114,11 +111,11 @@ struct step {
 
 /// The sets are looked up again, because they can split and merge during the check or the download.
 result<transaction_builder> build_step(const records::reader& state, const change_local_copies& request,
-                                       const unit& work, step& made) {
+                                       const unit& work, const clock_reading& now, step& made) {
   made = {};
   transaction_builder t;
   std::size_t rows = 0;
-  const auto add = [&](const set_share& share) -> result<bool> {
+  const auto add = [&](set_share share) -> result<bool> {
     const auto& c = share.set.sample;
     made.handled.insert(made.handled.end(), share.ids.begin(), share.ids.end());
     WEIR_TRY(const auto piece_id, common_piece(state, share.set));
@@ -130,6 +127,8 @@ result<transaction_builder> build_step(const records::reader& state, const chang
       count_failure(state, share.ids, fail(errc::conflict, "The content has moved to another piece. Try again."),
                     made.outcome);
     } else {
+      if (request.force)
+        refuse_locked(state, now, share, made.outcome);
       WEIR_CHECK(request.restores ? restore_share(state, share, t) : offload_share(state, share, request.force, t));
       WEIR_CHECK(count_change(state, share, made.outcome));
       rows += share.is_whole() ? 1 : share.ids.size();
@@ -145,8 +144,10 @@ result<transaction_builder> build_step(const records::reader& state, const chang
 
 class local_copy_service final : public service {
 public:
-  local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker, restorer_actor restorer)
-      : shelf_{std::move(shelf)}, checker_{std::move(checker)}, restorer_{std::move(restorer)} {
+  local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker, restorer_actor restorer,
+                     service_parts parts)
+      : shelf_{std::move(shelf)}, checker_{std::move(checker)}, restorer_{std::move(restorer)}, parts_{
+                                                                                                    std::move(parts)} {
     serve(&local_copy_service::change);
   }
 
@@ -155,17 +156,16 @@ private:
     if (request.ids.size() > change_local_copies::max_ids)
       co_return fail(errc::too_large, "The request names too many contents.", {},
                      std::to_string(change_local_copies::max_ids));
-    WEIR_AWAIT(auto planned,
-               c.run_blocking(pool_lane::read, [state = newest(), who = c.who, copy = change_local_copies{request},
-                                                time = clock_reading{env()}]() mutable {
-                 return make_plan(*state, who, std::move(copy), time);
-               }));
+    WEIR_AWAIT(auto planned, c.run_blocking(pool_lane::read, [state = newest(), who = c.who,
+                                                              copy = change_local_copies{request}]() mutable {
+      return make_plan(*state, who, std::move(copy));
+    }));
     const auto deadline = self()->clock().now() + time_for_new_pieces;
     auto next = planned.units.upper_bound(request.after);
     while (next != planned.units.end() && planned.outcome.next.empty()) {
       std::vector<task<nothing>> running;
       for (; next != planned.units.end() && running.size() < parallel_pieces; ++next)
-        running.push_back(change_unit(request, next->second, planned.outcome));
+        running.push_back(change_unit(c.who, request, next->second, planned.outcome));
       for (auto& each : running)
         WEIR_AWAIT_CHECK(std::move(each));
       if (next != planned.units.end() && self()->clock().now() >= deadline)
@@ -175,15 +175,17 @@ private:
   }
 
   /// Never fails, so that the caller outlives all units that it has begun.
-  task<nothing> change_unit(const change_local_copies& request, unit& work, local_copy_outcome& outcome) {
+  task<nothing> change_unit(const caller& who, const change_local_copies& request, unit& work,
+                            local_copy_outcome& outcome) {
     WEIR_AWAIT_RESULT(const auto done,
-                      request.restores ? restore(request, work, outcome) : offload(request, work, outcome));
+                      request.restores ? restore(who, request, work, outcome) : offload(who, request, work, outcome));
     if (!done)
       count_failure(*newest(), work.ids, done.error(), outcome);
     co_return nothing{};
   }
 
-  task<nothing> offload(const change_local_copies& request, unit& work, local_copy_outcome& outcome) {
+  task<nothing> offload(const caller& who, const change_local_copies& request, unit& work,
+                        local_copy_outcome& outcome) {
     if (!request.force && !checker_)
       co_return fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can be "
                                        "run. `weir offload --force` drops it anyway.");
@@ -194,11 +196,12 @@ private:
       if (piece_id != work.piece) // the check may have been that of another piece
         co_return fail(errc::conflict, "The piece is being repacked. Try again.");
     }
-    WEIR_AWAIT_CHECK(commit_unit(request, work, outcome));
+    WEIR_AWAIT_CHECK(commit_unit(who, request, work, outcome));
     co_return nothing{};
   }
 
-  task<nothing> restore(const change_local_copies& request, unit& work, local_copy_outcome& outcome) {
+  task<nothing> restore(const caller& who, const change_local_copies& request, unit& work,
+                        local_copy_outcome& outcome) {
     if (!restorer_)
       co_return fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.");
     if (work.piece.empty()) {
@@ -213,15 +216,21 @@ private:
                }));
     WEIR_AWAIT_CHECK(ask(change_local_copies::timeout, restorer_, atom::start_v, work.piece));
     crash_point("restore.before_commit");
-    WEIR_AWAIT_CHECK(commit_unit(request, work, outcome));
+    WEIR_AWAIT_CHECK(commit_unit(who, request, work, outcome));
     co_return nothing{};
   }
 
-  task<nothing> commit_unit(const change_local_copies& request, unit& work, local_copy_outcome& outcome) {
+  task<nothing> commit_unit(const caller& who, const change_local_copies& request, unit& work,
+                            local_copy_outcome& outcome) {
     step last;
+    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(auto t, build_step(state, request, work, clock_reading{env()}, last));
+      if (!t.empty() && !who.token_hash.empty())
+        WEIR_CHECK(parts_.require_credential(who, state, now(), t));
+      return t;
+    };
     do {
-      WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return build_step(state, request, work, last); },
-                              {.patient = false}));
+      WEIR_AWAIT_CHECK(commit(build, {.patient = false}));
       outcome.add(last.outcome);
       std::ranges::sort(last.handled);
       std::erase_if(work.ids, [&last](const content_id& id) { return std::ranges::binary_search(last.handled, id); });
@@ -232,6 +241,7 @@ private:
   std::shared_ptr<piece_shelf> shelf_;
   copy_checker_actor checker_;
   restorer_actor restorer_;
+  service_parts parts_;
 };
 
 } // namespace local_copies
@@ -250,8 +260,9 @@ void local_copy_outcome::add(const local_copy_outcome& other) {
 }
 
 std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker,
-                                                 restorer_actor restorer) {
-  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), std::move(checker), std::move(restorer));
+                                                 restorer_actor restorer, service_parts parts) {
+  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), std::move(checker), std::move(restorer),
+                                                            std::move(parts));
 }
 
 } // namespace weir

@@ -11,6 +11,7 @@
 #include "actors/support/types.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
+#include "storage/support/file.hpp"
 
 #include <algorithm>
 
@@ -144,6 +145,12 @@ result<std::optional<release_permit>> piece_eviction::prepare_deletion(const rec
   WEIR_TRY(const auto p, state.find<piece>(id));
   if (p && p->value.local) {
     is_spare = d.cluster && may_drop_spare(d, state, p->value, policy).value_or(false);
+    return std::optional<release_permit>{};
+  }
+  if (p && !shelf->has_file(id) && !shelf->blocks().pack_at(shelf->path_of(id))
+      && (p->value.state != piece_state::retired || !block_index{d.commits.records}.contains(id))) {
+    unlist(); // nothing is left to delete, so the gate need not read the piece's contents
+    WEIR_CHECK(remove_file(shelf->cid_list_path(id)));
     return std::optional<release_permit>{};
   }
   WEIR_TRY(auto decision, ask_gate(state)); // the rest of a damaged file may be the last copy

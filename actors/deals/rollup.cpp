@@ -39,7 +39,11 @@ result<std::set<cid>> other_pieces_moved_by(const records::reader& state, const 
 
 class rollup final : public service {
 public:
-  rollup() : service{{.events = kinds(), .parallel = 4, .contents = content_events::per_set}} {}
+  rollup()
+      : service{{.events = kinds(),
+                 .parallel = 4,
+                 .retries = {std::chrono::seconds{1}, std::chrono::minutes{1}},
+                 .contents = content_events::per_set}} {}
 
 private:
   static std::vector<event_kind> kinds() {
@@ -91,7 +95,7 @@ private:
         others.merge(moved);
         return t;
       };
-      WEIR_AWAIT_CHECK(commit(build));
+      WEIR_AWAIT_CHECK(commit(build, {.patient = false}));
       for (const auto& other : std::exchange(others, {}))
         mark(other.text());
     } while (!cursor.value.empty() && !env().stopping->load());

@@ -61,6 +61,33 @@ TEST_F(own_packs, what_is_not_committed_goes) {
   EXPECT_EQ(own_files(), 2);
 }
 
+TEST_F(own_packs, many_blocks_are_not_counted_again_after_a_clean_stop_and_leave_no_rows) {
+  std::vector<cid> ids;
+  auto w = store->pack_writer();
+  for (int i = 0; i < 10'000; ++i) {
+    const auto data = std::to_string(100'000 + i);
+    ASSERT_TRUE(w->put(ids.emplace_back(*cid_of({}, as_bytes(data))), as_bytes(data)));
+  }
+  ASSERT_TRUE(w->commit());
+  w.reset();
+  std::size_t asked = 0;
+  const auto keep_all = [&asked](bytes_view) { return ++asked > 0; };
+  ASSERT_TRUE(store->compact(keep_all));
+  for (const auto& id : std::span{ids}.first(3000))
+    ASSERT_TRUE(store->remove(id));
+  reopen();
+  ASSERT_TRUE(store->compact(keep_all));
+  EXPECT_EQ(asked, ids.size());
+  for (const auto& id : std::span{ids}.last(3000))
+    ASSERT_TRUE(store->remove(id));
+  ASSERT_TRUE(store->compact(keeping(0, 0)));
+  EXPECT_EQ(own_files(), 0) << "the removals of both runs add up";
+  std::uintmax_t index_size = 0;
+  for (const auto& file : std::filesystem::directory_iterator{path / ".packs" / "index"})
+    index_size += file.file_size();
+  EXPECT_LT(index_size, 50'000u);
+}
+
 TEST_F(own_packs, a_mostly_dead_one_is_made_smaller) {
   ASSERT_TRUE(import(0, 10));
   ASSERT_TRUE(import(10, 20));
