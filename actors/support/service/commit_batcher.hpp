@@ -21,17 +21,22 @@ public:
           return ask_actor(self, own_timeout, consensus, Batch{std::move(full)});
         }} {}
 
+  /// Checks the invariants of `commits`, which outlives the batcher, and lets it report their violations.
+  void use_invariants_of(const committer& commits) { checked_by_ = &commits; }
   /// A conflict is retried until `tries` are used up.
   void commit(build_transaction build, commit_done done, unsigned tries);
 
 private:
   struct batch;
+  void finish(build_transaction build, commit_done done, unsigned tries, const status& outcome);
+  result<bool> keeps_invariants(const records::reader& state, transaction& t) const;
   void send(const std::shared_ptr<batch>& full);
 
   caf::scheduled_actor* self_;
   std::shared_ptr<records::record_store> records_;
   std::function<task<cluster::batch_outcomes>(cluster::commit_batch)> ask_;
   std::weak_ptr<batch> filling_;
+  const committer* checked_by_ = nullptr;
 };
 
 } // namespace weir

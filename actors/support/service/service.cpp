@@ -31,7 +31,8 @@ struct service::frame {
     // CAF drops the pending handlers before it calls this, so no coroutine outlives the service.
     self->attach_functor([logic](const caf::error&) { logic->frame_->end(); });
     if (f->parts.consensus)
-      f->batcher.emplace(self, f->d.commits.records, caf::actor_cast<cluster::consensus_actor>(f->parts.consensus));
+      f->batcher.emplace(self, f->d.commits.records, caf::actor_cast<cluster::consensus_actor>(f->parts.consensus))
+          .use_invariants_of(f->d.commits);
     const auto state = f->d.look();
     f->start(*state, f->new_retries());
     if (!f->options.events.empty())
