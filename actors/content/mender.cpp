@@ -242,7 +242,7 @@ mender_impl::behavior_type mender(self_of<mender_impl, mender_state> self, domai
     cluster::when_caught_up(self, state.d, [self] { self->state.holes->report_without_holder(); });
   // A stored content may have blocks that another one lacks.
   const std::vector<event_kind> kinds{event_kind::content_stored, event_kind::member_removed};
-  follow_log(self, state.d, now->at(), kinds);
+  follow_log(self, state.d, now->at(), kinds, content_events::per_set);
   return {
       log_handler(self, state.d, kinds,
                   [self](const event& e) {
