@@ -4,9 +4,12 @@
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/types/queue.hpp"
+#include "storage/records/derived_indexes.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace weir::recovery {
 
@@ -106,7 +109,9 @@ public:
     case retired_seeds:
       return differs(m, [](const std::string& value) { return result<std::string>{value}; });
     case contents:
-      return differs_in_counted_fields<content>(m);
+      return is_content_changed(m);
+    case content_groups:
+      return is_group_changed(m, false);
     case providers:
       return differs_in_counted_fields<provider>(m);
     case ipns_records:
@@ -164,27 +169,76 @@ public:
       return is_new(m);
     case contents:
       return is_content_changed_by_user(m);
+    case content_groups:
+      return is_group_changed(m, true);
     default:
       return false;
     }
   }
 
 private:
+  /// The content that the mutation writes, with the fields that its group had then.
+  result<content> written_content(const mutation& m) {
+    if (records::group_of_row(*m.value).empty())
+      return records::decode<content>(*m.value);
+    WEIR_TRY(auto member, records::decode_content_row(m.key, *m.value));
+    return merged(std::move(member), transaction_.rev);
+  }
+
+  result<std::optional<content>> content_before(const std::string& key) {
+    WEIR_TRY(const auto row, value_before(table_id::contents, key));
+    if (!row)
+      return std::optional<content>{};
+    WEIR_TRY(auto found, records::decode_content_row(key, *row));
+    if (!found.group.value.empty()) {
+      WEIR_TRY(found, merged(std::move(found), revision{transaction_.rev.value - 1}));
+    }
+    return std::optional{std::move(found)};
+  }
+
+  result<content> merged(content member, revision at) {
+    const std::pair key{member.group, at};
+    if (!groups_.contains(key)) {
+      WEIR_TRY(const auto state, store_.view_at(at));
+      WEIR_TRY(auto group, state->get<records::content_group>(member.group));
+      groups_.emplace(key, std::move(group.value));
+    }
+    return records::merge_member(std::move(member), groups_.at(key));
+  }
+
+  result<bool> is_content_changed(const mutation& m) {
+    WEIR_TRY(const auto old, content_before(m.key));
+    const auto from = old ? counted_fields(*old) : std::string{};
+    if (!m.value)
+      return !from.empty();
+    WEIR_TRY(const auto now, written_content(m));
+    return from != counted_fields(now);
+  }
+
+  /// A group that is created or deleted counts through the rows of its members.
+  result<bool> is_group_changed(const mutation& m, bool by_user) {
+    WEIR_TRY(const auto row, value_before(m.table, m.key));
+    if (!row || !m.value)
+      return false;
+    WEIR_TRY(const auto old, records::decode<records::content_group>(*row));
+    WEIR_TRY(const auto now, records::decode<records::content_group>(*m.value));
+    return by_user ? old.shared.copies != now.shared.copies : counted_fields(old.shared) != counted_fields(now.shared);
+  }
+
   /// The node itself removes pruned versions, replaced pins, and contents that have terms of their own.
   result<bool> is_content_changed_by_user(const mutation& m) {
     if (!m.value)
       return false;
-    WEIR_TRY(const auto now, records::decode<content>(*m.value));
+    WEIR_TRY(const auto now, written_content(m));
     if (now.owner == catalog_owner)
       return false;
-    WEIR_TRY(const auto* state, before());
-    WEIR_TRY(const auto old, state->find<content>(now.id));
-    if (!old || old->value.name != now.name)
+    WEIR_TRY(const auto old, content_before(m.key));
+    if (!old || old->name != now.name)
       return true;
-    if (now.terms.own || now.use != content_use::promise || old->value.state == content_state::removed)
+    if (now.terms.own || now.use != content_use::promise || old->state == content_state::removed)
       return false;
     if (now.state != content_state::removed)
-      return old->value.copies != now.copies;
+      return old->copies != now.copies;
     return std::ranges::none_of(transaction_.mutations, [](const mutation& other) {
       return other.table == table_id::entry_versions || other.table == records::table_of<replaced_content>::id;
     });
@@ -269,6 +323,7 @@ private:
   const records::reader& newest_;
   const committed& transaction_;
   std::shared_ptr<const records::reader> before_;
+  std::map<std::pair<group_id, revision>, records::content_group> groups_;
 };
 
 } // namespace
@@ -279,8 +334,10 @@ bool is_in_catalog(table_id table) {
                                        cluster_keys,       cluster_state,      cluster_payments, replicas,
                                        member_health,      replicated_objects, pin_expiries,     pin_claims,
                                        preparation_leases, idempotency,        transfer_claims,  usage,
-                                       piece_risks,        catalog_checks};
-  return !records::table_name(table).empty() && std::ranges::find(excluded, table) == excluded.end();
+                                       piece_risks,        catalog_checks,     replica_batches,  batched_contents,
+                                       group_edits};
+  return !records::table_name(table).empty() && !records::is_index(table)
+         && std::ranges::find(excluded, table) == excluded.end();
 }
 
 result<bool> has_counted_change(const records::record_store& store, const records::reader& newest,
@@ -310,7 +367,7 @@ result<std::string> naming_fields(table_id table, const std::string& value) {
     WEIR_TRY(const auto entry, records::decode<ffs::cid_entry>(value));
     return summary_of_fields(entry.cold.content);
   }
-  WEIR_TRY(const auto c, records::decode<content>(value));
+  WEIR_TRY(const auto c, records::decode_content_row({}, value));
   return summary_of_fields(c.owner, c.name, c.cid);
 }
 

@@ -4,7 +4,7 @@
 
 namespace weir::recovery {
 
-/// Every shared table, with its indexes, except those that describe this node's machines or one running request.
+/// Every shared table except the indexes and those that describe this node's machines or one running request.
 bool is_in_catalog(table_id table);
 
 /// Whether the transaction changes contents, names, owners, credentials or settings, or places data where no part says

@@ -1,9 +1,13 @@
 #include "actors/recovery/catalog/part_rows.hpp"
 
 #include "actors/recovery/catalog/catalog_tables.hpp"
+#include "actors/recovery/catalog/pending_changes.hpp"
 #include "messages/support/log.hpp"
 #include "storage/datasets/file_list.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/support/file.hpp"
+
+#include <set>
 
 #include <fcntl.h>
 
@@ -80,6 +84,25 @@ result<bool> write_row_with_file(const row_source& from, const mutation& row, pa
   return true;
 }
 
+bool is_in_part(const row_source& from, table_id table) {
+  return is_in_catalog(table) || (from.with_indexes && records::is_index(table));
+}
+
+/// Skips the rows that are written again after `until`, which a later call writes. Collections are not skipped: the
+/// usage account needs them before their entries.
+status write_rows_at(const row_source& from, const std::set<std::string>& positions, revision until, part_writer& out) {
+  for (const auto& position : positions) {
+    mutation row{static_cast<table_id>(position.front()), position.substr(1), std::nullopt};
+    WEIR_TRY(auto found, from.state.find_raw(row.table, row.key));
+    if (found && found->rev > until && row.table != table_id::collections)
+      continue;
+    if (found)
+      row.value = std::move(found->value);
+    WEIR_CHECK(write_row_with_file(from, row, out));
+  }
+  return {};
+}
+
 } // namespace
 
 result<std::string> write_base_rows(const row_source& from, const row_range& range, part_writer& out,
@@ -90,7 +113,7 @@ result<std::string> write_base_rows(const row_source& from, const row_range& ran
   const auto goes_on = [&] { return written && *written && (last.empty() || last != range.last); };
   for (auto number = first_table; goes_on() && number <= UINT8_MAX; ++number) {
     const auto table = static_cast<table_id>(number);
-    if (!is_in_catalog(table))
+    if (!is_in_part(from, table))
       continue;
     const records::scan_range rest{{}, number == first_table ? range.after.substr(1) : std::string{}};
     WEIR_CHECK(from.state.scan_raw(table, rest, [&](std::string_view key, std::string_view value, revision) {
@@ -106,15 +129,19 @@ result<std::string> write_base_rows(const row_source& from, const row_range& ran
   return *written ? std::string{} : last;
 }
 
-status write_changed_rows(const row_source& from, std::span<const std::pair<table_id, std::string>> keys,
-                          part_writer& out) {
-  for (const auto& [table, key] : keys) {
-    if (!is_in_catalog(table))
-      continue;
-    WEIR_TRY(auto row, from.state.find_raw(table, key));
-    WEIR_CHECK(write_row_with_file(from, {table, key, row ? std::optional{std::move(row->value)} : std::nullopt}, out));
-  }
-  return {};
+status write_changed_rows(const row_source& from, const records::record_store& store, revision after,
+                          const std::string& last, part_writer& out) {
+  std::set<std::string> positions;
+  const auto until = from.state.at();
+  WEIR_CHECK(each_transaction(store, after, until, from.stopping, [&](const committed_ptr& t) -> result<bool> {
+    for (const auto& m : t->mutations)
+      if (auto position = row_position(m.table, m.key); is_in_part(from, m.table) && (last.empty() || position <= last))
+        positions.insert(std::move(position));
+    if (positions.size() >= from.max_keys)
+      WEIR_CHECK(write_rows_at(from, std::exchange(positions, {}), t->rev, out));
+    return true;
+  }));
+  return write_rows_at(from, positions, until, out);
 }
 
 } // namespace weir::recovery

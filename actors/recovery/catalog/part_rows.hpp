@@ -8,13 +8,12 @@
 
 namespace weir::recovery {
 
-/// More changed records are written as a base, which needs no list of keys.
-inline constexpr std::size_t max_increment_rows = 500'000;
-
 struct row_source {
   const records::reader& state;
   const std::filesystem::path& data; ///< the data folder
   const std::atomic<bool>& stopping;
+  bool with_indexes = false;     ///< for the members of a cluster that do not derive them
+  std::size_t max_keys = 20'000; ///< of changed rows in memory, besides those of one transaction
 };
 
 /// A row's place in a base, as in `catalog_part::last_row`.
@@ -30,8 +29,9 @@ struct row_range {
 /// row, and returns the position of the last one written. Otherwise the result is empty.
 result<std::string> write_base_rows(const row_source& from, const row_range& range, part_writer& out,
                                     std::optional<std::uint64_t> room = {});
-/// Writes the value that each of the keys has in the state, or its deletion.
-status write_changed_rows(const row_source& from, std::span<const std::pair<table_id, std::string>> keys,
-                          part_writer& out);
+/// Writes the value in the state, or the deletion, of each row that was written after the revision. It leaves out
+/// those after the position `last`, unless that is empty. A deletion or a collection can be written more than once.
+status write_changed_rows(const row_source& from, const records::record_store& store, revision after,
+                          const std::string& last, part_writer& out);
 
 } // namespace weir::recovery

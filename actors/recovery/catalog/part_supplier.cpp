@@ -7,8 +7,10 @@
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/support/log.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/support/file.hpp"
 
+#include <mutex>
 #include <set>
 
 #include <fcntl.h>
@@ -98,18 +100,47 @@ private:
   std::uint64_t size_ = 0;
 };
 
+/// The largest room that was too small for the next base, and for the next increment. Without it, every piece of a
+/// large upload would fill its free room with a part and then discard that. Thread-safe.
+class outgrown_rooms {
+public:
+  bool is_too_small(const catalog_part& part, std::uint64_t room) {
+    const std::lock_guard lock{mutex_};
+    const auto& known = part.is_base() ? base_ : increment_;
+    return known.after == part.after && room <= known.room;
+  }
+
+  /// The room is 0 for a part that has fitted.
+  void record(const catalog_part& part, std::uint64_t room) {
+    const std::lock_guard lock{mutex_};
+    (part.is_base() ? base_ : increment_) = {part.after, room};
+  }
+
+private:
+  struct failure {
+    revision after;
+    std::uint64_t room = 0;
+  };
+  std::mutex mutex_;
+  failure base_, increment_;
+};
+
 /// Writes a base or an increment of one state for one piece.
 struct part_draft {
   const records::record_store& store;
+  outgrown_rooms& outgrown;
   row_source source;
   const age::identity& key;
   part_header header; ///< that of a base
   std::uint64_t room = 0, base_room = 0;
+  bool is_marker = false;
   bool may_split = false; ///< a base may go on in further pieces
 
   /// Nothing if it does not fit.
   result<optional_part> write(const part_header& chosen, std::uint64_t limit,
                               const std::function<status(part_writer&)>& add_rows) const {
+    if (!is_marker && outgrown.is_too_small(chosen.part, limit))
+      return optional_part{};
     WEIR_TRY(const auto file, part_file::create(source.data));
     bool is_full = false;
     const auto sink = [&](bytes_view data) -> status {
@@ -118,9 +149,12 @@ struct part_draft {
     };
     const auto written = [&]() -> status {
       WEIR_TRY(auto writer, part_writer::create(chosen, key, sink));
+      if (!source.with_indexes)
+        WEIR_CHECK(writer.omit_indexes());
       WEIR_CHECK(add_rows(writer));
       return writer.finish();
     }();
+    outgrown.record(chosen.part, is_full ? limit : 0);
     if (is_full)
       return optional_part{};
     if (!written)
@@ -130,17 +164,16 @@ struct part_draft {
     return optional_part{std::move(made)};
   }
 
-  using changed_keys = std::vector<std::pair<table_id, std::string>>;
-
-  /// Writes the changed rows, and then those after the position `after` that fit.
-  result<optional_part> segment(part_header chosen, const changed_keys& changed, const std::string& after) const {
+  /// Writes the changed rows up to the position `after`, and then the rows after it that fit.
+  result<optional_part> segment(part_header chosen, const std::string& after) const {
     // The header comes first and names the last row, so a segment that is not the last is written twice. This leaves
     // room for that row's key.
     constexpr std::uint64_t key_room = 5 << 10;
     std::string stopped_at;
     const auto add_rows = [&](part_writer& out) -> status {
       const auto limit = may_split && chosen.part.is_complete() ? std::optional{base_room - key_room} : std::nullopt;
-      WEIR_CHECK(write_changed_rows(source, changed, out));
+      if (!after.empty())
+        WEIR_CHECK(write_changed_rows(source, store, chosen.part.after, after, out));
       WEIR_TRY(stopped_at, write_base_rows(source, {after, chosen.part.last_row}, out, limit));
       return {};
     };
@@ -150,7 +183,7 @@ struct part_draft {
     return write(chosen, base_room, add_rows);
   }
 
-  result<optional_part> base() const { return segment(header, {}, {}); }
+  result<optional_part> base() const { return segment(header, {}); }
 
   /// An increment, or the next segment if the chain is an unfinished base. Also nothing if the journal cannot list the
   /// changes.
@@ -159,16 +192,12 @@ struct part_draft {
     auto next = header;
     next.part.after = last.through;
     next.earlier.assign(chain.begin(), chain.end());
-    auto keys = store.changes_since(next.part.after, max_increment_rows);
-    if (!keys && (is_journal_gap(keys.error()) || keys.error().code == errc::too_large))
+    next.part.segment = last.is_complete() ? 0 : last.segment + 1;
+    const auto add_rows = [&](part_writer& out) { return write_changed_rows(source, store, last.through, {}, out); };
+    auto part = last.is_complete() ? write(next, room, add_rows) : segment(next, last.last_row);
+    if (!part && is_journal_gap(part.error()))
       return optional_part{};
-    if (!keys)
-      return keys.error();
-    if (last.is_complete())
-      return write(next, room, [&](part_writer& out) { return write_changed_rows(source, *keys, out); });
-    next.part.segment = last.segment + 1;
-    std::erase_if(*keys, [&last](const auto& key) { return row_position(key.first, key.second) > last.last_row; });
-    return segment(std::move(next), *keys, last.last_row);
+    return part;
   }
 
   result<optional_part> after(const part_chain& chain) const {
@@ -198,7 +227,10 @@ public:
     if (!store)
       return fail(errc::shutting_down, "The node is stopping.");
     WEIR_TRY(const bool is_restored, has_restored_mark(*store));
-    const auto state = store->snapshot();
+    auto state = store->snapshot();
+    if (const auto head = store->head(); head < state->at()) { // the journal does not list that commit yet
+      WEIR_TRY(state, store->view_at(head));
+    }
     WEIR_TRY(const auto settings, effective_archive_settings(*state, &archive_));
     if (!settings.catalog || is_restored)
       return optional_part{};
@@ -214,7 +246,7 @@ public:
 
 private:
   result<optional_part> write_part(records::record_store& store, const records::reader& state,
-                                   const catalog_carrier& carrier, const carrier_facts& facts) const {
+                                   const catalog_carrier& carrier, const carrier_facts& facts) {
     WEIR_TRY(auto survey, survey_catalog(state, archive_));
     if (!survey.state || (!facts.is_marker && facts.copies < std::max(survey.data_copies, 1U)))
       return optional_part{};
@@ -238,7 +270,9 @@ private:
     WEIR_TRY(const bool has_fields, has_history_fields(state, archive_));
 
     const auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
-    part_draft draft{store, {state, data_, *stopping_}, keys.catalog, std::move(header), room, room};
+    WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
+    const row_source source{state, data_, *stopping_, !derives_indexes};
+    part_draft draft{store, outgrown_, source, keys.catalog, std::move(header), room, room, facts.is_marker};
     draft.may_split = facts.is_marker && has_fields && room >= min_segment_room;
     if (facts.is_warm && !facts.is_marker)
       draft.base_room = std::min(room, std::max(small_base_size, facts.data_size / warm_data_per_base_byte));
@@ -267,6 +301,7 @@ private:
   std::filesystem::path data_;
   std::shared_ptr<const std::atomic<bool>> stopping_;
   std::function<journal_moment()> clock_;
+  outgrown_rooms outgrown_;
 };
 
 } // namespace

@@ -104,10 +104,14 @@ part_writer::~part_writer() = default;
 result<part_writer> part_writer::create(const part_header& header, const age::identity& catalog, byte_sink out) {
   WEIR_TRY(auto encryptor, age::encryptor::create(catalog, std::move(out)));
   auto created = std::make_unique<state>(std::move(encryptor));
-  if (deflateInit(&created->stream, Z_DEFAULT_COMPRESSION) != Z_OK)
+  if (deflateInit(&created->stream, Z_BEST_SPEED) != Z_OK)
     return fail(errc::internal, "The catalog's compressor cannot be started.");
   WEIR_CHECK(created->append(encode_item(header)));
   return part_writer{std::move(created)};
+}
+
+status part_writer::omit_indexes() {
+  return state_->append(encode_no_indexes_item());
 }
 
 status part_writer::add(const mutation& row) {

@@ -61,6 +61,8 @@ public:
   part_writer& operator=(part_writer&&) noexcept;
   ~part_writer();
 
+  /// Declares that no index rows follow, so that earlier versions refuse the part.
+  status omit_indexes();
   /// A record or an index entry as the store has it, or its deletion.
   status add(const mutation& row);
   status add(extra_kind kind, std::string_view name, bytes_view data);

@@ -1,14 +1,14 @@
 #include "actors/recovery/format/part_items.hpp"
 
 #include "storage/records/codec.hpp"
-#include "storage/records/tables.hpp"
+#include "storage/records/derived_indexes.hpp"
 
 namespace weir::recovery {
 
 namespace {
 
 /// The numbers are part of the format: append only.
-enum item_kind : std::uint8_t { header_item = 1, put_item = 2, erase_item = 3, extra_item = 4 };
+enum item_kind : std::uint8_t { header_item = 1, put_item = 2, erase_item = 3, extra_item = 4, no_indexes_item = 5 };
 
 constexpr std::size_t item_prefix_size = 5;
 
@@ -48,7 +48,7 @@ status visit_row_item(const part_visitor& visitor, std::string_view body, bool h
     return item_damaged();
   if (records::table_name(row.table).empty())
     return item_too_new(table);
-  return visitor.row ? visitor.row(row) : status{};
+  return visitor.row && !records::is_index(row.table) ? visitor.row(row) : status{};
 }
 
 status visit_extra_item(const part_visitor& visitor, std::string_view body) {
@@ -84,6 +84,10 @@ result<std::string> encode_item(extra_kind kind, std::string_view name, bytes_vi
   out.string(name);
   out.string(data);
   return frame_item(extra_item, out.take());
+}
+
+result<std::string> encode_no_indexes_item() {
+  return frame_item(no_indexes_item, {});
 }
 
 status item_decoder::write(bytes_view slice) {
@@ -124,6 +128,8 @@ status item_decoder::visit(std::uint8_t kind, std::string_view body) {
     return visit_row_item(*visitor_, body, kind == put_item);
   case extra_item:
     return visit_extra_item(*visitor_, body);
+  case no_indexes_item:
+    return body.empty() ? status{} : status{item_damaged()};
   default:
     return item_too_new(kind);
   }

@@ -10,7 +10,11 @@ result<std::string> encode_item(const part_header& header);
 result<std::string> encode_item(const mutation& row);
 result<std::string> encode_item(extra_kind kind, std::string_view name, bytes_view data);
 
+/// Says that the part has no index rows. Versions that need them refuse this item as too new.
+result<std::string> encode_no_indexes_item();
+
 /// Takes the stream in slices of any size, and holds at most one item and one slice.
+/// It skips the index rows of older parts, because the record store derives them.
 /// errc::corrupt, errc::too_large, errc::data_too_new, and the errors of the visitor, which must outlive it.
 class item_decoder {
 public:

@@ -13,7 +13,7 @@ struct catalog_part_format : testing::Test {
   age::identity key = *age::identity::from_bytes(noise(32, 1));
   part_header header{{3, "lineage", revision{4}, revision{9}, unix_ms{77}}, "devnet", {}, bucket_id{"b"}, {}};
   std::vector<mutation> rows{{table_id::contents, "large", noise_text(300'000, 2)},
-                             {table_id::cid_contents, "index", std::string{}},
+                             {table_id::providers, "empty", std::string{}},
                              {table_id::buckets, "gone", std::nullopt}};
 
   bytes written() {
@@ -22,6 +22,8 @@ struct catalog_part_format : testing::Test {
       file.insert(file.end(), data.begin(), data.end());
       return status{};
     });
+    EXPECT_TRUE(writer.omit_indexes());
+    EXPECT_TRUE(writer.add({table_id::cid_contents, "a reader skips this", std::string{}}));
     for (const auto& row : rows)
       EXPECT_TRUE(writer.add(row));
     EXPECT_TRUE(writer.add(extra_kind::ipns_key, "site", as_bytes("secret")));
