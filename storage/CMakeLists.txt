@@ -17,7 +17,7 @@ else()
 endif()
 file(GLOB _kernels CONFIGURE_DEPENDS commp/kernel_*.cpp)
 set_source_files_properties(${_kernels} commp/fr32.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON) # other flags, another header
-weir_library(weir_storage BATCH 32 FOLDERS . LIBS weir_types leveldb::leveldb OpenSSL::Crypto PkgConfig::WEIR_B2 PkgConfig::WEIR_SECP256K1 nettle zstd pthread)
+weir_library(weir_storage BATCH 32 FOLDERS . LIBS weir_types leveldb::leveldb OpenSSL::Crypto PkgConfig::WEIR_B2 PkgConfig::WEIR_SECP256K1 nettle -l:libzstd.so.1 pthread)
 get_target_property(_kind weir_storage TYPE)
 if(NOT _kind STREQUAL "INTERFACE_LIBRARY")
   target_compile_options(weir_storage PRIVATE $<$<CONFIG:Release>:-O2>)

@@ -1,4 +1,5 @@
 // Reads everything and names what is damaged.
+#include "storage/records/group_tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
 #include "storage/records/store_impl.hpp"
@@ -19,6 +20,10 @@ status check_as(std::string_view key, std::string_view value) {
 }
 
 status check_record(table_id table, std::string_view key, std::string_view value) {
+  if (table == table_id::contents && !group_of_row(value).empty()) {
+    const auto member = decode_content_row(key, value);
+    return member ? status{} : status{member.error()};
+  }
 #define WEIR_CHECK_AS_(R)                                                                                              \
   if (table == table_of<R>::id)                                                                                        \
     return check_as<R>(key, value);
@@ -27,6 +32,7 @@ status check_record(table_id table, std::string_view key, std::string_view value
   WEIR_CHECK_AS_(collection_document)
   WEIR_CHECK_AS_(entry_version)
   WEIR_CHECK_AS_(version_totals)
+  WEIR_CHECK_AS_(content_group)
 #undef WEIR_CHECK_AS_
   return {}; // an index has no values
 }
@@ -51,19 +57,21 @@ std::string place(std::string_view key) {
   }
 }
 
-status check_value(std::string_view key, std::string_view sealed) {
+status check_value(const pinned& state, std::string_view key, std::string_view sealed) {
+  if (key[0] == layout::ordered_value)
+    return {}; // checked through the row that refers to it, which has the record's name
   auto value = layout::unseal(key, sealed);
   if (!value)
     return fail(errc::corrupt, "The record does not match its checksum.");
-  bool good = true;
-  if (key[0] == layout::record && key.size() > 2) {
-    auto record = layout::decode_record(*value);
-    good = record.has_value();
-    if (good)
-      return check_record(static_cast<table_id>(key[1]), key.substr(2), record->value);
-  } else if (key[0] == layout::history)
-    good = layout::decode_before(*value).has_value();
-  return good ? status{} : status{fail(errc::corrupt, "The record cannot be decoded.")};
+  const bool is_record = key[0] == layout::record;
+  if (key.size() <= 2 || (!is_record && (key[0] != layout::history || value->empty())))
+    return {};
+  const auto row = layout::decode_record(*value);
+  if (!row)
+    return fail(errc::corrupt, "The record cannot be decoded.");
+  const auto table = layout::table_of_record(key);
+  WEIR_TRY(const auto resolved, resolve_row(*state.source(), state.at(), table, key.substr(2), *row));
+  return is_record ? check_record(table, key.substr(2), resolved.record.value) : status{};
 }
 
 /// Everything in one database.
@@ -72,12 +80,13 @@ status check(const database& all, std::size_t limit, std::vector<damage>& found)
   if (!source)
     return all.closed_because();
   // Without LevelDB's block checksums: ours name the one record that is damaged.
-  auto how = checked(nullptr);
+  const pinned state{source};
+  auto how = checked(state.at());
   how.verify_checksums = false;
   how.fill_cache = false;
   cursor at{source, how, {}, {}};
   for (; at.valid() && found.size() < limit; at.next())
-    if (auto good = check_value(at.full_key(), at.sealed()); !good)
+    if (auto good = check_value(state, at.full_key(), at.sealed()); !good)
       found.push_back({place(at.full_key()), good.error().message});
   if (!at.status().ok())
     found.push_back({"store", at.status().ToString()});

@@ -104,7 +104,8 @@ void erased_keys::add_whole(std::uint64_t tables) {
 std::uint64_t erased_keys::tables() const {
   std::uint64_t bits = 0;
   for (const auto& [table, p] : known_)
-    bits |= std::uint64_t{1} << static_cast<unsigned>(table);
+    if (static_cast<unsigned>(table) <= last_table) // the later tables are always cleaned
+      bits |= std::uint64_t{1} << static_cast<unsigned>(table);
   return bits;
 }
 

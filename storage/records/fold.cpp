@@ -1,10 +1,13 @@
 // Folding the old part of the journal away, and erasing from it.
+#include "storage/records/before_images.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
 #include "storage/records/store_impl.hpp"
 #include "storage/records/tombstones.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace weir::records {
 
@@ -12,6 +15,8 @@ namespace {
 
 /// Bytes: what a stop may have to wait for.
 constexpr std::uint64_t compacted_at_once = 64u << 20;
+/// Bytes of deletions after which a call of `retain` lets commits go on.
+constexpr std::size_t max_fold_batch = 512u << 10;
 
 } // namespace
 
@@ -35,16 +40,20 @@ result<bool> record_store::retain(revision keep_from, std::size_t slice_size) {
       impl_->oldest = wanted;
       batch.Clear();
     }
-    const auto upto = std::min(wanted, folded + slice_size);
+    auto upto = std::min(wanted, folded + slice_size);
+    status deleted;
     auto drop = [&](const journal_entry& e) {
       if (auto entry = layout::decode_committed(e.what))
-        for (auto& m : entry->mutations)
-          batch.Delete(layout::history_key(m.table, m.key, entry->rev));
+        deleted = delete_before_images(target, entry->mutations, entry->rev, batch);
       folded = e.rev.value + 1;
+      if (!deleted || batch.ApproximateSize() > max_fold_batch)
+        upto = folded;
       return folded < upto;
     };
     while (folded < upto) {
       auto read = impl_->log->each(revision{folded - 1}, drop);
+      if (!deleted)
+        return deleted.error();
       if (!read && read.error().code != errc::corrupt)
         return read.error();
       if (!read)
@@ -72,7 +81,8 @@ namespace {
 /// Takes out of one transaction what the rules name.
 class eraser {
 public:
-  eraser(engine& source, const record_store::mutation_rule& mutations, const record_store::event_rule& events)
+  eraser(const std::shared_ptr<engine>& source, const record_store::mutation_rule& mutations,
+         const record_store::event_rule& events)
       : source_{source}, mutations_{mutations}, events_{events} {}
 
   leveldb::WriteBatch batch; ///< what the records keep of it
@@ -85,37 +95,53 @@ public:
     // A member of a cluster that replays this journal may have the record, and needs its deletion.
     const bool replicated = !entry->mutations.empty() && entry->mutations.back().table == table_id::cluster_state;
     const bool hides_keys = allows_tombstones(*entry);
-    std::vector<mutation> kept;
+    std::vector<mutation> kept, gone;
     for (auto& m : entry->mutations) {
       WEIR_TRY(auto named, names(m, entry->rev));
-      if (named) {
-        batch.Delete(layout::history_key(m.table, m.key, entry->rev));
-        erased.add(m.table, m.key);
-      }
-      if (!named || (replicated && !m.value))
-        kept.push_back(named && hides_keys ? tombstone_of(m) : std::move(m));
+      if (named && replicated && !m.value)
+        kept.push_back(hides_keys ? tombstone_of(m) : m);
+      (named ? gone : kept).push_back(std::move(m));
     }
+    if (std::erase_if(entry->events, events_) == 0 && gone.empty())
+      return std::optional{std::string{from.what}};
+    WEIR_CHECK(forget(gone, entry->rev, kept));
     entry->mutations = std::move(kept);
-    std::erase_if(entry->events, events_);
-    return std::optional{layout::encode_committed(*entry)};
+    std::string rewritten;
+    layout::append_compressed(rewritten, *entry);
+    return std::optional{std::move(rewritten)};
   }
 
 private:
+  /// Deletes the history of the records and of their index rows. An older journal also has the index rows. They are
+  /// taken out of `kept`, because a replay cannot derive their deletion without the record.
+  status forget(std::span<const mutation> gone, revision rev, std::vector<mutation>& kept) {
+    std::set<std::pair<table_id, std::string>> index_rows;
+    for (const auto& m : gone) {
+      erased.add(m.table, m.key);
+      if (!is_indexed(m.table))
+        continue;
+      const auto before = read_before_image(*source_, m.table, m.key, rev).value_or({});
+      for (const auto* row : {before ? &before->value : nullptr, m.value ? &*m.value : nullptr})
+        for (auto& key : row != nullptr ? index_of_row(m.table, m.key, *row) : index_keys{})
+          index_rows.insert(std::move(key));
+    }
+    for (const auto& [table, key] : index_rows)
+      erased.add(table, key);
+    std::erase_if(kept, [&](const mutation& m) { return m.value && index_rows.contains({m.table, m.key}); });
+    return delete_before_images(source_, gone, rev, batch);
+  }
+
   /// A deletion has no value of its own: what it deleted counts too. All versions of a record are named, or none.
   result<bool> names(const mutation& m, revision rev) {
     if (mutations_(m))
       return true;
     if (m.value)
       return false;
-    auto where = [&] { return "history of " + describe(m.table, m.key); };
-    WEIR_TRY(auto data, source_.get(layout::history_key(m.table, m.key, rev), nullptr, where));
-    auto image = data ? layout::decode_before(*data) : std::optional{layout::before_image{}};
-    if (!image)
-      return layout::damaged(where());
-    return image->record && mutations_({m.table, m.key, std::move(image->record->value)});
+    WEIR_TRY(auto before, read_before_image(*source_, m.table, m.key, rev));
+    return before && mutations_({m.table, m.key, std::move(before->value)});
   }
 
-  engine& source_;
+  const std::shared_ptr<engine>& source_;
   const record_store::mutation_rule& mutations_;
   const record_store::event_rule& events_;
 };
@@ -138,7 +164,7 @@ result<revision> record_store::erase_from_history(const mutation_rule& mutations
       return revision{impl_->head};
     WEIR_CHECK(impl_->end_file_of(next));
   }
-  eraser rules{*target, mutations, events};
+  eraser rules{target, mutations, events};
   auto write = [&](leveldb::WriteBatch batch) -> status {
     std::lock_guard lock{impl_->writing};
     return impl_->records.write(*target, batch, false);

@@ -1,8 +1,8 @@
 // Preconditions and before-images, one transaction after the other.
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/group_impl.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/records/transaction_codec.hpp"
-#include "storage/records/usage.hpp"
-#include "storage/records/usage_recount.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -37,56 +37,20 @@ result<committed_ptr> transaction_group::impl::apply(transaction t, unix_ms now)
   WEIR_CHECK(check_sizes(t));
   for (auto& p : t.preconditions)
     WEIR_CHECK(check(p));
-  WEIR_CHECK(find_all(t.mutations));
-  revision rev{++upto};
-  account(t.mutations, rev);
-  auto made = std::make_shared<committed>(committed{rev, now, std::move(t.mutations), std::move(t.events)});
-  changes->write(made, touched);
+  WEIR_TRY(auto made, write({revision{upto + 1}, now, std::move(t.mutations), std::move(t.events)}));
   auto begun = begin_entry(entries);
-  layout::append_committed(entries, *made);
-  seal_entry(entries, begun, rev, revision{base + 1});
-  return committed_ptr{std::move(made)};
+  layout::append_compressed(entries, *made);
+  seal_entry(entries, begun, made->rev, revision{base + 1});
+  return made;
 }
 
 status transaction_group::impl::repeat(const journal_entry& e) {
   auto c = layout::decode_committed(e.what);
   if (!c)
     return layout::damaged("journal/" + std::to_string(e.rev.value));
-  WEIR_CHECK(find_all(c->mutations));
-  upto = e.rev.value;
-  account(c->mutations, e.rev);
-  auto made = std::make_shared<committed>(*std::move(c));
-  changes->write(made, touched);
-  done.emplace_back(committed_ptr{std::move(made)});
+  WEIR_TRY(auto made, write(*std::move(c)));
+  done.emplace_back(std::move(made));
   return {};
-}
-
-// A damaged account does not refuse the transaction, which the other members of a cluster apply.
-void transaction_group::impl::account(const std::vector<mutation>& mutations, revision rev) {
-  struct group_reader final : reader {
-    explicit group_reader(impl& source) : group{source} {}
-    revision at() const override { return revision{group.upto}; }
-    result<std::optional<raw_record>> find_raw(table_id table, std::string_view key) const override {
-      WEIR_TRY(const auto* record, group.find(table, key));
-      const auto& now = record->second;
-      return now.at ? std::optional{raw_record{std::string{now.value}, *now.at}} : std::nullopt;
-    }
-    status scan_raw(table_id, const scan_range&, const raw_visitor&) const override {
-      return fail(errc::internal, "A transaction group cannot be scanned.");
-    }
-    impl& group;
-  };
-  auto write_rows = [&]() -> status {
-    WEIR_TRY(const auto derived, derive_usage(group_reader{*this}, mutations));
-    for (const auto& row : derived.rows) {
-      WEIR_TRY(auto* record, find(row.table, row.key));
-      target->keys.insert(record->first);
-      changes->write_derived(*record, row.value, rev);
-    }
-    return {};
-  };
-  if (!write_rows())
-    engine::put_number(changes->batch, usage_stale_mark, 1);
 }
 
 status transaction_group::impl::find_all(const std::vector<mutation>& mutations) {
@@ -101,26 +65,36 @@ status transaction_group::impl::find_all(const std::vector<mutation>& mutations)
 
 result<transaction_group::impl::known*> transaction_group::impl::find(table_id table, std::string_view key,
                                                                       bool fresh) {
+  if (!fresh)
+    return lookup(table, key);
   layout::record_key_into(place, table, key);
-  if (fresh) // what the group knows of it already stays
-    return &changes->learn(place, {.fresh = true});
+  return &changes->learn(place, {.fresh = true}); // what the group knows of it already stays
+}
+
+result<transaction_group::impl::known*> transaction_group::impl::lookup(table_id table, std::string_view key) const {
+  layout::record_key_into(place, table, key);
   if (auto* here = changes->find(place))
     return here;
   if (const auto* there = before ? before->impl_->changes->find(place) : nullptr)
-    return &changes->learn(place, {there->second.at, there->second.value});
-  WEIR_TRY(auto raw, newest->find_at(place));
-  return &changes->learn(place, raw ? group_changes::entry{raw->rev, raw->value} : group_changes::entry{});
+    return &changes->learn(place, {.at = there->second.at, .value = there->second.value, .slot = there->second.slot});
+  WEIR_TRY(const auto row, newest->find_row(place));
+  if (!row)
+    return &changes->learn(place, {});
+  return &changes->learn(place, {.at = row->record.rev, .value = row->record.value, .slot = row->slot});
 }
 
 status transaction_group::impl::check(const precondition& p) {
   WEIR_TRY(auto* found_at, find(p.table, p.key));
-  auto* record = &found_at->second;
-  bool holds = p.must == precondition::rule::absent ? !record->at : record->at.has_value();
+  auto written = found_at->second.at;
+  if (written && p.must == precondition::rule::unchanged && p.table == table_id::contents) {
+    WEIR_TRY(written, effective_revision(*this, found_at->second.value, *written));
+  }
+  bool holds = p.must == precondition::rule::absent ? !written : written.has_value();
   if (holds && p.must == precondition::rule::unchanged)
-    holds = *record->at == p.at;
+    holds = *written == p.at;
   if (holds)
     return {};
-  auto found = record->at ? "at revision " + std::to_string(record->at->value) : "absent";
+  auto found = written ? "at revision " + std::to_string(written->value) : "absent";
   return fail(errc::conflict, "A precondition of the transaction failed: the record is " + found + ".",
               describe(p.table, p.key));
 }
@@ -134,6 +108,10 @@ void transaction_group::add(transaction t, unix_ms now) {
     impl_->done.emplace_back(
         fail(errc::invalid_argument, "A transaction must contain at least one mutation or event."));
     return;
+  }
+  if (!replicated) { // an older member may copy the journal of a cluster
+    drop_index_rows(t.mutations);
+    t.mutations.shrink_to_fit();
   }
   if (replicated) // the time must not go back within the group
     if (const auto last = std::find_if(impl_->done.rbegin(), impl_->done.rend(), [](auto& d) { return d.ok(); });

@@ -1,5 +1,6 @@
 #include "storage/records/key_filter.hpp"
 
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/engine.hpp"
 #include "storage/records/layout.hpp"
 
@@ -9,32 +10,49 @@ namespace weir::records {
 
 namespace {
 
-/// Not the many rows of jobs: their keys are given once, and nobody looks for one that is not there.
+/// Excludes the many rows of jobs and indexes, which are rarely looked up when they are absent.
 bool is_filtered(table_id table) {
   using enum table_id;
-  return table != ffs_jobs && table != ffs_logs && table != ffs_cid_jobs && table != ffs_open_jobs;
+  return table != ffs_jobs && table != ffs_logs && !is_index(table);
 }
 
 } // namespace
 
 void key_filter::insert(std::string_view place) {
-  if (is_filtered(layout::table_of_record(place)))
-    keys_.insert(std::hash<std::string_view>{}(place));
+  if (!is_filtered(layout::table_of_record(place)))
+    return;
+  const auto hash = std::hash<std::string_view>{}(place);
+  if (contains(hash))
+    return;
+  const auto number = inserted_.fetch_add(1);
+  if (number < small_.good_for)
+    small_.insert(hash);
+  else if (number < small_.good_for + medium_.good_for)
+    medium_.insert(hash);
+  else
+    large_.insert(hash);
+}
+
+bool key_filter::contains(std::uint64_t hash) const {
+  const auto count = inserted_.load();
+  return small_.may_have(hash) || (count > small_.good_for && medium_.may_have(hash))
+         || (count > small_.good_for + medium_.good_for && large_.may_have(hash));
 }
 
 bool key_filter::may_have(std::string_view place) const {
   return !complete_[static_cast<std::size_t>(layout::table_of_record(place))]
-         || keys_.may_have(std::hash<std::string_view>{}(place));
+         || contains(std::hash<std::string_view>{}(place));
 }
 
 void key_filter::missed(std::string_view place, leveldb::DB& in) {
-  constexpr std::size_t at_once = 256;
+  // Learning then costs about as much as the misses themselves.
+  constexpr std::size_t misses_per_step = 64, at_once = 2048;
   const auto table = layout::table_of_record(place);
   auto& complete = complete_[static_cast<std::size_t>(table)];
-  if (!is_filtered(table) || complete)
+  if (!is_filtered(table) || complete || ++misses_[static_cast<std::size_t>(table)] % misses_per_step != 0)
     return;
   std::unique_lock alone{learning_, std::try_to_lock};
-  if (!alone || learnt_ > keys_.good_for)
+  if (!alone || inserted_ > 2 * large_.good_for)
     return;
   auto how = checked(nullptr);
   how.fill_cache = false;
@@ -42,7 +60,7 @@ void key_filter::missed(std::string_view place, leveldb::DB& in) {
   const auto prefix = layout::record_key(table, {});
   auto in_table = [&] { return at->Valid() && at->key().starts_with(prefix); };
   at->Seek(std::max(prefix, next_[table]));
-  for (const auto enough = learnt_ + at_once; in_table() && learnt_ < enough; at->Next(), ++learnt_)
+  for (auto left = at_once; in_table() && left > 0; at->Next(), --left)
     insert(view(at->key()));
   if (!at->status().ok())
     return; // a damaged record is not one that is not there

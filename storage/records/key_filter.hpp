@@ -28,11 +28,17 @@ public:
 private:
   static constexpr std::size_t tables = 256; ///< by their numbers
 
-  bloom_filter<1 << 19> keys_; ///< 4 MiB
+  bool contains(std::uint64_t hash) const;
+
+  // Of 4, 12 and 48 MiB, for 54 million keys together. Each takes memory only once the previous one is full.
+  bloom_filter<1 << 19> small_;
+  bloom_filter<3 << 19> medium_;
+  bloom_filter<12 << 19> large_;
+  std::atomic<std::size_t> inserted_{0};
+  std::array<std::atomic<std::uint32_t>, tables> misses_{};
   std::array<std::atomic<bool>, tables> complete_{};
   std::mutex learning_;                  ///< guards what follows
   std::map<table_id, std::string> next_; ///< the first place that is not learnt
-  std::size_t learnt_ = 0;
 };
 
 } // namespace weir::records

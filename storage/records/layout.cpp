@@ -1,5 +1,6 @@
 #include "storage/records/layout.hpp"
 
+#include "storage/records/entry_compression.hpp"
 #include "storage/support/checksum.hpp"
 
 namespace weir::records::layout {
@@ -154,6 +155,15 @@ void append_committed(std::string& text, const committed& c) {
   text = out.take();
 }
 
+void append_compressed(std::string& out, const committed& c) {
+  // What compresses well is the similarity of rows. For a few of them the time is not worth it.
+  constexpr std::size_t min_rows = 8, min_bytes = 2048;
+  const auto from = out.size();
+  append_committed(out, c);
+  if (c.mutations.size() + c.events.size() >= min_rows && out.size() - from >= min_bytes)
+    compress_transaction(out, from);
+}
+
 namespace {
 
 mutation read_mutation(wire_reader& in) {
@@ -186,6 +196,11 @@ event read_event(wire_reader& in) {
 } // namespace
 
 std::optional<committed> decode_committed(std::string_view data) {
+  std::string plain;
+  if (is_compressed_transaction(data)) {
+    plain = decompress_transaction(data).value_or("");
+    data = plain;
+  }
   wire_reader in{data};
   if (in.number() != journal_version)
     return std::nullopt;

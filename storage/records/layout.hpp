@@ -6,6 +6,7 @@
 //   r table key                          shared record: revision, value
 //   h table escaped-key revision         the record as it was before that revision; nothing when there was none,
 //                                        which the revision of the record that is found next says, too
+//   v revision slot                      the value that an r or h row refers to; see ordered_values.hpp
 //   l name 00 key                        local record, in the database of these
 //   j revision                           journal, in stores of the first format only
 //   a, z                                 nothing: the ends; older stores have a row there
@@ -23,6 +24,7 @@ namespace weir::records::layout {
 inline constexpr char meta = 'm';
 inline constexpr char record = 'r';
 inline constexpr char history = 'h';
+inline constexpr char ordered_value = 'v';
 inline constexpr char journal = 'j';
 inline constexpr char local = 'l';
 inline constexpr std::string_view ends[] = {"a", "z"};
@@ -73,6 +75,9 @@ std::optional<before_image> decode_before(std::string_view data);
 std::string encode_committed(const committed& c);
 /// Behind what `out` has.
 void append_committed(std::string& out, const committed& c);
+/// The same for the journal, which compresses transactions of many rows.
+void append_compressed(std::string& out, const committed& c);
+/// Takes either form.
 std::optional<committed> decode_committed(std::string_view data);
 
 error damaged(std::string where);

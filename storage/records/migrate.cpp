@@ -1,7 +1,9 @@
 // The store's format number and the steps from an older one.
 #include "storage/records/codec.hpp"
 #include "storage/records/content_order.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/layout.hpp"
+#include "storage/records/ordered_values.hpp"
 #include "storage/records/store_impl.hpp"
 #include "storage/records/tables.hpp"
 
@@ -16,6 +18,8 @@ std::span<const migration> built_in_migrations() {
 namespace {
 
 constexpr std::size_t batch_size = 1000;
+constexpr const char* orders_mark = "contents-ordered";
+constexpr std::uint64_t orders_version = 2; // which added the orders of owners
 
 status write(engine& target, leveldb::WriteBatch& batch) {
   auto written = target.db().Write({}, &batch);
@@ -23,17 +27,22 @@ status write(engine& target, leveldb::WriteBatch& batch) {
   return written.ok() ? status{} : status{from_leveldb(written, "migration")};
 }
 
-status convert_one(const migration& step, const cursor& at, leveldb::WriteBatch& batch) {
+status convert_one(engine& target, const migration& step, const cursor& at, leveldb::WriteBatch& batch) {
   auto value = layout::unseal(at.full_key(), at.sealed());
   auto record = value ? layout::decode_record(*value) : std::nullopt;
   auto table = static_cast<table_id>(at.key()[0]);
   if (!record)
     return layout::damaged(describe(table, at.key().substr(1)));
-  WEIR_TRY(auto converted, step.convert(table, at.key().substr(1), record->value));
+  WEIR_TRY(const auto row, resolve_row(target, nullptr, table, at.key().substr(1), *record));
+  WEIR_TRY(auto converted, step.convert(table, at.key().substr(1), row.record.value));
+  if (converted == row.record.value)
+    return {};
+  if (row.slot != 0)
+    batch.Delete(value_reference{row.record.rev, row.slot}.place());
   if (!converted)
     batch.Delete(slice(at.full_key()));
-  else if (*converted != record->value)
-    batch.Put(slice(at.full_key()), layout::seal(at.full_key(), layout::encode_record(*converted, record->rev)));
+  else
+    batch.Put(slice(at.full_key()), layout::seal(at.full_key(), layout::encode_record(*converted, row.record.rev)));
   return {};
 }
 
@@ -42,7 +51,7 @@ status run(const std::shared_ptr<engine>& target, const migration& step) {
   std::size_t pending = 0;
   cursor at{target, checked(nullptr), std::string{layout::record}, {}};
   for (; at.valid(); at.next()) {
-    WEIR_CHECK(convert_one(step, at, batch));
+    WEIR_CHECK(convert_one(*target, step, at, batch));
     if (++pending % batch_size == 0)
       WEIR_CHECK(write(*target, batch));
   }
@@ -61,6 +70,7 @@ status convert(const std::shared_ptr<engine>& target, std::span<const migration>
   if (found == 0) { // new: nothing to convert
     leveldb::WriteBatch batch;
     engine::put_number(batch, "format", newest);
+    engine::put_number(batch, orders_mark, orders_version); // a replay of the journal has derived them
     return write(*target, batch);
   }
   if (found == newest)
@@ -73,17 +83,16 @@ status convert(const std::shared_ptr<engine>& target, std::span<const migration>
 }
 
 /// Puts the places of one content; `revision{1}`: whoever looks at the past finds them, too.
-status order_one(const cursor& at, key_filter& keys, leveldb::WriteBatch& batch) {
+status order_one(const cursor& at, engine& target, leveldb::WriteBatch& batch) {
   auto value = layout::unseal(at.full_key(), at.sealed());
   auto record = value ? layout::decode_record(*value) : std::nullopt;
-  auto found = record ? decode<content>(record->value) : result<content>{fail(errc::corrupt)};
+  auto found = record ? resolve_row(target, nullptr, table_id::contents, at.key(), *record) : fail(errc::corrupt);
   if (!found)
     return {}; // whoever reads it is told
-  for (const auto& [table, key] : index_of(*found)) {
+  for (const auto& [table, key] : index_of_row(table_id::contents, at.key(), found->record.value)) {
     auto full = layout::record_key(table, key);
     if (table != content_order::id)
       continue;
-    keys.insert(full);
     batch.Put(slice(full), layout::seal(full, layout::encode_record({}, revision{1})));
   }
   return {};
@@ -91,22 +100,20 @@ status order_one(const cursor& at, key_filter& keys, leveldb::WriteBatch& batch)
 
 /// What was stored before there was an order of the contents gets its place, once.
 status order_contents(const std::shared_ptr<engine>& target) {
-  constexpr const char* mark = "contents-ordered";
-  constexpr std::uint64_t orders_version = 2; // which added the orders of owners
-  WEIR_TRY(auto done, target->number(mark));
+  WEIR_TRY(auto done, target->number(orders_mark));
   if (done >= orders_version)
     return {};
   leveldb::WriteBatch batch;
   std::size_t pending = 0;
   cursor at{target, checked(nullptr), layout::record_key(table_id::contents, {}), {}};
   for (; at.valid(); at.next()) {
-    WEIR_CHECK(order_one(at, target->keys, batch));
+    WEIR_CHECK(order_one(at, *target, batch));
     if (++pending % batch_size == 0)
       WEIR_CHECK(write(*target, batch));
   }
   if (!at.status().ok())
     return from_leveldb(at.status(), "content order index");
-  engine::put_number(batch, mark, orders_version);
+  engine::put_number(batch, orders_mark, orders_version);
   WEIR_CHECK(write(*target, batch));
   if (pending > 0)
     target->flush(); // the journal does not have them
@@ -117,12 +124,15 @@ constexpr const char* generation_mark = "generation";
 
 /// Grows with every version of a record, and with every event and error that a journal or a record may name.
 std::uint64_t own_generation() {
-  std::uint64_t sum = event_catalogue().size() + error_catalogue().size();
+  constexpr std::uint64_t layout_changes = 1; // derived indexes, ordered values and compressed entries
+  std::uint64_t sum = layout_changes + event_catalogue().size() + error_catalogue().size();
 #define WEIR_ADD_(R) sum += R::version;
   WEIR_EACH_RECORD(WEIR_ADD_)
 #undef WEIR_ADD_
   return sum;
 }
+
+} // namespace
 
 status mark_generation(engine& target) {
   WEIR_TRY(auto found, target.number(generation_mark));
@@ -136,8 +146,6 @@ status mark_generation(engine& target) {
   return {};
 }
 
-} // namespace
-
 status refuse_newer(engine& target) {
   WEIR_TRY(auto found, target.number(generation_mark));
   if (found > own_generation())
@@ -149,7 +157,6 @@ status refuse_newer(engine& target) {
 
 status migrate(const std::shared_ptr<engine>& target, std::span<const migration> steps) {
   WEIR_CHECK(convert(target, steps));
-  WEIR_CHECK(mark_generation(*target));
   return order_contents(target);
 }
 

@@ -42,7 +42,10 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
     if (log->empty() && applied != 0)
       return fail(errc::corrupt, "The journal is missing.", (folder / "journal").string());
   }
+  WEIR_CHECK(mark_generation(*opened));
+  const bool recounts = is_usage_stale(*opened);
   WEIR_CHECK(recount_usage_if_stale(opened));
+  WEIR_CHECK(count_older_rows(opened, recounts));
   WEIR_CHECK(catch_up(opened));
   if (first)
     WEIR_CHECK(migrate(opened, options.migrations));
@@ -75,8 +78,21 @@ result<std::shared_ptr<engine>> record_store::impl::open_local() const {
   return unmarked.ok() ? opened : from_leveldb(unmarked, place.string());
 }
 
+status record_store::impl::count_older_rows(const std::shared_ptr<engine>& target, bool all) const {
+  constexpr std::size_t rows_per_step = 2000;
+  WEIR_TRY(const auto applied, target->number("head"));
+  do {
+    transaction_group::impl group{target, applied, nullptr, 0};
+    if (!group.count_older_rows(rows_per_step))
+      break;
+    if (const auto written = target->db().Write({}, &group.changes->batch); !written.ok())
+      return from_leveldb(written, folder.string());
+  } while (all);
+  return {};
+}
+
 status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
-  constexpr std::size_t slice = 1000;
+  constexpr std::size_t slice = 1000, max_batch_bytes = 4u << 20;
   WEIR_TRY(auto applied, target->number("head"));
   if (applied + 1 < log->first().value)
     return fail(errc::corrupt, "The records are older than the first revision in the journal.", folder.string(),
@@ -86,7 +102,7 @@ status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
     status good;
     WEIR_CHECK(log->each(revision{applied}, [&](const journal_entry& e) {
       good = group.repeat(e);
-      return good && group.done.size() < slice;
+      return good && group.done.size() < slice && group.changes->batch.ApproximateSize() < max_batch_bytes;
     }));
     WEIR_CHECK(good);
     engine::put_number(group.changes->batch, "head", group.upto);

@@ -1,5 +1,6 @@
 #include "storage/records/readers.hpp"
 
+#include "storage/records/count_rows.hpp"
 #include "storage/records/layout.hpp"
 
 namespace weir::records {
@@ -118,70 +119,96 @@ result<std::optional<raw_record>> newest_reader::find_raw(table_id table, std::s
 }
 
 result<std::optional<raw_record>> newest_reader::find_at(std::string_view place) const {
+  WEIR_TRY(auto row, find_row(place));
+  return row ? std::optional{std::move(row->record)} : std::nullopt;
+}
+
+result<std::optional<resolved_row>> newest_reader::find_row(std::string_view place) const {
   const auto* known = pin_.pending() != nullptr ? pin_.pending()->find(place) : nullptr;
   if (known == nullptr)
-    return find_applied(place);
+    return find_applied_row(place);
   const auto& now = known->second;
-  return now.at ? std::optional{raw_record{std::string{now.value}, *now.at}} : std::nullopt;
+  return now.at ? std::optional{resolved_row{{std::string{now.value}, *now.at}, now.slot}} : std::nullopt;
 }
 
 result<std::optional<raw_record>> newest_reader::find_applied(std::string_view place) const {
+  WEIR_TRY(auto row, find_applied_row(place));
+  return row ? std::optional{std::move(row->record)} : std::nullopt;
+}
+
+result<std::optional<resolved_row>> newest_reader::find_applied_row(std::string_view place) const {
   auto where = [&] { return describe(layout::table_of_record(place), layout::key_of_record(place)); };
   auto& source = *pin_.source();
   if (!source.keys.may_have(place))
-    return std::optional<raw_record>{};
+    return std::optional<resolved_row>{};
   if (auto recent = source.recent.find(place, at_))
-    return std::move(recent->record);
+    return recent->record ? std::optional{resolved_row{*std::move(recent->record), recent->value_slot}} : std::nullopt;
   WEIR_TRY(auto data, source.get(place, pin_.at(), where));
   if (!data) {
     source.keys.missed(place, source.db());
-    return std::optional<raw_record>{};
+    return std::optional<resolved_row>{};
   }
   auto record = layout::decode_record(*data);
   if (!record)
     return layout::damaged(where());
-  return std::optional{raw_record{std::string{record->value}, record->rev}};
+  WEIR_TRY(auto row,
+           resolve_row(source, pin_.at(), layout::table_of_record(place), layout::key_of_record(place), *record));
+  return std::optional{std::move(row)};
 }
 
-// Two ordered walks at once: LevelDB, and the pending group, which has the last word.
+result<bool> newest_reader::visit_row(table_id table, std::string_view key, const layout::record_view& row,
+                                      revision until, const raw_visitor& visit) const {
+  const auto reference = value_reference::in(table, row);
+  if (!was_there(reference ? reference->rev : row.rev, until))
+    return true;
+  if (!reference)
+    return visit(key, row.value, row.rev);
+  WEIR_TRY(const auto resolved, resolve_row(*pin_.source(), pin_.at(), table, key, row));
+  return visit(key, resolved.record.value, resolved.record.rev);
+}
+
 status newest_reader::scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const {
-  cursor at{pin_.source(), checked(pin_.at()), base_of(layout::record, table), range};
-  std::span<const group_changes::known* const> newer;
-  if (pin_.pending() != nullptr)
-    newer = pin_.pending()->written(layout::record_key(table, range.prefix), layout::record_key(table, range.after));
-  while (at.valid() || (!newer.empty() && at.status().ok())) {
-    if (newer.empty() || (at.valid() && at.full_key() < newer.front()->first)) {
-      WEIR_TRY(auto record, record_at(at, table));
-      if (!visit(at.key(), record.value, record.rev))
+  const auto scan_applied = [&](const raw_visitor& next) -> status {
+    cursor at{pin_.source(), checked(pin_.at()), base_of(layout::record, table), range};
+    for (; at.valid(); at.next()) {
+      WEIR_TRY(const auto record, record_at(at, table));
+      WEIR_TRY(const bool more, visit_row(table, at.key(), record, revision{UINT64_MAX}, next));
+      if (!more)
         return {};
-      at.next();
-      continue;
     }
-    const auto& [place, now] = *newer.front();
-    if (now.at && !visit(layout::key_of_record(place), now.value, *now.at))
-      return {};
-    if (at.valid() && at.full_key() == place)
-      at.next();
-    newer = newer.subspan(1);
-  }
-  return ended(at, table, {});
+    return ended(at, table, {});
+  };
+  return pin_.pending() != nullptr ? pin_.pending()->scan_over(scan_applied, table, range, visit) : scan_applied(visit);
 }
 
 result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::string_view key) const {
+  if (table == table_id::usage && key == count_rows::progress::key) { // the counts have no history
+    WEIR_TRY(const auto head, pin_.source()->number("head", pin_.at()));
+    if (head != at_.value)
+      return std::optional<raw_record>{};
+  }
+  // Most records have not changed since, and a lookup costs less than a search of the history.
+  auto newest = find_applied(layout::record_key(table, key));
+  if (newest && *newest && was_there((*newest)->rev, at_))
+    return newest;
   auto prefix = layout::history_prefix(table, key);
   std::string after;
   detail::put_big_endian(after, at_.value);
   cursor later{pin_.source(), checked(pin_.at()), prefix, {{}, after}};
   if (!later.valid()) {
     WEIR_CHECK(ended(later, table, std::string{key}));
-    WEIR_TRY(auto newest, find_applied(layout::record_key(table, key)));
-    return newest && was_there(newest->rev, at_) ? std::move(newest) : std::nullopt;
+    if (!newest)
+      return newest;
+    return std::optional<raw_record>{};
   }
   auto value = layout::unseal(later.full_key(), later.sealed());
   auto image = value ? layout::decode_before(*value) : std::nullopt;
   if (!image)
     return layout::damaged("history of " + describe(table, key));
-  return image->record && was_there(image->record->rev, at_) ? std::move(image->record) : std::nullopt;
+  if (!image->record)
+    return std::optional<raw_record>{};
+  WEIR_TRY(auto row, resolve_row(*pin_.source(), pin_.at(), table, key, {image->record->value, image->record->rev}));
+  return was_there(row.record.rev, at_) ? std::optional{std::move(row.record)} : std::nullopt;
 }
 
 // Two ordered walks at once: the newest records, and those that changed since.
@@ -195,16 +222,19 @@ status past_reader::scan_raw(table_id table, const scan_range& range, const raw_
     bool take_changed = changed.key() && (!now.valid() || *changed.key() <= now.key());
     if (take_changed) {
       auto& before = changed.before();
-      if (before && was_there(before->rev, at_) && *changed.key() > range.after
-          && !visit(*changed.key(), before->value, before->rev))
-        return {};
+      if (before && *changed.key() > range.after) {
+        WEIR_TRY(const bool more, visit_row(table, *changed.key(), {before->value, before->rev}, at_, visit));
+        if (!more)
+          return {};
+      }
       if (same)
         now.next();
       WEIR_CHECK(changed.next());
       continue;
     }
     WEIR_TRY(auto record, record_at(now, table));
-    if (was_there(record.rev, at_) && !visit(now.key(), record.value, record.rev))
+    WEIR_TRY(const bool more, visit_row(table, now.key(), record, at_, visit));
+    if (!more)
       return {};
     now.next();
   }

@@ -2,6 +2,7 @@
 // The two kinds of reader (internal to storage/records): the newest state,
 // and the state at an earlier revision.
 #include "storage/records/engine.hpp"
+#include "storage/records/ordered_values.hpp"
 
 #include <mutex>
 
@@ -38,10 +39,15 @@ public:
   status scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const override;
   /// By its place in LevelDB.
   result<std::optional<raw_record>> find_at(std::string_view place) const;
+  result<std::optional<resolved_row>> find_row(std::string_view place) const;
 
 protected:
   /// Without the pending group.
   result<std::optional<raw_record>> find_applied(std::string_view place) const;
+  result<std::optional<resolved_row>> find_applied_row(std::string_view place) const;
+  /// Visits a stored row or before-image unless it was written after `until`. Returns whether to go on.
+  result<bool> visit_row(table_id table, std::string_view key, const layout::record_view& row, revision until,
+                         const raw_visitor& visit) const;
 
   pinned pin_;
   revision at_;

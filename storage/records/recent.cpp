@@ -11,7 +11,7 @@ namespace {
 /// In the ring before key and value.
 struct recent_head {
   std::uint64_t written;
-  std::uint32_t place_size, value_size;
+  std::uint32_t place_size, value_size, value_slot;
 };
 constexpr std::uint32_t no_value = ~std::uint32_t{0};
 constexpr std::size_t bytes_of_a_line = 512; ///< in the ring, for each line of the table
@@ -31,7 +31,8 @@ std::size_t recent_records::room_of(slot s) const {
   return sizeof head + head.place_size + (head.value_size == no_value ? 0 : head.value_size);
 }
 
-void recent_records::put(std::string_view place, std::optional<std::string_view> value, revision written) {
+void recent_records::put(std::string_view place, std::optional<std::string_view> value, revision written,
+                         std::uint32_t value_slot) {
   const std::uint64_t hash = std::hash<std::string_view>{}(place), print = hash >> print_shift;
   const auto size = sizeof(recent_head) + place.size() + (value ? value->size() : 0);
   std::lock_guard guard{lock_};
@@ -48,7 +49,7 @@ void recent_records::put(std::string_view place, std::optional<std::string_view>
     chosen->at = std::exchange(end_, end_ + size);
   }
   const recent_head head{written.value, static_cast<std::uint32_t>(place.size()),
-                         value ? static_cast<std::uint32_t>(value->size()) : no_value};
+                         value ? static_cast<std::uint32_t>(value->size()) : no_value, value_slot};
   auto* to = ring_.get() + chosen->at % size_;
   std::memcpy(to, &head, sizeof head);
   std::ranges::copy(value.value_or(""), std::ranges::copy(place, to + sizeof head).out);
@@ -69,7 +70,7 @@ std::optional<recent_records::found> recent_records::find(std::string_view place
     return std::nullopt;
   if (head.value_size == no_value)
     return found{};
-  return found{raw_record{{from + head.place_size, head.value_size}, revision{head.written}}};
+  return found{raw_record{{from + head.place_size, head.value_size}, revision{head.written}}, head.value_slot};
 }
 
 } // namespace weir::records

@@ -23,10 +23,12 @@ public:
 
   struct found {
     std::optional<raw_record> record; ///< none: it was deleted
+    std::uint32_t value_slot = 0;     ///< see ordered_values.hpp
   };
 
   /// Before the database has it, so that nobody finds an older one here than there.
-  void put(std::string_view place, std::optional<std::string_view> value, revision written);
+  void put(std::string_view place, std::optional<std::string_view> value, revision written,
+           std::uint32_t value_slot = 0);
   /// As it is in a state that has at least what was committed up to `state`;
   /// nothing when it has left the memory, or was written later.
   std::optional<found> find(std::string_view place, revision state) const;

@@ -1,8 +1,7 @@
 #include "storage/records/repair.hpp"
-#include "storage/records/version_tables.hpp"
 
 #include "messages/types/times.hpp"
-#include "storage/records/content_order.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/engine.hpp"
 #include "storage/records/journal_damage.hpp"
 #include "storage/records/mend.hpp"
@@ -112,17 +111,19 @@ result<revision> repair_journal_files(const std::filesystem::path& folder,
 /// The index entries that the records call for, by table.
 result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader& state) {
   std::map<table_id, std::set<std::string>> expected;
-  for (auto table : {piece_contents::id, piece_deals::id, bucket_contents::id, cid_contents::id, content_order::id,
-                     ffs_cid_jobs::id, ffs_open_jobs::id, ffs_due::id, content_entries::id, content_versions::id})
+  for (const auto table : index_tables)
     expected.try_emplace(table);
-  auto collect = [&](const auto& record) {
-    for (auto& [table, key] : index_of(record.value))
-      expected[table].insert(std::move(key));
-  };
-#define WEIR_COLLECT_INDEX(R) WEIR_CHECK(state.each<R>(collect));
-  WEIR_EACH_RECORD(WEIR_COLLECT_INDEX)
-  WEIR_COLLECT_INDEX(entry_version)
-#undef WEIR_COLLECT_INDEX
+  for (unsigned number = 1; number <= UINT8_MAX; ++number) {
+    const auto table = static_cast<table_id>(number);
+    if (!is_indexed(table))
+      continue;
+    WEIR_CHECK(state.scan_raw(table, {}, [&](std::string_view key, std::string_view row, revision) {
+      if (table != table_id::placements || !is_placement_of_member(state, key).value_or(false))
+        for (auto& [index, entry] : index_of_row(table, key, row))
+          expected[index].insert(std::move(entry));
+      return true;
+    }));
+  }
   return expected;
 }
 

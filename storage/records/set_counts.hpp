@@ -53,15 +53,6 @@ struct collection_share {
 status each_collection_share(const reader& state, const collection_id& collection,
                              const std::function<result<bool>(const collection_share&)>& visit);
 
-/// The same with the set of each share. It skips the shares whose content is missing.
-inline status sets_of_collection(const reader& state, const collection_id& collection,
-                                 const std::function<result<bool>(content_set, const collection_share&)>& visit) {
-  return each_collection_share(state, collection, [&](const collection_share& share) -> result<bool> {
-    WEIR_TRY(auto set, share.group.value.empty() ? find_set(state, share.content.value) : find_set(state, share.group));
-    return set ? visit(*std::move(set), share) : result<bool>{true};
-  });
-}
-
 /// At least this many members have an entry or an old version with `owns_content`. The number is exact if the state has
 /// counts and no other entry refers to a member.
 result<std::uint64_t> min_owned_members(const reader& state, const group_id& group);

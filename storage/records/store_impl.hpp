@@ -51,10 +51,14 @@ private:
   result<std::shared_ptr<engine>> open_local() const;
   /// Writes what the journal has and the records have not.
   status catch_up(const std::shared_ptr<engine>& target);
+  /// Counts the entries and versions that set_counts.hpp lacks: all, or a few thousand. Later commits count the rest.
+  status count_older_rows(const std::shared_ptr<engine>& target, bool all) const;
 };
 
 /// A Weir that does not know all that was written would take it for damaged, here and there. In migrate.cpp.
 status refuse_newer(engine& target);
+/// Makes earlier versions refuse the store. Call it before writing anything that they cannot read.
+status mark_generation(engine& target);
 
 /// Brings the records to the newest format. In migrate.cpp.
 status migrate(const std::shared_ptr<engine>& target, std::span<const migration> steps);

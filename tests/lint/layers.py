@@ -30,7 +30,6 @@ FOREIGN = {
     "kj/": ("adapters/rpc", "node/api/rpc", "messages/rpc"),
     "openssl/": ("storage", "adapters"),
     "secp256k1": ("storage",),
-    "zstd.h": ("storage",),
     "nettle/": ("storage",),
     "spdlog/": ("messages/support", "node"),  # log lines: messages/support/log.hpp
     "caf/": ("messages/actors", "actors", "adapters", "node"),
