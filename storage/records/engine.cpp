@@ -5,8 +5,11 @@
 #include "storage/records/scan_bound.hpp"
 #include "storage/records/table_files.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
+
+#include <unistd.h>
 
 namespace weir::records {
 
@@ -38,7 +41,10 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   how.write_buffer_size = options.write_buffer;
   how.block_cache = made->cache_.get();
   how.filter_policy = made->filter_.get();
-  how.max_open_files = 200;
+  // Each open table keeps its index and its filter in memory, which are about 2 % of its size. With the default write
+  // buffer these limits keep the tables of a million files open.
+  how.max_file_size = std::max(how.max_file_size, options.write_buffer / 8);
+  how.max_open_files = options.log ? 200 : static_cast<int>(std::clamp(::sysconf(_SC_OPEN_MAX) / 8, 200L, 500L));
   // Uncompressed, so that one flipped byte damages one record, not a block of them.
   how.compression = leveldb::kNoCompression;
   leveldb::DB* db = nullptr;

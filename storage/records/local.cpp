@@ -36,7 +36,9 @@ status record_store::local_write(std::span<const local_mutation> mutations, dura
   }
   std::lock_guard lock{impl_->writing_local};
   WEIR_TRY(auto target, impl_->local.writable());
-  return impl_->local.write(*target, batch, durable == durability::synced);
+  WEIR_CHECK(impl_->local.write(*target, batch, durable == durability::synced));
+  impl_->local_compactor.add(std::ranges::count_if(mutations, [](const auto& m) { return !m.value; }));
+  return {};
 }
 
 result<std::optional<std::string>> record_store::local_find(std::string_view table, std::string_view key) const {

@@ -31,6 +31,8 @@ status convert_one(engine& target, const migration& step, const cursor& at, leve
   auto value = layout::unseal(at.full_key(), at.sealed());
   auto record = value ? layout::decode_record(*value) : std::nullopt;
   auto table = static_cast<table_id>(at.key()[0]);
+  if (table == table_id::usage) // derived, so not a shared record
+    return {};
   if (!record)
     return layout::damaged(describe(table, at.key().substr(1)));
   WEIR_TRY(const auto row, resolve_row(target, nullptr, table, at.key().substr(1), *record));

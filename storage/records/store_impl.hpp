@@ -8,6 +8,7 @@
 // nothing to do with the journal and keep a log of their own.
 #include "storage/records/cleaning.hpp"
 #include "storage/records/database.hpp"
+#include "storage/records/deletion_compactor.hpp"
 #include "storage/records/journal.hpp"
 #include "storage/records/usage.hpp"
 
@@ -34,6 +35,7 @@ struct record_store::impl {
   std::mutex folding;       ///< one `retain` at a time
   std::mutex erasing;       ///< one of `erase_from_history`, `compact` at a time; taken before `writing`
   table_cleaning cleaning;  ///< with `erasing`
+  deletion_compactor local_compactor{local, writing_local};
 
   const std::shared_ptr<usage_reservations> reservations = std::make_shared<usage_reservations>();
 

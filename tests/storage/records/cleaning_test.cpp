@@ -86,7 +86,7 @@ struct cleaning_test : test::store_test {
 TEST_F(cleaning_test, takes_only_the_ranges_that_had_it) {
   write("ann", 8000);
   write("bob", 2000);
-  write("eve", 8000);
+  write("eve", 16000); // her last table also has the counts, which are always cleaned
   {
     auto reader = store->snapshot(); // what it sees is not dropped when tables are written
     drop("bob", 2000);
@@ -97,8 +97,20 @@ TEST_F(cleaning_test, takes_only_the_ranges_that_had_it) {
   const auto after = tables();
   const auto same = std::ranges::count_if(before, [&](const auto& name) { return after.contains(name); });
   EXPECT_GT(same, 0) << "of " << before.size();
-  EXPECT_EQ(count_of("ann") + count_of("eve"), 8000u);
+  EXPECT_EQ(count_of("ann") + count_of("eve"), 12000u);
   EXPECT_TRUE(store->check()->empty());
+}
+
+TEST_F(cleaning_test, deleted_local_rows_give_their_space_back) {
+  std::vector<local_mutation> rows(6000, {"uploads", {}, "bob's secret"});
+  for (auto& row : rows)
+    row.key = std::to_string(dice());
+  ASSERT_TRUE(store->local_write(rows, durability::lazy));
+  for (auto& row : rows)
+    row.value.reset();
+  ASSERT_TRUE(store->local_write(rows, durability::lazy));
+  store.reset();
+  expect_gone("bob");
 }
 
 TEST_F(cleaning_test, goes_on_after_a_stop) {
