@@ -19,6 +19,7 @@
 #include "actors/recovery/format/catalog_state.hpp"
 #include "actors/support/service/access.hpp"
 #include "actors/warm/records/tables.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/usage.hpp"
 #include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
@@ -244,6 +245,8 @@ result<std::uint64_t> feature_level_in(const records::reader& state) {
 }
 
 status restrict_to_level(transaction& t, std::uint64_t level) {
+  if (level >= 5) // every member derives them
+    records::drop_index_rows(t.mutations);
   if (level >= supported_feature_level || (t.mutations.empty() && t.events.empty()))
     return {};
   const auto& last = limits_of_levels.at(level - 1);
