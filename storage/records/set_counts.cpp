@@ -23,57 +23,76 @@ progress progress_in(const reader& state) {
   return read_row<progress>(state, progress::key).value_or({{}, false, true});
 }
 
-/// Computes the shares of a collection from its records.
+/// Computes the shares of a collection from its records. It keeps only those of groups in memory.
 class share_scanner {
 public:
-  explicit share_scanner(const reader& state) : state_{state} {}
+  using visitor = std::function<result<bool>(const collection_share&)>;
 
-  result<std::map<std::string, collection_share>> run(const collection_id& collection) {
+  share_scanner(const reader& state, const visitor& visit) : state_{state}, visit_{visit} {}
+
+  status run(const collection_id& collection) {
     const scan_range range{encode_prefix(collection), {}};
-    status added;
-    WEIR_CHECK(state_.each<collection_entry>(
-        [&](const stored<collection_entry>& entry) { return (added = add(entry.value, entry.rev, false)).ok(); },
-        range));
-    WEIR_CHECK(state_.each<entry_version>(
-        [&](const stored<entry_version>& old) {
-          return added.ok() && (old.value.delete_marker || (added = add(old.value.entry, old.rev, true)).ok());
-        },
-        range));
-    if (!added)
-      return added.error();
-    return std::move(shares_);
+    result<bool> outcome{true};
+    const auto goes_on = [&outcome] { return outcome && *outcome; };
+    const auto add_entry = [&](const stored<collection_entry>& entry) {
+      outcome = add(entry.value, entry.rev, index_of(entry.value).front());
+      return goes_on();
+    };
+    const auto add_version = [&](const stored<entry_version>& old) {
+      if (goes_on() && !old.value.delete_marker)
+        outcome = add(old.value.entry, old.rev, index_of(old.value).front());
+      return goes_on();
+    };
+    WEIR_CHECK(state_.each<collection_entry>(add_entry, range));
+    WEIR_CHECK(state_.each<entry_version>(add_version, range));
+    for (auto next = groups_.begin(); goes_on() && next != groups_.end(); ++next)
+      outcome = visit_(next->second);
+    return outcome ? status{} : status{outcome.error()};
   }
 
 private:
-  status add(const collection_entry& entry, revision written, bool is_version) {
+  using index_row = index_keys::value_type;
+
+  result<bool> add(const collection_entry& entry, revision written, const index_row& own) {
     WEIR_TRY(const auto row, state_.find_raw(table_id::contents, entry.content.value));
     WEIR_TRY(const auto target, row ? decode_content_row(entry.content.value, row->value) : content{});
-    auto& share = shares_[share_suffix(target.group, entry.content)];
-    share.rev = std::max(share.rev, written);
-    if (is_version) {
-      ++share.versions;
-      return {};
+    if (target.group.value.empty()) {
+      collection_share share{{}, entry.content, state_.at()};
+      WEIR_CHECK(count_if_first(entry, own, target.dag_size, share));
+      return share.entries + share.versions == 0 ? result<bool>{true} : visit_(share);
     }
-    WEIR_TRY(const bool is_new, target.group.value.empty() ? result<bool>{share.entries == 0} : is_first_path(entry));
-    ++share.entries;
-    share.files += entry.path.ends_with('/') ? 0 : 1;
-    share.contents += is_new ? 1 : 0;
-    share.dag_size += is_new ? target.dag_size : 0;
+    auto& share = groups_[target.group];
+    share.group = target.group;
+    share.rev = std::max({share.rev, written, row->rev});
+    WEIR_CHECK(count_if_first(entry, own, target.dag_size, share));
+    return true;
+  }
+
+  /// Adds all that the collection has of the entry's content, if `own` is the first index row of those.
+  status count_if_first(const collection_entry& entry, const index_row& own, std::uint64_t dag_size,
+                        collection_share& share) const {
+    const scan_range range{encode_prefix(entry.content, entry.collection), {}};
+    std::optional<bool> is_first;
+    for (const auto index : {content_entries::id, content_versions::id})
+      WEIR_CHECK(state_.scan_raw(index, range, [&](std::string_view key, std::string_view, revision) {
+        is_first = is_first.value_or(index == own.first && key == own.second);
+        if (!*is_first)
+          return false;
+        const bool is_entry = index == content_entries::id;
+        ++(is_entry ? share.entries : share.versions);
+        share.files += is_entry && !key.ends_with('/') ? 1 : 0;
+        return true;
+      }));
+    if (is_first.value_or(false) && own.first == content_entries::id) {
+      ++share.contents;
+      share.dag_size += dag_size;
+    }
     return {};
   }
 
-  result<bool> is_first_path(const collection_entry& entry) const {
-    const scan_range range{encode_prefix(entry.content, entry.collection), {}};
-    bool is_first = true;
-    WEIR_CHECK(state_.scan_raw(content_entries::id, range, [&](std::string_view key, std::string_view, revision) {
-      is_first = key.substr(range.prefix.size()) == entry.path;
-      return false;
-    }));
-    return is_first;
-  }
-
   const reader& state_;
-  std::map<std::string, collection_share> shares_; ///< by `share_suffix`
+  const visitor& visit_;
+  std::map<group_id, collection_share> groups_;
 };
 
 } // namespace
@@ -118,29 +137,22 @@ result<group_totals> totals_of_group(const reader& state, const group_id& group)
 
 status each_collection_share(const reader& state, const collection_id& collection,
                              const std::function<result<bool>(const collection_share&)>& visit) {
+  if (!count_rows::progress_in(state).is_complete)
+    return count_rows::share_scanner{state, visit}.run(collection);
   result<bool> goes_on{true};
-  const auto visit_share = [&](std::string_view suffix, collection_share share) {
-    (suffix.starts_with('g') ? share.group.value : share.content.value) = suffix.substr(1);
-    goes_on = visit(share);
+  const scan_range range{count_rows::shares_prefix(collection), {}};
+  WEIR_CHECK(state.scan_raw(table_id::usage, range, [&](std::string_view key, std::string_view value, revision rev) {
+    auto share = decode<collection_share>(value);
+    if (!share) {
+      goes_on = detail::at_place(share.error(), table_id::usage, key);
+      return false;
+    }
+    const auto suffix = key.substr(range.prefix.size());
+    (suffix.starts_with('g') ? share->group.value : share->content.value) = suffix.substr(1);
+    share->rev = rev;
+    goes_on = visit(*share);
     return goes_on && *goes_on;
-  };
-  if (count_rows::progress_in(state).is_complete) {
-    const scan_range range{count_rows::shares_prefix(collection), {}};
-    WEIR_CHECK(state.scan_raw(table_id::usage, range, [&](std::string_view key, std::string_view value, revision rev) {
-      auto share = decode<collection_share>(value);
-      if (!share) {
-        goes_on = detail::at_place(share.error(), table_id::usage, key);
-        return false;
-      }
-      share->rev = rev;
-      return visit_share(key.substr(range.prefix.size()), *std::move(share));
-    }));
-  } else {
-    WEIR_TRY(const auto shares, count_rows::share_scanner{state}.run(collection));
-    for (const auto& [suffix, share] : shares)
-      if (!visit_share(suffix, share))
-        break;
-  }
+  }));
   return goes_on ? status{} : status{goes_on.error()};
 }
 

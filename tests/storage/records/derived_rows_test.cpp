@@ -138,11 +138,11 @@ struct derived_rows : test::store_test {
       const collection_id id{"k" + std::to_string(i)};
       EXPECT_TRUE(each_collection_share(state, id, [&](const collection_share& share) -> result<bool> {
         const auto name = id.value + count_rows::share_suffix(share.group, share.content);
-        sums[name + " entries"] = share.entries;
-        sums[name + " versions"] = share.versions;
-        sums[name + " files"] = share.files;
-        sums[name + " contents"] = share.contents;
-        sums[name + " size"] = share.dag_size;
+        sums[name + " entries"] += share.entries;
+        sums[name + " versions"] += share.versions;
+        sums[name + " files"] += share.files;
+        sums[name + " contents"] += share.contents;
+        sums[name + " size"] += share.dag_size;
         return true;
       }));
     }
