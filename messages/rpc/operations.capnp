@@ -71,6 +71,7 @@ struct Api @0xaa3c62d65ff55bb5 {
   encryption @37 :EncryptionApi;
   buckets @38 :BucketsApi;
   warm @39 :WarmApi;
+  denylists @40 :DenylistsApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -187,7 +188,7 @@ interface ClusterApi @0xd7523751a13e703d {
 interface CollectionsApi @0xf3757a9723f89f9c {
   create @0 (request :CollectionsCreateRequest) -> Collection;
   # Create a collection.
-  # `collections.create`. For any caller. An FFS token needs the scope `store`.
+  # `collections.create`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   list @1 (request :CollectionsListRequest) -> CollectionsListResult;
   # List your collections.
   # `collections.list`. For any caller. An FFS token needs the scope `read`.
@@ -209,6 +210,15 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   setDocument @7 (request :CollectionsSetDocumentRequest);
   # Store a setting of the S3 API, such as a bucket's CORS rules.
   # `collections.setDocument`. For any caller. An FFS token needs the scope `store`.
+  settings @8 (request :CollectionsSettingsRequest) -> Collection;
+  # Show a collection without its verdict.
+  # `collections.settings`. For any caller. An FFS token needs the scope `read`.
+  offload @9 (request :CollectionsOffloadRequest) -> LocalCopyChange;
+  # Delete the local copies of the fully replicated files of a collection or a folder. Without `asOf`, old versions are included. Each piece must pass a retrieval check first.
+  # `collections.offload`. For any caller. An FFS token needs the scope `store`.
+  restore @10 (request :CollectionsRestoreRequest) -> LocalCopyChange;
+  # Retrieve the local copies of the files of a collection or a folder from providers.
+  # `collections.restore`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface ContentsApi @0xa331cbcb2f5953ac {
@@ -301,6 +311,12 @@ interface DebugApi @0x9d2c7d5ed4fa4956 {
   # `debug.services`. For the operator.
 }
 
+interface DenylistsApi @0xda53aedab8575597 {
+  import @0 (request :DenylistsImportRequest) -> DenylistsImportResult;
+  # Store a denylist on this node, in addition to that of --denylist.
+  # `denylists.import`. For the operator.
+}
+
 interface EncryptionApi @0xdbcbac9cf331d6b1 {
   get @0 () -> EncryptionSettings;
   # Show whether the node encrypts by default.
@@ -319,28 +335,28 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   # `entries.get`. For any caller. An FFS token needs the scope `read`.
   link @2 (request :EntriesLinkRequest) -> CollectionEntry;
   # Put an existing content at a path of a collection. The content stays when the entry is removed.
-  # `entries.link`. For any caller. An FFS token needs the scope `store`.
+  # `entries.link`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   move @3 (request :EntriesMoveRequest) -> EntriesMoveResult;
   # Move or rename an entry or a folder. A folder is changed 500 entries at a time. After an error the earlier steps remain.
-  # `entries.move`. For any caller. An FFS token needs the scope `store`.
+  # `entries.move`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   copy @4 (request :EntriesCopyRequest) -> EntriesCopyResult;
   # Copy an entry or a folder. The copy shares the contents. A folder is changed 500 entries at a time. After an error the earlier steps remain.
-  # `entries.copy`. For any caller. An FFS token needs the scope `store`.
+  # `entries.copy`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   remove @5 (request :EntriesRemoveRequest) -> EntriesRemoveResult;
   # Remove an entry or a folder, and the contents that were uploaded there. A folder is changed 500 entries at a time. After an error the earlier steps remain.
-  # `entries.remove`. For any caller. An FFS token needs the scope `store`.
+  # `entries.remove`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   linkMany @6 (request :EntriesLinkManyRequest) -> EntriesLinkManyResult;
   # Put up to 1000 existing contents at paths of a collection. After an error, no entry is changed.
-  # `entries.linkMany`. For any caller. An FFS token needs the scope `store`.
+  # `entries.linkMany`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   copyOne @7 (request :EntriesCopyOneRequest) -> CollectionEntry;
   # Copy one entry, with conditions or with new metadata. The copy shares the content, and replaces an entry at the path.
-  # `entries.copyOne`. For any caller. An FFS token needs the scope `store`.
+  # `entries.copyOne`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   removeMany @8 (request :EntriesRemoveManyRequest) -> EntriesRemoveManyResult;
   # Remove up to 1000 entries, and the contents that were uploaded there. An entry that does not exist counts as removed. An error of one entry does not stop the others.
-  # `entries.removeMany`. For any caller. An FFS token needs the scope `store`.
+  # `entries.removeMany`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   put @9 (request :EntriesPutRequest, body :Data, source :ByteSource) -> CollectionEntry;
   # Upload a file to a path of a collection. It becomes a content that the entry owns. An empty file whose path ends with `/` marks an empty folder.
-  # `entries.put`. For any caller. An FFS token needs the scope `store`.
+  # `entries.put`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   download @10 (request :EntriesDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download an entry of a collection. Supports Range and ETag. A content that is a folder comes as a tar archive.
   # `entries.download`. For any caller. An FFS token needs the scope `read`.
@@ -356,6 +372,12 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   removeVersion @14 (request :EntriesRemoveVersionRequest);
   # Remove one version or delete marker for good. If it was the newest of its path, the one before it takes its place.
   # `entries.removeVersion`. For any caller. An FFS token needs the scope `store`.
+  putMany @15 (request :EntriesPutManyRequest) -> EntriesPutManyResult;
+  # Upload up to 1000 small files to paths of a collection. Each file is stored as by `entries.put`, and an error of one does not stop the others. Over HTTP, `entries.batch` takes the bytes without encoding.
+  # `entries.putMany`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+  batch @16 (request :EntriesBatchRequest, body :Data, source :ByteSource) -> EntriesBatchResult;
+  # Upload up to 1000 small files to paths of a collection, from a binary body. The body is a line such as `[{"path":"a/b","size":3}]` of at most 1 MiB, with the `files` of `entries.putMany`. Their bytes follow: at most 128 KiB each and 2 MiB together. An error of one file does not stop the others.
+  # `entries.batch`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
 }
 
 interface EventsApi @0x8562e0fb0b2cd8ba {
@@ -454,7 +476,7 @@ interface MonitoringApi @0xd82eaec63057e5d8 {
 interface MultipartApi @0xb637452a10eea0d3 {
   begin @0 (request :MultipartBeginRequest) -> MultipartUpload;
   # Begin to upload a file in parts. An upload that gets no part for seven days is discarded.
-  # `multipart.begin`. For any caller. An FFS token needs the scope `store`.
+  # `multipart.begin`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   list @1 (request :MultipartListRequest) -> MultipartListResult;
   # List the unfinished multipart uploads of a collection.
   # `multipart.list`. For any caller. An FFS token needs the scope `read`.
@@ -463,13 +485,13 @@ interface MultipartApi @0xb637452a10eea0d3 {
   # `multipart.get`. For any caller. An FFS token needs the scope `read`.
   complete @3 (request :MultipartCompleteRequest) -> CollectionEntry;
   # Join the parts of an upload into a content at its path.
-  # `multipart.complete`. For any caller. An FFS token needs the scope `store`.
+  # `multipart.complete`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   abort @4 (request :MultipartAbortRequest);
   # Discard a multipart upload and its parts.
-  # `multipart.abort`. For any caller. An FFS token needs the scope `store`.
+  # `multipart.abort`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   part @5 (request :MultipartPartRequest, body :Data, source :ByteSource) -> Part;
   # Upload or replace one part of a multipart upload. Parts of whole MiBs are joined without being read again.
-  # `multipart.part`. For any caller. An FFS token needs the scope `store`.
+  # `multipart.part`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
 }
 
 interface NamesApi @0x92c17bee09c0bc9e {
@@ -690,7 +712,7 @@ interface S3Api @0x99f918b331d90809 {
 
 interface SharesApi @0xfc6e59dac9082502 {
   create @0 (request :SharesCreateRequest) -> CreatedShare;
-  # Create a link with which anyone can download an entry until it expires. The link is shown only once. It keeps serving the bytes that the entry has now.
+  # Create a link with which anyone can download an entry until it expires. The link is shown only once. It keeps serving the bytes that the entry has now, and ends when the entry is deleted.
   # `shares.create`. For a user and the operator.
   list @1 () -> SharesListResult;
   # List your share links that have not expired. The operator sees all.
@@ -783,7 +805,7 @@ interface UsersApi @0xa08e96b1a242f183 {
   # Show a user's account and storage use.
   # `users.get`. For a user and the operator.
   change @3 (request :UsersChangeRequest) -> User;
-  # Change a user's password, address, rights, quota or budget.
+  # Change a user's password, address, rights, quota, limits or budget.
   # `users.change`. For a user and the operator.
   delete @4 (request :UsersDeleteRequest) -> UsersDeleteResult;
   # Delete a user and all of the user's data. The user's tokens stop working at once. The event `user.deleted` follows when the data is removed. Deals run to their end and are not renewed.
@@ -849,7 +871,7 @@ struct Address @0x8d81480d4ea55832 {
 struct ApiKey @0xec1e93a4157f3e74 {
   id @0 :Text;
   label @1 :Text;
-  level @2 :Text; # One of: read, upload, user, admin.
+  level @2 :Text; # One of: read, upload, user, admin, append.
   session @3 :Bool; # The key was made by a login.
   created @4 :Int64;
   expires @5 :Int64; # 0 is never.
@@ -1043,7 +1065,7 @@ struct ClusterDrainResult @0xd0d6a3603f1ed666 {
   id @0 :Text;
   name @1 :Text;
   draining @2 :Bool;
-  remaining @3 :UInt64; # The copies that the member still has.
+  remaining @3 :UInt64; # The copies that the member still has. If it is down, those that no others replace yet.
 }
 
 struct ClusterHealth @0xc9e3caf97e5463ac {
@@ -1476,6 +1498,15 @@ struct CollectionsListResult @0xc9da5b5badf19362 {
   revision @2 :UInt64;
 }
 
+struct CollectionsOffloadRequest @0xce6ac37acb6b7ace {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # A folder or a file. The default is the whole collection.
+  asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+  after @3 :Text; # The `next` of the previous response.
+  force @4 :Bool; # Skip the retrieval check.
+  dryRun @5 :Bool; # Only report what would be offloaded.
+}
+
 struct CollectionsPruneRequest @0x8d21afd8e78fa95c {
   id @0 :Text; # The id or the name of the collection.
   dryRun @1 :Bool; # Only count what would be removed.
@@ -1511,10 +1542,21 @@ struct CollectionsRemoveRequest @0x97ad056435db71c6 {
   bypassGovernance @3 :Bool; # Also remove versions that are locked in governance mode.
 }
 
+struct CollectionsRestoreRequest @0x8321d30541e50c83 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # A folder or a file. The default is the whole collection.
+  asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+  after @3 :Text; # The `next` of the previous response.
+}
+
 struct CollectionsSetDocumentRequest @0x8129f41f09af7971 {
   id @0 :Text; # The id or the name of the collection.
   name @1 :Text; # Required. The name of the setting, such as `cors`.
   text @2 :Text; # Its value. An empty text removes it.
+}
+
+struct CollectionsSettingsRequest @0xd363b2ca75055647 {
+  id @0 :Text; # The id or the name of the collection.
 }
 
 struct Content @0xf2eef15283df9d76 {
@@ -1664,7 +1706,7 @@ struct Copy @0xd5ca4071a2d71a9e {
 struct CreatedApiKey @0xe156139a76dbf3d4 {
   id @0 :Text;
   label @1 :Text;
-  level @2 :Text; # One of: read, upload, user, admin.
+  level @2 :Text; # One of: read, upload, user, admin, append.
   session @3 :Bool; # The key was made by a login.
   created @4 :Int64;
   expires @5 :Int64; # 0 is never.
@@ -1694,6 +1736,10 @@ struct CreatedUser @0xe7500abf0eed87d7 {
   address @7 :Text;
   budget @8 :CreatedUserBudget; # What the node may pay for the user's data, if that is limited.
   token @9 :Text; # The user's first API key.
+  maxCopies @10 :UInt64; # Of each content; 0 is no limit.
+  maxLock @11 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  lockModes @12 :List(Text); # The locks that the user may set.
+  storageKinds @13 :List(Text); # The kinds of storage that the user may use.
 }
 
 struct CreatedUserBudget @0xa69588e583d3e542 {
@@ -2137,6 +2183,19 @@ struct DealsResolveRequest @0x94b835d6d7a467cc {
   replace @2 :Bool; # The deal is not on chain: fail it, so that it is replaced.
 }
 
+struct DenylistsImportRequest @0x8a686d6fd5377d64 {
+  name @0 :Text; # Required. Letters, digits, - and _. A list with this name is replaced.
+  data @1 :Data; # The list in the compact denylist format, or a part of it.
+  offset @2 :UInt64; # The size of the parts before this one.
+  more @3 :Bool; # Another part follows. The list is in force after its last part.
+}
+
+struct DenylistsImportResult @0xb911c16faa1ad0e8 {
+  rules @0 :UInt64;
+  badLines @1 :UInt64; # Lines that are no rule, and were skipped.
+  problems @2 :List(Text); # What is wrong with the first 20 of them.
+}
+
 struct DoctorResult @0xaf378dc947df1ead {
   ok @0 :Bool = true; # No check failed.
   checks @1 :List(DoctorResultChecks);
@@ -2156,6 +2215,24 @@ struct EncryptionExportRequest @0xcaa01ca9607242e2 {
 struct EncryptionSettings @0xe00b3e40b1e965d8 {
   encrypt @0 :Bool; # Whether data without a choice of its own is encrypted.
   available @1 :Bool = true; # False while a member of the cluster runs a version that cannot encrypt.
+}
+
+struct EntriesBatchRequest @0x9fd29a4d6be63697 {
+  id @0 :Text; # The id or the name of the collection.
+  overwrite @1 :Bool; # Replace the entries at the paths.
+}
+
+struct EntriesBatchResult @0x918697bbbb58e446 {
+  items @0 :List(EntriesBatchResultItems); # One for each file of the request, in the same order.
+}
+
+struct EntriesBatchResultItems @0xf2dc1166a4146ea7 {
+  code @0 :Text; # The error that an upload of this file alone would get. It is `none` if the file is stored.
+  message @1 :Text;
+  content @2 :Text;
+  cid @3 :Text;
+  etag @4 :Text;
+  version @5 :Text;
 }
 
 struct EntriesChangeRequest @0x8a248bafbba2f363 {
@@ -2262,6 +2339,35 @@ struct EntriesMoveRequest @0x8937536ef7691fa2 {
 
 struct EntriesMoveResult @0x9214b6f491c9954b {
   entries @0 :UInt64; # The number of entries that were changed.
+}
+
+struct EntriesPutManyRequest @0xe097e09004b26706 {
+  id @0 :Text; # The id or the name of the collection.
+  files @1 :List(EntriesPutManyRequestFiles); # The files, which are stored in this order.
+  data @2 :Data; # The bytes of the files, one after another: at most 2 MiB.
+  overwrite @3 :Bool; # Replace the entries at the paths.
+}
+
+struct EntriesPutManyRequestFiles @0xcf11af3c64d0eb2b {
+  path @0 :Text; # The path in the collection.
+  size @1 :UInt64; # The number of its bytes, at most 128 KiB.
+  contentType @2 :Text; # The media type that S3 clients get.
+  mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
+  mode @4 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
+  symlink @5 :Bool; # The bytes are the target of a symbolic link.
+}
+
+struct EntriesPutManyResult @0xe1df83d7f9100c84 {
+  items @0 :List(EntriesPutManyResultItems); # One for each file of the request, in the same order.
+}
+
+struct EntriesPutManyResultItems @0xeede46041cd30371 {
+  code @0 :Text; # The error that an upload of this file alone would get. It is `none` if the file is stored.
+  message @1 :Text;
+  content @2 :Text;
+  cid @3 :Text;
+  etag @4 :Text;
+  version @5 :Text;
 }
 
 struct EntriesPutRequest @0xdb04768f65b9bac1 {
@@ -2776,12 +2882,20 @@ struct Invitation @0xed4c6657f46b6445 {
   expires @3 :Int64;
   quota @4 :UInt64;
   claimedBy @5 :Text;
+  maxCopies @6 :UInt64; # Of each content; 0 is no limit.
+  maxLock @7 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  lockModes @8 :List(Text); # The locks that the user may set.
+  storageKinds @9 :List(Text); # The kinds of storage that the user may use.
 }
 
 struct InvitationsCreateRequest @0xa2d97f07692c2b48 {
   code @0 :Text; # Use this code instead of a random one.
   expires @1 :OptionalInt64; # How long the code is valid. The default is forever, or as long as the token that creates it. In milliseconds.
   quota @2 :UInt64; # The quota of the new user. The default is no limit. In bytes.
+  maxCopies @3 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
+  maxLock @4 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  lockModes @5 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
+  storageKinds @6 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
 }
 
 struct InvitationsListRequest @0xf1c391cd03949193 {
@@ -2860,6 +2974,21 @@ struct Listing @0xd07c50bf150ff39a {
   entries @4 :List(Entry); # The entries of a folder; for a file, the file itself.
   next @5 :Text;
   encodedNext @6 :Text;
+}
+
+struct LocalCopyChange @0xe2edf28239477429 {
+  contents @0 :UInt64; # The number of contents that this request has changed.
+  bytes @1 :UInt64; # The size of their files.
+  unchanged @2 :UInt64; # The number of contents that needed no change.
+  failed @3 :UInt64; # The number of contents that could not be changed.
+  failures @4 :List(LocalCopyFailure); # The first eight of those.
+  outdated @5 :UInt64; # The number of paths whose version of that time is gone, so that an older one was used.
+  next @6 :Text; # Repeat the request with this as `after` for the remaining files. Empty when all are done.
+}
+
+struct LocalCopyFailure @0xfab0d805d0855a0e {
+  name @0 :Text; # The name of the content.
+  problem @1 :Problem;
 }
 
 struct MadeToken @0x9f726eed42c23f7f {
@@ -3133,6 +3262,7 @@ struct NewS3Key @0xb8e31640ad2cc43a {
   secretKey @6 :Text; # Shown only once.
   bucket @7 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance @8 :Bool;
+  appendOnly @9 :Bool;
 }
 
 struct Node @0xed9541d15c3c3189 {
@@ -3879,7 +4009,7 @@ struct ReplicatedCar @0xa416b96c189895d1 {
 }
 
 struct ReplicatedObject @0x8c6e436038ba4f4e {
-  id @0 :Text; # The subject of its events.
+  id @0 :Text; # The subject of its events, unless it has a `batch`.
   kind @1 :Text; # One of: pin, content, piece.
   cid @2 :Text;
   name @3 :Text; # Of a pin.
@@ -3893,6 +4023,7 @@ struct ReplicatedObject @0x8c6e436038ba4f4e {
   master @11 :Text;
   reason @12 :Text; # Of the last change to its members or options.
   copies @13 :List(Copy);
+  batch @14 :Text; # Of a content that is copied together with others: the subject of their events.
 }
 
 struct ReplicatedObjectsRecord @0xd9d2646700752f55 {
@@ -4163,6 +4294,7 @@ struct S3Key @0xdf2fdc0d0853a3eb {
   expires @5 :Int64; # 0 is never.
   bucket @6 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance @7 :Bool;
+  appendOnly @8 :Bool;
 }
 
 struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
@@ -4172,6 +4304,7 @@ struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
   expires @3 :OptionalInt64; # When the key stops working. The default is never, or with the token that creates it. In milliseconds since 1970.
   bucket @4 :Text; # Limit the key to the bucket with this name, which need not exist yet.
   bypassGovernance @5 :Bool; # Allow the key to bypass governance retention, lift legal holds and shorten the default retention.
+  appendOnly @6 :Bool; # Allow only reading, and adding files and delete markers to collections that keep versions.
 }
 
 struct S3KeysListRequest @0xd83f739ff08982fd {
@@ -4194,6 +4327,7 @@ struct S3KeysRecord @0x81b717401eda47de {
   readOnly @5 :Bool;
   bucket @6 :Text;
   bypassGovernance @7 :Bool;
+  appendOnly @8 :Bool;
 }
 
 struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
@@ -4428,6 +4562,7 @@ struct TokensCreateRequest @0xd2ab1dd2d1dccd57 {
   owner @1 :Text; # The user that the token acts as. The default is its name, or `local` for an admin token.
   admin @2 :Bool; # Give it the operator's rights.
   expires @3 :OptionalInt64; # How long the token is valid. The default is forever, or as long as the token that creates it. In milliseconds.
+  appendOnly @4 :Bool; # Allow only reading, and adding files and delete markers to collections that keep versions.
 }
 
 struct TokensListResult @0xef5eb773f162f328 {
@@ -4605,6 +4740,10 @@ struct User @0xfd8269de38d68d70 {
   hasPassword @6 :Bool;
   address @7 :Text;
   budget @8 :UserBudget; # What the node may pay for the user's data, if that is limited.
+  maxCopies @9 :UInt64; # Of each content; 0 is no limit.
+  maxLock @10 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  lockModes @11 :List(Text); # The locks that the user may set.
+  storageKinds @12 :List(Text); # The kinds of storage that the user may use.
 }
 
 struct UserBudget @0x8e3f5b3a170d77b5 {
@@ -4633,6 +4772,13 @@ struct UserWithUsage @0xff4e923b537ce608 {
   usedBytes @9 :UInt64; # Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.
   contents @10 :UInt64;
   pins @11 :UInt64;
+  maxCopies @12 :UInt64; # Of each content; 0 is no limit.
+  maxLock @13 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  lockModes @14 :List(Text); # The locks that the user may set.
+  storageKinds @15 :List(Text); # The kinds of storage that the user may use.
+  oldVersions @16 :UInt64; # The number of old versions and delete markers in the user's collections.
+  oldVersionsSize @17 :UInt64; # The sum of their sizes. `usedBytes` counts equal files once.
+  settingsBytes @18 :UInt64; # The part of `usedBytes` that settings take beyond their allowance.
 }
 
 struct UserWithUsageBudget @0xba047615a7f066a4 {
@@ -4650,11 +4796,15 @@ struct UsersChangeRequest @0xbc8d003e3f276cfd {
   disabled @4 :OptionalBool; # Refuse or accept the user's keys and logins. Operator only.
   quota @5 :OptionalUInt64; # How much the user may store; 0 is no limit. Operator only. In bytes.
   budget @6 :Text; # What the node may pay for the user's data, as in 10FIL/30d, or none. Operator only.
+  maxCopies @7 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
+  maxLock @8 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  lockModes @9 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
+  storageKinds @10 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
 }
 
 struct UsersCheckResult @0xe746f04bedf1de8d {
   owner @0 :Text;
-  level @1 :Text; # One of: read, upload, user, admin.
+  level @1 :Text; # One of: read, upload, user, admin, append.
   expires @2 :Int64; # 0 is never.
   account @3 :UsersCheckResultAccount; # Null for a token whose owner has no account.
   session @4 :Bool; # The token was made by a login.
@@ -4663,6 +4813,10 @@ struct UsersCheckResult @0xe746f04bedf1de8d {
 struct UsersCheckResultAccount @0xae180f0c84e45431 {
   admin @0 :Bool;
   quota @1 :UInt64;
+  maxCopies @2 :UInt64; # Of each content; 0 is no limit.
+  maxLock @3 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  lockModes @4 :List(Text); # The locks that the user may set.
+  storageKinds @5 :List(Text); # The kinds of storage that the user may use.
 }
 
 struct UsersCreateRequest @0xcf6e97f8ebcaeb55 {
@@ -4670,6 +4824,10 @@ struct UsersCreateRequest @0xcf6e97f8ebcaeb55 {
   admin @1 :Bool; # Give the user the operator's rights.
   quota @2 :UInt64; # How much the user may store. The default is no limit. In bytes.
   password @3 :Text; # A password of 8 to 1024 bytes. Without one the user cannot log in.
+  maxCopies @4 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
+  maxLock @5 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  lockModes @6 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
+  storageKinds @7 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
 }
 
 struct UsersDeleteRequest @0xebfbd120ff13c297 {
@@ -4700,7 +4858,7 @@ struct UsersGetRequest @0x8fd7113003db60fc {
 struct UsersKeysCreateRequest @0xb77e67c1fab77516 {
   name @0 :Text; # The user's name, or `me`.
   label @1 :Text; # What the key is for, in at most 100 bytes.
-  level @2 :Text; # What the key may do. The default is `user`. One of: read, upload, user, admin.
+  level @2 :Text; # What the key may do. The default is `user`. One of: read, upload, user, admin, append.
   expires @3 :OptionalInt64; # How long the key is valid. The default is forever, or as long as the key that creates it. In seconds.
 }
 

@@ -106,6 +106,10 @@ public:
   template <class Fill = no_parameters>
   auto collections_get(Fill fill = {}) { return call(api().getCollections().getRequest(), fill); }
 
+  /// Show a collection without its verdict.
+  template <class Fill = no_parameters>
+  auto collections_settings(Fill fill = {}) { return call(api().getCollections().settingsRequest(), fill); }
+
   /// Rename a collection or change its settings.
   template <class Fill = no_parameters>
   auto collections_change(Fill fill = {}) { return call(api().getCollections().changeRequest(), fill); }
@@ -177,6 +181,14 @@ public:
   /// Store a setting of the S3 API, such as a bucket's CORS rules.
   template <class Fill = no_parameters>
   auto collections_set_document(Fill fill = {}) { return call(api().getCollections().setDocumentRequest(), fill); }
+
+  /// Delete the local copies of the fully replicated files of a collection or a folder.
+  template <class Fill = no_parameters>
+  auto collections_offload(Fill fill = {}) { return call(api().getCollections().offloadRequest(), fill); }
+
+  /// Retrieve the local copies of the files of a collection or a folder from providers.
+  template <class Fill = no_parameters>
+  auto collections_restore(Fill fill = {}) { return call(api().getCollections().restoreRequest(), fill); }
 
   /// Begin to upload a file in parts.
   template <class Fill = no_parameters>
@@ -474,6 +486,10 @@ public:
   template <class Fill = no_parameters>
   auto names_keys_remove(Fill fill = {}) { return call(api().getNames().keysRemoveRequest(), fill); }
 
+  /// Store a denylist on this node, in addition to that of --denylist.
+  template <class Fill = no_parameters>
+  auto denylists_import(Fill fill = {}) { return call(api().getDenylists().importRequest(), fill); }
+
   /// Show the state of the DHT and the HTTP routers.
   template <class Fill = no_parameters>
   auto routing_status(Fill fill = {}) { return call(api().getRouting().statusRequest(), fill); }
@@ -678,7 +694,7 @@ public:
   template <class Fill = no_parameters>
   auto users_get(Fill fill = {}) { return call(api().getUsers().getRequest(), fill); }
 
-  /// Change a user's password, address, rights, quota or budget.
+  /// Change a user's password, address, rights, quota, limits or budget.
   template <class Fill = no_parameters>
   auto users_change(Fill fill = {}) { return call(api().getUsers().changeRequest(), fill); }
 
@@ -789,6 +805,14 @@ public:
   /// Upload a file to a path of a collection.
   template <class Fill = no_parameters>
   auto entries_put(Fill fill = {}) { return call(api().getEntries().putRequest(), fill); }
+
+  /// Upload up to 1000 small files to paths of a collection.
+  template <class Fill = no_parameters>
+  auto entries_put_many(Fill fill = {}) { return call(api().getEntries().putManyRequest(), fill); }
+
+  /// Upload up to 1000 small files to paths of a collection, from a binary body.
+  template <class Fill = no_parameters>
+  auto entries_batch(Fill fill = {}) { return call(api().getEntries().batchRequest(), fill); }
 
   /// Download an entry of a collection.
   template <class Fill = no_parameters>

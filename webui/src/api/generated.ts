@@ -13,7 +13,7 @@ export type Address = {
 export type ApiKey = {
   id: string
   label: string
-  level: 'read' | 'upload' | 'user' | 'admin'
+  level: 'read' | 'upload' | 'user' | 'admin' | 'append'
   session: boolean // The key was made by a login.
   created: number
   expires: number // 0 is never.
@@ -507,7 +507,7 @@ export type Copy = {
 export type CreatedApiKey = {
   id: string
   label: string
-  level: 'read' | 'upload' | 'user' | 'admin'
+  level: 'read' | 'upload' | 'user' | 'admin' | 'append'
   session: boolean // The key was made by a login.
   created: number
   expires: number // 0 is never.
@@ -541,6 +541,10 @@ export type CreatedUser = {
     spent: string
     remaining: string
   } | null // What the node may pay for the user's data, if that is limited.
+  maxCopies: number // Of each content; 0 is no limit.
+  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  lockModes: string[] // The locks that the user may set.
+  storageKinds: string[] // The kinds of storage that the user may use.
   token: string // The user's first API key.
 }
 
@@ -1080,6 +1084,10 @@ export type Invitation = {
   expires: number
   quota: number
   claimedBy: string
+  maxCopies: number // Of each content; 0 is no limit.
+  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  lockModes: string[] // The locks that the user may set.
+  storageKinds: string[] // The kinds of storage that the user may use.
 }
 
 export type IpnsKey = {
@@ -1151,6 +1159,21 @@ export type Listing = {
   entries: Entry[] // The entries of a folder; for a file, the file itself.
   next: string | null
   encodedNext?: string
+}
+
+export type LocalCopyChange = {
+  contents: number // The number of contents that this request has changed.
+  bytes: number // The size of their files.
+  unchanged: number // The number of contents that needed no change.
+  failed: number // The number of contents that could not be changed.
+  failures: LocalCopyFailure[] // The first eight of those.
+  outdated: number // The number of paths whose version of that time is gone, so that an older one was used.
+  next: string // Repeat the request with this as `after` for the remaining files. Empty when all are done.
+}
+
+export type LocalCopyFailure = {
+  name: string // The name of the content.
+  problem: Problem
 }
 
 export type LockMode = 'none' | 'governance' | 'compliance'
@@ -1315,6 +1338,7 @@ export type NewS3Key = {
   expires: number // 0 is never.
   bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance: boolean
+  appendOnly: boolean
   secretKey: string // Shown only once.
 }
 
@@ -1739,7 +1763,7 @@ export type ReplicatedCar = {
 }
 
 export type ReplicatedObject = {
-  id: string // The subject of its events.
+  id: string // The subject of its events, unless it has a `batch`.
   kind: 'pin' | 'content' | 'piece'
   cid: string
   name: string // Of a pin.
@@ -1753,6 +1777,7 @@ export type ReplicatedObject = {
   master: string
   reason: string // Of the last change to its members or options.
   copies: Copy[]
+  batch: string // Of a content that is copied together with others: the subject of their events.
 }
 
 export type Replication = {
@@ -1831,6 +1856,7 @@ export type S3Key = {
   expires: number // 0 is never.
   bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance: boolean
+  appendOnly: boolean
 }
 
 export type Scheduler = {
@@ -2082,6 +2108,10 @@ export type User = {
     spent: string
     remaining: string
   } | null // What the node may pay for the user's data, if that is limited.
+  maxCopies: number // Of each content; 0 is no limit.
+  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  lockModes: string[] // The locks that the user may set.
+  storageKinds: string[] // The kinds of storage that the user may use.
 }
 
 export type UserWithUsage = {
@@ -2099,9 +2129,16 @@ export type UserWithUsage = {
     spent: string
     remaining: string
   } | null // What the node may pay for the user's data, if that is limited.
+  maxCopies: number // Of each content; 0 is no limit.
+  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  lockModes: string[] // The locks that the user may set.
+  storageKinds: string[] // The kinds of storage that the user may use.
   usedBytes: number // Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.
   contents: number
   pins: number
+  oldVersions: number // The number of old versions and delete markers in the user's collections.
+  oldVersionsSize: number // The sum of their sizes. `usedBytes` counts equal files once.
+  settingsBytes: number // The part of `usedBytes` that settings take beyond their allowance.
 }
 
 export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost'
