@@ -54,7 +54,7 @@ def a_file_of_a_batch_equals_one_that_came_alone(folder: pathlib.Path) -> None:
             api.request("PUT", f"{BUCKET}/data?" + urllib.parse.urlencode({"path": path, "overwrite": 1, **attributes}), content)
             same(batched, view(path))
         api.post(f"{BUCKET}/put-many", {"files": [{"path": "twice", "size": 1}] * 2, "data": b"12".hex(), "overwrite": True})
-        same((stored_files(api)["twice"], len(api.get(f"{BUCKET}/versions", path="twice")["items"])), (b"2", 2))
+        same((stored_files(api)["twice"], len(api.get(f"{BUCKET}/versions", path="twice", exact=1)["items"])), (b"2", 2))
 
 
 def each_file_has_its_own_outcome(folder: pathlib.Path) -> None:
