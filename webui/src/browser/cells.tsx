@@ -56,12 +56,13 @@ function stepOf(c: Content): string[] {
 
 /** The verdict, followed by what explains it. */
 export function Safety({ item }: { item: Item }) {
-  if (item.files === 0 && !item.content && item.kind !== 'dataset' && (item.verdict ?? 'safe') === 'safe') return <span class="quiet">Empty</span>
+  const notes = (item.content ? stepOf(item.content) : (item.notes ?? [])).filter(Boolean).map((note) => ` · ${note}`)
+  if (item.files === 0 && !item.content && item.kind !== 'dataset' && (item.verdict ?? 'safe') === 'safe') return <span class="quiet">Empty{notes}</span>
   const blocked = hasProblem(item.problem) && item.verdict !== 'lost' && !(item.verdict === 'at-risk' && item.content?.state === 'active') && (item.problem.code === 'needs-approval' ? 'Needs approval' : 'Blocked')
   return (
     <span class="state-word">
       {item.verdict ? <VerdictWord of={item} /> : <span class="quiet">…</span>}
-      <span class="quiet">{(item.content ? stepOf(item.content) : (item.notes ?? [])).filter(Boolean).map((note) => ` · ${note}`)}</span>
+      <span class="quiet">{notes}</span>
       {blocked && <span class="wait" title={item.problem!.message}> · {blocked}</span>}
     </span>
   )

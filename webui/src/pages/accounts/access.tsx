@@ -16,9 +16,10 @@ import { link, route } from '../../routes'
 import { count } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
+import { Account } from './limits'
 import { Users } from './users'
 
-interface S3Key { accessKey: string; name: string; owner: string; readOnly: boolean; expires: number }
+interface S3Key { accessKey: string; name: string; owner: string; readOnly: boolean; appendOnly: boolean; expires: number }
 
 interface CredentialsProps<T> {
   noun: string
@@ -52,6 +53,7 @@ function Credentials<T extends { expires: number }>({ noun, path, group, idOf, r
   )
 }
 
+const appendOnly: [string, string] = ['append', 'Append only: for backups, cannot erase versions']
 const expiry = <Field label="Expires after" name="expires" hint="Never, or for example 90d" />
 
 function ApiKeys() {
@@ -65,7 +67,7 @@ function ApiKeys() {
   const form = (
     <FormDialog title="New API key" verb="Create" run={run}>
       <Field label="Label" name="label" />
-      <Select label="Level" name="level" options={[['user', "Everything on the user's own data"], ['read', 'Read only'], ['upload', 'Upload only']]} />
+      <Select label="Level" name="level" options={[['user', "Everything on the user's own data"], appendOnly, ['read', 'Read only'], ['upload', 'Upload only']]} />
       {expiry}
     </FormDialog>
   )
@@ -77,20 +79,20 @@ function ApiKeys() {
 
 function S3Keys() {
   const run = async ({ rights, ...fields }: Record<string, string>) => {
-    const made = await send<{ accessKey: string; secretKey: string }>('POST', '/s3/keys', { ...fields, readOnly: rights === 'read' })
+    const made = await send<{ accessKey: string; secretKey: string }>('POST', '/s3/keys', { ...fields, readOnly: rights === 'read', appendOnly: rights === 'append' })
     const text = `AWS_ACCESS_KEY_ID=${made.accessKey}\nAWS_SECRET_ACCESS_KEY=${made.secretKey}`
     return () => ask(<SecretShown title="New S3 key" what="key" text={text} why="It reaches all of your collections." />)
   }
   const form = (
     <FormDialog title="New S3 key" verb="Create" run={run}>
       <Field label="Name" name="name" />
-      <Select label="Rights" name="rights" options={[['write', 'Read and write'], ['read', 'Read only']]} />
+      <Select label="Rights" name="rights" options={[['write', 'Read and write'], appendOnly, ['read', 'Read only']]} />
       {expiry}
     </FormDialog>
   )
   return (
     <Credentials<S3Key> noun="S3 key" path="/s3/keys" group="s3key" idOf={(k) => k.accessKey} revokeCommand={(id) => weir('s3 key rm', [id])} form={form} more="S3 programs see each collection as a bucket."
-      columns={[['Access key', (k) => <><code>{k.accessKey}</code> {shown(k.name)}</>, 'name'], ['Owner', (k) => k.owner, 'narrow wide'], ['Rights', (k) => (k.readOnly ? 'Read only' : 'Read and write'), 'narrow wide']]} />
+      columns={[['Access key', (k) => <><code>{k.accessKey}</code> {shown(k.name)}</>, 'name'], ['Owner', (k) => k.owner, 'narrow wide'], ['Rights', (k) => (k.readOnly ? 'Read only' : k.appendOnly ? 'Append only' : 'Read and write'), 'narrow wide']]} />
   )
 }
 
@@ -102,7 +104,8 @@ function Shares() {
 }
 
 export function AccessPage({ tab }: { tab: string }) {
-  const tabs = ([['users', 'Users', Users], ['keys', 'API keys', ApiKeys], ['s3', 'S3 keys', S3Keys], ['shares', 'Share links', Shares]] as const).slice(session.value?.admin ? 0 : 1)
+  const tabs = ([['users', 'Users', Users], ['keys', 'API keys', ApiKeys], ['s3', 'S3 keys', S3Keys], ['shares', 'Share links', Shares], ['account', 'Quota and limits', Account]] as const)
+    .filter(([id]) => id !== (session.value?.admin ? 'account' : 'users'))
   const [current, , Section] = tabs.find(([id]) => id === tab) ?? tabs[0]
   return (
     <>

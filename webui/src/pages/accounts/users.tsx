@@ -14,12 +14,13 @@ import { Empty } from '../../parts/trouble'
 import { link, route } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
+import { LimitFields, withLimits } from './limits'
 
 const quotaField = (value = '') => <Field label="Quota" name="quota" value={value} hint="No limit, or for example 100GiB" />
 
 function askNew(): void {
   const run = async ({ role, ...fields }: Record<string, string>) => {
-    const made = await send<CreatedUser>('POST', '/users', { ...fields, admin: role === 'admin' })
+    const made = await send<CreatedUser>('POST', '/users', { ...withLimits(fields), admin: role === 'admin' })
     return () => ask(<SecretShown title={`First API key of ${made.name}`} what="key" text={made.token} why="The node stores only its hash." />)
   }
   ask(
@@ -27,6 +28,7 @@ function askNew(): void {
       <Field label="Name" name="name" required />
       <Field label="Password" name="password" hint="None: API keys only" secret />
       {quotaField()}
+      <LimitFields />
       <Select label="Role" name="role" options={[['user', 'User: sees only their own data'], ['admin', "Admin: has the operator's rights"]]} />
     </FormDialog>,
   )
@@ -34,15 +36,16 @@ function askNew(): void {
 
 function askInvite(): void {
   const run = async (fields: Record<string, string>) => {
-    const { code } = await send<Invitation>('POST', '/invitations', { ...fields, expires: '7d' })
+    const { code } = await send<Invitation>('POST', '/invitations', { ...withLimits(fields), expires: '7d' })
     return () => ask(<SecretShown title="Invitation" what="code" text={code} why="One person can register with it in the next 7 days, with weir user register NAME CODE." />)
   }
-  ask(<FormDialog title="Invite a user" verb="Create code" run={run}>{quotaField()}</FormDialog>)
+  ask(<FormDialog title="Invite a user" verb="Create code" run={run}>{quotaField()}<LimitFields /></FormDialog>)
 }
 
 function Actions({ user }: { user: UserWithUsage }) {
   const path = `/users/${encodeURIComponent(user.name)}`
   const quota = <FormDialog title={`Quota of ${user.name}`} verb="Save" run={async ({ quota = '0' }) => void (await send('PATCH', path, { quota }))}>{quotaField(user.quota ? String(user.quota) : '')}</FormDialog>
+  const limits = <FormDialog title={`Limits of ${user.name}`} verb="Save" run={async (fields) => void (await send('PATCH', path, withLimits(fields)))}><LimitFields user={user} /></FormDialog>
   const remove = (
     <Confirm title={`Delete ${user.name}?`} lost={[`The account with its keys, collections, jobs and ${plural(user.contents, 'content')} (${bytes(user.usedBytes)}).`]} kept={['Copies with providers, until their deals end.']}
       name={user.name} verb="Delete" command={weir('user rm', [user.name], { yes: true })} run={() => send('DELETE', path)} done="The user is being deleted." />
@@ -51,6 +54,7 @@ function Actions({ user }: { user: UserWithUsage }) {
     { name: 'Collections', href: `${link('files')}?owner=${encodeURIComponent(user.name)}` },
     { name: 'API keys', href: `${link('access', 'keys')}?user=${encodeURIComponent(user.name)}` },
     { name: 'Change quota…', run: () => ask(quota) },
+    { name: 'Change limits…', run: () => ask(limits) },
     { name: user.disabled ? 'Enable' : 'Disable', run: () => report(send('PATCH', path, { disabled: !user.disabled }), `The user is ${user.disabled ? 'enabled' : 'disabled'}.`) },
     { name: 'Delete…', run: () => ask(remove), loss: true },
   ]
@@ -62,6 +66,7 @@ const columns: ListingColumn<UserWithUsage>[] = [
   ['Status', (u) => (u.deleting ? 'Being deleted' : u.disabled ? 'Disabled' : u.admin ? 'Admin' : 'User'), 'narrow'],
   ['Contents', (u) => count(u.contents), 'right narrow wide'],
   ['Used', (u) => <><Bytes n={u.usedBytes} />{u.quota > 0 && <span class="quiet"> of <Bytes n={u.quota} /></span>}</>, 'right narrow'],
+  ['Old versions', (u) => <Bytes n={u.oldVersionsSize} />, 'right narrow wide'],
   ['Created', (u) => <When ms={u.created} />, 'narrow wide'],
   [<span class="hidden">Actions</span>, (u) => <Actions user={u} />, 'narrow'],
 ]
