@@ -17,7 +17,7 @@ def nodes_follow_the_server_and_fail_closed(folder):
         check(server.wait_ready() and list(server.addresses) == ["api"], server.tail())
         auth = Api(server.addresses["api"])
         refused(404, auth, "GET", "/contents")
-        alice, boss = create(auth, "alice", quota=1000, password=PASSWORD), create(auth, "boss", admin=True)
+        alice, boss = create(auth, "alice", quota=1000, maxCopies=2, password=PASSWORD), create(auth, "boss", admin=True)
         reader, session = key_of(alice, level="read"), login(auth, "alice")
         with devnet_node(folder, "--auth-url", auth.base) as (node, api, _):
             here = As(api, session.token)
@@ -30,6 +30,10 @@ def nodes_follow_the_server_and_fail_closed(folder):
             As(api, boss.token).get("/api/v1/wallets")
             refused(401, As(api, "weir_unknown"), "GET", "/contents")
             here.post("/api/v1/collections", {"name": "c"})
+            refused(403, here, "POST", "/uploads", {"name": "x", "copies": 3})
+            appender = As(api, key_of(alice, level="append").token)
+            check(appender.post("/api/v1/collections", {"name": "kept"})["versioning"] == "on", "an append-only key")
+            refused(403, appender, "DELETE", "/collections/kept")
             refused(507, here, "PUT", "/collections/c/data?path=large", bytes(2000))
             for path, body in (("/users/me/keys", {}), ("/login", {"name": "alice", "password": PASSWORD})):
                 refused(409, here, "POST", path, body)

@@ -313,6 +313,14 @@ async def versions_locks_and_warm_storage_keep_their_rules(client, api, _folder)
     await operator.entries.removeVersion({**oldest, "bypassGovernance": True})
     check(len((await ann.entries.versions({"id": made.id})).items) == 1, "the version is still there")
 
+    await operator.users.create({"name": "ann"})
+    api.request("PATCH", "/api/v1/users/ann", {"maxCopies": 2})
+    await refused("forbidden", ann.collections.create({"name": "many", "copies": 3}))
+    appender = await client.open(api.post("/api/v1/users/ann/keys", {"level": "append"})["token"])
+    await appender.entries.remove({"id": made.id, "path": "a"})
+    marker = (await appender.entries.versions({"id": made.id})).items[0]
+    await refused("forbidden", appender.entries.removeVersion({**oldest, "version": marker.version}))
+
     await refused("forbidden", ann.warm.budget({"amount": "5USDFC"}))
     await operator.warm.budget({"amount": "5USDFC"})
     account, over_http = await operator.warm.get({"refresh": True}), api.get("/api/v1/warm")

@@ -171,6 +171,19 @@ def check_level_2_retention(member):
         member.api.request("PUT", "/api/v1/collections/kept/data?path=a&overwrite=1", body)
 
 
+LEVEL_5_REQUESTS = (("users", {"name": "limited", "maxCopies": 2}), ("tokens", {"name": "backup", "appendOnly": True}),
+                    ("s3/keys", {"appendOnly": True}))
+
+
+def check_limits_are_refused(member):
+    """An old member would ignore a user's limits, and would take an append-only key for a full one."""
+    for path, body in LEVEL_5_REQUESTS:
+        refusal = problem_of(lambda path=path, body=body: member.api.post(f"/api/v1/{path}", body))
+        check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
+    member.api.post("/api/v1/users", {"name": "unlimited"})
+    member.api.post("/api/v1/s3/keys")
+
+
 def members_of_both_versions_forward_requests_to_each_other(folder):
     (folder / "sources").mkdir()
     with Cluster(folder, 0, "--reference-root", folder / "sources") as cluster:
@@ -182,6 +195,7 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         await_six_deals(new, content)
         forward_changed_operations(new, "to-old", content)
         dataset = new_dataset(new, "limited")
+        check_limits_are_refused(new)
         if level(new) == 1:
             check_level_1_refusals(new, content, dataset)
         elif level(new) == 2:
@@ -198,6 +212,8 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         made = follower.api.post("/api/v1/replications", {"datasetId": dataset, "maxDeals": 1})
         check(made["maxDeals"] == 1, f"the replication is {made}")
         check(follower.api.post("/api/v1/invitations", {})["code"], "there is no invitation")
+        for path, body in LEVEL_5_REQUESTS:
+            follower.api.post(f"/api/v1/{path}", body)
 
 
 def a_risk_waits_for_the_upgrade_without_an_error(folder):

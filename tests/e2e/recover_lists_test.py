@@ -146,6 +146,22 @@ def check_newer_files(w: World) -> None:
     refused(403, w.api, "DELETE", f"/contents/{Files(key_of(w.api, 'ann')).versions()[0]['content']}")
 
 
+def what_an_append_only_key_replaced_stays_protected(folder: pathlib.Path) -> None:
+    with world(folder, "--encrypt") as w:
+        key = As(w.api, w.api.post("/api/v1/tokens", {"name": "backup", "owner": "local", "appendOnly": True})["token"])
+        files = Files(w.api, versions=True, copies=2)
+        for writer, body in ((files, b"first"), (files, b"second"), (Files(key), b"third")):
+            writer.put("a", body)
+            w.settle()
+        w.come_back()
+        w.settle()
+        files.api = w.api
+        files.change(keepLast=1)
+        w.api.post(f"/api/v1/contents/{files.versions()[0]['content']}/restore")
+        w.until(lambda: w.api.post(f"{files.base}/prune") and len(files.versions()) < 3, "the rule")
+        same(files.history("a"), [b"third", b"second"])
+
+
 def newer_files_come_back_with_versions_locks_and_owners(folder: pathlib.Path) -> None:
     with world(folder, *CATALOG, "--max-piece", "2MiB") as w:
         check_newer_files(w)
@@ -340,7 +356,7 @@ def a_data_set_of_a_missing_part_keeps_the_deals_of_a_later_one(folder: pathlib.
 
 
 if __name__ == "__main__":
-    run_tests([each_piece_of_an_index_is_placed_when_its_last_one_is,
+    run_tests([each_piece_of_an_index_is_placed_when_its_last_one_is, what_an_append_only_key_replaced_stays_protected,
                newer_files_come_back_with_versions_locks_and_owners, newer_warm_files_survive_two_recoveries,
                names_survive_two_recoveries_without_a_catalog, a_path_goes_only_to_a_whole_file_and_its_last_file_is_kept,
                lists_fill_a_missing_part_and_later_removals_stay, the_lists_of_another_history_are_not_used,

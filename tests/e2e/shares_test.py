@@ -4,6 +4,8 @@
 from accounts_test import create, refused
 from estuary_client import Estuary
 from harness import check, devnet_node, run_tests, weir
+from version_safety_test import prune, restart
+from versions_test import Files
 
 
 def a_link_serves_one_file_until_it_ends(folder):
@@ -36,5 +38,29 @@ def a_link_serves_one_file_until_it_ends(folder):
         check(entry["cid"] not in str(anyone(first, status=404)), "the error reveals the CID")
 
 
+def deleting_a_file_ends_its_links_for_good(folder):
+    with devnet_node(folder) as (node, api, _):
+        files, anyone = Files(api, versions=True, lifecycle=[{"prefix": "expired", "expireDays": 1}]), Estuary(api.base)
+        paths = ("undeleted", "replaced", "moved", "copied", "erased", "folder/file", "expired", "kept")
+        written = {path: files.put(path, path.encode()) for path in paths}
+        links = {path: "GET " + api.post(f"{files.base}/shares", {"path": path})["url"] for path in paths}
+        files.put("replaced", b"newer")
+        for verb, path in (("move", "moved"), ("copy", "copied"), ("copy", "erased")):
+            api.post(f"{files.base}/{verb}", {"from": path, "to": f"{path}-2"})
+        for path, link in links.items():
+            check(anyone(link) == path.encode(), path)
+
+        for path in ("undeleted", "replaced", "moved-2", "copied", "folder&recursive=1"):
+            files.delete(path)
+        files.erase(written["erased"])
+        files.erase(files.versions(path="undeleted", exact=1)[0])
+        files.put("replaced", b"again")
+        files.api = api = restart(node, "3d")
+        prune(files)
+        for path, link in links.items():
+            Estuary(api.base)(link, status=200 if path == "kept" else 404)
+        check([link["path"] for link in api.get("/api/v1/shares")["items"]] == ["kept"], "ended links are listed")
+
+
 if __name__ == "__main__":
-    run_tests([a_link_serves_one_file_until_it_ends])
+    run_tests([a_link_serves_one_file_until_it_ends, deleting_a_file_ends_its_links_for_good])

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""A user's versions, rules and locks come back from a backup, and from the seed words alone."""
+"""A user's versions, rules, locks, limits and keys come back from a backup, and from the seed words alone."""
 import pathlib
 import subprocess
 from typing import Any
 
-from accounts_test import As, create, refused
+from accounts_test import As, create, key_of, refused
 from cluster_fixture import Cluster, eventually
 from harness import DEADLINE, WEIR, Api, check, run_tests, weir
 from pinning_service_test import same
@@ -26,6 +26,8 @@ def check_archive(api: Api, token: str, expected: list[Any]) -> None:
     oldest = files.versions(path="a", exact=1)[-1]
     for route in (f"/contents/{oldest['content']}", "/users/ann"):
         refused(403, api, "DELETE", route)
+    refused(403, files.api, "PATCH", files.route, {"description": "by an append-only key"})
+    same((api.get("/api/v1/users/ann")["maxCopies"], api.get("/api/v1/s3/keys")["items"][0]["appendOnly"]), (2, True))
     newest = files.put("a", b"third")
     same((newest["lockMode"], files.history("a")), ("compliance", [b"third", b"second", b"first"]))
 
@@ -36,7 +38,9 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
         cluster.members.append(node)
         wallet = node.api.post("/api/v1/wallets", {"name": "default"})["addr"]
         cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
-        ann = create(node.api, "ann")
+        ann = create(node.api, "ann", maxCopies=2)
+        appender = key_of(ann, level="append")
+        ann.post("/api/v1/s3/keys", {"appendOnly": True})
         files = Files(ann, objectLock=True, lockMode="compliance", lockDays=30, keepYearly=3, copies=2)
         written = [files.put(path, body) for path, body in (("a", b"first"), ("a", b"second"), ("gone", b"gone"))]
         ann.request("PATCH", f"{files.base}/entry", {"path": "gone", "legalHold": True, "tags": [{"name": "case", "value": "7"}]})
@@ -53,14 +57,14 @@ def versions_and_locks_survive_the_loss_of_the_node(folder: pathlib.Path) -> Non
 
         report = recover(cluster, words, "--data", folder / "recovered")
         check(not report["lost"], str(report))
-        check_archive(start_recovered(cluster, "recovered").api, ann.token, expected)
+        check_archive(start_recovered(cluster, "recovered").api, appender.token, expected)
         lose(cluster)
 
         weir(None, "store", "restore", backup, "--data", folder / "restored")
         api = start_recovered(cluster, "restored").api
         subprocess.run([WEIR, "wallet", "restore", "--api", api.base], input=words, text=True, capture_output=True, timeout=DEADLINE,
                        check=True)
-        check_archive(api, ann.token, expected)
+        check_archive(api, appender.token, expected)
 
 
 if __name__ == "__main__":

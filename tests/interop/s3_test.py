@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """boto3, the AWS CLI, restic and rclone against the S3 API of a node. The last two are skipped unless installed."""
 import contextlib
+import functools
 import os
 import pathlib
 import random
@@ -18,18 +19,18 @@ FILES = {"large.bin": random.Random(1).randbytes(20 * MIB + 3), "empty": b"", "a
 
 
 @contextlib.contextmanager
-def node_with_key(folder):
+def node_with_key(folder, *key_options):
     """Yields a function that runs a client. It gets only this node's address and key, and nothing of the user's."""
     with devnet_node(folder, "--s3", "127.0.0.1:0") as (node, api, watch):
-        key = weir(api, "s3", "key", "new")[0]
+        key = weir(api, "s3", "key", "new", *key_options)[0]
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "LANG": "C.UTF-8", "RESTIC_PASSWORD": "test",
                        "AWS_ACCESS_KEY_ID": key["accessKey"], "AWS_SECRET_ACCESS_KEY": key["secretKey"],
                        "AWS_DEFAULT_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
 
-        def run(*words):
+        def run(*words, succeeds=True):
             done = subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=600, check=False,
                                   env=environment, cwd=folder)
-            check(done.returncode == 0, f"{words} failed: {done.stdout}{done.stderr}")
+            check((done.returncode == 0) == succeeds, f"{words} exited with {done.returncode}: {done.stdout}{done.stderr}")
             return done.stdout
 
         yield node.addresses["s3"], run, api, watch
@@ -83,16 +84,17 @@ def restic_checks_and_restores_also_from_providers(folder):
         check(any(event["kind"] == "retrieval.done" for _, event in watch.events()), "nothing came from a provider")
 
 
+def rclone_for(folder, url, run):
+    (folder / "rclone.conf").write_text(f"[weir]\ntype = s3\nprovider = Other\nenv_auth = true\nendpoint = {url}\nupload_cutoff = 8M\n")
+    return functools.partial(run, "rclone", "--config", "rclone.conf", "--retries", "1")
+
+
 def rclone_syncs_and_reads_old_versions(folder):
     if not shutil.which("rclone"):
         raise Skipped("rclone is not installed")
     write_tree(folder / "source", FILES)
     with node_with_key(folder) as (url, run, _, _):
-        (folder / "rclone.conf").write_text(f"[weir]\ntype = s3\nprovider = Other\nenv_auth = true\nendpoint = {url}\nupload_cutoff = 8M\n")
-
-        def rclone(*words):
-            return run("rclone", "--config", "rclone.conf", "--retries", "1", *words)
-
+        rclone = rclone_for(folder, url, run)
         rclone("mkdir", "weir:files")
         rclone("backend", "versioning", "weir:files", "Enabled")
         rclone("sync", "source", "weir:files")
@@ -109,6 +111,42 @@ def rclone_syncs_and_reads_old_versions(folder):
         check(rclone("lsd", "weir:") == "", "the bucket is left")
 
 
+def restic_erases_nothing_with_an_append_only_key(folder):
+    if not shutil.which("restic"):
+        raise Skipped("restic is not installed")
+    write_tree(folder / "source", FILES)
+    with node_with_key(folder, "--append-only") as (url, run, api, _):
+        restic = functools.partial(run, "restic", "--no-cache", "--repo", f"s3:{url}/backups")
+        restic("init")
+        restic("backup", "source")
+        backed_up = max(each["modified"] for each in api.everything("/api/v1/collections/backups/versions", recursive=1))
+        restic("check", "--read-data")
+        restic("forget", "latest", "--prune")
+        check(restic("list", "packs") == "", "restic has not deleted its data")
+        weir(api, "get", "backups", "--at", backed_up, "-o", folder / "repository")
+        run("restic", "--no-cache", "--no-lock", "--repo", "repository", "restore", "latest", "--target", "back")
+        check(same_trees(folder / "source", folder / "back/source"), "the files came back changed")
+
+
+def rclone_erases_nothing_with_an_append_only_key(folder):
+    if not shutil.which("rclone"):
+        raise Skipped("rclone is not installed")
+    write_tree(folder / "source", FILES)
+    with node_with_key(folder, "--append-only") as (url, run, api, _):
+        rclone = rclone_for(folder, url, run)
+        rclone("sync", "source", "weir:files")
+        (folder / "source/many/1").write_bytes(b"changed")
+        (folder / "source/many/2").unlink()
+        os.utime(folder / "source/many/3", (1, 1))
+        rclone("sync", "source", "weir:files")
+        rclone("purge", "weir:files", succeeds=False)
+        rclone("backend", "versioning", "weir:files", "Suspended", succeeds=False)
+        rclone("sync", "weir:files", "back")
+        check(same_trees(folder / "source", folder / "back"), "the files came back changed")
+        check(api.get("/api/v1/collections/files")["oldVersionsSize"] == 600, "the three earlier files are not kept")
+
+
 if __name__ == "__main__":
     run_tests([boto3_stores_lists_and_presigns, the_aws_cli_syncs_both_ways, restic_checks_and_restores_also_from_providers,
-               rclone_syncs_and_reads_old_versions])
+               rclone_syncs_and_reads_old_versions, restic_erases_nothing_with_an_append_only_key,
+               rclone_erases_nothing_with_an_append_only_key])
