@@ -313,9 +313,8 @@ async def versions_locks_and_warm_storage_keep_their_rules(client, api, _folder)
     await operator.entries.removeVersion({**oldest, "bypassGovernance": True})
     check(len((await ann.entries.versions({"id": made.id})).items) == 1, "the version is still there")
 
-    await operator.users.create({"name": "ann"})
-    api.request("PATCH", "/api/v1/users/ann", {"maxCopies": 2})
-    await refused("forbidden", ann.collections.create({"name": "many", "copies": 3}))
+    await operator.users.create({"name": "ann", "maxCopies": {"value": 2}})
+    await refused("forbidden", ann.collections.create({"name": "many", "copies": {"value": 3}}))
     appender = await client.open(api.post("/api/v1/users/ann/keys", {"level": "append"})["token"])
     await appender.entries.remove({"id": made.id, "path": "a"})
     marker = (await appender.entries.versions({"id": made.id})).items[0]

@@ -123,7 +123,7 @@ def restic_erases_nothing_with_an_append_only_key(folder):
         restic("check", "--read-data")
         restic("forget", "latest", "--prune")
         check(restic("list", "packs") == "", "restic has not deleted its data")
-        weir(api, "get", "backups", "--at", backed_up, "-o", folder / "repository")
+        weir(api, "get", f"backups@{backed_up}", "-o", folder / "repository")
         run("restic", "--no-cache", "--no-lock", "--repo", "repository", "restore", "latest", "--target", "back")
         check(same_trees(folder / "source", folder / "back/source"), "the files came back changed")
 
