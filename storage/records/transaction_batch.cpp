@@ -1,11 +1,34 @@
 #include "storage/records/transaction_batch.hpp"
 
+#include "storage/records/content_groups.hpp"
 #include "storage/records/group_expansion.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/usage.hpp"
 
 namespace weir::records {
+
+namespace {
+
+/// Replaces each event of the group by those of its members.
+result<std::vector<event>> with_member_events(const reader& state, const std::vector<event>& events,
+                                              const group_id& group) {
+  std::vector<event> expanded;
+  for (const auto& e : events) {
+    if (!is_set_event(e) || group_of_key(e.subject) != group) {
+      expanded.push_back(e);
+      continue;
+    }
+    WEIR_TRY(const auto ids, ids_in_group(state, group));
+    for (const auto& id : ids) {
+      WEIR_TRY(const auto member, state.get<content>(id));
+      expanded.push_back(event_for_member(e, member.value));
+    }
+  }
+  return expanded;
+}
+
+} // namespace
 
 void transaction_batch::add(transaction_builder next) {
   auto made = next.take();
@@ -41,6 +64,11 @@ status transaction_batch::adapt_to_groups(transaction& next) {
       if (condition.at == next_revision()) {
         WEIR_TRY(condition, precondition_from(base_, condition.table, condition.key));
       }
+  // The events so far describe the members as they are now, before one of them leaves or is renamed.
+  for (const auto& m : next.mutations)
+    if (has_set_events_ && m.table == table_id::group_edits) {
+      WEIR_TRY(joined_.events, with_member_events(*this, joined_.events, group_id{m.key}));
+    }
   for (const auto& m : next.mutations)
     if (m.table == group_members::id && !m.value)
       if (const auto key = decode_key<group_members::key_type>(m.key))
@@ -48,12 +76,8 @@ status transaction_batch::adapt_to_groups(transaction& next) {
   return {};
 }
 
-/// A member that leaves its group keeps the group's events so far, and is listed under its piece again.
+/// A member that leaves its group is listed under its piece again.
 status transaction_batch::note_departure(const content_id& id) {
-  if (has_set_events_) {
-    WEIR_TRY(const auto member, get<content>(id));
-    copy_group_events(joined_.events, member.value);
-  }
   WEIR_TRY(const auto place, find<placement>({id, 0}));
   if (place)
     for (auto& [table, key] : index_of(place->value))

@@ -47,13 +47,14 @@ def each_file_has_its_events_and_records(folder):
         sync(api, folder / "files")
         make_safe(api)
         offload(api)
-        contents = api.everything("/api/v1/contents")
+        contents = list(api.everything("/api/v1/contents"))
         history = content_events(listed(api, kind="content"))
-        check(len(contents) == FILES and {e["subject"] for _, e in history} == {c["id"] for c in contents}, history)
+        check(sum(c["name"].endswith(".jpg") for c in contents) == FILES, contents)  # their folder is a content too
+        check({e["subject"] for _, e in history} == {c["id"] for c in contents}, history)
         for content in contents:
             check("group" not in content, content)
             check_events_of(content, [e for _, e in history if e["subject"] == content["id"]])
-        check(len(api.get("/api/v1/contents", bucket=contents[0]["bucket"])["items"]) == FILES, "the bucket lacks contents")
+        check(len(api.get("/api/v1/contents", bucket=contents[0]["bucket"])["items"]) == len(contents), "the bucket lacks contents")
 
         last = history[-1][0]
         watch.wait_for(lambda e: e == history[-1][1])

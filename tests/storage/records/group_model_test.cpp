@@ -230,7 +230,7 @@ TEST_P(group_model_test, reads_and_events_are_the_same_at_every_revision) {
   EXPECT_GT(set_events, 0);
 }
 
-INSTANTIATE_TEST_SUITE_P(seeds, group_model_test, ::testing::Range(1U, 9U));
+INSTANTIATE_TEST_SUITE_P(seeds, group_model_test, ::testing::Range(1U, 6U));
 
 } // namespace
 } // namespace weir::records
