@@ -3,8 +3,10 @@
 #include "storage/age/stream.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/filecoin/mnemonic.hpp"
+#include "storage/hash/digest.hpp"
 
 #include <algorithm>
+#include <mutex>
 
 namespace weir {
 
@@ -30,6 +32,19 @@ result<seed_keys> unwrap_retired_keys(const retired_seed& retired, const seed_ke
   return seed_keys{retired.seed, pieces, catalog};
 }
 
+/// Keeps the last result, because the derivation takes milliseconds and each range of a download needs the keys.
+result<seed_keys> cached_keys_from_words(const std::string& words) {
+  static std::mutex mutex;
+  static std::optional<std::pair<sha256_digest, seed_keys>> last;
+  const auto digest = sha2_256(as_bytes(words));
+  const std::lock_guard lock{mutex};
+  if (!last || last->first != digest) {
+    WEIR_TRY(auto keys, keys_from_words(words));
+    last.emplace(digest, std::move(keys));
+  }
+  return last->second;
+}
+
 } // namespace
 
 result<seed_keys> keys_from_words(const std::string& words) {
@@ -47,7 +62,7 @@ result<seed_keys> current_keys(const archive_context& archive) {
                                     "you have its words, or `weir wallet new` on a new node.");
   if (!words)
     return words.error();
-  auto keys = keys_from_words(*words);
+  auto keys = cached_keys_from_words(*words);
   age::wipe(*words);
   return keys;
 }
