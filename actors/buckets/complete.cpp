@@ -102,8 +102,11 @@ result<std::set<cid>> completion_steps::record_pieces(const records::reader& sta
       needed.insert(p.cid);
   piece_replacement replacement{state, built_, t};
   std::vector<cid> joined;
-  if (is_last())
+  if (is_last()) {
     std::ranges::set_difference(sources_, needed, std::back_inserter(joined));
+    for (const auto& id : changed.pieces) // recorded by an attempt that ended before its last step
+      t.say(event_kind::piece_built, id.text(), {}, {fact("bucket", id_), fact("again", true)});
+  }
   for (const auto& id : joined) {
     WEIR_TRY(const auto p, state.get<piece>(id));
     if (p.value.awaits_approval)
