@@ -9,15 +9,15 @@ namespace weir::records {
 namespace {
 
 result<std::optional<resolved_row>> resolve_before_image(engine& source, table_id table, std::string_view key,
-                                                         revision rev) {
+                                                         revision rev, const leveldb::Snapshot* at = nullptr) {
   const auto where = [&] { return "history of " + describe(table, key); };
-  WEIR_TRY(const auto data, source.get(layout::history_key(table, key, rev), nullptr, where));
+  WEIR_TRY(const auto data, source.get(layout::history_key(table, key, rev), at, where));
   if (!data || data->empty())
     return std::optional<resolved_row>{};
   const auto row = layout::decode_record(*data);
   if (!row)
     return layout::damaged(where());
-  WEIR_TRY(auto resolved, resolve_row(source, nullptr, table, key, *row));
+  WEIR_TRY(auto resolved, resolve_row(source, at, table, key, *row));
   return std::optional{std::move(resolved)};
 }
 
@@ -53,9 +53,9 @@ private:
 
 } // namespace
 
-result<std::optional<raw_record>> read_before_image(engine& source, table_id table, std::string_view key,
-                                                    revision rev) {
-  WEIR_TRY(auto found, resolve_before_image(source, table, key, rev));
+result<std::optional<raw_record>> read_before_image(engine& source, table_id table, std::string_view key, revision rev,
+                                                    const leveldb::Snapshot* at) {
+  WEIR_TRY(auto found, resolve_before_image(source, table, key, rev, at));
   return found ? std::optional{std::move(found->record)} : std::nullopt;
 }
 

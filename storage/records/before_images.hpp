@@ -5,7 +5,8 @@
 namespace weir::records {
 
 /// The record as it was before the transaction `rev` wrote it. Nothing if it was absent, or its history is deleted.
-result<std::optional<raw_record>> read_before_image(engine& source, table_id table, std::string_view key, revision rev);
+result<std::optional<raw_record>> read_before_image(engine& source, table_id table, std::string_view key, revision rev,
+                                                    const leveldb::Snapshot* at = nullptr);
 
 /// Adds to the batch the deletions of the before-images of these mutations of the transaction `rev`, with their ordered
 /// values and those of their index rows. What only a damaged row would reveal stays on the disk.

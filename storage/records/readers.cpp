@@ -1,5 +1,6 @@
 #include "storage/records/readers.hpp"
 
+#include "storage/records/before_images.hpp"
 #include "storage/records/count_rows.hpp"
 #include "storage/records/layout.hpp"
 
@@ -191,6 +192,8 @@ result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::str
   auto newest = find_applied(layout::record_key(table, key));
   if (newest && *newest && was_there((*newest)->rev, at_))
     return newest;
+  if (newest && *newest && (*newest)->rev.value == at_.value + 1) // the state before its last write
+    return read_before_image(*pin_.source(), table, key, (*newest)->rev, pin_.at());
   auto prefix = layout::history_prefix(table, key);
   std::string after;
   detail::put_big_endian(after, at_.value);
