@@ -86,7 +86,7 @@ def the_proxy_shows_writes_and_moves_reads_from_a_frozen_member(folder: pathlib.
 
         eventually("every member gets requests", lambda: len(answering()) == 3)
         list(pool.map(use_at_once, range(100)))
-        c.members[2].child.send_signal(signal.SIGSTOP)
+        c.members[2].process.child.send_signal(signal.SIGSTOP)
         check(answering() <= {member.id for member in c.members[:2]}, "the frozen member has answered")
 
 

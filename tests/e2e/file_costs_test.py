@@ -9,8 +9,8 @@ from harness import check, run_tests
 
 FILES = 2000
 # For each file. The rows are the puts and deletions of all databases, with indexes and history.
-LIMITS = {"sync": {"rows": 20, "journal bytes": 500, "syncs": 0.1},
-          "packing and deals": {"rows": 20, "journal bytes": 500, "syncs": 0.1},
+LIMITS = {"sync": {"rows": 17, "journal bytes": 160, "syncs": 0.05},
+          "packing and deals": {"rows": 15, "journal bytes": 130, "syncs": 0.1},
           "offload": {"rows": 5, "journal bytes": 20, "syncs": 0.1}}
 
 
