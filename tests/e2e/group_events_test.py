@@ -8,7 +8,8 @@ from harness import DEADLINE, check, devnet_node, run_tests
 from small_files import make_safe, offload, sync, write_small_files
 
 FILES = 30
-MILESTONES = ["content.stored", "content.assigned", "content.packed", "content.active", "content.offloaded"]
+MILESTONES = {"content.stored": "stored", "content.assigned": "in_bucket", "content.packed": "packed", "content.active": "active",
+              "content.offloaded": "offloaded"}
 
 
 def listed(api, **query):
@@ -34,7 +35,7 @@ def content_events(transactions):
 
 
 def check_events_of(content, events):
-    check([e["kind"] for e in events if e["kind"] in MILESTONES] == MILESTONES, events)
+    check([e["kind"] for e in events if e["kind"] in MILESTONES] == list(MILESTONES), events)
     check(events[0]["fields"].keys() == {"name", "cid", "size"}, events[0])
     for e in events:
         check(e["owner"] == content["owner"], e)
@@ -72,7 +73,7 @@ def each_file_has_its_events_and_records(folder):
             for _, e in content_events([transaction]):
                 record = records[e["subject"]]
                 if e["kind"] in MILESTONES:
-                    check(e["kind"] == "content." + (record["state"] if record["local"] else "offloaded"), (e, record))
+                    check(MILESTONES[e["kind"]] == (record["state"] if record["local"] else "offloaded"), (e, record))
 
 
 if __name__ == "__main__":

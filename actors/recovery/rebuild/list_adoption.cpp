@@ -140,6 +140,10 @@ private:
       made.name = listed.name;
       made.copies = listed.copies;
       made.providers = listed.providers;
+    } else if (made.state == content_state::stored && !made.terms.own) { // its group was in a missing part
+      made.bucket = list().bucket;
+      made.copies = listed.copies;
+      made.providers = listed.providers;
     }
     if (made.state < content_state::packed || made.state == content_state::failed)
       reach(made, content_state::packed, piece_.created_at, list().time);
