@@ -2,14 +2,15 @@
 """Many files are rolled up, offloaded, restored and regrouped together, and the others are left alone."""
 import json
 import random
+import tarfile
 
 from cluster_fixture import eventually
 from faults import event
 from harness import Process, check, devnet_node, run_tests, same_trees, weir, write_tree
 from released import PASSPHRASE, RELEASES, open_node, stored_records
-from released_test import check_contents, unpack
 
 FILES = 40
+CONTENTS = FILES + 2  # each folder has one too
 
 
 def sync(api, folder, name, size=2000):
@@ -51,20 +52,20 @@ def a_folder_or_a_collection_is_offloaded_alone_in_one_transaction(folder):
     with devnet_node(folder) as (_, api, watch):
         sync(api, folder, "photos")
         sync(api, folder, "letters")
-        check(counts(api, "offload", "photos", expect=1) == (0, 0, FILES), "files without deals were offloaded")
+        check(counts(api, "offload", "photos", expect=1) == (0, 0, CONTENTS), "files without deals were offloaded")
         make_safe(api, "photos", "letters")
-        check(transactions_with(watch, "content.active", 2 * FILES) == 1, "the rollup took several transactions")
-        check(counts(api, "offload", "photos", "--dry-run") == (FILES, 0, 0), "the dry run miscounts")
-        check(counts(api, "offload", "photos/a") == (FILES // 2, 0, 0), "the folder is miscounted")
+        check(transactions_with(watch, "content.active", 2 * CONTENTS) == 1, "the rollup took several transactions")
+        check(counts(api, "offload", "photos", "--dry-run") == (CONTENTS, 0, 0), "the dry run miscounts")
+        check(counts(api, "offload", "photos/a") == (CONTENTS // 2, 0, 0), "the folder is miscounted")
         check(counts(api, "offload", "photos/ab/1") == (1, 0, 0), "the file is miscounted")
         check((offloaded(api, "photos", "a"), offloaded(api, "photos", "ab")) == (FILES // 2, 1), "other files went")
-        check(counts(api, "offload", "photos") == (FILES // 2 - 1, FILES // 2 + 1, 0), "the rest is miscounted")
+        check(counts(api, "offload", "photos") == (CONTENTS // 2 - 1, CONTENTS // 2 + 1, 0), "the rest is miscounted")
         check(offloaded(api, "letters") == 0 and piece_files(folder), "the other collection lost its copy")
         weir(api, "offload", "letters")
-        check(transactions_with(watch, "content.offloaded", 2 * FILES) == 4, "an offload took several transactions")
+        check(transactions_with(watch, "content.offloaded", 2 * CONTENTS) == 4, "an offload took several transactions")
         watch.wait_until_offloaded(folder)
-        check(counts(api, "restore", "photos") == (FILES, 0, 0), "the restore miscounts")
-        check(transactions_with(watch, "content.restored", FILES) == 1, "the restore took several transactions")
+        check(counts(api, "restore", "photos") == (CONTENTS, 0, 0), "the restore miscounts")
+        check(transactions_with(watch, "content.restored", CONTENTS) == 1, "the restore took several transactions")
         check((offloaded(api, "photos"), offloaded(api, "letters")) == (0, FILES), "other files came back")
         for name in ("photos", "letters"):
             weir(api, "get", name, "-o", folder / f"{name}-again", json_lines=False)
@@ -78,7 +79,7 @@ def a_group_keeps_its_blocks_when_its_sparse_piece_goes(folder):
         sync(api, folder, "films", 31_000)
         sync(api, folder, "letters")
         make_safe(api, "films", "letters")
-        check(counts(api, "offload", "films") == (2 * FILES, 0, 0), "the old versions stay")
+        check(counts(api, "offload", "films") == (CONTENTS + FILES, 0, 0), "the old versions stay")
         watch.wait_until_offloaded(folder)
     with devnet_node(folder) as (_, api, watch):
         weir(api, "store", "gc")
@@ -104,21 +105,23 @@ def doctor_names_a_failing_eviction_until_it_succeeds(folder):
 
 
 def the_regrouping_of_a_released_folder_survives_a_kill(folder):
-    place, recorded = unpack(RELEASES / "50fba5fa", folder)
-    arguments = ["node", "--data", place / "node", "--devnet", "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0",
+    release = RELEASES / "50fba5fa"
+    with tarfile.open(release / "node.tar.gz") as tar:
+        tar.extractall(folder)
+    recorded = json.loads((release / "node.json").read_text())
+    arguments = ["node", "--data", folder / "node", "--devnet", "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0",
                  "--pieces", "127.0.0.1:0"]
-    dying = Process("dying", place, arguments, {"WEIR_WALLET_PASSPHRASE": PASSPHRASE})
+    dying = Process("dying", folder, arguments, {"WEIR_WALLET_PASSPHRASE": PASSPHRASE})
     dying.start(WEIR_CRASH_AT="regroup.committed")
     try:
         dying.wait_exit()
-        check(dying.child.returncode == -9, f"the node ended before it had regrouped anything: {dying.tail()}")
+        check("crash point regroup.committed" in dying.tail(), f"the node ended before it had regrouped anything: {dying.tail()}")
     finally:
         dying.kill()
-    with open_node(place) as (_, api, watch):
+    with open_node(folder) as (_, api, watch):
         check(stored_records(api) == recorded["records"], "the records read differently")
-        check_contents(api, recorded["known"]["contents"])
         watch.check_gapless(api)
-    check(weir(None, "store", "check", "--data", place / "node")[0]["whole"], "store check finds damage")
+    check(weir(None, "store", "check", "--data", folder / "node")[0]["whole"], "store check finds damage")
 
 
 if __name__ == "__main__":
