@@ -19,7 +19,8 @@ def the_doctor_names_a_bucket_that_cannot_be_packed(folder: pathlib.Path) -> Non
         bucket = site.content(content)["bucket"]
         eventually(lambda: api.get(f"/api/v1/buckets/{bucket}")["problem"]["message"], "the bucket's problem")
         report = services()
-        check(report["status"] == "warning" and all(word in report["detail"] for word in ("bucket_processor", bucket, "pieces")), f"{report}")
+        check(report["status"] == "warning", f"{report}")
+        check(all(word in report["detail"] for word in ("bucket_processor", bucket, "pieces")), f"{report}")
         pieces.unlink()
         pieces.mkdir()
         eventually(lambda: api.get(f"/api/v1/buckets/{bucket}")["state"] == "complete", "the retry")
