@@ -18,11 +18,11 @@ def summary_of(api: Api, name: str) -> dict:
 
 
 def totals_agree(api: Api) -> bool:
-    contents = api.everything("/api/v1/contents?removed=true")
+    contents = list(api.everything("/api/v1/contents", removed="true"))
     listed = collections.Counter(each["state"] for each in contents)
     counted = {state: total["count"] for state, total in api.get("/api/v1/summary")["byState"].items() if total["count"]}
     return counted == listed and all(
-        [each["id"] for each in api.everything(f"/api/v1/contents?state={state}")]
+        [each["id"] for each in api.everything("/api/v1/contents", state=state)]
         == [each["id"] for each in contents if each["state"] == state] for state in listed)
 
 
@@ -49,12 +49,12 @@ def counts_follow_the_files(folder: pathlib.Path) -> None:
         check(found["names"]["examples"] == ["all/copy.jpg"], found)
 
         api.post("/api/v1/collections", {"name": "other"})
-        last = max(each["content"] for each in api.everything("/api/v1/collections/files/entries?path=all/album-0"))
+        last = max(each["content"] for each in api.everything("/api/v1/collections/files/entries", path="all/album-0"))
         api.post("/api/v1/collections/other/entries", {"path": "all/linked", "content": last})
         check(compare(api, "other")["contents"] == 1, "the collection counts the whole group")
 
         weir(api, "add", source / "all/album-0/photo-3.jpg", "--name", "alone")
-        check([each["name"] for each in api.everything("/api/v1/contents?standalone=true")] == ["alone"], "other contents")
+        check([each["name"] for each in api.everything("/api/v1/contents", standalone="true")] == ["alone"], "other contents")
         api.request("DELETE", "/api/v1/collections/files/entries?path=all/album-0/photo-4.jpg")
         node.stop()
         check(compare(node.restart().api)["files"] == 60, "an old version counts as a file")
