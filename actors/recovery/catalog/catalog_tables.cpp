@@ -5,6 +5,7 @@
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/types/queue.hpp"
 #include "storage/records/derived_indexes.hpp"
+#include "storage/records/group_expansion.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/version_tables.hpp"
 
@@ -350,6 +351,11 @@ result<bool> has_counted_change(const records::record_store& store, const record
 }
 
 result<bool> has_user_change(const records::record_store& store, const committed& transaction) {
+  // Only the node packs groups, and judging the members would read each of them.
+  if (std::ranges::any_of(transaction.events, [](const event& e) {
+        return e.kind == event_kind::content_packed && records::is_set_event(e);
+      }))
+    return false;
   const auto newest = store.snapshot();
   change_counter counter{store, *newest, transaction};
   for (const auto& m : transaction.mutations)
