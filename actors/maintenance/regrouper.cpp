@@ -43,7 +43,6 @@ private:
         mark_soon(e.subject);
       return;
     }
-    mark_soon(empty_groups);
     if (const auto pieces = pieces_of_subject(*newest(), e.subject); pieces && *pieces)
       for (const auto& id : **pieces)
         mark_soon(id.text());

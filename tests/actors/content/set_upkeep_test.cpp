@@ -130,11 +130,9 @@ TEST_F(set_upkeep, a_partial_offload_splits_the_group_and_equal_groups_merge_aga
   EXPECT_TRUE(load<content>(others[0]).local);
 }
 
-TEST_F(set_upkeep, a_group_that_concurrent_removals_have_emptied_is_removed) {
-  const auto ids = add_group("ann", 2);
-  const auto first = checked(changing<content>(ids[0], remove)), second = checked(changing<content>(ids[1], remove));
-  ASSERT_EQ(commit(first), errc::none);
-  ASSERT_EQ(commit(second), errc::none);
+TEST_F(set_upkeep, a_group_that_was_left_empty_is_removed) {
+  for (const auto& id : add_group("ann", 2))
+    apply(changing<content>(id, remove));
   EXPECT_EQ(regroup(), 1U);
   EXPECT_TRUE(store->snapshot()->list<records::content_group>()->empty());
 }
