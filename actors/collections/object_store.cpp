@@ -23,6 +23,10 @@ constexpr std::size_t objects_per_place = 16, bytes_per_place = 128 << 10;
 constexpr std::size_t max_flushed_objects = 1024;
 /// Fewer objects wait for the commit under way, so that they share their syncs with those that arrive meanwhile.
 constexpr std::size_t min_overlapping_objects = 64;
+/// In a cluster a flush costs several rounds of consensus. With this many concurrent writers it waits for most of them,
+/// but no longer than the previous flush took.
+constexpr std::size_t min_writers_to_gather = 8, gathered_percent = 90, max_gathered_bytes = 1 << 20;
+constexpr std::chrono::milliseconds max_gather_time{100};
 
 struct object_store_state {
   explicit object_store_state(object_store_actor::pointer self) : self{self} {}
@@ -42,6 +46,7 @@ struct object_store_state {
       return to_caf(places.error());
     auto answer = self->make_response_promise<object_outcomes>();
     requests.push_back({answer, owner, objects.size(), *places});
+    concurrent = std::max(concurrent, ++unanswered);
     std::ranges::move(objects, std::back_inserter(waiting));
     schedule_flush();
     return answer;
@@ -68,24 +73,48 @@ struct object_store_state {
   /// The flush comes after the requests that are in the mailbox. A lone request waits for nothing.
   void schedule_flush() {
     const bool is_due = commits == 0 ? !waiting.empty() : commits == 1 && waiting.size() >= min_overlapping_objects;
-    if (is_due && !std::exchange(is_flush_scheduled, true))
+    if (is_due && !gather() && !std::exchange(is_flush_scheduled, true))
       self->send(object_store_actor{self}, atom::flush_v);
   }
 
+  /// Returns whether the flush waits for more requests.
+  bool gather() {
+    const auto expected = std::max(concurrent, concurrent_before);
+    if (!services.d.cluster || expected < min_writers_to_gather || waiting.size() >= min_overlapping_objects
+        || requests.size() * 100 >= expected * gathered_percent || is_flush_scheduled)
+      return false;
+    std::size_t size = 0;
+    for (const auto& each : waiting)
+      size += each.data->size();
+    if (size >= max_gathered_bytes)
+      return false;
+    if (!std::exchange(is_gathering, true))
+      run_after(self, services.d.commits.timer, std::min(last_flush_time, max_gather_time), [this, number = flushes] {
+        if (number == flushes && !is_flush_scheduled)
+          flush();
+      });
+    return true;
+  }
+
   void flush() {
-    is_flush_scheduled = false;
+    is_flush_scheduled = is_gathering = false;
+    ++flushes;
+    concurrent_before = std::exchange(concurrent, unanswered);
     auto taken = std::make_shared<std::vector<open_request>>();
     std::size_t count = 0;
     for (; !requests.empty() && count + requests.front().objects <= max_flushed_objects; requests.pop_front())
       count += taken->emplace_back(std::move(requests.front())).objects;
+    const auto started = self->clock().now();
     auto written = write_first(count);
     waiting.erase(waiting.begin(), waiting.begin() + static_cast<std::ptrdiff_t>(count));
     if (written) {
       ++commits;
-      services.commit(self, *std::move(written)).then([this, taken](result<object_outcomes> committed) {
+      services.commit(self, *std::move(written)).then([this, taken, started](result<object_outcomes> committed) {
         --commits;
-        services.await_replicas(self, *std::move(committed),
-                                [this, taken](object_outcomes all) { answer(*taken, std::move(all)); });
+        services.await_replicas(self, *std::move(committed), [this, taken, started](object_outcomes all) {
+          last_flush_time = std::chrono::ceil<std::chrono::milliseconds>(self->clock().now() - started);
+          answer(*taken, std::move(all));
+        });
         schedule_flush();
       });
     } else {
@@ -140,6 +169,7 @@ struct object_store_state {
   }
 
   void answer(std::vector<open_request>& taken, object_outcomes all) {
+    unanswered -= taken.size();
     auto next = std::make_move_iterator(all.entries.begin());
     for (auto& request : taken) {
       all_places -= request.places;
@@ -167,7 +197,11 @@ struct object_store_state {
   std::deque<open_request> requests;    ///< that no flush has taken
   std::deque<put_small_object> waiting; ///< their objects
   std::size_t commits = 0;              ///< under way
-  bool is_flush_scheduled = false;
+  std::size_t unanswered = 0, flushes = 0;
+  /// The most unanswered requests since the last flush, and between the last two.
+  std::size_t concurrent = 0, concurrent_before = 0;
+  std::chrono::milliseconds last_flush_time{}; ///< until its answers
+  bool is_flush_scheduled = false, is_gathering = false;
   std::map<owner_id, std::size_t> places_of;
   std::size_t all_places = 0;
   std::map<object_writer_actor, owner_id> writers;

@@ -10,6 +10,8 @@ namespace {
 constexpr std::size_t max_queued_requests = 10'000, max_queued_bytes = 64U << 20U;
 constexpr std::size_t max_encoded_transaction = 24U << 20U, max_proposal_bytes = 1U << 20U;
 constexpr std::size_t min_writers_to_gather = 16;
+/// A transaction of this size already has the writes of many.
+constexpr std::size_t min_gathered_bytes = 8U << 10U;
 constexpr std::uint64_t resend_ms = 500, max_unapplied_on_leader = 64;
 
 error no_quorum_error() {
@@ -78,6 +80,8 @@ void raft_replica::enqueue(std::string encoded, commit_handler done) {
   if (queue_.size() >= max_queued_requests || queued_bytes_ + encoded.size() > max_queued_bytes)
     return done(fail(errc::overloaded, "Too many transactions are waiting to be committed. Retry later.", {},
                      std::to_string(max_queued_requests)));
+  if (encoded.size() >= min_gathered_bytes)
+    gather_size_ = 0;
   queued_bytes_ += encoded.size();
   queue_.push_back({std::move(encoded), std::move(done), options_.clock()});
 }
