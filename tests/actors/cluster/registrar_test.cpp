@@ -1,5 +1,7 @@
 // The services `member_registrar`, `leader_registrar` and `index_copier`.
 #include "actors/cluster/copies/member_reads.hpp"
+#include "actors/cluster/objects/batches.hpp"
+#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 
@@ -87,6 +89,56 @@ TEST_F(registrars, a_follower_keeps_the_blocks_and_a_new_leader_ends_their_repli
   lead();
   pass_seconds(1);
   EXPECT_FALSE(is_registered(content_object(stored_content)));
+}
+
+TEST_F(registrars, a_content_that_leaves_its_batch_is_not_acknowledged_with_it) {
+  const auto stays = get<content>(upload("stays", random_bytes(100)).id);
+  const auto leaves = get<content>(upload("leaves", random_bytes(101)).id);
+  commit([&](transaction_builder& t) {
+    const std::array both{&stays, &leaves};
+    for (const auto* c : both)
+      t.erase(get<replicated_object>(content_object(c->id))).erase(get<replica>({content_object(c->id), "self"}));
+    return status{};
+  });
+  commit([&](auto& t) { return create_batch(*context, *records->snapshot(), "one", std::array{&stays, &leaves}, t); });
+  const auto batch = object_of_content(*records->snapshot(), leaves.id);
+  ASSERT_TRUE(is_batch(batch));
+
+  context->settings.ack_replicas = 2;
+  domain env;
+  env.cluster = context;
+  env.commits.records = records;
+  std::vector<status> outcomes;
+  sys.spawn([&](caf::event_based_actor* writer) {
+    await_acknowledgements(writer, env, {stays.id, leaves.id}, [&](const auto& all) { outcomes = all; });
+  });
+  run();
+  commit([&](auto& t) { return detach_from_batch(*context, *records->snapshot(), batch, {&leaves.id, 1}, {}, t); });
+  add_copy_of_other(batch);
+  pass_seconds(2);
+  EXPECT_TRUE(outcomes.empty());
+  add_copy_of_other(content_object(leaves.id));
+  ASSERT_EQ(outcomes.size(), 2U);
+  EXPECT_TRUE(outcomes[0] && outcomes[1]);
+}
+
+TEST(replica_batches, have_one_owner_and_keep_their_limits) {
+  const auto planned_sizes = [](const std::vector<content>& contents) {
+    std::vector<const content*> all;
+    std::ranges::transform(contents, std::back_inserter(all), [](const content& c) { return &c; });
+    std::multiset<std::size_t> sizes;
+    for (const auto& batch : plan_batches(all))
+      sizes.insert(batch.size());
+    return sizes;
+  };
+  std::vector<content> contents(max_batch_contents + 5);
+  contents[1].owner = contents[3].owner = owner_id{"another"};
+  EXPECT_EQ(planned_sizes(contents), (std::multiset<std::size_t>{2, 3, max_batch_contents}));
+  content largest;
+  largest.dag_size = max_batched_size;
+  contents.assign(9, largest);
+  ++contents[2].dag_size;
+  EXPECT_EQ(planned_sizes(contents), (std::multiset<std::size_t>{1, 2, 6}));
 }
 
 TEST_F(registrars, the_index_of_a_piece_is_copied_once_a_member_can_send_it) {
