@@ -26,7 +26,7 @@ public:
 
   /// Nothing if the catalog is off, has no changes or does not fit. It changes no state: a part counts once the record
   /// of its piece is committed. It blocks, and may be called from any thread.
-  virtual result<std::optional<supplied_part>> part_for(const catalog_carrier& carrier) = 0;
+  virtual result<std::optional<supplied_part>> part_for(catalog_carrier carrier) = 0;
 };
 
 } // namespace weir

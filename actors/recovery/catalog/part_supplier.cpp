@@ -132,9 +132,18 @@ struct part_draft {
   row_source source;
   const age::identity& key;
   part_header header; ///< that of a base
+  /// A header has them only while it is encoded, because those of a full bucket take 30 MB.
+  std::vector<placement>& placements;
   std::uint64_t room = 0, base_room = 0;
   bool is_marker = false;
   bool may_split = false; ///< a base may go on in further pieces
+
+  result<part_writer> begin(part_header chosen, const byte_sink& sink) const {
+    chosen.placements.swap(placements);
+    auto writer = part_writer::create(chosen, key, sink);
+    chosen.placements.swap(placements);
+    return writer;
+  }
 
   /// Nothing if it does not fit.
   result<optional_part> write(const part_header& chosen, std::uint64_t limit,
@@ -148,7 +157,7 @@ struct part_draft {
       return is_full ? status{fail(errc::too_large)} : file->append(data);
     };
     const auto written = [&]() -> status {
-      WEIR_TRY(auto writer, part_writer::create(chosen, key, sink));
+      WEIR_TRY(auto writer, begin(chosen, sink));
       if (!source.with_indexes)
         WEIR_CHECK(writer.omit_indexes());
       WEIR_CHECK(add_rows(writer));
@@ -222,7 +231,7 @@ public:
       : store_{store}, archive_{std::move(archive)}, data_{std::move(data)}, stopping_{std::move(stopping)},
         clock_{std::move(clock)} {}
 
-  result<optional_part> part_for(const catalog_carrier& carrier) override {
+  result<optional_part> part_for(catalog_carrier carrier) override {
     const auto store = store_.lock();
     if (!store)
       return fail(errc::shutting_down, "The node is stopping.");
@@ -245,8 +254,8 @@ public:
   }
 
 private:
-  result<optional_part> write_part(records::record_store& store, const records::reader& state,
-                                   const catalog_carrier& carrier, const carrier_facts& facts) {
+  result<optional_part> write_part(records::record_store& store, const records::reader& state, catalog_carrier& carrier,
+                                   const carrier_facts& facts) {
     WEIR_TRY(auto survey, survey_catalog(state, archive_));
     if (!survey.state || (!facts.is_marker && facts.copies < std::max(survey.data_copies, 1U)))
       return optional_part{};
@@ -261,7 +270,7 @@ private:
                        network_name(),
                        {},
                        carrier.bucket,
-                       carrier.placements,
+                       {},
                        survey.state->value.forks};
     WEIR_TRY(header.part.time, time_of_revision(store, state.at()));
     auto now = clock_();
@@ -272,7 +281,8 @@ private:
     const auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
     WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
     const row_source source{state, data_, *stopping_, !derives_indexes};
-    part_draft draft{store, outgrown_, source, keys.catalog, std::move(header), room, room, facts.is_marker};
+    part_draft draft{store, outgrown_, source,         keys.catalog, std::move(header), carrier.placements,
+                     room,  room,      facts.is_marker};
     draft.may_split = facts.is_marker && has_fields && room >= min_segment_room;
     if (facts.is_warm && !facts.is_marker)
       draft.base_room = std::min(room, std::max(small_base_size, facts.data_size / warm_data_per_base_byte));
