@@ -1,6 +1,7 @@
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 
 #include "actors/recovery/catalog/catalog_review.hpp"
+#include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/monitor/address_watch.hpp"
 #include "actors/recovery/monitor/part_read_back.hpp"
 
@@ -21,6 +22,8 @@ constexpr epoch_delta newest_part_period = epochs_per_day, earlier_part_period =
 constexpr epoch_delta part_write_off_delay = 3 * epochs_per_day;
 /// A larger part is read whole once, while it is the newest. After that its header is.
 constexpr std::uint64_t max_reread_size = 4 << 20;
+/// Names the piece of the last such part in the local table, so that a start does not read it again.
+constexpr const char* read_whole_key = "read-whole";
 constexpr epoch_delta watch_span_at_start = 30 * epochs_per_day, watch_span = 3 * epochs_per_day;
 
 struct part_reading {
@@ -43,6 +46,8 @@ result<part_readings> read_parts_back(const outside_calls& outside, const part_r
     return readings;
   WEIR_TRY(auto keys, current_keys(*outside.env.archive));
   part_read_back reader{outside, std::move(keys)};
+  auto& store = outside.env.records();
+  const auto read_whole = store.local_find(catalog_local_table, read_whole_key).value_or({});
   for (const auto& p : parts) {
     const auto before = last.find(p.piece);
     const bool is_first = before == last.end();
@@ -53,9 +58,14 @@ result<part_readings> read_parts_back(const outside_calls& outside, const part_r
     if (!is_new || !(is_first || is_requested || now >= entry->second.at + period))
       continue;
     const bool is_latest = p.piece == newest || !p.is_retrievable;
-    const bool is_whole = p.part.size <= max_reread_size || p.read_problem.any() || (is_first && is_latest);
+    const bool is_whole = p.part.size <= max_reread_size || p.read_problem.any()
+                          || (is_first && is_latest && read_whole != p.piece.text());
     entry->second.at = now;
     WEIR_TRY(entry->second.problem, reader.read(p.piece, is_whole));
+    if (is_whole && p.part.size > max_reread_size && !entry->second.problem.any()) {
+      const records::local_mutation row{catalog_local_table, read_whole_key, p.piece.text()};
+      std::ignore = store.local_write({&row, 1}, records::durability::lazy);
+    }
   }
   return readings;
 }
