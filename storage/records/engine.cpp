@@ -13,6 +13,15 @@
 
 namespace weir::records {
 
+namespace {
+
+/// See `mark_tables` in migrate.cpp.
+bool is_on_table_marker(const cursor& at) {
+  return at.valid() && at.full_key().size() == 2 && at.full_key().front() == layout::record;
+}
+
+} // namespace
+
 error from_leveldb(const leveldb::Status& s, std::string what) {
   auto text = s.ToString();
   // Users see the message, so it keeps only the name of the file and not its folder.
@@ -151,7 +160,7 @@ void cursor::seek(const std::string& to, bool behind) {
     at_.reset(source_->db().NewIterator(how_));
     at_->Seek(to);
   }
-  if (behind && at_->Valid() && full_key() == to)
+  if ((behind && at_->Valid() && full_key() == to) || is_on_table_marker(*this))
     next();
 }
 
@@ -162,6 +171,8 @@ void cursor::next() {
   at_->Next();
   if (how_.verify_checksums && at_->status().IsCorruption())
     seek(std::string{last_}, true);
+  else if (is_on_table_marker(*this))
+    next();
 }
 
 bool cursor::valid() const {

@@ -122,6 +122,21 @@ status order_contents(const std::shared_ptr<engine>& target) {
   return {};
 }
 
+/// Puts a row with an empty key after each index and indexed table, once. An iterator steps over all rows that are
+/// newer than its snapshot. Without the marker, a scan that reaches the end of its table would do so in the next table,
+/// whose first row can have thousands of versions.
+status mark_tables(engine& target) {
+  constexpr const char* mark = "tables-marked";
+  if (target.number(mark).value_or(0) != 0)
+    return {};
+  leveldb::WriteBatch batch;
+  for (unsigned number = 1; number < UINT8_MAX; ++number)
+    if (const auto table = static_cast<table_id>(number); is_index(table) || is_indexed(table))
+      batch.Put(layout::record_key(static_cast<table_id>(number + 1), {}), {});
+  engine::put_number(batch, mark, 1);
+  return write(target, batch);
+}
+
 constexpr const char* generation_mark = "generation";
 
 /// Grows with every version of a record, and with every event and error that a journal or a record may name.
@@ -159,6 +174,7 @@ status refuse_newer(engine& target) {
 
 status migrate(const std::shared_ptr<engine>& target, std::span<const migration> steps) {
   WEIR_CHECK(convert(target, steps));
+  WEIR_CHECK(mark_tables(*target));
   return order_contents(target);
 }
 

@@ -140,7 +140,7 @@ result<std::optional<raw_record>> newest_reader::find_applied(std::string_view p
 result<std::optional<resolved_row>> newest_reader::find_applied_row(std::string_view place) const {
   auto where = [&] { return describe(layout::table_of_record(place), layout::key_of_record(place)); };
   auto& source = *pin_.source();
-  if (!source.keys.may_have(place))
+  if (layout::key_of_record(place).empty() || !source.keys.may_have(place)) // the table's marker is no record
     return std::optional<resolved_row>{};
   if (auto recent = source.recent.find(place, at_))
     return recent->record ? std::optional{resolved_row{*std::move(recent->record), recent->value_slot}} : std::nullopt;

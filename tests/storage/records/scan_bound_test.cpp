@@ -47,6 +47,20 @@ TEST_F(scan_bound_test, deleted_rows_beyond_the_prefix_cost_nothing) {
   EXPECT_LT(cost_of_scans(0), 5 * live) << "deleted in a table file";
 }
 
+TEST_F(scan_bound_test, later_writes_to_the_next_table_cost_an_old_snapshot_nothing) {
+  const auto old = store->snapshot();
+  const auto cost = [&old] {
+    const auto begin = std::clock();
+    for (int i = 0; i < rows; ++i)
+      EXPECT_EQ(all(*old, {prefix_of(i), {}}), "");
+    return std::clock() - begin;
+  };
+  const auto before = cost();
+  const auto write = test::change({test::put("totals", "1", table_id::bucket_contents)});
+  ASSERT_TRUE(store->commit_group(std::vector(rows, write), {}).back());
+  EXPECT_LT(cost(), 10 * before);
+}
+
 TEST_F(scan_bound_test, scans_return_exactly_the_live_rows) {
   std::mt19937 dice{7}; // NOLINT(bugprone-random-generator-seed): reproducible
   std::map<std::string, std::string> model;
