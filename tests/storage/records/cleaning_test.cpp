@@ -86,7 +86,8 @@ struct cleaning_test : test::store_test {
 TEST_F(cleaning_test, takes_only_the_ranges_that_had_it) {
   write("ann", 8000);
   write("bob", 2000);
-  write("eve", 16000); // her last table also has the counts, which are always cleaned
+  write("eve", 16000);     // her last table also has the counts, which are always cleaned
+  ASSERT_GT(compact(), 0); // otherwise a new table with her last rows overlaps all others
   {
     auto reader = store->snapshot(); // what it sees is not dropped when tables are written
     drop("bob", 2000);
