@@ -99,6 +99,8 @@ void tally::uncount_placement(const mutation& m) {
   const auto known = key ? find_counted(std::get<0>(*key).value) : std::nullopt;
   if (!known)
     return;
+  if (!known->entry.group.value.empty()) // a packing also writes its row, which then needs no second read
+    recent_[0][std::get<0>(*key).value] = known->entry;
   cid piece;
   if (const auto group = groups_.find(known->entry.group); group != groups_.end())
     piece = std::get<1>(*key) == 0 ? group->second.piece : cid{};
