@@ -45,7 +45,7 @@ result<bucket_survey> survey_bucket(const records::reader& state, const archive_
   return found;
 }
 
-/// An item is a bucket's id. One bucket is packed while another waits for providers or is completed.
+/// An item is a bucket's id. One bucket is packed while another waits for providers.
 class bucket_processor final : public service {
 public:
   bucket_processor(piece_builder_actor builder, miner_selector_actor selector)
@@ -73,16 +73,25 @@ private:
     if (!b || b->value.state == bucket_state::complete || b->value.ready == bucket_ready::open)
       co_return nothing{};
     crash_point("bucket.ready");
-    WEIR_AWAIT_RESULT(auto packed, pack(id));
+    WEIR_AWAIT_RESULT(auto packed, pack_in_turn(id));
     // With errc::shutting_down, the builder has died and is being restarted.
     if (!packed && packed.error().code != errc::shutting_down && !*env().stopping)
       show_problem(id, packed.error());
     co_return packed;
   }
 
-  task<nothing> pack(const bucket_id& id) {
+  /// Waits for the previous bucket, so that only one bucket's plan and placements are in memory.
+  task<nothing> pack_in_turn(const bucket_id& id) {
     if (selector_)
       WEIR_AWAIT_CHECK(await_asks(id));
+    const task_promise<nothing> done;
+    WEIR_AWAIT_CHECK(std::exchange(last_turn_, done.get_task()));
+    WEIR_AWAIT_RESULT(auto packed, pack(id));
+    done(nothing{});
+    co_return packed;
+  }
+
+  task<nothing> pack(const bucket_id& id) {
     WEIR_AWAIT(auto waiting, survey(id));
     WEIR_AWAIT_CHECK(mark_encrypted(id, waiting.unmarked));
     WEIR_AWAIT(auto built, build(id, std::move(waiting.contents)));
@@ -180,6 +189,7 @@ private:
 
   piece_builder_actor builder_;
   miner_selector_actor selector_; ///< null: do not wait for asks
+  task<nothing> last_turn_{nothing{}};
 };
 
 } // namespace

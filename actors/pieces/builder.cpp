@@ -184,19 +184,21 @@ error piece_packer::blame(const job& work, const error& e) {
 
 result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
   std::vector<content_blocks> contents;
-  std::vector<std::string> keys;
+  std::string keys; // in one allocation, which is returned whole
+  std::vector<std::size_t> key_starts{0};
   contents.reserve(work.order.contents.size() + work.order.ids.size());
-  keys.reserve(contents.capacity());
   WEIR_CHECK(work.each_page([&](std::span<const content> page, bool is_from_state) -> status {
     WEIR_CHECK(work.from_members.borrow(page));
     for (const auto& c : page) {
       WEIR_TRY(contents.emplace_back(), list(c));
       WEIR_TRY(const auto path, work.add(contents.back(), c, is_from_state));
-      keys.push_back(packing_order_key(c, path));
+      key_starts.push_back(keys.append(packing_order_key(c, path)).size());
     }
     return {};
   }));
-  std::ranges::sort(contents, {}, [&keys](const content_blocks& c) { return std::tie(keys[c.number], c.number); });
+  std::ranges::sort(contents, {}, [&](const content_blocks& c) {
+    return std::pair{std::string_view{keys}.substr(0, key_starts[c.number + 1]).substr(key_starts[c.number]), c.number};
+  });
   return contents;
 }
 
