@@ -166,7 +166,8 @@ bool block_store::has(const cid& id) const {
 bool block_store::has_only_own_copy(const cid& id) const {
   auto places = state_->packed->places(id.multihash());
   auto added = [this](auto& where) { return where.in->relied_on() && !state_->packed->is_own(*where.in); };
-  return !places || (std::ranges::none_of(*places, added) && has(id)); // in doubt it is the only one
+  // A piece is usually the newest place, and each test costs system calls.
+  return !places || (std::none_of(places->rbegin(), places->rend(), added) && has(id)); // in doubt it is the only one
 }
 
 result<std::uint64_t> block_store::measure(const cid& id) {
