@@ -101,10 +101,29 @@ leveldb::ReadOptions checked(const leveldb::Snapshot* at) {
   return how;
 }
 
+// LevelDB merges a table into the next level once as few as 100 calls of Get have passed over it, which rewrites tens
+// of megabytes. That pays under load, but not for the lookups of a start. An iterator is slower and is not counted.
+leveldb::Status engine::look_up(const leveldb::ReadOptions& how, std::string_view key, std::string& value) {
+  constexpr std::uint32_t max_early_lookups = 50'000;
+  if (early_lookups_.load(std::memory_order_relaxed) < max_early_lookups) {
+    ++early_lookups_;
+    const std::unique_ptr<leveldb::Iterator> at{db_->NewIterator(how)};
+    const scan_bound bound{key};
+    at->Seek(slice(key));
+    if (at->status().ok()) { // otherwise Get may not need the damaged block
+      if (!at->Valid() || view(at->key()) != key)
+        return leveldb::Status::NotFound({});
+      value = view(at->value());
+      return {};
+    }
+  }
+  return db_->Get(how, slice(key), &value);
+}
+
 result<std::optional<std::string>> engine::get_unsealed(std::string_view key, const leveldb::Snapshot* at) {
   std::string sealed;
   auto how = checked(at);
-  auto s = db_->Get(how, slice(key), &sealed);
+  auto s = look_up(how, key, sealed);
   if (s.IsCorruption()) {
     // Another record of the block may be the damaged one: ours has its own checksum.
     how.verify_checksums = false;

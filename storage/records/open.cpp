@@ -29,7 +29,7 @@ status record_store::impl::open() {
 /// The records come first: who has them has the folder.
 result<std::shared_ptr<engine>> record_store::impl::open_records() {
   const auto half = options.cache / 2;
-  WEIR_TRY(auto opened, engine::open(folder, {options.write_buffer, half, half, false}));
+  WEIR_TRY(auto opened, engine::open(folder, {options.write_buffer, half / 2, half, false}));
   const bool first = log == nullptr;
   if (first) {
     WEIR_CHECK(refuse_newer(*opened));
@@ -58,7 +58,7 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
 /// Without what is damaged, or without anything: no more than that should keep a node from starting.
 result<std::shared_ptr<engine>> record_store::impl::open_local() const {
   const auto place = folder / "local";
-  engine_options how{.write_buffer = options.write_buffer / local_part, .block_cache = options.cache / local_part};
+  engine_options how{.write_buffer = options.write_buffer / local_part, .block_cache = options.cache / 2 / local_part};
   auto opened = engine::open(place, how);
   // Later than at the start nobody makes the lost rows again: then it stays closed until the next one.
   if (opened || log != nullptr || opened.error().code != errc::corrupt)

@@ -6,12 +6,29 @@
 
 namespace weir::records {
 
+namespace {
+
+/// The size of the logs that LevelDB would replay when it opens the folder.
+std::uint64_t log_bytes_in(const std::filesystem::path& folder) {
+  std::uint64_t size = 0;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator at{folder, failure}, end; !failure && at != end; at.increment(failure))
+    if (at->path().extension() == ".log")
+      size += at->file_size(failure);
+  return size;
+}
+
+} // namespace
+
 record_store::record_store(std::unique_ptr<impl> parts) : impl_{std::move(parts)} {}
 
 /// With everything in tables the next start need not read the journal, and finds it out if the journal's end is
 /// missing.
 record_store::~record_store() {
+  constexpr std::uint64_t max_replayed_bytes = 256 << 10;
   impl_->records.close();
+  if (log_bytes_in(impl_->folder / "local") > max_replayed_bytes)
+    impl_->local.close();
 }
 
 result<std::unique_ptr<record_store>> record_store::open(const std::filesystem::path& folder, store_options options) {

@@ -114,6 +114,17 @@ TEST_F(cleaning_test, deleted_local_rows_give_their_space_back) {
   expect_gone("bob");
 }
 
+TEST_F(cleaning_test, the_lookups_of_a_start_rewrite_no_table) {
+  for (const auto* owner : {"ann", "eve"}) {
+    write(owner, 100);
+    reopen();
+  }
+  const auto before = tables();
+  for (int i = 0; i < 20'000; ++i)
+    ASSERT_TRUE(*store->snapshot()->find_raw(logs, key_of("ann", 0)));
+  EXPECT_EQ(tables(), before);
+}
+
 TEST_F(cleaning_test, goes_on_after_a_stop) {
   write("ann", 6000);
   write("bob", 2000);
