@@ -18,7 +18,7 @@ namespace pack_rows {
 inline constexpr char block_key = 'b';
 inline constexpr char pack_key = 'p';
 inline constexpr std::string_view totals_key = "t";
-inline constexpr std::size_t cache_size = 32 << 20;
+inline constexpr std::size_t cache_size = 12 << 20; ///< the rows of about 250,000 blocks
 /// Larger batches stall LevelDB.
 inline constexpr std::size_t batch_entries = 1000;
 
