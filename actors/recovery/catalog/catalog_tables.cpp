@@ -213,7 +213,22 @@ private:
     if (!m.value)
       return !from.empty();
     WEIR_TRY(const auto now, written_content(m));
-    return from != counted_fields(now);
+    if (from == counted_fields(now))
+      return false;
+    if (!old || old->copies == 0 || now.copies != 0 || now.state == content_state::removed)
+      return true;
+    WEIR_TRY(const bool is_retired, is_replaced_index(now.id));
+    return !is_retired;
+  }
+
+  /// The node retires such an index as soon as a part names the newer one, and a recovered node does so again. If that
+  /// counted, the part would be out of date the moment that it became retrievable.
+  result<bool> is_replaced_index(const content_id& id) const {
+    WEIR_TRY(const auto mark, newest_.find<dataset_content>(id));
+    if (!mark || !mark->value.is_index)
+      return false;
+    WEIR_TRY(const auto set, newest_.find<dataset>(mark->value.dataset));
+    return set && set->value.index_content != id;
   }
 
   /// A group that is created or deleted counts through the rows of its members.

@@ -65,5 +65,16 @@ TEST_F(catalog_rows, the_copies_of_a_group_count_but_regrouping_and_progress_do_
   }
 }
 
+TEST_F(catalog_rows, retiring_a_replaced_index_does_not_count) {
+  records::transaction_builder t;
+  t.put(dataset{.id = "set", .index_content = content_id{"current"}});
+  for (const std::string id : {"replaced", "current"}) {
+    content index{content_id{id}, owner_id{"ann"}};
+    EXPECT_TRUE(judge(t.create(index).put(dataset_content{index.id, "set", true})).first);
+    index.copies = 0;
+    EXPECT_EQ(judge(t.update(*store->snapshot()->get<content>(index.id), index)).first, id == "current");
+  }
+}
+
 } // namespace
 } // namespace weir::test
