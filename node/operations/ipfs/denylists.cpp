@@ -11,7 +11,7 @@ struct import_request {
   bool more = false;
   void describe(schema::builder& f) {
     f("name", name, "Letters, digits, - and _. A list with this name is replaced.").required();
-    f("data", data, "The list in the compact denylist format, or a part of it.");
+    f("data", data, "The list in the compact denylist format, or a part of it.").required();
     f("offset", offset, "The size of the parts before this one.");
     f("more", more, "Another part follows. The list is in force after its last part.");
   }
