@@ -160,10 +160,13 @@ TEST_F(store_commands, a_damaged_journal_stops_no_node_and_is_named) {
 TEST_F(store_commands, a_damaged_record_is_named_and_made_again) {
   test::running_node{folder.path()}.add("THE-NAME", {{"", "some bytes"}});
   damage_records(".ldb", "THE-NAME"); // keys have it in lower case, and one of them may be in the table's index
-  auto started = runtime::start(options_of_node());
-  ASSERT_FALSE(started);
-  EXPECT_EQ(started.error().value.substr(0, 9), "contents/");
-  EXPECT_NE(started.error().message.find("store check"), std::string::npos) << started.error().message;
+  {
+    test::running_node damaged{folder.path()}; // a start does not read every content
+    ASSERT_TRUE(damaged.node);
+    auto listed = damaged.get("/contents");
+    EXPECT_EQ(listed.json["code"].text, "corrupt");
+    EXPECT_EQ(listed.json["value"].text.substr(0, 9), "contents/");
+  }
   EXPECT_EQ(weir({"store", "check", "--data", folder.path()}), 1);
   EXPECT_NE(out.str().find("damaged  contents/"), std::string::npos) << out.str();
   EXPECT_EQ(weir({"store", "check", "--data", folder.path(), "--repair"}), 0) << out.str();
