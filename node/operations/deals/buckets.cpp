@@ -19,6 +19,14 @@ result<bucket> find_bucket(const caller& who, const records::reader& r, const st
 
 namespace bucket_ops {
 
+/// Names the role that has buckets, which is that of the piece builder.
+template <class Request>
+task<typename Request::response> ask_creator(const context& c, Request request) {
+  if (!c.node->actors.piece_builder)
+    return not_in_this_role<piece_builder_actor>();
+  return c.ask(std::move(request));
+}
+
 result<page<bucket>> read(const context& c, const list_request& q) {
   WEIR_TRY(const auto r, c.view(q.at));
   page<bucket> found;
@@ -72,7 +80,7 @@ task<bucket> create(const context& c, const create_request& q) {
   WEIR_TRY(request.providers, q.checked(c.who));
   WEIR_CHECK(accounts::check_placement(*c.newest(), request.owner, 0, q.storage));
   WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.node->actors.archive.get(), q.storage));
-  return c.ask(create_bucket_request{std::move(request)});
+  return ask_creator(c, create_bucket_request{std::move(request)});
 }
 
 status check_may_change(const caller& who, const bucket& b) {
@@ -96,7 +104,7 @@ task<bucket> close(const context& c, const close_request& q) {
     return fail(errc::forbidden, "Only the operator may close the global bucket.");
   WEIR_CHECK(check_may_change(c.who, found));
   WEIR_CHECK((placement_options{{}, {}, q.allow_padding}.checked(c.who)));
-  return c.ask(close_bucket_request{{found.owner, found.id, {}, q.allow_padding}});
+  return ask_creator(c, close_bucket_request{{found.owner, found.id, {}, q.allow_padding}});
 }
 
 struct flush_request {
@@ -123,13 +131,13 @@ result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::r
 }
 
 task<flush_response> flush(const context& c, const flush_request& q) {
-  WEIR_AWAIT_CHECK(c.ask(await_assignments{}));
+  WEIR_AWAIT_CHECK(ask_creator(c, await_assignments{}));
   const auto find = [who = c.who, r = c.newest(), id = q.content] { return buckets_to_flush(who, *r, id); };
   WEIR_AWAIT(const auto waiting, c.run_blocking(pool_lane::read, find));
   flush_response response;
   for (const auto& b : waiting) {
     const close_bucket_request request{{b.owner, b.id, {}, false}};
-    WEIR_AWAIT_RESULT(const auto closed, c.ask(request));
+    WEIR_AWAIT_RESULT(const auto closed, ask_creator(c, request));
     if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
       co_return closed.error();
     response.closed += closed ? 1 : 0;
@@ -145,7 +153,7 @@ struct remove_request {
 task<bucket> remove(const context& c, const remove_request& q) {
   WEIR_TRY(const auto found, find_bucket(c.who, *c.newest(), q.id));
   WEIR_CHECK(check_may_change(c.who, found));
-  return c.ask(remove_bucket_request{found.id});
+  return ask_creator(c, remove_bucket_request{found.id});
 }
 
 operations table() {
