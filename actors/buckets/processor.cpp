@@ -6,9 +6,19 @@
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
+/// Null in a program without jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size, void* value,
+                                     std::size_t size);
+
 namespace weir {
 
 namespace {
+
+/// jemalloc keeps freed pages for the arena that had them, and for as long as that is idle.
+void release_freed_pages() {
+  if (mallctl != nullptr)
+    mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0); // 4096 is MALLCTL_ARENAS_ALL
+}
 
 /// What a ready bucket holds.
 struct bucket_survey {
@@ -87,6 +97,7 @@ private:
     const task_promise<nothing> done;
     WEIR_AWAIT_CHECK(std::exchange(last_turn_, done.get_task()));
     WEIR_AWAIT_RESULT(auto packed, pack(id));
+    release_freed_pages();
     done(nothing{});
     co_return packed;
   }
@@ -95,6 +106,7 @@ private:
     WEIR_AWAIT(auto waiting, survey(id));
     WEIR_AWAIT_CHECK(mark_encrypted(id, waiting.unmarked));
     WEIR_AWAIT(auto built, build(id, std::move(waiting.contents)));
+    release_freed_pages();
     if (built.refused.empty())
       WEIR_AWAIT_CHECK(complete(id, std::move(built)));
     else
