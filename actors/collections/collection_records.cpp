@@ -2,6 +2,7 @@
 #include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/policy_changes.hpp"
+#include "actors/collections/sync_runs.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/credentials/credentials.hpp"
 
@@ -117,6 +118,7 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
     return fail(errc::precondition, "The collection still has old versions. Remove them first, or pass `force`.",
                 before.value.name);
   WEIR_CHECK(remove_policy(state, id, t));
+  WEIR_CHECK(remove_runs(state, id, t));
   WEIR_CHECK(release_name(state, before.value, t));
   t.remove(before).say(event_kind::collection_removed, id.value, before.value.owner, {fact("name", before.value.name)});
   return t;

@@ -3,6 +3,7 @@
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"
+#include "actors/collections/sync_runs.hpp"
 #include "actors/collections/tables.hpp"
 #include "actors/content/release_gate.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
@@ -70,6 +71,7 @@ collection_service::collection_service(collection_parts given)
   serve_entries(*this);
   serve_objects(*this);
   serve_versions(*this);
+  serve_runs(*this);
 }
 
 status collection_service::start(const records::reader& state) {

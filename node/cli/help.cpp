@@ -49,6 +49,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
       {"Store and read files",
        {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
         {"ls, cat, get, verify", "List, print, download or compare them"},
+        {"snapshots, diff", "List the runs of a sync, and what changed between them"},
         {"collection, sync, queue", "Keep them under paths, upload changes, run jobs"},
         {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},

@@ -3,6 +3,7 @@
 #include "actors/catalog/content_versions.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 namespace weir::recovery {
 
@@ -102,6 +103,9 @@ status erase_dangling_records(batch_writer& writer) {
   }));
   WEIR_CHECK(writer.erase_each<collection_entry>(is_dangling_entry));
   WEIR_CHECK(writer.erase_each<entry_version>(is_dangling_version));
+  WEIR_CHECK(writer.erase_each<sync_run>([](const records::reader& state, const sync_run& run) {
+    return lacks_record<collection>(state, run.collection);
+  }));
   return writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
     return lacks_record<collection>(state, name.id);
   });

@@ -6,6 +6,7 @@
 #include "node/cli/commands/wait.hpp"
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/patience.hpp"
 
 namespace weir::cli {
@@ -70,9 +71,13 @@ json::value summary_object(context& c, const resolved_name& name) {
 
 int print_summary(context& c, const resolved_name& name) {
   const auto catalog = c.node().get("/catalog").value_or({}); // only the operator may read it
+  const auto runs = read_last_runs(c, name);
   if (c.json()) {
     auto object = summary_object(c, name);
     member_at(object, "catalog") = catalog;
+    if (runs.is_object())
+      for (const char* member : {"lastCompleteRun", "incompleteRun"})
+        member_at(object, member) = runs[member];
     c.object(object);
     return 0;
   }
@@ -84,6 +89,7 @@ int print_summary(context& c, const resolved_name& name) {
     print_bucket_wait(c, s["example"].text);
   if (!s["problem"]["message"].text.empty())
     c.line(fill("  problem   {problem.code}: {problem.message}", s));
+  print_last_runs(c, runs);
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
   c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
   c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
@@ -95,6 +101,10 @@ int print_summary(context& c, const resolved_name& name) {
            + " a month, without fees and the price of the data sets: see `weir warm`");
     print_warm_forecast(c);
   }
+  if (s.has("oldVersionsCost"))
+    c.line(fill("  versions  {oldVersionsCost:fil}", s)
+           + (s["oldVersionsRent"].text == "0" ? "" : " and " + usdfc_of(s["oldVersionsRent"]) + " a month")
+           + " more for old versions");
   print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
   return 0;

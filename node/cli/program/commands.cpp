@@ -10,6 +10,7 @@
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/kubo/import_kubo.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/cli/setup/init.hpp"
 #include "node/cli/tools/tools.hpp"
@@ -26,6 +27,7 @@ constexpr std::array command_groups{
     list_commands,
     status_commands,
     verify_commands,
+    snapshot_commands,
     local_copy_commands,
     content_commands,
     download_commands,

@@ -11,6 +11,7 @@ void assessed_collection::describe(schema::builder& f) {
   std::erase_if(f.fields(), [](const schema::field& each) { return each.name == "wouldRemove"; });
   f.named("CollectionWithVerdict");
   schema::describe_assessment(f, safety);
+  runs.describe(f);
 }
 
 task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q) {
@@ -23,7 +24,8 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
       view.warning += std::string{view.warning.empty() ? "" : " "}
                       + "Files were written while the clock was ahead. A read of a time may get the version before "
                         "such a file.";
-    return assessed_collection{std::move(view), std::move(safety)};
+    WEIR_TRY(auto runs, collections::last_runs_of(*state, found.id));
+    return assessed_collection{std::move(view), std::move(safety), std::move(runs)};
   });
 }
 
@@ -34,7 +36,8 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     page<assessed_collection> found{{}, listed.next, listed.at};
     for (const auto& each : listed.items) {
       WEIR_TRY(auto safety, assess(*state, each, evidence_for(c)));
-      found.items.push_back({each, std::move(safety)});
+      WEIR_TRY(auto runs, collections::last_runs_of(*state, each.id));
+      found.items.push_back({each, std::move(safety), std::move(runs)});
     }
     return found;
   });

@@ -1,5 +1,6 @@
 #pragma once
 // Collections with their verdicts. A verdict reads every group of its collection, so these run in the background.
+#include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_reads.hpp"
 #include "actors/content/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"
@@ -9,6 +10,7 @@ namespace weir::api {
 
 struct assessed_collection : collection_view {
   assessment safety{};
+  collections::last_runs runs{};
   void describe(schema::builder& f);
 };
 

@@ -17,6 +17,7 @@ namespace weir::api {
   X(entry)                                                                                                             \
   X(version)                                                                                                           \
   X(local_copy)                                                                                                        \
+  X(sync_run)                                                                                                          \
   X(multipart)                                                                                                         \
   X(s3_key)                                                                                                            \
   X(share)                                                                                                             \

@@ -21,7 +21,7 @@ std::map<std::string, std::string> unwatched_tables() {
        "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
        "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
        "pin-expiries serial-numbers numbered-objects content-versions replica-batches batched-contents"},
-      {"its changes are events of its collection", "collection-policies collection-documents entry-versions"},
+      {"its changes are events of its collection", "collection-policies collection-documents entry-versions sync-runs"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
       {"it is the node's accounting", "quota-shares pin-claims deal-charges fee-charges provider-usage version-totals"},

@@ -1,0 +1,263 @@
+#include "actors/collections/sync_runs.hpp"
+
+#include "actors/catalog/content_versions.hpp"
+#include "actors/collections/append_only.hpp"
+#include "actors/collections/collection_service.hpp"
+#include "messages/types/text.hpp"
+#include "storage/datasets/name_escape.hpp"
+#include "storage/records/content_groups.hpp"
+
+namespace weir::schema {
+
+void describe(builder& f, sync_failure& failure) {
+  f.named("RunFailure");
+  f("path", failure.path);
+  f("message", failure.message);
+}
+
+} // namespace weir::schema
+
+namespace weir::collections {
+
+namespace {
+
+/// Makes a text valid UTF-8, and cuts the middle out of a long one.
+std::string run_text(const std::string& given, std::size_t max_size = 256) {
+  auto text = is_utf8(given) ? given : datasets::escape_name(given);
+  if (text.size() <= max_size)
+    return text;
+  const auto start_of_character = [&text](std::size_t at) {
+    while ((static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U)
+      --at;
+    return at;
+  };
+  const auto kept = max_size / 2 - 3;
+  return text.substr(0, start_of_character(kept)) + "..." + text.substr(start_of_character(text.size() - kept));
+}
+
+sync_origin stored_origin(const sync_origin& given) {
+  return {run_text(given.host, 64), run_text(given.source), run_text(as_folder(given.folder))};
+}
+
+sync_outcome stored_outcome(sync_outcome given) {
+  given.failed = std::max<std::uint64_t>(given.failed, given.failures.size());
+  given.failures.resize(std::min(given.failures.size(), max_run_failures));
+  for (auto& failure : given.failures)
+    failure = {run_text(failure.path), run_text(failure.message)};
+  given.problem = run_text(given.problem);
+  return given;
+}
+
+bool is_complete_run(const sync_run& run) {
+  return state_of_run(run) == "complete";
+}
+
+bool writes_to_folder(const sync_run& run, const std::string& folder) {
+  return folder.starts_with(run.origin.folder) || run.origin.folder.starts_with(folder);
+}
+
+/// Makes room for one more run. It drops the older run that followed its predecessor soonest, so the history thins out
+/// evenly, and a flood of runs displaces only itself.
+void thin_runs(const std::vector<sync_run>& runs, transaction_builder& t) {
+  if (runs.size() >= recent_runs && !runs[recent_runs - 1].outcome.failures.empty()) {
+    auto shortened = runs[recent_runs - 1];
+    shortened.outcome.failures.clear();
+    t.put(shortened);
+  }
+  if (runs.size() < max_runs)
+    return;
+  const auto last_complete = std::ranges::find_if(runs, is_complete_run);
+  const auto gap = [&](auto run) {
+    return run == last_complete ? INT64_MAX : std::abs(run->started.value - std::next(run)->started.value);
+  };
+  auto dropped = runs.begin() + recent_runs;
+  for (auto run = dropped; std::next(run) != runs.end(); ++run)
+    if (gap(run) < gap(dropped))
+      dropped = run;
+  t.erase(*dropped);
+}
+
+void announce_run(const collection& parent, const run_view& run, transaction_builder& t) {
+  using records::fact;
+  t.must_be_present<collection>(parent.id);
+  t.say(event_kind::collection_changed, parent.id.value, parent.owner,
+        {fact("name", parent.name), fact("cid", parent.cid), fact("run", run.number), fact("state", run.state)});
+}
+
+task<run_view> on_begin_run(const request_context& c, const begin_run_request& q) {
+  if (q.attributes.size() > max_run_attributes || !is_utf8(q.attributes))
+    return fail(errc::invalid_argument, "`attributes` must be UTF-8 of at most 6144 bytes.");
+  const auto key = q.key.empty() ? make_uuid() : run_text(q.key, 64);
+  return c.commit<run_view>(
+      [&c, &q, key](const records::reader& state, run_view& out) -> result<transaction_builder> {
+        WEIR_TRY(const auto parent, find_collection(c.who, state, q.id));
+        WEIR_CHECK(check_may_write(c.who, state, parent.id));
+        WEIR_TRY(const bool has_table, records::groups_available(state)); // both came with the same feature level
+        if (!has_table)
+          return fail(errc::unsupported, "Runs are recorded once all members of the cluster are upgraded.");
+        WEIR_TRY(const auto runs, runs_of(state, parent.id));
+        transaction_builder t;
+        if (const auto repeated = std::ranges::find(runs, key, &sync_run::key); repeated != runs.end()) {
+          out = run_view::of(*repeated);
+          return t;
+        }
+        const auto number = runs.empty() ? 1 : runs.front().number + 1;
+        const sync_run run{
+            parent.id, number, key,         stored_origin(q.origin), q.deletes, is_append_only(c.who), c.now(),
+            {},        {},     q.attributes};
+        out = run_view::of(run);
+        thin_runs(runs, t);
+        announce_run(parent, out, t.create(run));
+        return t;
+      },
+      {.patient = false});
+}
+
+task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
+  return c.commit<run_view>(
+      [&c, &q](const records::reader& state, run_view& out) -> result<transaction_builder> {
+        WEIR_TRY(const auto parent, find_collection(c.who, state, q.id));
+        WEIR_TRY(const auto before, state.find<sync_run>({parent.id, ~q.run}));
+        if (!before)
+          return no_such("run", std::to_string(q.run));
+        auto run = before->value;
+        if (is_append_only(c.who) && !run.append_only)
+          return fail(errc::forbidden, "An append-only key cannot end a run that a key with full access began.");
+        transaction_builder t;
+        out = run_view::of(run);
+        if (run.ended.value != 0)
+          return t;
+        // The end selects the run's files, even those that a member with a slightly faster clock has written.
+        WEIR_TRY(const auto totals, totals_of(state, parent.id));
+        const auto now = c.now(), written = latest_time_of(totals);
+        run.ended = written.value <= now.value + clock_reading::tolerance_ms ? std::max(now, written) : now;
+        run.outcome = stored_outcome(q.outcome);
+        WEIR_TRY(const auto runs, runs_of(state, parent.id));
+        if (runs.front().number - run.number >= recent_runs)
+          run.outcome.failures.clear();
+        out = run_view::of(run);
+        announce_run(parent, out, t.update(*before, run));
+        return t;
+      },
+      {.patient = false});
+}
+
+void describe_outcome(schema::builder& f, sync_outcome& outcome) {
+  f("files", outcome.files, "The number of new and changed files.");
+  f("bytes", outcome.bytes, "The bytes that were sent.");
+  f("unchanged", outcome.unchanged);
+  f("deleted", outcome.deleted);
+  f("failed", outcome.failed, "The number of paths that could not be stored.");
+  f("failures", outcome.failures, "The first ten of those paths. Only the newest 100 runs keep them.");
+  f("problem", outcome.problem, "Why the run stopped early, if it did.");
+}
+
+} // namespace
+
+std::string_view state_of_run(const sync_run& run) {
+  if (run.ended.value == 0)
+    return "unfinished";
+  if (!run.outcome.problem.empty())
+    return "failed";
+  return run.outcome.failed > 0 ? "partial" : "complete";
+}
+
+void describe_origin(schema::builder& f, sync_origin& origin) {
+  f("host", origin.host, "The name of the machine that has the source.");
+  f("source", origin.source, "The absolute path of the folder that is read.");
+  f("folder", origin.folder, "The folder of the collection that is written. The default is its top.");
+}
+
+void run_view::describe(schema::builder& f) {
+  f.named("SyncRun");
+  f("number", number);
+  f("state", state, "complete, partial (some paths failed), failed (it stopped early) or unfinished.");
+  describe_origin(f, origin);
+  f("deletes", deletes, "Whether it deletes the files that its source lacks.");
+  f("attributes", attributes, "The mode, owner and extended attributes of the source folder itself.");
+  f("started", started);
+  f("ended", ended, "As `asOf`, it selects the files that the run left. 0 while it is unfinished.");
+  describe_outcome(f, outcome);
+}
+
+void last_runs::describe(schema::builder& f) {
+  f("lastCompleteRun", complete);
+  f("incompleteRun", incomplete, "The newest run that is not complete, unless a later one of its folder is.");
+}
+
+void begin_run_request::describe(schema::builder& f) {
+  collection_request::describe(f);
+  describe_origin(f, origin);
+  f("deletes", deletes, "Whether it deletes the files that its source lacks.");
+  f("attributes", attributes, "The mode, owner and extended attributes of the source folder itself.");
+  f("key", key, "A random text. A repeated request with the same key returns the same run.");
+}
+
+void end_run_request::describe(schema::builder& f) {
+  collection_request::describe(f);
+  f("run", run, "The number of the run.").required();
+  describe_outcome(f, outcome);
+}
+
+void serve_runs(service& s) {
+  s.serve(on_begin_run);
+  s.serve(on_end_run);
+}
+
+result<std::vector<sync_run>> runs_of(const records::reader& state, const collection_id& id) {
+  std::vector<sync_run> runs;
+  WEIR_CHECK(state.each<sync_run>([&runs](stored<sync_run> run) { runs.push_back(std::move(run.value)); },
+                                  {records::encode_prefix(id), {}}));
+  return runs;
+}
+
+result<last_runs> last_runs_of(const records::reader& state, const collection_id& id, const std::string& path) {
+  WEIR_TRY(const auto runs, runs_of(state, id));
+  const auto folder = run_text(as_folder(path));
+  last_runs found;
+  std::set<std::string> completed;
+  for (const auto& run : runs) {
+    if (!writes_to_folder(run, folder) || completed.contains(run.origin.folder))
+      continue;
+    if (auto& newest = is_complete_run(run) ? found.complete : found.incomplete; !newest)
+      newest = run_view::of(run);
+    if (!is_complete_run(run))
+      continue;
+    if (run.deletes && folder.starts_with(run.origin.folder)) // it has replaced what earlier runs wrote
+      break;
+    completed.insert(run.origin.folder);
+  }
+  return found;
+}
+
+status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
+                      std::uint64_t deleting, std::uint64_t existing) {
+  if (deleting <= existing / 2)
+    return {};
+  const auto own = stored_origin(origin);
+  WEIR_TRY(const auto runs, runs_of(state, id));
+  for (const auto& run : runs) {
+    if (!writes_to_folder(run, own.folder))
+      continue;
+    const auto& other = run.origin;
+    if (other.host != own.host || other.source != own.source || other.folder != own.folder)
+      return fail(errc::precondition,
+                  "This would delete " + std::to_string(deleting) + " of " + std::to_string(existing)
+                      + " files, and an earlier run had another source or destination. Check both, or run `weir sync` "
+                        "with --force.",
+                  other.host + ":" + other.source + " to /" + other.folder);
+    if (run.deletes && run.ended.value != 0 && run.outcome.problem.empty())
+      break;
+  }
+  return {};
+}
+
+status remove_runs(const records::reader& state, const collection_id& id, transaction_builder& t) {
+  WEIR_TRY(const auto runs, runs_of(state, id));
+  for (const auto& run : runs)
+    t.erase(run);
+  t.must_be_absent<sync_run>({id, ~(runs.empty() ? 1 : runs.front().number + 1)});
+  return {};
+}
+
+} // namespace weir::collections

@@ -1,0 +1,62 @@
+#pragma once
+// The runs of `weir sync` and of folder jobs: their requests to the collections service, and their rules.
+#include "actors/collections/requests.hpp"
+#include "storage/records/sync_run_table.hpp"
+#include "storage/records/transaction_builder.hpp"
+
+namespace weir {
+class service;
+}
+
+namespace weir::collections {
+
+/// A collection keeps this many runs. The newest `recent_runs` are all kept, with their failed paths.
+inline constexpr std::size_t max_runs = 1000, recent_runs = 100;
+inline constexpr std::size_t max_run_failures = 10, max_run_attributes = 6144;
+
+/// "unfinished", "failed" (it stopped early), "partial" (some paths failed) or "complete".
+std::string_view state_of_run(const sync_run& run);
+
+struct run_view : sync_run {
+  std::string state;
+
+  static run_view of(const sync_run& run) { return {run, std::string{state_of_run(run)}}; }
+  void describe(schema::builder& f);
+};
+
+struct last_runs {
+  std::optional<run_view> complete, incomplete;
+  void describe(schema::builder& f);
+};
+
+/// errc::unsupported in a cluster that has members of an earlier release.
+struct begin_run_request : collection_request {
+  using response = run_view;
+  sync_origin origin{};
+  bool deletes = false;
+  std::string key{}, attributes{};
+  void describe(schema::builder& f);
+};
+
+/// A run that has ended stays as it is.
+struct end_run_request : collection_request {
+  using response = run_view;
+  std::uint64_t run = 0;
+  sync_outcome outcome{};
+  void describe(schema::builder& f);
+};
+
+void describe_origin(schema::builder& f, sync_origin& origin);
+void serve_runs(service& s);
+
+/// Newest first.
+result<std::vector<sync_run>> runs_of(const records::reader& state, const collection_id& id);
+/// Considers the runs that wrote to `path` or below it.
+result<last_runs> last_runs_of(const records::reader& state, const collection_id& id, const std::string& path = {});
+/// errc::precondition if `deleting` is more than half of the `existing` files, and another source has written to the
+/// folder since this one last mirrored it.
+status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
+                      std::uint64_t deleting, std::uint64_t existing);
+status remove_runs(const records::reader& state, const collection_id& id, records::transaction_builder& t);
+
+} // namespace weir::collections

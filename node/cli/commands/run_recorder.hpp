@@ -1,0 +1,30 @@
+#pragma once
+// Records a run of `weir sync` on the node. It does nothing if the node, or its cluster, is of an earlier release.
+#include "node/cli/context.hpp"
+
+namespace weir::cli {
+
+struct run_counts {
+  std::uint64_t files = 0, bytes = 0, unchanged = 0, deleted = 0;
+};
+
+/// Every request may be repeated after an error.
+class run_recorder {
+public:
+  /// `route` is that of the collection, or empty if a dry run has not created it.
+  run_recorder(client& node, std::string route, const std::string& source, std::string folder);
+
+  /// `attributes` are those of the source folder itself.
+  status begin(bool deletes, const std::string& attributes = {});
+  /// errc::precondition if that is most of the folder's files, and another source has stored them.
+  status check_deletion(std::uint64_t deleting, std::uint64_t existing);
+  /// The value of each failure is its path. `problem` tells why the run stopped early. Does nothing without `begin`.
+  status end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem = {});
+
+private:
+  client& node_;
+  std::string route_, host_, source_, folder_, key_;
+  std::uint64_t number_ = 0;
+};
+
+} // namespace weir::cli

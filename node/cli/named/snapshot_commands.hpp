@@ -1,0 +1,13 @@
+#pragma once
+// snapshots and diff, and the lines of `weir status` about runs.
+#include "node/cli/commands/resolved_name.hpp"
+
+namespace weir::cli {
+
+std::vector<command> snapshot_commands();
+
+/// The answer of `collections.lastRuns`. Null for other kinds, for a past time, and from a node of an earlier release.
+json::value read_last_runs(context& c, const resolved_name& name);
+void print_last_runs(context& c, const json::value& runs);
+
+} // namespace weir::cli

@@ -1,0 +1,82 @@
+// The recorded runs of `weir sync` and of folder jobs.
+#include "actors/collections/sync_runs.hpp"
+
+#include "messages/types/units.hpp"
+#include "node/operations/collections/collections.hpp"
+
+namespace weir::api::sync_run_ops {
+
+struct list_request : collection_request, page_request {
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    page_request::describe(f, false);
+  }
+};
+
+result<page<collections::run_view>> list(const context& c, const list_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
+  records::scan_range range{records::encode_prefix(parent.id), {}};
+  if (const auto number = parse_number(q.after))
+    range.after = records::encode_key(std::tuple{parent.id, ~*number});
+  else if (!q.after.empty())
+    return invalid_cursor(q.after);
+  page<collections::run_view> found;
+  const auto take = [&found](const sync_run& run) {
+    found.items.push_back(collections::run_view::of(run));
+    return status{};
+  };
+  WEIR_CHECK(scan_page<sync_run>(*state, range, q.limit, found, take,
+                                 [](const sync_run& run) { return std::to_string(run.number); }));
+  return found;
+}
+
+struct last_request : collection_request {
+  std::string path;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    f("path", path, "Only runs that wrote to this path or below it.");
+  }
+};
+
+result<collections::last_runs> last(const context& c, const last_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
+  return collections::last_runs_of(*state, parent.id, q.path);
+}
+
+struct deletion_request : collection_request {
+  sync_origin origin;
+  std::uint64_t deleting = 0, existing = 0;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    collections::describe_origin(f, origin);
+    f("deleting", deleting, "The number of files that the run would delete.");
+    f("existing", existing, "The number of files that the folder has before the run.");
+  }
+};
+
+result<nothing> check_deletion(const context& c, const deletion_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
+  WEIR_CHECK(collections::check_deletion(*state, parent.id, q.origin, q.deleting, q.existing));
+  return nothing{};
+}
+
+operations table() {
+  return {
+      define<list>("collections.runs", "GET /collections/{id}/runs", allow::reader,
+                   "List the runs of `weir sync` and of folder jobs, newest first."),
+      define<last>("collections.lastRuns", "GET /collections/{id}/last-runs", allow::reader,
+                   "Show the last complete run, and a later one that is not complete."),
+      define<check_deletion>("collections.checkDeletion", "GET /collections/{id}/check-deletion", allow::reader,
+                             "Fail if a run would delete most of the files that another source has stored."),
+      define<collections::begin_run_request>("collections.beginRun", "POST /collections/{id}/runs", allow::appender,
+                                             "Record the start of a run.", {.status = 201}),
+      define<collections::end_run_request>("collections.endRun", "POST /collections/{id}/end-run", allow::appender,
+                                           "Record the outcome of a run.",
+                                           {.description = "A run that has ended stays as it is."}),
+  };
+}
+
+} // namespace weir::api::sync_run_ops

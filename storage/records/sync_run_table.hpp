@@ -1,0 +1,77 @@
+#pragma once
+// The record of one run of `weir sync` or of a folder job. Its rules are in actors/collections/sync_runs.hpp.
+#include "storage/records/tables.hpp"
+
+namespace weir {
+
+struct sync_failure {
+  std::string path, message;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("path", s.path);
+    v("message", s.message);
+  }
+};
+
+/// Where a run reads and writes.
+struct sync_origin {
+  std::string host, source;
+  std::string folder; ///< in the collection; empty, or with a slash at its end
+};
+
+struct sync_outcome {
+  std::uint64_t files = 0, bytes = 0, unchanged = 0, deleted = 0, failed = 0;
+  std::vector<sync_failure> failures{}; ///< the first of the `failed` paths
+  std::string problem{};                ///< why the run stopped early
+};
+
+struct sync_run {
+  static constexpr std::uint32_t version = 1;
+  collection_id collection;
+  std::uint64_t number = 0; ///< counts from 1 in each collection
+  std::string key;          ///< identifies the request that began it
+  sync_origin origin;
+  bool deletes = false;     ///< it deletes what its source lacks
+  bool append_only = false; ///< an append-only key began it
+  unix_ms started, ended;   ///< `ended` is 0 until then
+  sync_outcome outcome;
+  std::string attributes; ///< of the source folder itself, because the top of a collection has no entry
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("collection", s.collection);
+    v("number", s.number);
+    v("key", s.key);
+    v("host", s.origin.host);
+    v("source", s.origin.source);
+    v("folder", s.origin.folder);
+    v("deletes", s.deletes);
+    v("appendOnly", s.append_only);
+    v("started", s.started);
+    v("ended", s.ended);
+    v("files", s.outcome.files);
+    v("bytes", s.outcome.bytes);
+    v("unchanged", s.outcome.unchanged);
+    v("deleted", s.outcome.deleted);
+    v("failed", s.outcome.failed);
+    v("failures", s.outcome.failures);
+    v("problem", s.outcome.problem);
+    v("attributes", s.attributes);
+  }
+};
+
+namespace records {
+
+/// The key has the complement of the number, so that the newest run comes first.
+template <>
+struct table_of<sync_run> {
+  static constexpr table_id id{195};
+  using key_type = std::tuple<collection_id, std::uint64_t>;
+  static key_type key(const sync_run& r) { return {r.collection, ~r.number}; }
+  static std::string encoded_key(const sync_run& r) { return encode_key(key(r)); }
+};
+
+} // namespace records
+
+} // namespace weir
