@@ -1,7 +1,8 @@
-// The requests that link, move, copy and remove entries.
+// The requests that link, move, copy, remove and restore entries.
 #include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_changes.hpp"
+#include "actors/collections/version_requests.hpp"
 #include "actors/credentials/shared_entries.hpp"
 #include "actors/holdings/usage.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -236,6 +237,74 @@ task<removal_outcomes> on_remove_many(const request_context& c, const remove_man
   return edit<removal_outcomes>(c, build);
 }
 
+/// The file that the path had at `as_of`, or else its newest.
+result<std::optional<found_version>> version_to_restore(const records::reader& r, const collection_id& id,
+                                                        const std::string& path, std::optional<unix_ms> as_of) {
+  if (as_of)
+    return find_as_of(r, id, path, *as_of);
+  std::optional<found_version> newest;
+  WEIR_CHECK(each_version(r, id, path, [&newest](found_version v) {
+    if (!v.delete_marker)
+      newest = std::move(v);
+    return !newest;
+  }));
+  return newest;
+}
+
+bool has_same_file(const collection_entry& current, const collection_entry& old) {
+  return current.content == old.content && std::ranges::all_of(old.headers, [&current](const entry_header& h) {
+           return is_internal_header(h) || header_of(current.headers, h.name) == h.value;
+         });
+}
+
+result<transaction_builder> restore_path(const records::reader& r, const collection_id& id, const std::string& path,
+                                         const restore_folder_request& q, const change_time& when,
+                                         restored_entries& counts) {
+  WEIR_TRY(const auto current, r.find<collection_entry>({id, path}));
+  WEIR_TRY(auto wanted, version_to_restore(r, id, path, q.as_of));
+  if (!wanted && current && q.delete_newer) {
+    ++counts.deleted;
+    return remove_entry(r, id, path, false, when);
+  }
+  if (!wanted || (current && has_same_file(current->value, wanted->entry)))
+    return transaction_builder{};
+  ++counts.restored;
+  set_lock(wanted->entry.headers, {}); // it stays with the version that had it
+  return put_entry(r, wanted->entry, {}, when);
+}
+
+struct restore_progress : restored_entries {
+  std::string after; ///< the last path that is done; empty at the end
+};
+
+task<restored_entries> on_restore_folder(const request_context& c, const restore_folder_request& q) {
+  constexpr std::size_t paths_per_transaction = 500;
+  WEIR_CO_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  if (q.delete_newer && !q.as_of)
+    co_return fail(errc::invalid_argument, "`deleteNewer` needs `asOf`.");
+  restore_progress done;
+  auto build = [&](const records::reader& r, const change_time& when,
+                   restore_progress& step) -> result<transaction_builder> {
+    WEIR_TRY(const auto policy, policy_of(r, parent.id));
+    if (policy.versioning != versioning_state::on)
+      return fail(errc::precondition, "Turn the collection's versions on first, so that the current files are kept.");
+    step = done;
+    records::transaction_batch batch{r};
+    path_cursor paths{r, parent.id, as_folder(q.path), !q.delete_newer};
+    for (std::size_t count = 0; count < paths_per_transaction; ++count) {
+      WEIR_TRY(step.after, paths.next(step.after));
+      if (step.after.empty())
+        break;
+      WEIR_CHECK(batch.add(restore_path(batch, parent.id, step.after, q, when, step)));
+    }
+    return std::move(batch).take();
+  };
+  do {
+    WEIR_AWAIT(done, edit<restore_progress>(c, build));
+  } while (!done.after.empty());
+  co_return restored_entries{done.restored, done.deleted};
+}
+
 } // namespace
 
 void serve_entries(service& s) {
@@ -247,6 +316,7 @@ void serve_entries(service& s) {
   s.serve(on_copy_one);
   s.serve(on_remove_entries);
   s.serve(on_remove_many);
+  s.serve(on_restore_folder);
 }
 
 } // namespace weir::collections

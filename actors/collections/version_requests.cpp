@@ -19,6 +19,19 @@ void remove_version_request::describe(schema::builder& f) {
   f("bypassGovernance", bypass_governance, "Remove it despite a retention in governance mode.").in_query();
 }
 
+void restored_entries::describe(schema::builder& f) {
+  f("restored", restored, "The number of entries that got an earlier version back.");
+  f("deleted", deleted);
+}
+
+void restore_folder_request::describe(schema::builder& f) {
+  collection_request::describe(f);
+  f("path", path, "The folder. The default is the whole collection.");
+  f("asOf", as_of, "Restore the files of this time. Without it, each deleted file gets its last version back.")
+      .in(schema::unit::time_ms);
+  f("deleteNewer", delete_newer, "With `asOf`: delete the files that have no kept version of that time.");
+}
+
 void prune_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("dryRun", dry_run, "Only count what would be removed.");

@@ -26,6 +26,20 @@ struct remove_version_request : entry_request {
   void describe(schema::builder& f);
 };
 
+struct restored_entries {
+  std::uint64_t restored = 0, deleted = 0;
+  void describe(schema::builder& f);
+};
+
+/// Writes earlier versions of a folder's files again as new versions. errc::precondition unless versions are on.
+struct restore_folder_request : collection_request {
+  using response = restored_entries;
+  std::string path;
+  std::optional<unix_ms> as_of;
+  bool delete_newer = false;
+  void describe(schema::builder& f);
+};
+
 /// Applies the retention rule and the lifecycle rules now.
 struct prune_request : collection_request {
   using response = prune_outcome;

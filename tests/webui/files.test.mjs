@@ -45,8 +45,9 @@ test('files that are dropped become contents', async () => {
   await until(() => document.querySelector('h1').textContent.includes('in 3 contents'))
 })
 
-test('a folder that is chosen becomes one content with its paths', async () => {
-  const world = await show(scenes.empty(), '/')
+test('a folder that is chosen for a bucket becomes one content with its paths', async () => {
+  const world = scenes.working()
+  await show(world, `/buckets/${[...world.tables.buckets.values()].find((b) => b.name && b.ready === 'open').id}`)
   const dir = join(folder, 'journal')
   for (const year of ['1998', '1999']) {
     mkdirSync(join(dir, year), { recursive: true })
@@ -55,7 +56,7 @@ test('a folder that is chosen becomes one content with its paths', async () => {
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Add folder' }).click()])
   await chooser.setFiles(dir)
   await page.waitForSelector('.job.done')
-  const [c] = world.tables.contents.values()
+  const c = [...world.tables.contents.values()].pop()
   assert.deepEqual([c.name, c.files], ['journal', 8])
   await page.locator('.job.done a').click()
   await page.getByRole('link', { name: 'Browse files' }).click()

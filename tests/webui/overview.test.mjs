@@ -22,10 +22,13 @@ test('the overview says how much is safe, in one sentence', async () => {
   await soon(() => page.locator('.levels .level').count(), 3)
 })
 
-test('the overview says as of when the node is recoverable, and warns', async () => {
-  await show(scenes.working(), '/')
+test('the overview says as of when the node is recoverable, warns, and shows the cost', async () => {
+  await show(Object.assign(scenes.working(), { seedNeverShown: true }), '/')
   await says('section[aria-label="Recovery"]', 'Recoverable as of 2026-01-02')
-  await says('section[aria-label="Recovery"]', 'weir wallet seed show')
+  await says('.attention', 'weir wallet seed show')
+  await says('.answer .more', '2 items need attention.')
+  await says('.badge', '2')
+  await reads('section[aria-label="Cost and term"]', /1\.50* FIL for the current deals\s+Kept until/)
 })
 
 test('without a chain nobody is told to wait: no copies will be made', async () => {

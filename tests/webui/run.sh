@@ -17,7 +17,7 @@ fi
 { [ -d node_modules/playwright-core ] && [ -d node_modules/axe-core ]; } || npm ci --silent --no-audit --no-fund
 node --test pages.mjs
 if [ -x "$build/weir" ]; then
-  WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs nodesafety.test.mjs nodewarm.test.mjs nodeipfs.test.mjs nodecluster.test.mjs nodecollections.test.mjs nodedatasets.test.mjs nodebrowser.test.mjs
+  WEIR="$build/weir" node --test node.test.mjs nodeffs.test.mjs nodesafety.test.mjs nodewarm.test.mjs nodeipfs.test.mjs nodecluster.test.mjs nodecollections.test.mjs nodefolders.test.mjs nodedatasets.test.mjs nodebrowser.test.mjs
 else
   echo "skipped: no weir is built in $build, so no real node was looked at"
   exit 77

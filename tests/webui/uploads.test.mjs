@@ -116,15 +116,15 @@ test('all that waits can be cancelled at once', async () => {
 })
 
 test('two tabs that upload leave the pages their connections', async () => {
-  const world = await show(scenes.empty(), '/')
-  const { put_uploads } = mock
+  await show(scenes.empty(), '/')
+  const { put_collections } = mock
   let [now, most] = [0, 0]
   const held = []
-  mock.put_uploads = async (request) => {
+  mock.put_collections = async (request) => {
     most = Math.max(most, ++now)
     await new Promise((go) => held.push(go))
     now--
-    return put_uploads.call(mock, request)
+    return put_collections.call(mock, request)
   }
   const second = await context.newPage()
   await second.goto(`${mock.url}/#/`)
@@ -152,7 +152,7 @@ test('two tabs that upload leave the pages their connections', async () => {
   for (const tab of [page, second]) await tab.waitForSelector('.job.done')
   clearInterval(free)
   assert.equal(most, 2)
-  assert.deepEqual([...world.tables.contents.values()].map((c) => c.files), [6, 6])
+  assert.equal(mock.entries.length, 12)
 })
 
 test('what is dropped on the page of an instance is staged for it, and the page says so', async () => {
@@ -173,7 +173,7 @@ test('what is dropped on the page of an instance is staged for it, and the page 
 })
 
 test('a folder that takes long to read is seen at once, and a reload would ask', async () => {
-  const world = await show(scenes.empty(), '/')
+  await show(scenes.empty(), '/')
   await page.evaluate(() => {
     const file = (name) => ({ name, isFile: true, file: (ok) => ok(new File(['x'], name)) })
     const batches = [[file('a.txt'), file('b.txt')], [{ name: 'deep', isFile: false, createReader: () => reader([[file('c.txt')]]) }]]
@@ -187,7 +187,6 @@ test('a folder that takes long to read is seen at once, and a reload would ask',
   await says('.job.reading', 'Scanning')
   assert.ok(await page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true }))), 'the browser asks before it leaves')
   for (let i = 0; i < 3; i++) await page.evaluate(() => window.goOn())
-  await says('.uploads h2', '1 content added')
-  const [c] = world.tables.contents.values()
-  assert.deepEqual([c.name, c.files], ['letters', 3])
+  await says('.uploads h2', '1 item added')
+  assert.deepEqual(mock.entries.sort(), ['letters/a.txt', 'letters/b.txt', 'letters/deep/c.txt'])
 })

@@ -1,6 +1,7 @@
 import { render } from 'preact'
 import { App } from './shell/app'
 import { followAlerts } from './live/alerts'
+import { followRecovery } from './live/recovery'
 import { followSummary } from './live/summary'
 import { listenToKeys } from './parts/keys'
 import { listenToDrops } from './upload/drop'
@@ -11,6 +12,7 @@ keepScroll()
 listenToKeys()
 listenToDrops()
 followSummary()
+followRecovery()
 followAlerts()
 void begin()
 render(<App />, document.getElementById('app')!)

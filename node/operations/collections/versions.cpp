@@ -74,6 +74,11 @@ operations table() {
           "entries.removeVersion", "DELETE /collections/{id}/versions", allow::writer,
           "Remove one version or delete marker for good.",
           {.description = "If it was the newest of its path, the one before it takes its place."}),
+      define<collections::restore_folder_request>(
+          "entries.revert", "POST /collections/{id}/revert", allow::appender,
+          "Restore a folder as of a time, or its deleted files.",
+          {.description =
+               "The restored files become new versions, 500 at a time. After an error, repeat the request."}),
       define<collections::prune_request>("collections.prune", "POST /collections/{id}/prune", allow::writer,
                                          "Apply the retention rule and the lifecycle rules of a collection now.",
                                          {.description = "The node also does this by itself when a rule is due."}),

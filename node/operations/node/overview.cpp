@@ -3,6 +3,7 @@
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/node/heartbeat.hpp"
+#include "node/operations/resolve/name_summary.hpp"
 #include "node/operations/summary/tally.hpp"
 
 namespace weir::api {
@@ -39,10 +40,27 @@ result<flow_view> flow(const context& c, const flow_request& q) {
   return c.node->tally->recent_flow(c.who, c.node->clock(), q.window);
 }
 
+struct cost_view {
+  token_amount cost, rent;
+  void describe(schema::builder& f) {
+    f("cost", cost, "The contents' share of the price of their current deals, in attoFIL.");
+    f("rent", rent, "Their share of the rent of warm copies, in attoUSDFC per month.");
+  }
+};
+
+task<cost_view> cost(const context& c, const no_request&) {
+  return c.run_blocking(pool_lane::read, [state = c.newest(), who = c.who]() -> result<cost_view> {
+    WEIR_TRY(const auto all, summarize_cost(*state, who));
+    return cost_view{*all.cost, *all.rent};
+  });
+}
+
 operations table() {
   return {
       define<summary>("summary", "GET /summary", allow::reader,
                       "Summarise the replication status of your contents and what needs attention."),
+      define<cost>("cost", "GET /cost", allow::reader,
+                   "Show what your contents cost, including old versions. The operator sees all."),
       define<flow>("flow", "GET /flow", allow::reader,
                    "Show the bytes that were added, packed, proposed and activated over time."),
   };

@@ -260,4 +260,17 @@ result<name_summary> summarize_name(const context& c, const records::reader& sta
   return summary_builder{c, state, q.cost}.run(found, q.parts, q.names);
 }
 
+result<name_summary> summarize_cost(const records::reader& state, const caller& who) {
+  price_share prices{state};
+  const auto add = [&prices](const records::content_set& set) -> result<bool> {
+    if (set.sample.state != content_state::removed)
+      WEIR_CHECK(prices.add(set.sample, set.count, set.dag_size));
+    return true;
+  };
+  WEIR_CHECK(who.admin ? records::each_set(state, add) : records::each_set_of_owner(state, who.owner, add));
+  name_summary summary;
+  WEIR_CHECK(prices.write_to(summary));
+  return summary;
+}
+
 } // namespace weir::api

@@ -9,4 +9,7 @@ namespace weir::api {
 result<name_summary> summarize_name(const context& c, const records::reader& state, const resolved_name& found,
                                     const resolve_name_request& q);
 
+/// Sets only the fields of `cost`, for all contents that the caller sees. It reads every group, so run it on the pool.
+result<name_summary> summarize_cost(const records::reader& state, const caller& who);
+
 } // namespace weir::api

@@ -54,6 +54,7 @@ export class Mock {
   constructor(world, { dist, token = '' }) {
     Object.assign(this, { world, dist, token })
     this.uploads = new Map()
+    this.entries = []
     this.ffs = new FfsApi(world, { json, page, bodyOf, Problem })
     this.streams = new Set()
     this.refuseStream = false
@@ -159,7 +160,7 @@ export class Mock {
   get_catalog({ res }) {
     const checks = [
       { name: 'catalog', status: 'ok', detail: 'Recoverable as of 2026-01-02T03:04:05Z.', fix: '' },
-      { name: 'seed-words', status: 'warning', detail: 'There is no record that the seed words were ever shown.', fix: 'Run `weir wallet seed show --yes`.' },
+      { name: 'seed-words', status: this.world.seedNeverShown ? 'warning' : 'ok', detail: 'There is no record that the seed words were ever shown.', fix: 'Run `weir wallet seed show --yes`.' },
       { name: 'payer', status: 'ok', detail: 'The paying address derives from the seed.', fix: '' },
     ]
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
@@ -167,6 +168,21 @@ export class Mock {
 
   get_collections({ res }) {
     json(res, { items: [], next: null })
+  }
+
+  async post_collections({ req, res }) {
+    const { name } = JSON.parse(await bodyOf(req))
+    json(res, { id: name, name, versioning: 'off' })
+  }
+
+  async put_collections({ req, res, parts, query }) {
+    await bodyOf(req)
+    this.entries.push(`${parts[0]}/${query.get('path')}`)
+    json(res, {})
+  }
+
+  get_cost({ res }) {
+    json(res, { cost: '1500000000000000000', rent: '0' })
   }
 
   get_datasets({ res }) {

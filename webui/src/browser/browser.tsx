@@ -1,9 +1,10 @@
 // The file browser: one folder as a list or as thumbnails, with its selection and the details pane.
 import { signal } from '@preact/signals'
 import type { ComponentChildren, VNode } from 'preact'
-import { useMemo } from 'preact/hooks'
+import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { Params } from '../api/http'
 import { Table, useMedia, type Rows } from '../parts/table'
+import { say } from '../parts/toast'
 import { count } from '../words/amounts'
 import { downloadArchive, downloadItems } from './archive'
 import { columnsOf, type Extra } from './cells'
@@ -39,8 +40,25 @@ function ViewSwitch() {
   return <span class="switch" role="group" aria-label="View">{button('List', false)}{button('Thumbnails', true)}</span>
 }
 
+const maxSelected = 100_000
+
+/** Loads the rows that "Select all" lacks. It selects all of them or none, and returns whether it is still loading. */
+function useSelectAll(selection: Selection, rows: Rows<Item>): boolean {
+  const awaitsAll = selection.awaitsAll.value
+  useLayoutEffect(() => () => void (selection.awaitsAll.peek() && selection.set([])), [rows.spec])
+  useLayoutEffect(() => {
+    if (!selection.awaitsAll.peek()) return
+    if (rows.complete) return selection.set(itemsOf(rows))
+    if (!rows.error && rows.order.length < maxSelected) return void rows.load(maxSelected - rows.order.length)
+    selection.set([])
+    say(rows.error ? 'Not all items could be loaded, so none is selected.' : `More than ${count(maxSelected)} items cannot be selected. Use the actions of the folder itself.`, true)
+  }, [awaitsAll, rows])
+  return awaitsAll && !rows.complete
+}
+
 function Selected({ selection, rows, whole, actions }: BrowserProps & { selection: Selection }) {
   const keys = selection.keys.value
+  if (useSelectAll(selection, rows)) return <div class="row selection" role="status">Selecting all items…</div>
   const items = keys.size ? itemsOf(rows).filter((item) => keys.has(item.key)) : []
   if (items.length === 0) return null
   const isWhole = whole && rows.complete && items.length > 1 && items.length === rows.order.length

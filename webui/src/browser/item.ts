@@ -67,7 +67,7 @@ export function itemRows<T>(list: Rows<T>, convert: (record: T) => Item, leading
     complete: list.complete,
     error: list.error,
     spec: list.spec,
-    load: () => list.load(),
+    load: (rows) => list.load(rows),
     hold: (by, on) => list.hold(by, on),
     showFresh: () => list.showFresh(),
   }

@@ -11,6 +11,8 @@ import type { Item } from './item'
 
 export class Selection {
   readonly keys = signal<ReadonlySet<string>>(new Set())
+  /** Set from a click on "Select all" until the browser has loaded the remaining rows. */
+  readonly awaitsAll = signal(false)
   readonly detailed = signal('')
   /** The items of the folder in their order. The browser keeps it current. */
   all: () => Item[] = () => []
@@ -24,11 +26,13 @@ export class Selection {
     const selects = !keys.has(key)
     for (const each of order.slice(from, to + 1)) selects ? keys.add(each) : keys.delete(each)
     this.keys.value = keys
+    this.awaitsAll.value = false
     this.anchor = key
     if (selects && this.detailed.peek()) this.detailed.value = key
   }
 
-  set(items: Item[]): void {
+  set(items: Item[], awaitsAll = false): void {
+    this.awaitsAll.value = awaitsAll
     this.keys.value = new Set(items.map((item) => item.key))
   }
 
@@ -64,10 +68,10 @@ export function Checkbox({ item, selection }: { item: Item; selection: Selection
 
 export function SelectAll({ selection }: { selection: Selection }) {
   const keys = selection.keys.value
-  const all = keys.size > 0 && selection.all().every((item) => keys.has(item.key))
+  const all = selection.awaitsAll.value || (keys.size > 0 && selection.all().every((item) => keys.has(item.key)))
   return (
     <label class="pick">
-      <input type="checkbox" checked={all} onClick={() => selection.set(all ? [] : selection.all())} />
+      <input type="checkbox" checked={all} onClick={() => selection.set(all ? [] : selection.all(), !all)} />
       <span class="hidden">Select all</span>
     </label>
   )

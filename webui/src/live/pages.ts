@@ -50,8 +50,8 @@ class PagedList<T> implements Rows<T> {
     return () => (this.abort.abort(), releases.forEach((release) => release()))
   }
 
-  async load(): Promise<void> {
-    if (this.wanted <= this.order.length) this.wanted = this.order.length + batch
+  async load(rows = batch): Promise<void> {
+    if (this.wanted <= this.order.length || rows > batch) this.wanted = this.order.length + rows
     else if (!this.error) return
     await this.refresh()
   }

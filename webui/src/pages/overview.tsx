@@ -10,6 +10,7 @@ import { Safety } from '../drawings/safety'
 import { followEvents, upToThen } from '../live/events'
 import { useList } from '../live/list'
 import { hasChain, tenant } from '../live/node'
+import { attentionCount, recoveryWarnings } from '../live/recovery'
 import { session } from '../live/session'
 import { summary, summaryError } from '../live/summary'
 import { Answer } from '../parts/answer'
@@ -26,8 +27,9 @@ import { bucketTitle, capitalized, shortCid, subjectRoute } from '../words/names
 import { weir } from '../words/shell'
 import { shortName } from '../words/shown'
 import { ApproveButton } from './approve'
+import { Cost } from './cost'
 import { LookAt } from './ffs/lookat'
-import { Recoverable } from './recoverable'
+import { CheckText, Recoverable } from './recoverable'
 import { WarmFunds } from './warmfunds'
 import { FirstStaged, Staged } from './staged'
 import { AddButtons } from '../upload/drop'
@@ -44,7 +46,7 @@ function Sentence({ s }: { s: Summary }) {
     has(s.unrepaired, '1 content will not be repaired automatically.', 'contents will not be repaired automatically.'),
     has(s.health.unprotected.count, '1 content is only on this node.', 'contents are only on this node.'),
     has(s.health.inProgress.count, '1 content is being replicated.', 'contents are being replicated.'),
-    has(s.needs, '1 item needs attention.', 'items need attention.'),
+    has(attentionCount.value, '1 item needs attention.', 'items need attention.'),
     s.keptUntil > 0 && `As of ${absolute(s.asOf)}, providers keep the replicated data at least until ${absolute(s.keptUntil)}.`,
   ]
   return (
@@ -59,7 +61,7 @@ function First() {
   return (
     <>
       <Empty title="Drop files or folders anywhere on this page." command="weir add PATH…">
-        Each file or folder becomes a content and moves through the stages below. It is fully replicated when all its copies (six by
+        A folder becomes a collection. Each file becomes a content and moves through the stages below. It is fully replicated when all its copies (six by
         default) are active with different storage providers.
       </Empty>
       <Lesson />
@@ -160,6 +162,7 @@ function AttentionRow({ item }: { item: AttentionItem }) {
 
 function Nothing({ s }: { s: Summary }) {
   if (s.health.replicated.count < s.contents.count && !hasChain.value) return <p>No deals can be made until the node is connected to a chain.</p>
+  if (recoveryWarnings.value.length > 0) return null
   return <p class="quiet">Nothing needs your attention.{(s.byState.degraded?.count ?? 0) > 0 && ' Missing copies are being replaced automatically.'}</p>
 }
 
@@ -168,10 +171,12 @@ const firstShown = 12
 function Attention({ s }: { s: Summary }) {
   const [all, setAll] = useState(false)
   const items = all ? s.attention : s.attention.slice(0, firstShown)
+  const warnings = recoveryWarnings.value.map((check) => <li key={check.name}><p><b>Recovery</b></p><p><CheckText check={check} /></p></li>)
+  const hasAny = items.length + warnings.length > 0
   return (
-    <section aria-label="Needs attention" class={s.attention.length ? 'needs' : ''}>
+    <section aria-label="Needs attention" class={hasAny ? 'needs' : ''}>
       <h2>Needs attention</h2>
-      {items.length > 0 && <ul class="attention">{items.map((a) => <AttentionRow key={a.kind + a.subject + a.problem.message} item={a} />)}</ul>}
+      {hasAny && <ul class="attention">{items.map((a) => <AttentionRow key={a.kind + a.subject + a.problem.message} item={a} />)}{warnings}</ul>}
       {items.length < s.attention.length && <p><button type="button" onClick={() => setAll(true)}>Show all {count(s.attention.length)}</button></p>}
       {all && s.needs > items.length && <p class="quiet">Showing the {count(items.length)} most serious of {count(s.needs)} items.</p>}
       <Staged summary={s} none={s.attention.length ? null : <Nothing s={s} />} />
@@ -234,6 +239,7 @@ export function OverviewPage() {
           </div>
           <div>
             <Attention s={s} />
+            {at.value === null && hasChain.value && <Cost s={s} />}
             {at.value === null && session.value?.admin && <Recoverable />}
             {at.value === null && session.value?.admin && hasChain.value && <WarmFunds />}
             {at.value === null && <LookAt all />}

@@ -31,7 +31,8 @@ export interface Rows<T> {
   complete: boolean
   error: ApiError | null
   spec: { compare?: unknown }
-  load(): Promise<void>
+  /** Loads more rows. A list that reads from its start each time takes `rows` as the number to add. */
+  load(rows?: number): Promise<void>
   hold(by: 'pointer' | 'focus', on: boolean): void
   showFresh(): void
 }

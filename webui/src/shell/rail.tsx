@@ -4,7 +4,7 @@ import { at, locked } from '../api/http'
 import { alerts, isNew, ofInstances } from '../live/alerts'
 import { revision, status } from '../live/feed'
 import { node } from '../live/node'
-import { summary } from '../live/summary'
+import { attentionCount } from '../live/recovery'
 import { actions, helpOpen } from '../parts/keys'
 import { scheme, turnScheme } from '../parts/theme'
 import { showCurrent } from '../parts/strip'
@@ -26,7 +26,7 @@ function isHere(path: string): boolean {
 }
 
 function needsAt(path: string): number {
-  if (path === '/') return summary.value?.needs ?? 0
+  if (path === '/') return attentionCount.value
   return path === '/ffs' ? ofInstances(alerts.value).filter(isNew).length : 0
 }
 

@@ -66,7 +66,7 @@ async function fill(upload: string, parcel: Parcel, abort: AbortSignal, report: 
   return send<Content>('POST', `/uploads/${upload}/commit`)
 }
 
-function nullIfMissing(e: unknown): null {
+export function nullIfMissing(e: unknown): null {
   if (asError(e).status === 404) return null
   throw e
 }

@@ -64,7 +64,7 @@ export function DropVeil() {
   return (
     <div class="veil" aria-hidden="true">
       <p>{instance ? `Drop to stage for instance ${shown(targetName.value)}` : bucket ? `Drop to add to bucket ${shown(bucket)}` : 'Drop to add'}</p>
-      <p class="quiet">{dropFolder.value ? 'The files go into this folder of the collection.' : 'Each file or folder becomes one content.'}{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
+      <p class="quiet">{dropFolder.value ? 'The files go into this folder of the collection.' : bucket || instance || tenant.value ? 'Each file or folder becomes one content.' : 'Each folder becomes a collection, and each file a content.'}{(instance || tenant.value) && ' No deals are made until you push a storage config.'}</p>
       <p class="quiet">{dealsArePublic}</p>
     </div>
   )

@@ -1,8 +1,11 @@
-// Uploads under way, one content after the other. What failed can be tried
+// Uploads under way, one dropped file or folder after the other. What failed can be tried
 // again for as long as this page is open.
 import { signal } from '@preact/signals'
 import { wordsOf } from '../api/http'
-import { deliver, type Target } from './deliver'
+import { tenant } from '../live/node'
+import { link } from '../routes'
+import { deliver, type Progress, type Target } from './deliver'
+import { EntryUpload, type CollectionFolder } from './entries'
 import { noteSecrets } from './secrets'
 import type { Parcel } from './walk'
 
@@ -17,12 +20,23 @@ export interface Job {
   /// reading: the browser looks what is in the folder; held: the node is away or asks to wait.
   state: 'reading' | 'waiting' | 'sending' | 'held' | 'closing' | 'done' | 'failed' | 'cancelled'
   problem: string
-  content: string
+  /** The files of an upload into a collection that were not stored, each with its reason. */
+  failures: string[]
+  toCollection: boolean
+  /** The page of what was stored. */
+  href: string
+}
+
+interface Control { abort: AbortController; parcel: Parcel; to: Target; into?: CollectionFolder; entries?: EntryUpload }
+
+/** A folder becomes a collection, except for a bucket or an FFS instance, which take contents. */
+function goesToCollection({ parcel, to, into }: Control): boolean {
+  return !!into || (!!parcel.files[0]?.path && !to.bucket && !to.instance && !tenant.peek())
 }
 
 export const jobs = signal<Job[]>([])
 
-const controls = new Map<number, { abort: AbortController; parcel: Parcel; to: Target }>()
+const controls = new Map<number, Control>()
 let nextKey = 1
 let tail: Promise<void> = Promise.resolve()
 let reading: Promise<void> = Promise.resolve()
@@ -51,33 +65,41 @@ function jobOf(key: number): Job | undefined {
 async function run(key: number): Promise<void> {
   const control = controls.get(key)
   if (!control || jobOf(key)?.state !== 'waiting') return
-  const { parcel, to, abort } = control
+  const { parcel, to, into, abort } = control
+  const report = (progress: Progress) => !abort.signal.aborted && change(key, progress)
+  if (goesToCollection(control)) control.entries ??= new EntryUpload(parcel, into, abort.signal, report)
+  const { entries } = control
   try {
-    const content = await deliver(parcel, to, abort.signal, (progress) => !abort.signal.aborted && change(key, progress))
-    change(key, { state: 'done', content: content.id })
+    await entries?.run()
+    const folder = into?.path ? `?${new URLSearchParams({ path: into.path })}` : ''
+    const href = entries ? link('collections', entries.collection!.id) + folder : link('contents', (await deliver(parcel, to, abort.signal, report)).id)
+    change(key, { state: 'done', href })
     clearLater()
   } catch (e) {
-    if (!abort.signal.aborted) change(key, { state: 'failed', problem: wordsOf(e) })
+    if (!abort.signal.aborted) change(key, { state: 'failed', problem: wordsOf(e), failures: entries?.failures ?? [] })
   }
 }
 
 function queue(key: number): void {
   const control = controls.get(key)
-  if (control) noteSecrets(control.parcel)
+  if (control && control.into?.collection.encryption !== 'on') noteSecrets(control.parcel)
   tail = tail.then(() => run(key))
 }
 
 /// What a parcel is, once it is known what is in it.
-function contentsOf({ files }: Parcel): Pick<Job, 'files' | 'bytes' | 'state' | 'problem'> {
+function contentsOf(control: Control): Partial<Job> {
+  const { files } = control.parcel
   const bytes = files.reduce((sum, f) => sum + f.file.size, 0)
-  if (files.length > 0) return { files: files.length, bytes, state: 'waiting', problem: '' }
+  if (files.length > 0 || control.into) return { files: files.length, bytes, state: 'waiting', toCollection: goesToCollection(control) }
   return { files: 0, bytes, state: 'failed', problem: 'The folder contains no files.' }
 }
 
 const drawEvery = 100
 
 async function read(key: number): Promise<void> {
-  const { parcel, abort } = controls.get(key)!
+  const control = controls.get(key)
+  if (!control) return // it was cancelled and dismissed
+  const { parcel, abort } = control
   let drawn = performance.now()
   const tell = () => {
     abort.signal.throwIfAborted()
@@ -89,19 +111,20 @@ async function read(key: number): Promise<void> {
     tell()
     await parcel.read!(tell)
     tell()
-    change(key, contentsOf(parcel))
+    change(key, contentsOf(control))
     queue(key)
   } catch (e) {
     if (!abort.signal.aborted) change(key, { files: 0, state: 'failed', problem: `The browser could not read the folder: ${(e as Error).message}` })
   }
 }
 
-export function enqueue(parcels: Parcel[], to: Target = {}): void {
+export function enqueue(parcels: Parcel[], to: Target = {}, into?: CollectionFolder): void {
   const added = parcels.map((parcel): Job => {
     const key = nextKey++
-    controls.set(key, { abort: new AbortController(), parcel, to })
-    const known = parcel.read ? { files: 0, bytes: 0, state: 'reading' as const, problem: '' } : contentsOf(parcel)
-    return { key, name: parcel.name, filesDone: 0, sent: 0, startedAt: 0, content: '', ...known }
+    const control = { abort: new AbortController(), parcel, to, into }
+    controls.set(key, control)
+    const known = parcel.read ? {} : contentsOf(control)
+    return { key, name: parcel.name, state: 'reading', files: 0, filesDone: 0, bytes: 0, sent: 0, startedAt: 0, problem: '', failures: [], toCollection: !!into, href: '', ...known }
   })
   jobs.value = [...jobs.value, ...added]
   for (const { key, state } of added) {
@@ -118,7 +141,7 @@ export function cancel(all: Job[]): void {
 
 export function again(all: Job[]): void {
   const keys = new Set(all.filter(canTryAgain).map((j) => j.key))
-  jobs.value = jobs.value.map((j) => (keys.has(j.key) ? { ...j, state: 'waiting', problem: '' } : j))
+  jobs.value = jobs.value.map((j) => (keys.has(j.key) ? { ...j, state: 'waiting', problem: '', failures: [] } : j))
   for (const key of keys) queue(key)
 }
 

@@ -1,7 +1,6 @@
 // What is being added: a quiet panel in the corner that stays over all pages.
 import { Confirm } from '../parts/confirm'
 import { ask } from '../parts/dialog'
-import { link } from '../routes'
 import { bytes, count, plural, rate } from '../words/amounts'
 import { shown } from '../words/shown'
 import { duration, now } from '../words/time'
@@ -12,7 +11,8 @@ function heading(all: Job[]): string {
   const number = (state: string) => all.filter((j) => j.state === state).length
   const left = all.filter(isUnderWay).length
   const failed = number('failed')
-  return (left ? `Adding ${plural(left, 'content')}` : `${plural(number('done'), 'content')} added`) + (failed ? `, ${count(failed)} failed` : '')
+  const noun = all.some((j) => j.toCollection) ? 'item' : 'content'
+  return (left ? `Adding ${plural(left, noun)}` : `${plural(number('done'), noun)} added`) + (failed ? `, ${count(failed)} failed` : '')
 }
 
 function wordsOf(job: Job): string {
@@ -23,7 +23,7 @@ function wordsOf(job: Job): string {
     case 'held': return 'The node is busy or unreachable. The upload will resume automatically.'
     case 'closing': return 'Finalizing'
     case 'done': return `Stored ${bytes(job.bytes)} in ${plural(job.files, 'file')}`
-    case 'cancelled': return 'Cancelled. Nothing was stored.'
+    case 'cancelled': return job.toCollection && job.startedAt ? 'Cancelled. Files that had arrived stay in the collection.' : 'Cancelled. Nothing was stored.'
     case 'failed': return job.problem
     default: {
       const seconds = Math.max(0.5, (now.value - job.startedAt) / 1000)
@@ -34,17 +34,36 @@ function wordsOf(job: Job): string {
   }
 }
 
+const maxListed = 1000
+
+function Failures({ lines: [first, ...others] }: { lines: string[] }) {
+  if (!first) return null
+  return (
+    <>
+      <p class="quiet">{shown(first)}</p>
+      {others.length > 0 && (
+        <details>
+          <summary>{count(others.length)} more</summary>
+          {others.slice(0, maxListed).map((line) => <p key={line} class="quiet">{shown(line)}</p>)}
+          {others.length > maxListed && <p>Only the first {count(maxListed)} are listed.</p>}
+        </details>
+      )}
+    </>
+  )
+}
+
 function JobRow({ job }: { job: Job }) {
   const part = job.state === 'done' ? 1 : job.bytes > 0 ? job.sent / job.bytes : 0
   return (
     <li class={`job ${job.state}`}>
       <div class="row">
-        <span class="name">{job.content ? <a href={link('contents', job.content)}>{shown(job.name)}</a> : shown(job.name)}</span>
+        <span class="name">{job.href ? <a href={job.href}>{shown(job.name)}</a> : shown(job.name)}</span>
         {canCancel(job) && <button type="button" class="text" onClick={() => cancel([job])} aria-label={`Cancel ${job.name}`}>Cancel</button>}
         {canTryAgain(job) && <button type="button" class="text" onClick={() => again([job])} aria-label={`Retry ${job.name}`}>Retry</button>}
       </div>
       <progress max={1} value={part} aria-label={`Upload progress of ${job.name}`} />
       <p class={job.state === 'failed' ? 'wait' : 'quiet'}>{wordsOf(job)}</p>
+      <Failures lines={job.failures} />
     </li>
   )
 }

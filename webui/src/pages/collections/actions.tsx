@@ -1,6 +1,6 @@
 // The dialogs that change entries of a collection.
 import type { Collection, CreatedShare } from '../../api/generated'
-import { address, base, getNow, send } from '../../api/http'
+import { address, ApiError, base, getNow, send } from '../../api/http'
 import type { Items } from '../../live/resource'
 import { Confirm } from '../../parts/confirm'
 import { ask } from '../../parts/dialog'
@@ -50,13 +50,23 @@ export async function askMove(entries: Located[]): Promise<void> {
   )
 }
 
+const filesPerRequest = 200
+
 export function askDelete(entries: Located[]): void {
   const [first] = entries
   const keepsVersions = first.parent.versioning === 'on'
   const deleted = new Set<Located>()
   const run = async () => {
+    const files = entries.filter((each) => each.type === 'file' && !deleted.has(each))
+    while (files.length > 0) {
+      const some = files.splice(0, filesPerRequest)
+      const { items } = await send<Items<{ path: string; code?: string; message?: string }>>('POST', `/collections/${first.parent.id}/remove-many`, { entries: some.map(({ path }) => ({ path })) })
+      const failed = items.find((item) => item.message)
+      if (failed) throw new ApiError(0, failed.code!, failed.message!, failed.path)
+      some.forEach((e) => deleted.add(e))
+    }
     for (const e of entries.filter((each) => !deleted.has(each))) {
-      await send('DELETE', address(`/collections/${e.parent.id}/entries`, { path: e.path, recursive: e.type === 'folder' }).slice(base.length))
+      await send('DELETE', address(`/collections/${e.parent.id}/entries`, { path: e.path, recursive: true }).slice(base.length))
       deleted.add(e)
     }
   }

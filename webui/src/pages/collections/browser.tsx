@@ -17,6 +17,7 @@ import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
 import { go, link, route, setQuery } from '../../routes'
 import { AddButtons, dropFolder } from '../../upload/drop'
+import { enqueue } from '../../upload/jobs'
 import { say } from '../../parts/toast'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
@@ -25,7 +26,8 @@ import { askDelete, askMove } from './actions'
 import { DeletedFiles } from './deleted'
 import { entryItem } from './entries'
 import { collectionChoices, folderLink } from './manage'
-import { uploadInto, UploadStatus } from './upload'
+import { askRestore } from './restore'
+import { LastRuns } from './runs'
 
 function askNewFolder(id: string, path: string): void {
   const run = async ({ name }: Record<string, string>) =>
@@ -101,9 +103,9 @@ export function BrowserPage({ id }: { id: string }) {
   const asOf = Number(/^\d{1,15}$/.exec(route.value.query.get('asOf') ?? '') ?? 0)
   useEffect(() => {
     const refuse = () => say('Files cannot be added to an earlier state. Return to the present first.', true)
-    dropFolder.value = !parent ? null : asOf ? refuse : (parcels) => uploadInto(parent, path, parcels)
+    dropFolder.value = !parent ? null : asOf ? refuse : (parcels) => enqueue(parcels, {}, { collection: parent, path })
     return () => void (dropFolder.value = null)
-  }, [parent?.id, parent?.versioning, path, asOf])
+  }, [parent?.id, parent?.versioning, parent?.encryption, path, asOf])
   if (error && (!parent || error.status === 404)) return <Trouble error={error} command="weir collection ls" />
   if (!parent) return <Waiting />
   const folders = path.split('/').slice(0, -1)
@@ -118,13 +120,14 @@ export function BrowserPage({ id }: { id: string }) {
         <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="Actions ⋯" />
       </Answer>
       <ProblemLine problem={parent.problem} />
+      <LastRuns parent={parent} />
       {asOf > 0 && (
         <p class="row staged" role="status">
           <span>This is the folder as of <When ms={asOf} />, as far as its versions are kept.</span>
+          <button type="button" onClick={() => askRestore(parent, path, asOf)}>Restore this folder…</button>
           <button type="button" onClick={() => setQuery('asOf', '')}>Return to the present</button>
         </p>
       )}
-      <UploadStatus />
       <Folder key={path} parent={parent} path={path} asOf={asOf} />
     </>
   )

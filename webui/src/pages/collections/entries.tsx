@@ -6,6 +6,7 @@ import { link } from '../../routes'
 import { askDelete, askMove, askRename, askShare } from './actions'
 import { folderLink } from './manage'
 import { nameForCommand } from './names'
+import { askRestore } from './restore'
 import { restoreVersion, Versions } from './versions'
 
 export interface Located extends CollectionEntry { parent: Collection }
@@ -26,7 +27,7 @@ export function entryItem(e: Located, folder: string, asOf = 0): Item {
     target: `${nameForCommand(parent)}${asOf ? '@' + new Date(asOf).toISOString() : ''}/${path}`,
     size: e.size, verdict: e.verdict, asOf: e.asOf, keptUntil: e.keptUntil,
   }
-  if (!isFile) return { ...common, kind: 'folder', href: folderLink(parent.id, path, asOf), data: '', files: e.files ?? 0, choices: () => (asOf ? [] : changes) }
+  if (!isFile) return { ...common, kind: 'folder', href: folderLink(parent.id, path, asOf), data: '', files: e.files ?? 0, choices: () => (asOf ? [{ name: 'Restore this folder…', run: () => askRestore(parent, path, asOf) }] : changes) }
   const isPruned = asOf > 0 && !!e.replaced && e.replaced <= asOf
   return {
     ...common, kind: e.symlink ? 'symlink' : 'file', href: '',
