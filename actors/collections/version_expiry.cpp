@@ -2,6 +2,7 @@
 
 #include "actors/collections/pruning.hpp"
 #include "actors/content/release_gate.hpp"
+#include "actors/support/subscription.hpp"
 
 #include <algorithm>
 #include <map>
@@ -67,6 +68,8 @@ private:
   }
 
   void on_event(const event& e) override {
+    if (!fact_of(e, "run").empty()) // the record of a sync changes no version
+      return;
     const bool of_collection = e.kind == event_kind::collection_created || e.kind == event_kind::collection_changed
                                || e.kind == event_kind::collection_removed;
     if (of_collection && std::ranges::none_of(e.fields, [](const auto& field) { return field.first == "path"; })) {

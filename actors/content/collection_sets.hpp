@@ -14,4 +14,10 @@ each_entry_set(const records::reader& state, const collection_id& id,
 status each_entry_in_set(const records::reader& state, const collection_id& id, const records::content_set& set,
                          const std::function<result<bool>(const collection_entry&)>& visit);
 
+/// Visits the contents that only old versions of the collection have, at or below `path`. A call stands for `count`
+/// contents of the sample's set. With a path it reads each old version there.
+using old_contents_visitor = std::function<status(const content& sample, std::uint64_t count, std::uint64_t dag_size)>;
+status each_old_content(const records::reader& state, const collection_id& id, const std::string& path,
+                        const old_contents_visitor& visit);
+
 } // namespace weir

@@ -57,7 +57,9 @@ def counts_follow_the_files(folder: pathlib.Path) -> None:
         check([each["name"] for each in api.everything("/api/v1/contents", standalone="true")] == ["alone"], "other contents")
         api.request("DELETE", "/api/v1/collections/files/entries?path=all/album-0/photo-4.jpg")
         node.stop()
-        check(compare(node.restart().api)["files"] == 60, "an old version counts as a file")
+        after = compare(node.restart().api)
+        check(after["files"] == 60, "an old version counts as a file")
+        check(abs(int(after["cost"]) + int(after["oldVersionsCost"]) - int(found["cost"])) <= 1, "the old version has no cost")
 
 
 if __name__ == "__main__":

@@ -108,6 +108,8 @@ public:
       summary_.safety.verdict = data_verdict::unprotected;
     if (with_cost_)
       WEIR_CHECK(prices_.write_to(summary_));
+    if (with_cost_ && found.kind == "collection" && !found.time)
+      WEIR_CHECK(price_old_versions(collection_id{found.id}, found.path));
     if (with_parts && found.kind != "collection")
       summary_.parts.emplace(counted_.begin(), counted_.end());
     if (names_ && found.kind != "collection")
@@ -216,6 +218,19 @@ private:
       return {};
     WEIR_TRY(const auto file, collections::select_version(state_, id, found.path, {}, found.time));
     return add_entry(file.entry);
+  }
+
+  /// A content that a current file of the collection also has costs nothing more.
+  status price_old_versions(const collection_id& id, const std::string& path) {
+    price_share prices{state_};
+    WEIR_CHECK(each_old_content(state_, id, path, std::bind_front(&price_share::add, &prices)));
+    name_summary priced;
+    WEIR_CHECK(prices.write_to(priced));
+    if (priced.pieces == 0U)
+      return {};
+    summary_.old_versions_cost = priced.cost;
+    summary_.old_versions_rent = priced.rent;
+    return {};
   }
 
   status add_dataset(const resolved_name& found) {

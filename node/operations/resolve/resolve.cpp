@@ -36,6 +36,9 @@ void name_summary::describe(schema::builder& f) {
   f("rent", rent, "With `cost`: their share of the rent of warm copies, in attoUSDFC per month.").omit_empty();
   f("parts", parts, "With `parts`: the ids of the contents that hold the data.").omit_empty();
   f("names", names, "With `names`, if the catalog is on.").omit_empty();
+  f("oldVersionsCost", old_versions_cost, "With `cost`: the same for the contents that only old versions have.")
+      .omit_empty();
+  f("oldVersionsRent", old_versions_rent, "With `cost`: the rent of those contents.").omit_empty();
 }
 
 void resolved_name::describe(schema::builder& f) {

@@ -29,7 +29,7 @@ struct name_summary {
   std::uint64_t safe = 0, in_progress = 0, unprotected = 0, at_risk = 0, lost = 0;
   content_id example;
   std::optional<std::uint64_t> pieces, active_deals;
-  std::optional<token_amount> cost, rent;
+  std::optional<token_amount> cost, rent, old_versions_cost, old_versions_rent;
   std::optional<std::vector<content_id>> parts;
   std::optional<name_recovery> names;
   void describe(schema::builder& f);
