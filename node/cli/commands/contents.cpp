@@ -206,7 +206,7 @@ int rm(context& c) {
 
 } // namespace
 
-result<int> list_own_contents(context& c) {
+result<int> list_own_contents(context& c, bool standalone) {
   const auto& g = c.given();
   WEIR_TRY(auto ids, g.has("bucket") ? bucket_ids(c.node(), g.get("bucket")) : std::vector<std::string>{""});
   std::vector<list_source> sources;
@@ -216,7 +216,7 @@ result<int> list_own_contents(context& c) {
                         {"bucket", id},
                         {"q", g.get("search")},
                         {"sort", g.get("sort")},
-                        {"standalone", g.has("standalone") ? "1" : ""}}});
+                        {"standalone", standalone || g.has("standalone") ? "1" : ""}}});
   WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
   auto name = [&](const json::value& item) {
     return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);

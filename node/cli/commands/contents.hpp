@@ -9,7 +9,7 @@ inline const option content_owner_option{"owner", "OWNER",
                                          "act on this user's data (operator only); `weir ls` shows the owners"};
 
 /// `weir ls` without an argument.
-result<int> list_own_contents(context& c);
+result<int> list_own_contents(context& c, bool standalone = false);
 /// These two describe the pins of a CID that is no content.
 result<int> show_content_status(context& c, const std::string& id);
 result<int> explain_content(context& c, const std::string& id);

@@ -1,4 +1,5 @@
-// weir mount: a data set as a read-only FUSE file system.
+// weir mount: a data set or a collection as a read-only FUSE file system.
+#include "node/cli/datasets/collection_files.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/datasets/dataset_files.hpp"
 #include "storage/datasets/file_list.hpp"
@@ -107,7 +108,7 @@ private:
     struct stat info {};
     info.st_mode = entry.type == "dir" ? S_IFDIR | 0555 : entry.type == "symlink" ? S_IFLNK | 0777 : S_IFREG | 0444;
     if (entry.attributes.mode)
-      info.st_mode = (info.st_mode & S_IFMT) | (*entry.attributes.mode & 0777);
+      info.st_mode = (info.st_mode & S_IFMT) | (*entry.attributes.mode & 01777);
     if (const auto& time = entry.attributes.mtime)
       info.st_mtim = {time->seconds, time->nanoseconds};
     info.st_nlink = 1;
@@ -148,11 +149,23 @@ fuse_operations operations() {
   return ops;
 }
 
+/// A data set wins over a collection of its name, and so does a DNSLink domain.
+result<opened_dataset> open_mounted(context& c) {
+  auto set = open_dataset(c, c.argument(0));
+  const auto top = set ? set->files->find(set->path) : set.error();
+  if (top || !chosen_providers(c).empty() || c.given().has("ipni") || c.argument(0).starts_with('/'))
+    return set;
+  auto name = resolve_name(c, c.argument(0), {.prefer = "collection"});
+  if (name && name->kind == "collection")
+    return open_collection_files(c, *std::move(name));
+  return !name && name.error().code == errc::invalid_argument ? name.error() : top.error();
+}
+
 result<int> mount(context& c) {
   const auto& folder = c.argument(1);
   if (std::error_code code; !std::filesystem::is_directory(folder, code) || !std::filesystem::is_empty(folder, code))
     return fail(errc::invalid_argument, "The mount point must be an empty folder.", folder);
-  WEIR_TRY(auto set, open_dataset(c, c.argument(0)));
+  WEIR_TRY(auto set, open_mounted(c));
   WEIR_TRY(const auto top, set.files->find(set.path));
   if (top.type != "dir")
     return fail(errc::invalid_path, "Only a folder can be mounted.", set.path);
@@ -182,8 +195,9 @@ result<int> mount(context& c) {
 } // namespace mount_command
 
 std::vector<command> mount_commands() {
-  return {{"mount DATASET[/PATH] DIR", "Show a data set as a read-only file system until you interrupt the command.",
-           "survey mnt/", mount_command::mount, dataset_source_options()}};
+  return {{"mount NAME[@TIME][/PATH] DIR",
+           "Show a collection or a data set as a read-only file system until you interrupt the command.", "survey mnt/",
+           mount_command::mount, dataset_source_options()}};
 }
 
 } // namespace weir::cli

@@ -160,7 +160,8 @@ std::vector<command> download_commands() {
        {"offset", "SIZE", "begin at this byte of the file"},
        {"length", "SIZE", "write at most this many bytes of the file"},
        force_option,
-       continue_option});
+       continue_option,
+       all_attributes_option});
   return {
       {"get NAME[@TIME][/PATH]",
        "Download a file or folder with its recorded modes, times and links, verifying every block.",
@@ -169,6 +170,7 @@ std::vector<command> download_commands() {
        {{"output", "OUT", "file or folder to write, or - for standard output; required"},
         force_option,
         continue_option,
+        all_attributes_option,
         from_option}},
       {"cat NAME[@TIME][/PATH]…",
        "Print files to standard output, verifying every block.",

@@ -6,6 +6,9 @@
 #include "node/cli/trees/node_trees.hpp"
 
 #include <algorithm>
+#include <iostream>
+
+#include <unistd.h>
 
 namespace weir::cli {
 
@@ -78,7 +81,7 @@ result<int> list_dataset(context& c, const resolved_name& name) {
                                     {"SIZE", "{size:size}"},
                                     {"MODIFIED", [](const json::value& e) { return time_cell(e["mtime"].i64()); }},
                                     {"NAME", last_name}};
-  const query at{{"path", dataset_path_of(name)}};
+  const query at{{"path", stored_path_of(name)}};
   WEIR_TRY(const auto entry, c.node().get(name.route() + "/entry" + query_text(at)));
   if (!is_folder(entry))
     return print_items(c, columns, {entry});
@@ -113,15 +116,51 @@ result<int> list_versions(context& c, const resolved_name& name) {
                    {"PATH", "{path}"}});
 }
 
+/// One row for each collection and data set, and then the other contents.
+result<int> list_overview(context& c) {
+  std::vector<json::value> items;
+  for (const char* route : {"/collections", "/datasets"}) {
+    const auto listed = c.node().each(route, {}, [&items](const json::value& item) {
+      items.push_back(item);
+      return true;
+    });
+    if (!listed && listed.error().code != errc::forbidden && listed.error().code != errc::not_found)
+      return listed.error();
+  }
+  if (items.empty())
+    return list_own_contents(c);
+  const auto by_kind = [](const char* collection, const char* dataset) {
+    return [=](const json::value& item) { return fill(item.has("entries") ? collection : dataset, item); };
+  };
+  print_table(c,
+              {{"KIND", by_kind("collection", "data set")},
+               {"VERDICT", "{verdict}"},
+               {"ENTRIES", by_kind("{entries}", "{files}")},
+               {"SIZE", by_kind("{size:size}", "{bytes:size}")},
+               {"ADDED", "{created:minute}"},
+               {"NAME", "{name}"}},
+              items);
+  WEIR_TRY(const auto others, c.node().get("/contents?standalone=1&limit=1"));
+  if (others["items"].items.empty() && others["next"].text.empty())
+    return 0;
+  c.line("");
+  return list_own_contents(c, true);
+}
+
 result<int> run(context& c) {
   const auto& given = c.given();
   const bool versions = given.has("versions");
+  const bool is_plain = std::ranges::none_of(c.which().options, [&](const option& o) { return given.has(o.name); });
+  if (given.arguments.empty() && is_plain && !c.json() && &c.out() == &std::cout && ::isatty(STDOUT_FILENO) == 1)
+    return list_overview(c);
   if (given.arguments.empty())
     return versions ? fail(errc::usage, "--versions needs the name of a collection.") : list_own_contents(c);
   if (std::ranges::any_of(c.which().options,
                           [&](const option& o) { return o.name != "versions" && given.has(o.name); }))
     return fail(errc::usage, "The filter and sort options cannot be combined with a name.");
-  WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.prefer = versions ? "collection" : ""}));
+  WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.prefer = versions ? "collection" : ""}));
+  if (name.kind == "collection")
+    name.path = stored_path_of(name);
   if (versions)
     return list_versions(c, name);
   return name.is_dag() ? list_dag(c, name) : name.kind == "dataset" ? list_dataset(c, name) : list_collection(c, name);
@@ -140,6 +179,7 @@ std::vector<command> list_commands() {
             {"search", "TEXT", "filter by a part of the name or a CID prefix"},
             {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}},
             {"standalone", "", "leave out the contents that are part of a collection or a data set"},
+            {"all", "", "list every content on a terminal too, where a collection or data set is otherwise one row"},
             {"versions", "", "list every kept version of the files at or below a path of a collection"}}}};
 }
 

@@ -1,16 +1,9 @@
 #include "node/cli/named/named_tree.hpp"
 
-#include "messages/types/text.hpp"
 #include "node/cli/datasets/dataset_tree.hpp"
 #include "node/cli/trees/node_trees.hpp"
-#include "storage/datasets/name_escape.hpp"
 
 namespace weir::cli {
-
-std::string dataset_path_of(const resolved_name& name) {
-  // A path that is valid UTF-8 may have been copied from a listing, where it is escaped already.
-  return is_utf8(name.path) ? name.path : datasets::escape_name(name.path);
-}
 
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name) {
   return open_named_tree(c, name, c.given().get("from"));
@@ -20,7 +13,7 @@ result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_
   const auto providers = chosen_providers(c);
   if (name.kind == "dataset")
     return open_dataset_tree({open_node_files(c.node(), name.route(), providers.empty() ? "" : providers[0], from),
-                              name.name, dataset_path_of(name)});
+                              name.name, stored_path_of(name)});
   if (!providers.empty())
     return fail(errc::usage, "--provider needs a data set. For other data, use `weir get --from provider`.");
   if (name.kind == "collection")

@@ -9,7 +9,4 @@ namespace weir::cli {
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name);
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name, const std::string& from);
 
-/// The path of a name as a data set's routes take it.
-std::string dataset_path_of(const resolved_name& name);
-
 } // namespace weir::cli

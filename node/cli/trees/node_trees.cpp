@@ -5,6 +5,8 @@
 #include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "node/support/file_batch_limits.hpp"
+#include "storage/datasets/name_escape.hpp"
+#include "storage/import/extra_attributes.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
@@ -114,7 +116,10 @@ public:
   }
 
   /// A collection is flat, so the folders come from the paths. A path that ends with a slash has a folder's attributes.
-  void add(const json::value& item) {
+  /// Only a sync, which also records extra attributes, escapes names.
+  void add(const json::value& item, bool is_escaped = false) {
+    is_escaped = is_escaped || !extra_in(item).empty();
+    has_escaped_names_ = has_escaped_names_ || is_escaped;
     const auto& full = item["path"].text;
     if (full == path_) {
       entries_[""] = file_of(item, {});
@@ -126,6 +131,8 @@ public:
     const bool is_folder = full.ends_with('/') && item["size"].u64().value_or(0) == 0;
     if (is_folder && !path.empty())
       path.pop_back();
+    if (is_escaped)
+      path = datasets::unescape_name(path);
     if (!is_safe_path(path) && !(is_folder && full == path_ + "/" && !path_.empty())) {
       unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "The path is not a valid file name.")));
       return;
@@ -136,15 +143,26 @@ public:
     }
     for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
       folder_at(path.substr(0, slash));
-    if (is_folder)
-      folder_at(path).attributes = attributes_of(item);
-    else
-      entries_[path] = file_of(item, path); // it comes before the paths below it, so no folder is here yet
+    if (is_folder) {
+      auto& folder = folder_at(path);
+      folder.attributes = attributes_of(item);
+      folder.extra = extra_in(item);
+    } else if (!entries_.try_emplace(path, file_of(item, path)).second) { // it comes before the paths below it
+      unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "Another entry has the same file name.")));
+    }
+  }
+
+  void set_top_attributes(std::string text) {
+    auto& top = entries_[""].entry;
+    top.attributes = extra_attributes::parse(text).value_or({}).top;
+    top.extra = std::move(text);
   }
 
   result<tree_entry> top(client& node) override {
     WEIR_TRY(auto entry, complete(node, entries_.at("")));
     entry.name = path_.empty() ? name_ : path_.substr(path_.rfind('/') + 1);
+    if (has_escaped_names_ && !path_.empty())
+      entry.name = datasets::unescape_name(entry.name);
     return entry;
   }
 
@@ -186,6 +204,8 @@ private:
     return item["symlink"].boolean() ? check_target_size(item["size"].u64().value_or(0), path) : status{};
   }
 
+  static const std::string& extra_in(const json::value& item) { return item["metadata"][extra_attributes_header].text; }
+
   static unixfs::attributes attributes_of(const json::value& item) {
     unixfs::attributes attributes;
     if (const auto mode = item["mode"].u64())
@@ -200,6 +220,7 @@ private:
     tree_entry entry{path, item["symlink"].boolean() ? entry_type::link : entry_type::file, item["size"].u64(),
                      attributes_of(item), content_tree{id, from_}.data_route({})};
     entry.cid = item["cid"].text;
+    entry.extra = extra_in(item);
     entry.verdict = item["verdict"].text;
     entry.batch_name = batch_name_of(id, {}, from_);
     if (etag.size() == md5_digits && etag.find('-') == std::string::npos)
@@ -227,6 +248,7 @@ private:
       return item.entry;
     WEIR_TRY(auto entry, dag_tree(item.linked, {}, from_).top(node));
     entry.path = item.entry.path;
+    entry.extra = item.entry.extra;
     entry.verdict = item.entry.verdict;
     if (!item.entry.attributes.empty())
       entry.attributes = item.entry.attributes;
@@ -244,7 +266,47 @@ private:
   std::string path_, name_, from_;
   std::map<std::string, listed_entry> entries_;
   std::vector<tree_entry> unusable_;
+  bool has_escaped_names_ = false;
 };
+
+/// The top of a collection has no entry, so its attributes are those of the newest sync by that time. If that run is no
+/// longer kept, the oldest one serves. Empty if there is none, or the node's release records no runs.
+result<std::string> top_attributes_of(context& c, const resolved_name& name) {
+  const auto time = json::parse(name.time).value_or({}).i64().value_or(INT64_MAX);
+  std::string found;
+  const auto listed = c.node().each(name.route() + "/runs", {}, [&](const json::value& run) {
+    if (!run["folder"].text.empty() || run["attributes"].text.empty() || run["state"].text == "failed")
+      return true;
+    found = run["attributes"].text;
+    return run["started"].i64().value_or(0) > time;
+  });
+  if (!listed && listed.error().code != errc::not_found)
+    return listed.error();
+  return found;
+}
+
+result<std::unique_ptr<stored_tree>> list_collection_tree(context& c, resolved_name name, const std::string& from,
+                                                          bool recursive) {
+  name.path = stored_path_of(name);
+  auto tree = std::make_unique<collection_tree>(name.path, name.name, from);
+  std::vector<std::string> folders;
+  WEIR_CHECK(each_collection_entry(c, name, recursive, [&](const json::value& item) {
+    tree->add(item, !recursive);
+    if (item["type"].text == "folder")
+      folders.push_back(item["path"].text);
+  }));
+  for (const auto& path : folders) {
+    if (const auto own = c.node().get(name.route() + "/entry" + query_text({{"path", path}, {"asOf", name.time}})))
+      tree->add(*own, true);
+    else if (own.error().code != errc::not_found)
+      return own.error();
+  }
+  if (name.path.empty()) {
+    WEIR_TRY(auto attributes, top_attributes_of(c, name));
+    tree->set_top_attributes(std::move(attributes));
+  }
+  return std::unique_ptr<stored_tree>{std::move(tree)};
+}
 
 } // namespace
 
@@ -254,9 +316,17 @@ std::unique_ptr<stored_tree> open_dag_tree(const std::string& id, const std::str
 
 result<std::unique_ptr<stored_tree>> open_collection_tree(context& c, const resolved_name& name,
                                                           const std::string& from) {
-  auto tree = std::make_unique<collection_tree>(name.path, name.name, from);
-  WEIR_CHECK(each_collection_entry(c, name, true, [&](const json::value& item) { tree->add(item); }));
-  return std::unique_ptr<stored_tree>{std::move(tree)};
+  return list_collection_tree(c, name, from, true);
+}
+
+result<std::unique_ptr<stored_tree>> open_collection_folder(context& c, const resolved_name& name,
+                                                            const std::string& from) {
+  return list_collection_tree(c, name, from, false);
+}
+
+std::string stored_path_of(const resolved_name& name) {
+  // A path that is valid UTF-8 may have been copied from a listing, where it is escaped already.
+  return is_utf8(name.path) ? name.path : datasets::escape_name(name.path);
 }
 
 std::optional<unixfs::timestamp> parse_entry_mtime(std::string_view text) {

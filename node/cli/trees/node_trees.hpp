@@ -16,4 +16,11 @@ result<std::unique_ptr<stored_tree>> open_collection_tree(context& c, const reso
 /// Reads "SECONDS" or "SECONDS.FRACTION", as an entry has its modification time.
 std::optional<unixfs::timestamp> parse_entry_mtime(std::string_view text);
 
+/// Like `open_collection_tree`, but without the entries of subfolders.
+result<std::unique_ptr<stored_tree>> open_collection_folder(context& c, const resolved_name& name,
+                                                            const std::string& from);
+
+/// The path of a name as the routes of data sets and collections take it.
+std::string stored_path_of(const resolved_name& name);
+
 } // namespace weir::cli

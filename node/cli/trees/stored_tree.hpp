@@ -22,6 +22,7 @@ struct tree_entry {
   status problem{};                    ///< why the entry cannot be used; only `path` is then set
   std::string batch_name{};            ///< what `file_batch` asks for; empty if the file needs a request of its own
   std::optional<bytes> prefetched{};   ///< the whole file, which `read` then does not ask for
+  std::string extra{};                 ///< the text of `extra_attributes`
 };
 
 /// Every call takes the client of the calling thread. `read` may run on several threads.

@@ -2,11 +2,11 @@
 
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
-#include "node/cli/tools/keep_attributes.hpp"
 #include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/file_batch.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -35,9 +35,8 @@ status make_real_folder(const fs::path& at) {
   return code ? fail(errc::io, "The folder cannot be created: " + code.message() + ".", at.string()) : status{};
 }
 
-void restore_folder_attributes(const fs::path& at, const unixfs::attributes& attributes) {
-  if (const auto opened = open_descriptor(at, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
-    keep_attributes(opened->get(), attributes, S_IRWXU);
+result<file_descriptor> open_real_folder(const fs::path& at) {
+  return open_descriptor(at, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
 }
 
 /// Whether `unfinished_name` can have made the name.
@@ -68,8 +67,13 @@ error differs_from_stored(const fs::path& at) {
 } // namespace
 
 tree_download::tree_download(context& c, stored_tree& tree, progress& bar)
-    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")},
-      continues_{c.given().has("continue")}, bar_{bar} {}
+    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")}, continues_{c.given().has("continue")},
+      attributes_{c.given().has("all-attributes")}, bar_{bar} {}
+
+tree_download::~tree_download() {
+  for (const auto& warning : attributes_.warnings())
+    c_.note(warning);
+}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
   if (continues_ && out != "-")
@@ -105,6 +109,7 @@ result<bool> tree_download::is_present(client& node, const tree_entry& file, con
 status tree_download::save(client& node, const tree_entry& file, const fs::path& out, bool is_named, byte_range range) {
   WEIR_TRY(const bool present, continues_ ? is_present(node, file, out, is_named) : false);
   if (present) {
+    note_written(file, out);
     const std::lock_guard lock{mutex_};
     ++skipped_;
     return {};
@@ -117,17 +122,21 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
   const bool keeps_attributes =
       !output->part().empty() && range.offset == 0 && range.max_length >= file.size.value_or(0);
   if (keeps_attributes) // a private file is private while it is written
-    keep_attributes(output->descriptor(), file.attributes, 0);
+    attribute_restorer::protect(output->descriptor(), file);
+  const bool is_sparse = keeps_attributes && extra_of(file).is_sparse;
+  std::uint64_t written = 0;
   const auto write = [&](bytes_view data) -> status {
-    WEIR_CHECK(output->write(data));
+    WEIR_CHECK(is_sparse ? write_sparse(output->descriptor(), data, written, out) : output->write(data));
+    written += data.size();
     const std::lock_guard lock{mutex_};
     bar_.update(bytes_ += data.size());
     return {};
   };
   WEIR_CHECK(reader_.read(node, file, write, range));
   if (keeps_attributes)
-    keep_attributes(output->descriptor(), file.attributes, 0);
+    attributes_.apply(output->descriptor(), file);
   WEIR_CHECK(replaces ? output->finish() : output->finish_soon()); // a power loss must not cost the old file
+  note_written(file, out);
   const std::lock_guard lock{mutex_};
   if (!file.is_unixfs)
     c_.note((file.path.empty() ? file.cid : file.path)
@@ -148,16 +157,45 @@ status tree_download::write_link(const tree_entry& link, const fs::path& out) {
   WEIR_CHECK(check_replaceable(out));
   WEIR_TRY(const auto folder, open_descriptor(out.has_parent_path() ? out.parent_path() : ".", O_RDONLY | O_DIRECTORY));
   WEIR_CHECK(put_link(folder.get(), target, out.filename().string(), force_));
-  if (const auto& mtime = link.attributes.mtime) {
-    const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {mtime->seconds, static_cast<long>(mtime->nanoseconds)}}};
-    (void)!::utimensat(folder.get(), out.filename().c_str(), times.data(), AT_SYMLINK_NOFOLLOW);
-  }
+  attributes_.apply_to_link(out, link);
+  note_written(link, out);
   ++files_;
   return {};
 }
 
+void tree_download::note_written(const tree_entry& entry, const fs::path& out) {
+  if (auto key = hard_link_key(entry); !key.empty()) {
+    const std::lock_guard lock{mutex_};
+    linkable_.insert_or_assign(std::move(key), out);
+  }
+}
+
+status tree_download::write_further_name(const tree_entry& entry, const fs::path& out) {
+  const auto first = linkable_.find(hard_link_key(entry));
+  std::error_code missing;
+  const bool may_stay =
+      first != linkable_.end() && continues_
+      && (force_ ? fs::equivalent(first->second, out, missing) : fs::exists(fs::symlink_status(out, missing)));
+  if (first != linkable_.end() && !may_stay) {
+    WEIR_CHECK(target_check{force_}.file(out, 0));
+    const auto part = out.parent_path() / unfinished_name();
+    if (entry.type == entry_type::file && fs::exists(out, missing)) // a power loss must not cost the old file
+      if (const auto file = open_descriptor(first->second, O_RDONLY | O_NOFOLLOW))
+        WEIR_CHECK(sync_file(file->get(), first->second));
+    if (::linkat(AT_FDCWD, first->second.c_str(), AT_FDCWD, part.c_str(), 0) == 0) {
+      auto named = give_name(AT_FDCWD, part, out, force_);
+      ::unlink(part.c_str()); // it stays if `out` was the same file already
+      files_ += named ? 1 : 0;
+      return named;
+    }
+    attributes_.note_dropped("hard links", entry);
+  }
+  return entry.type == entry_type::link ? write_link(entry, out) : save(c_.node(), entry, out, false, {});
+}
+
 status tree_download::check_folder(const fs::path& out) {
   target_check places{force_};
+  std::set<std::string> linked;
   WEIR_CHECK(places.folder(out));
   const auto listed = tree_.walk(c_.node(), [&](const tree_entry& entry) -> result<bool> {
     if (!entry.problem)
@@ -168,8 +206,11 @@ status tree_download::check_folder(const fs::path& out) {
       return places.folder(to);
     if (entry.type == entry_type::link && !entry.target && entry.size)
       WEIR_CHECK(check_target_size(*entry.size, to));
+    const auto key = hard_link_key(entry);
+    const bool needs_room =
+        entry.type == entry_type::file && !extra_of(entry).is_sparse && (key.empty() || linked.insert(key).second);
     if (std::error_code missing; !continues_ || !fs::exists(fs::symlink_status(to, missing)))
-      WEIR_CHECK(places.file(to, entry.type == entry_type::link ? 0 : entry.size.value_or(0)));
+      WEIR_CHECK(places.file(to, needs_room ? entry.size.value_or(0) : 0));
     return false;
   });
   if (!listed && listed.error().message == already_taken(out).message && can_continue())
@@ -190,9 +231,9 @@ status tree_download::make_folders(const fs::path& out, const std::string& path)
 }
 
 /// Runs before anything is written into the folder, so that a private folder is private from the start.
-void tree_download::prepare_folder(const fs::path& at, const unixfs::attributes& attributes) const {
-  if (attributes.mode)
-    restore_folder_attributes(at, attributes);
+void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder) const {
+  if (const auto opened = open_real_folder(at))
+    attribute_restorer::protect(opened->get(), folder);
   if (continues_)
     remove_unfinished_files(at);
 }
@@ -209,13 +250,21 @@ void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, co
 
 status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   std::vector<tree_entry> links, folders{top};
+  std::set<std::string> linked;
   if (std::error_code missing; fs::exists(out, missing)) {
     WEIR_CHECK(check_folder(out));
-    if (!fs::is_empty(out, missing)) // it has other files too, as the home folder does
-      folders.front().attributes.mode.reset();
+    if (!fs::is_empty(out, missing)) { // it has other files too, as the home folder does
+      auto& own = folders.front();
+      if (own.attributes.mode && *own.attributes.mode != static_cast<unsigned>(fs::status(out, missing).permissions()))
+        attributes_.note_dropped("the mode, because the folder already had files", top);
+      else if (!extra_of(own).xattrs.empty())
+        attributes_.note_dropped("attributes, because the folder already had files", top);
+      own.attributes.mode.reset();
+      own.extra.clear();
+    }
   }
   WEIR_CHECK(make_real_folder(out));
-  prepare_folder(out, folders.front().attributes);
+  prepare_folder(out, folders.front());
   crew workers{c_.node(), parallel_downloads};
   file_batch batch;
   const auto take_file = [&](const tree_entry& file) {
@@ -225,6 +274,11 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
       queue_files(workers, batch.fetch(c_.node()), out);
     batch.add(file);
   };
+  const auto is_first_name = [&](const tree_entry& file) {
+    const auto key = hard_link_key(file);
+    std::error_code missing; // --continue prefers a name that is there
+    return key.empty() || ((!continues_ || fs::exists(out / file.path, missing)) && linked.insert(key).second);
+  };
   const auto take = [&](const tree_entry& entry) -> status {
     if (!entry.problem)
       return entry.problem;
@@ -232,8 +286,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     const bool is_folder = entry.type == entry_type::folder;
     WEIR_CHECK(make_folders(out, is_folder ? entry.path : fs::path{entry.path}.parent_path().string()));
     if (is_folder)
-      prepare_folder(out / entry.path, entry.attributes);
-    if (entry.type == entry_type::file)
+      prepare_folder(out / entry.path, entry);
+    if (entry.type == entry_type::file && is_first_name(entry))
       take_file(entry);
     else if (!is_folder || !entry.attributes.empty())
       (is_folder ? folders : links).push_back(entry);
@@ -248,10 +302,13 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   workers.finish();
   if (!listed || !fatal_)
     return listed ? fatal_ : listed;
+  std::ranges::stable_sort(links, {}, &tree_entry::type); // symbolic links come after all files
   for (const auto& link : links)
-    WEIR_CHECK(record(c_.node(), link, write_link(link, out / link.path)));
-  for (const auto& folder : folders) // last, because writing into a folder changes its time
-    restore_folder_attributes(out / folder.path, folder.attributes);
+    WEIR_CHECK(record(c_.node(), link, write_further_name(link, out / link.path)));
+  // Last and from the inside, because writing into a folder changes its time, and its mode can forbid entering it.
+  for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
+    if (const auto opened = open_real_folder(out / folder->path))
+      attributes_.apply(opened->get(), *folder);
   return outcome();
 }
 

@@ -6,6 +6,7 @@
 #include "node/cli/context.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
+#include "node/cli/trees/attribute_restorer.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 
 #include <mutex>
@@ -18,8 +19,10 @@ inline const option continue_option{"continue", "", "skip the files that are alr
 
 class tree_download {
 public:
-  /// Follows --force and --continue. The arguments outlive it.
+  /// Follows --force, --continue and --all-attributes. The arguments outlive it.
   tree_download(context& c, stored_tree& tree, progress& bar);
+  /// Reports the attributes that were not restored, also after an error.
+  ~tree_download();
 
   /// To a path that the user named, which may be "-", a link or a device.
   status write_named_file(const tree_entry& file, const std::string& out, byte_range range = {});
@@ -38,7 +41,10 @@ private:
   bool can_continue() const { return !continues_ && c_.which().find_option("continue") != nullptr; }
   status check_folder(const std::filesystem::path& out);
   status make_folders(const std::filesystem::path& out, const std::string& path);
-  void prepare_folder(const std::filesystem::path& at, const unixfs::attributes& attributes) const;
+  void prepare_folder(const std::filesystem::path& at, const tree_entry& folder) const;
+  /// Makes a hard link if another name of the file has been written, and otherwise writes it.
+  status write_further_name(const tree_entry& entry, const std::filesystem::path& out);
+  void note_written(const tree_entry& entry, const std::filesystem::path& out);
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
   /// Queues files of the folder `out`, spread over the workers.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
@@ -51,6 +57,7 @@ private:
   stored_tree& tree_;
   entry_reader reader_;
   const bool force_, continues_;
+  attribute_restorer attributes_;
   std::string last_folder_; ///< the path that `make_folders` checked last
 
   std::mutex mutex_; ///< of the members below, and of standard error
@@ -59,6 +66,7 @@ private:
   status fatal_;
   error first_failure_;
   std::string failed_paths_;
+  std::map<std::string, std::filesystem::path> linkable_; ///< written files, by `hard_link_key`
 };
 
 } // namespace weir::cli
