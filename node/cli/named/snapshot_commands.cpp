@@ -74,8 +74,8 @@ struct compared_entry {
   /// A folder's time changes with its files, so it does not count.
   static compared_entry of(const json::value& e) {
     const auto mtime = e["path"].text.ends_with('/') ? std::string{} : e["metadata"]["x-amz-meta-mtime"].text;
-    return {e["cid"].text, mtime + " " + e["mode"].dump() + e["attributes"].dump(), e["size"].u64().value_or(0),
-            e["symlink"].boolean()};
+    return {e["cid"].text, mtime + " " + e["mode"].dump() + e["metadata"]["x-amz-meta-weir-attributes"].text,
+            e["size"].u64().value_or(0), e["symlink"].boolean()};
   }
   bool has_bytes_of(const compared_entry& other) const { return is_link == other.is_link && cid == other.cid; }
 };
