@@ -9,9 +9,11 @@ import { deadline, RealNode } from './realnode.mjs'
 import { soon } from './soon.mjs'
 
 const node = new RealNode()
+node.options = ['--reference-root', join(node.folder, 'watched')]
 let browser
 
 before(async () => {
+  writeFolder('watched', { kept: 'kept', 'left.tmp': 'left out' })
   await node.start()
   browser = await launch()
 })
@@ -118,4 +120,26 @@ inBrowser('a deleted folder and the state after a sync are restored, and an unfi
   await page.getByLabel('Files that are not shown').selectOption('delete')
   await press('Restore')
   await soon(() => pathsIn('work'), 'docs/a docs/deep/b top')
+})
+
+inBrowser('a folder job takes excludes and deletions, and an edit keeps them', async ({ page, press, goTo }) => {
+  await api('POST', '/collections', { name: 'watched' })
+  await goTo('/jobs')
+  await press('New job')
+  await page.getByLabel('Name', { exact: true }).fill('watch')
+  await page.getByLabel('Kind').selectOption('folder')
+  await page.getByLabel('Folder on the node').fill(join(node.folder, 'watched'))
+  await page.getByLabel('Collection').fill('watched')
+  await page.getByLabel('Patterns to exclude').fill('*.tmp\ncache/')
+  await page.getByLabel('Delete what').check()
+  await page.screenshot({ path: shotPath('folder-job') })
+  await press('Save')
+  await soon(() => pathsIn('watched'), 'kept')
+  await press('Actions for watch')
+  await page.getByRole('menuitem', { name: 'Edit…' }).click()
+  await page.getByLabel('Run every').fill('1d')
+  await press('Save')
+  await page.waitForSelector('tr:has-text("watch"):has-text("Every")')
+  const job = await api('GET', '/queue/jobs/watch')
+  assert.deepEqual([job.exclude, job.delete, job.links], [['*.tmp', 'cache/'], true, false])
 })

@@ -135,6 +135,7 @@ const kindNames: Record<string, string> = { config: 'content', chain: 'content' 
 /// Of many with one cause the list that they are in is shown, not the first of them.
 function placeOf({ kind, subject, owner, count, pieces }: AttentionItem): string | null {
   if (kind === 'chain') return null
+  if (kind === 'job' && !owner.startsWith('ffs/')) return '/jobs'
   if (pieces > 1) return '/pieces'
   if (pieces === 1 || count <= 1) return subjectRoute(`${kind}.problem`, subject, owner)
   return kind === 'config' ? `/${owner}` : kind === 'bucket' || kind === 'deal' ? `/${kind}s` : '/files'
@@ -250,6 +251,7 @@ export function OverviewPage() {
         </div>
       ) : (
         <div class="stack">
+          {s.attention.length > 0 && <Attention s={s} />}
           {at.value === null && <LookAt all />}
           <LastEvents />
         </div>

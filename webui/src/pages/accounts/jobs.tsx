@@ -22,18 +22,42 @@ const kinds: Record<string, string> = {
 
 const pathOf = (job: QueueJob, action = '') => `/queue/jobs/${job.name}${action}?owner=${encodeURIComponent(job.owner)}`
 
+const folderFlags = [
+  ['links', 'Store symbolic links'],
+  ['folders', 'Store empty folders and the attributes of folders'],
+  ['delete', 'Delete what the folder no longer has'],
+  ['allowEmpty', 'Also delete if the folder has no files left'],
+] as const
+
+type FolderJob = QueueJob & { exclude?: string[] } & { [flag in (typeof folderFlags)[number][0]]?: boolean }
+
+function FolderFields({ job }: { job?: FolderJob }) {
+  return (
+    <>
+      <Field label="Folder on the node" name="source" value={job?.source} required />
+      <Field label="Collection" name="target" value={job?.target} required />
+      <label>Patterns to exclude, one on each line<textarea name="exclude" rows={3} defaultValue={job?.exclude?.join('\n')} spellcheck={false} /></label>
+      {folderFlags.map(([name, label]) => <label key={name} class="check"><input type="checkbox" name={name} defaultChecked={job?.[name]} /> {label}</label>)}
+    </>
+  )
+}
+
+function folderSettings(fields: Record<string, string>) {
+  return { exclude: fields.exclude?.split(/\r?\n/).filter(Boolean), ...Object.fromEntries(folderFlags.map(([name]) => [name, name in fields])) }
+}
+
 function JobForm({ job }: { job?: QueueJob }) {
   const [kind, setKind] = useState(job?.kind ?? 'pin')
   const offered = Object.entries(kinds).filter(([name]) => (job ? name === job.kind : session.value?.admin || name === 'pin' || name === 'offload'))
   const seconds = (n?: number) => (!n ? '' : n % 86400 === 0 ? `${n / 86400}d` : n % 3600 === 0 ? `${n / 3600}h` : `${n}s`)
   const run = async ({ name, ...fields }: Record<string, string>) =>
-    void (await send('PUT', job ? pathOf(job) : `/queue/jobs/${encodeURIComponent(name)}`, { retries: job?.retries, repair: job?.repair, minSize: job?.minSize, ...fields }))
+    void (await send('PUT', job ? pathOf(job) : `/queue/jobs/${encodeURIComponent(name)}`, { retries: job?.retries, repair: job?.repair, minSize: job?.minSize, ...fields, ...(kind === 'folder' && folderSettings(fields)) }))
   return (
     <FormDialog title={job ? `Edit ${job.name}` : 'New job'} verb="Save" run={run}>
       {!job && <Field label="Name" name="name" hint="Letters, digits and hyphens" required />}
       <Select label="Kind" name="kind" options={offered} onChange={setKind} />
       {kind === 'pin' && <Field label="IPNS name or DNSLink domain" name="source" value={job?.source} required />}
-      {kind === 'folder' && <><Field label="Folder on the node" name="source" value={job?.source} required /><Field label="Collection" name="target" value={job?.target} required /></>}
+      {kind === 'folder' && <FolderFields job={job} />}
       {kind === 'backup' && <Field label="Folder on the node" name="target" value={job?.target} hint="backups in the data folder" />}
       {(kind === 'pin' || kind === 'backup') && <Field label="Versions to keep" name="keep" value={job?.keep ? String(job.keep) : ''} hint={kind === 'pin' ? '1' : '7'} />}
       {kind === 'offload' && <Field label="Only contents older than" name="olderThan" value={seconds(job?.olderThan)} hint="For example 30d" />}
