@@ -4,7 +4,9 @@
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "actors/credentials/shared_entries.hpp"
+#include "actors/folder_sync/planned_file.hpp"
 #include "actors/holdings/usage.hpp"
+#include "storage/import/extra_attributes.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -144,15 +146,43 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
   return q.recursive ? change_folder(c, source.id, from, apply) : change_one(c, source.id, from, apply);
 }
 
+/// The entry with the request's change stamp, and with its attributes if it had none. Nothing if the request changes
+/// more than that. Such an update makes no version, which a retention rule would count in place of a real one.
+std::optional<collection_entry> restamped(collection_entry entry, const copy_one_request& q) {
+  if (!q.replace_metadata || q.attributes.empty() || q.condition.absent || !q.condition.etag.empty())
+    return std::nullopt;
+  const auto lock = lock_of(entry.headers);
+  const bool is_locked = lock.mode != lock_mode::none || lock.legal_hold;
+  for (auto& header : q.headers(q.path)) {
+    const auto before = header_of(entry.headers, header.name);
+    if (before == header.value)
+      continue;
+    if (header.name != folder_sync::change_stamp_header
+        && (header.name != extra_attributes_header || !before.empty() || is_locked))
+      return std::nullopt;
+    std::erase_if(entry.headers, [&header](const entry_header& h) { return h.name == header.name; });
+    entry.headers.push_back(std::move(header));
+  }
+  return entry;
+}
+
 task<collection_entry_view> on_copy_one(const request_context& c, const copy_one_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto target, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto source, find_collection(c.who, *r, q.source_collection.empty() ? q.id : q.source_collection));
-  auto build = [from = source.id, into = target.id, &q](const records::reader& state, const change_time& when,
-                                                        collection_entry& copy) -> result<transaction_builder> {
+  auto build = [from = source.id, into = target.id, &q, &c](const records::reader& state, const change_time& when,
+                                                            collection_entry& copy) -> result<transaction_builder> {
     WEIR_TRY(const auto original, select_version(state, from, q.source, q.source_version));
     if (!q.source_etag.empty() && q.source_etag != "*" && q.source_etag != original.entry.etag)
       return fail(errc::precondition, "The entry has another ETag than the expected one.", q.source);
+    const bool is_in_place = from == into && q.source == q.path && original.is_current() && !is_append_only(c.who);
+    if (auto stamped = is_in_place ? restamped(original.entry, q) : std::nullopt) {
+      copy = *std::move(stamped);
+      WEIR_CHECK(check_headers(copy.headers));
+      WEIR_TRY(auto change, path_change::begin(state, into, q.path, when));
+      change.rewrite({{copy}, true});
+      return std::move(change).finish();
+    }
     copy = original.entry;
     copy.collection = into;
     copy.path = q.path;

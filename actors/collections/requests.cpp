@@ -2,6 +2,8 @@
 
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/version_reads.hpp"
+#include "actors/folder_sync/planned_file.hpp"
+#include "storage/import/extra_attributes.hpp"
 
 namespace weir::collections {
 
@@ -175,10 +177,15 @@ void object_metadata::describe(schema::builder& f) {
   f("mtime", mtime, "The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.");
   f("mode", file.permissions, "The file's permission bits, kept in `x-amz-meta-mode`.").range(0, 07777);
   f("symlink", file.symlink, "The bytes are the target of a symbolic link.");
+  f("changeStamp", change_stamp, "The file's change time and inode, kept as `x-amz-meta-weir-change`.");
+  f("attributes", attributes, "The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.");
 }
 
 std::vector<entry_header> object_metadata::headers(std::string_view path) const {
-  std::vector<entry_header> all{{"content-type", content_type}, {"x-amz-meta-mtime", mtime}};
+  std::vector<entry_header> all{{"content-type", content_type},
+                                {"x-amz-meta-mtime", mtime},
+                                {std::string{folder_sync::change_stamp_header}, change_stamp},
+                                {std::string{extra_attributes_header}, attributes}};
   std::erase_if(all, [](const entry_header& header) { return header.value.empty(); });
   all.insert(all.end(), other_headers.begin(), other_headers.end());
   set_mode(all, file, path.ends_with('/'));

@@ -160,6 +160,7 @@ struct object_metadata {
   std::string content_type, mtime;
   std::vector<entry_header> other_headers{}; ///< set only by the S3 API, which has checked their names
   file_mode file{};
+  std::string change_stamp{}, attributes{};
   void describe(schema::builder& f);
   std::vector<entry_header> headers(std::string_view path = {}) const;
 };

@@ -1,233 +1,351 @@
-// The kind folder: copies the new and changed files of a folder into a collection. Small files go in batches.
+// The kind folder: makes a collection follow a folder. It plans as `weir sync` does, and stores a batch at a time.
+#include "actors/collections/objects.hpp"
 #include "actors/collections/put_many_limits.hpp"
+#include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
+#include "actors/collections/version_requests.hpp"
 #include "actors/content/verdict.hpp"
+#include "actors/folder_sync/folder_planner.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
+#include "actors/support/service/ask.hpp"
+#include "actors/support/service/directory.hpp"
+#include "storage/datasets/source_folder.hpp"
 #include "storage/hash/md5.hpp"
+#include "storage/import/extra_attributes.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/support/data_folder_guard.hpp"
-#include "storage/support/file.hpp"
 
-#include <caf/send.hpp>
-
-#include <fcntl.h>
-#include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 namespace weir::queue {
 
 namespace {
 
-/// A file is unchanged if its size and this header are. Whole seconds would miss a quick second write.
-constexpr std::string_view modified_header = "x-amz-meta-mtime";
-constexpr std::uint64_t max_noted_folders = 10;
+using folder_sync::planned_file;
+using folder_sync::remark;
 
-std::string modification_time(const struct stat& s) {
-  return std::to_string(s.st_mtim.tv_sec) + "." + std::to_string(1'000'000'000 + s.st_mtim.tv_nsec).substr(1);
+constexpr std::chrono::hours folder_write_timeout{24};
+
+collections::object_metadata metadata_of_file(const planned_file& f) {
+  return {f.content_type, f.mtime, {}, {f.mode, f.kind == folder_sync::file_kind::link}, f.change_stamp, f.attributes};
 }
 
-class folder_import : public std::enable_shared_from_this<folder_import> {
-public:
-  folder_import(job_run& run, collection_id into) : run_{run}, into_{std::move(into)} {}
+sync_origin origin_of_folder(const std::string& source) {
+  utsname machine{};
+  ::uname(&machine);
+  std::error_code failed;
+  const auto resolved = std::filesystem::canonical(source, failed);
+  return {machine.nodename, failed ? source : resolved.string(), {}};
+}
 
-  status start() {
-    WEIR_CHECK(check_outside_data_folders(run_.job.settings.source));
-    at_ = {run_.job.settings.source, std::filesystem::directory_options::skip_permission_denied, walk_error_};
-    return next_file();
+class folder_import : folder_sync::planner_host {
+public:
+  folder_import(job_run& run, collection into) : run_{run}, settings_{run.job.settings}, into_{std::move(into)} {}
+
+  /// Ends with the message of the run.
+  task<std::string> run() {
+    WEIR_AWAIT_RESULT(const auto done, mirror());
+    if (run_.is_stopping())
+      co_return fail(errc::cancelled);
+    WEIR_AWAIT_RESULT(const auto recorded, end_run(done ? std::string{} : done.error().message));
+    if (!done || !recorded)
+      co_return done ? recorded.error() : done.error();
+    if (plan_.failures.empty())
+      co_return summary();
+    const auto& last = plan_.failures.back();
+    co_return fail(errc::io, summary() + " " + std::to_string(plan_.failures.size()) + " failed. " + last.value + ": "
+                                 + last.message);
   }
 
 private:
-  status next_file() {
-    while (!walk_error_ && at_ != end(at_) && !run_.is_stopping()) {
-      path_ = at_->path();
-      if (std::error_code ignored;
-          !at_->is_symlink(ignored) && at_->is_directory(ignored) && is_data_folder(path_.string())) {
-        at_.disable_recursion_pending();
-        if (++data_folders_ <= max_noted_folders)
-          left_out_ += " " + data_folder_note(path_.string());
-      }
-      at_.increment(walk_error_);
-      const auto opened = open_if_changed();
-      if (!opened)
-        skip(path_, opened.error());
-      else if (*opened && !is_batchable())
-        return send_batch(&folder_import::send_file);
-      else if (*opened)
-        add_to_batch();
-      if (batch_.objects.size() == put_many_limits::max_files || batch_bytes_ >= put_many_limits::max_bytes)
-        return send_batch(&folder_import::next_file);
-    }
-    if (!batch_.objects.empty())
-      return send_batch(&folder_import::next_file);
-    if (walk_error_)
-      return os_error(walk_error_.value(), "Cannot read the folder", run_.job.settings.source);
-    auto summary = "Stored " + std::to_string(stored_) + " files." + left_out_;
-    if (unfinished_ > 0)
-      summary += " " + std::to_string(unfinished_) + " are still being written, such as " + last_unfinished_ + ".";
-    if (skipped_ > 0)
-      return fail(errc::io, summary + " " + std::to_string(skipped_) + " failed. " + problem_);
-    run_.finish(summary);
+  result<std::optional<folder_sync::stored_file>> find(const std::string& path) const override {
+    const auto state = run_.d.look();
+    WEIR_TRY(const auto found, state->find<collection_entry>({into_.id, path}));
+    if (!found)
+      return std::optional<folder_sync::stored_file>{};
+    const auto& entry = found->value;
+    const auto header = [&entry](std::string_view name) {
+      return std::string{collections::header_of(entry.headers, name)};
+    };
+    const auto mode = collections::mode_of(entry.headers);
+    WEIR_TRY(const auto target, state->find<content>(entry.content));
+    return std::optional{folder_sync::stored_file{
+        entry.size, header("x-amz-meta-mtime"), header(folder_sync::change_stamp_header),
+        header(extra_attributes_header), entry.cid.text(), entry.etag, header("content-type"), mode.permissions,
+        mode.symlink, target && verdict_of(target->value) == data_verdict::lost}};
+  }
+
+  result<std::string> next_path(const std::string& prefix, const std::string& after) const override {
+    WEIR_TRY(const auto page, collections::list(*run_.d.look(), into_.id, {prefix, {}, after, 1}));
+    return page.entries.empty() ? std::string{} : page.entries.front().path;
+  }
+
+  void visit(const std::string& inside, bool is_folder) override {
+    options_.excluded.mark_matches(inside, is_folder, matched_);
+  }
+
+  void note(remark what, const std::string& inside) override {
+    constexpr std::size_t max_note_bytes = 800;
+    if (what == remark::data_folder && data_folders_.size() < max_note_bytes)
+      data_folders_ += " " + data_folder_note(datasets::printable_path(settings_.source + "/" + inside));
+    else if (what == remark::special_file)
+      count("sockets, pipes or devices were skipped", inside);
+    else if (what == remark::skipped_link)
+      count("symbolic links were skipped", inside);
+    else if (what == remark::dropped_attributes)
+      count("have extended attributes that are not stored", inside);
+  }
+
+  bool is_cancelled() const override { return run_.is_stopping(); }
+
+  void count(const std::string& what, const std::string& example) {
+    auto& noted = notes_[what];
+    noted = {noted.first + 1, datasets::printable_path(example)};
+  }
+
+  std::string summary() const {
+    auto text = "Stored " + std::to_string(outcome_.files) + " files.";
+    if (settings_.deletes)
+      text += " Deleted " + std::to_string(outcome_.deleted) + ".";
+    for (const auto& [what, noted] : notes_)
+      text.append(" ")
+          .append(std::to_string(noted.first))
+          .append(" ")
+          .append(what)
+          .append(", such as ")
+          .append(noted.second)
+          .append(".");
+    return text + data_folders_;
+  }
+
+  template <class Request>
+  task<typename Request::response> ask(Request request) const {
+    return run_.d.directory->ask(run_.self, Request::service, {}, std::move(request));
+  }
+
+  status prepare() {
+    if (!run_.services.objects)
+      return fail(errc::unsupported, "This kind of job needs a node with the API role.");
+    const auto state = run_.d.look();
+    WEIR_TRY(const auto policy, collections::policy_of(*state, into_.id));
+    options_ = {.source = settings_.source,
+                .keeps_versions = policy.versioning == versioning_state::on,
+                .links = settings_.links,
+                .folders = settings_.folders,
+                .deletes = settings_.deletes,
+                .allow_empty = settings_.allow_empty,
+                .replaces_folders = true};
+    WEIR_TRY(options_.has_attributes, records::groups_available(*state)); // both came with the same feature level
+    for (const auto& pattern : settings_.exclude)
+      WEIR_CHECK(options_.excluded.add_typed(pattern, settings_.source));
     return {};
   }
 
-  void skip(const std::filesystem::path& file, const error& why) {
-    ++skipped_;
-    problem_ = file.string() + ": " + why.message;
-  }
-
-  bool is_lost(const collection_entry& entry) const {
-    const auto stored = run_.d.look()->get<content>(entry.content);
-    return stored && verdict_of(stored->value) == data_verdict::lost;
-  }
-
-  result<bool> open_if_changed() {
-    if (::lstat(path_.c_str(), &facts_) != 0)
-      return false;
-    if (S_ISDIR(facts_.st_mode) && path_.filename() != "lost+found"
-        && ::faccessat(AT_FDCWD, path_.c_str(), R_OK | X_OK, AT_EACCESS) != 0 && errno == EACCES)
-      return os_error(EACCES, "The folder cannot be read", path_);
-    if (!S_ISREG(facts_.st_mode))
-      return false;
-    entry_ = {into_, path_.lexically_relative(run_.job.settings.source).string()};
-    entry_.headers = {{std::string{modified_header}, modification_time(facts_)}};
-    collections::set_mode(entry_.headers, {facts_.st_mode & ALLPERMS});
-    WEIR_CHECK(collections::check_path(entry_.path));
-    const auto known = collections::get_entry(*run_.d.look(), into_, entry_.path);
-    if (known && known->value.size == static_cast<std::uint64_t>(facts_.st_size)
-        && collections::header_of(known->value.headers, modified_header) == entry_.headers[0].value
-        && !is_lost(known->value))
-      return false;
-    if (time_to_settle(path_).count() > 0) { // the watcher starts another run when it is closed or has settled
-      ++unfinished_;
-      last_unfinished_ = entry_.path;
-      return false;
+  task<nothing> mirror() {
+    WEIR_CO_CHECK(prepare());
+    folder_sync::folder_planner planner{options_, *this, plan_};
+    for (bool more = true; more;) {
+      WEIR_CO_TRY(more, planner.step());
+      if (run_.is_stopping())
+        co_return fail(errc::cancelled);
+      if (!more || plan_.files.size() + plan_.copies.size() >= put_many_limits::max_files)
+        WEIR_AWAIT_CHECK(store_planned());
     }
-    WEIR_TRY(file_, open_descriptor(path_, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
-    offset_ = 0;
-    md5_.emplace();
-    return true;
+    for (const auto& pattern : options_.excluded.unmatched(matched_))
+      count("exclude patterns matched nothing", pattern);
+    if (!plan_.extra_paths.empty())
+      WEIR_AWAIT_CHECK(remove_extra_paths());
+    co_return nothing{};
   }
 
-  bool is_batchable() const {
-    if (static_cast<std::uint64_t>(facts_.st_size) > put_many_limits::max_file_size)
+  /// Records the start before the first change.
+  task<nothing> begin_run() {
+    if (number_ != 0 || !options_.has_attributes)
+      return nothing{};
+    const collections::begin_run_request request{{into_.id.value},
+                                                 origin_of_folder(settings_.source),
+                                                 settings_.deletes,
+                                                 {},
+                                                 read_top_attributes(settings_.source).text};
+    return ask(request).map([this](const collections::run_view& begun) {
+      number_ = begun.number;
+      return nothing{};
+    });
+  }
+
+  /// A run that an event has started and that has found nothing to do is not recorded: its record is an event too.
+  task<nothing> end_run(std::string problem) {
+    WEIR_CO_TRY(const auto own, runs_of(*run_.d.look(), job_key{run_.job.owner, run_.job.name}, 1));
+    WEIR_CO_TRY(const auto last, collections::last_runs_of(*run_.d.look(), into_.id));
+    const bool has_failed = !problem.empty() || !plan_.failures.empty();
+    const bool had_failed = last.incomplete && last.incomplete->origin.folder.empty();
+    if (has_failed != had_failed || own.empty() || own[0].trigger == "schedule" || own[0].trigger == "request")
+      WEIR_AWAIT_CHECK(begin_run());
+    outcome_.unchanged = plan_.unchanged;
+    outcome_.failed = plan_.failures.size();
+    outcome_.problem = std::move(problem);
+    for (std::size_t i = 0; i < std::min(plan_.failures.size(), collections::max_run_failures); ++i)
+      outcome_.failures.push_back({plan_.failures[i].value, plan_.failures[i].message});
+    if (number_ != 0)
+      WEIR_AWAIT_CHECK(ask(collections::end_run_request{{into_.id.value}, number_, outcome_}));
+    co_return nothing{};
+  }
+
+  void skip(const planned_file& f, const error& why) {
+    if (why.code != errc::not_found || ::access(settings_.source.c_str(), F_OK) != 0) // else it was deleted just now
+      plan_.failures.push_back(folder_sync::failure_of(f.disk_path, why));
+  }
+
+  /// A file that is being written waits for the watcher's next run. One that never pauses, such as a log, is stored
+  /// once in each interval of the schedule, or once a day.
+  bool must_wait(const planned_file& f) const {
+    if (f.kind != folder_sync::file_kind::file || time_to_settle(f.disk_path).count() == 0)
       return false;
-    const auto in_the_way = collections::paths_in_the_way(*run_.d.look(), into_, entry_.path, 1);
-    return in_the_way && in_the_way->empty();
+    struct statx about {};
+    ::statx(AT_FDCWD, f.disk_path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME | STATX_ATIME, &about);
+    const std::int64_t created = ((about.stx_mask & STATX_BTIME) != 0 ? about.stx_btime : about.stx_atime).tv_sec;
+    const auto known = collections::get_entry(*run_.d.look(), into_.id, f.path);
+    const auto since = std::max(created, known ? known->value.modified.value / 1000 : 0);
+    const auto interval = static_cast<std::int64_t>(settings_.every != 0 ? settings_.every : 86'400);
+    return run_.d.world.wall().value / 1000 - since < interval;
   }
 
-  void add_to_batch() {
-    const auto data = read_chunk();
+  task<nothing> store_planned() {
+    auto files = std::exchange(plan_.files, {}), copies = std::exchange(plan_.copies, {});
+    if (!copies.empty())
+      WEIR_AWAIT_CHECK(begin_run());
+    std::vector<task<collections::collection_entry_view>> updates;
+    updates.reserve(copies.size());
+    for (const auto& f : copies)
+      updates.push_back(ask(collections::copy_one_request{
+          {{into_.id.value}, f.path}, metadata_of_file(f), {}, f.source, f.source_etag, {}, true}));
+    for (std::size_t i = 0; i < copies.size(); ++i) {
+      WEIR_AWAIT_RESULT(const auto updated, std::move(updates[i]));
+      if (!updated)
+        files.push_back(std::move(copies[i]));
+    }
+    for (auto& f : files) {
+      if (const auto valid = collections::check_path(f.path); !valid)
+        skip(f, valid.error());
+      else if (must_wait(f))
+        count("are still being written", f.path);
+      else
+        WEIR_AWAIT_CHECK(store(std::move(f)));
+    }
+    WEIR_AWAIT_CHECK(send_batch());
+    co_return nothing{};
+  }
+
+  /// The next bytes, or null after an error of the file, which is recorded.
+  chunk read_chunk(const planned_file& f, result<folder_sync::live_reader>& file) {
+    auto data = file ? file->read(max_chunk) : file.error();
+    const auto has_grown = !data ? data.error() : file->at_end() ? file->finish() : false;
+    if (!has_grown) {
+      skip(f, has_grown.error());
+      return nullptr;
+    }
+    if (*has_grown)
+      count("grew, and are stored up to their earlier length", f.path);
+    return std::make_shared<const bytes>(*std::move(data));
+  }
+
+  /// Its error is the node's, and ends the run.
+  task<nothing> store(planned_file f) {
+    auto file = folder_sync::live_reader::open(f);
+    auto data = read_chunk(f, file);
     if (!data)
-      return skip(path_, data.error());
-    batch_bytes_ += (*data)->size();
-    batch_.objects.push_back({{run_.job.owner, entry_}, *data});
-    batch_paths_.push_back(path_);
+      co_return nothing{};
+    WEIR_AWAIT_CHECK(begin_run());
+    new_object object{run_.job.owner, {into_.id, f.path}};
+    object.entry.headers = metadata_of_file(f).headers(f.path);
+    const bool is_batched = f.size <= put_many_limits::max_file_size && !f.displaces;
+    if (!is_batched || batch_bytes_ >= put_many_limits::max_bytes)
+      WEIR_AWAIT_CHECK(send_batch());
+    if (is_batched) {
+      batch_bytes_ += f.size;
+      batch_.objects.push_back({std::move(object), std::move(data)});
+      batched_.push_back(std::move(f));
+      co_return nothing{};
+    }
+    WEIR_AWAIT(const auto writer, collections::open_object_writer(run_.self, run_.services.objects, run_.job.owner));
+    md5_stream md5;
+    for (bool more = !data->empty(); more;) {
+      md5.update(*data);
+      WEIR_AWAIT_CHECK(ask_actor(run_.self, folder_write_timeout, writer->actor(), data));
+      more = !file->at_end();
+      data = more ? read_chunk(f, file) : data;
+      if (!data)
+        co_return nothing{};
+    }
+    object.entry.etag = to_hex(md5.current());
+    if (f.displaces)
+      WEIR_AWAIT_CHECK(ask(collections::displace_request{{{into_.id.value}, f.path}}));
+    WEIR_AWAIT_CHECK(ask_actor(run_.self, folder_write_timeout, writer->actor(), finish_object{std::move(object)}));
+    count_stored(f);
+    co_return nothing{};
   }
 
-  /// Continues with `next`. The run ends if the node refuses every file, as it does when the disk is full.
-  status send_batch(status (folder_import::*next)()) {
-    if (batch_.objects.empty())
-      return (this->*next)();
+  void count_stored(const planned_file& f) {
+    outcome_.files += f.is_parent ? 0 : 1;
+    outcome_.bytes += f.size;
+  }
+
+  /// The run ends if the node refuses every file, as it does when the disk is full.
+  task<nothing> send_batch() {
+    const auto files = std::exchange(batched_, {});
+    if (files.empty())
+      co_return nothing{};
     batch_bytes_ = 0;
-    auto count = [me = shared_from_this(), next](const result<object_outcomes>& outcomes) -> status {
-      if (!outcomes)
-        return outcomes.error();
-      const auto paths = std::exchange(me->batch_paths_, {});
-      const auto stored_before = me->stored_;
-      for (std::size_t i = 0; i < paths.size(); ++i) {
-        if (const auto& entry = outcomes->entries.at(i))
-          ++me->stored_;
-        else
-          me->skip(paths[i], entry.error());
-      }
-      return me->stored_ > stored_before ? std::invoke(next, *me) : outcomes->entries.front().error();
-    };
-    return run_.ask<object_outcomes>(run_.services.objects, count, std::exchange(batch_, {}));
-  }
-
-  status send_file() {
-    auto begin = [me = shared_from_this()](const result<opened_object>& opened) -> status {
-      if (!opened)
-        return opened.error();
-      me->writer_ = opened->writer;
-      me->run_.on_exit = [writer = me->writer_] { caf::anon_send(writer, atom::abort_v); };
-      return me->send_chunk();
-    };
-    return run_.ask<opened_object>(run_.services.objects, begin, open_object{run_.job.owner});
-  }
-
-  /// The next bytes of the current file, which are empty at its end.
-  result<chunk> read_chunk() {
-    const auto size = static_cast<std::uint64_t>(facts_.st_size);
-    bytes data(std::min<std::uint64_t>(max_chunk, size - offset_));
-    WEIR_TRY(const auto read, read_at(file_.get(), data, offset_, path_));
-    struct stat now {};
-    const bool steady = ::fstat(file_.get(), &now) == 0 && now.st_size == facts_.st_size
-                        && modification_time(now) == modification_time(facts_);
-    if (read != data.size() || !steady)
-      return fail(errc::changed, "The file changed while it was read.");
-    offset_ += read;
-    return std::make_shared<const bytes>(std::move(data));
-  }
-
-  status send_chunk() {
-    const auto data = read_chunk();
-    if (!data) {
-      caf::anon_send(writer_, atom::abort_v);
-      skip(path_, data.error());
-      return next_file();
+    WEIR_AWAIT(const auto outcomes,
+               ask_actor(run_.self, folder_write_timeout, run_.services.objects, std::exchange(batch_, {})));
+    if (std::ranges::none_of(outcomes.entries, [](const auto& entry) { return entry.ok(); }))
+      co_return outcomes.entries.at(0).error();
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      if (const auto& entry = outcomes.entries.at(i))
+        count_stored(files[i]);
+      else
+        plan_.failures.push_back(folder_sync::failure_of(files[i].disk_path, entry.error()));
     }
-    if ((*data)->empty())
-      return finish_file();
-    md5_->update(**data);
-    auto go_on = [me = shared_from_this()](const result<nothing>& written) {
-      return written ? me->send_chunk() : written.error();
-    };
-    return run_.ask<nothing>(writer_, go_on, *data);
+    co_return nothing{};
   }
 
-  /// First deletes what a file that became a folder, or a folder that became a file, has left in the collection.
-  status finish_file() {
-    WEIR_TRY(const auto in_the_way, collections::paths_in_the_way(*run_.d.look(), into_, entry_.path, 1));
-    if (!in_the_way.empty()) {
-      auto displace = [me = shared_from_this()](const records::reader& newest) {
-        const auto& d = me->run_.d;
-        return collections::remove_entries_in_the_way(newest, me->into_, me->entry_.path,
-                                                      {d.clock->now(), d.world.wall()});
-      };
-      run_.commit(displace, [me = shared_from_this()] { return me->finish_file(); });
-      return {};
+  task<nothing> remove_extra_paths() {
+    constexpr std::size_t removals_at_once = 500;
+    const auto& paths = plan_.extra_paths;
+    WEIR_AWAIT_CHECK(begin_run());
+    WEIR_CO_CHECK(collections::check_deletion(*run_.d.look(), into_.id, origin_of_folder(settings_.source),
+                                              paths.size(), into_.entries));
+    for (std::size_t next = 0; next < paths.size();) {
+      collections::remove_many_request request{{into_.id.value}};
+      while (next < paths.size() && request.entries.size() < removals_at_once)
+        request.entries.push_back({paths[next++]});
+      WEIR_AWAIT(const auto removed, ask(std::move(request)));
+      for (const auto& item : removed.items)
+        if (item.code != errc::none)
+          plan_.failures.push_back(fail(item.code, item.message, item.path));
+        else if (!item.path.ends_with('/'))
+          ++outcome_.deleted;
     }
-    entry_.etag = to_hex(md5_->current());
-    auto count = [me = shared_from_this()](const result<collection_entry>& entry) -> status {
-      if (!entry)
-        return entry.error();
-      ++me->stored_;
-      return me->next_file();
-    };
-    return run_.ask<collection_entry>(writer_, count, finish_object{{run_.job.owner, entry_}});
+    co_return nothing{};
   }
 
   job_run& run_;
-  collection_id into_;
-  std::filesystem::recursive_directory_iterator at_;
-  std::error_code walk_error_;
-  std::uint64_t stored_ = 0, skipped_ = 0, unfinished_ = 0, data_folders_ = 0;
-  std::string problem_, last_unfinished_, left_out_;
+  const job_settings& settings_;
+  const collection into_; ///< as it was before the run
+  folder_sync::plan_options options_;
+  folder_sync::sync_plan plan_;
+  std::uint64_t number_ = 0; ///< of the collection's run, once that is recorded
+  sync_outcome outcome_;
+  std::vector<bool> matched_;
+  std::map<std::string, std::pair<std::uint64_t, std::string>> notes_; ///< the count and an example of each
+  std::string data_folders_;
 
   // The small files that have been read and not sent.
   put_small_objects batch_;
-  std::vector<std::filesystem::path> batch_paths_;
+  std::vector<planned_file> batched_;
   std::size_t batch_bytes_ = 0;
-
-  // The current file.
-  std::filesystem::path path_;
-  struct stat facts_ {};
-  file_descriptor file_;
-  std::uint64_t offset_ = 0;
-  std::optional<md5_stream> md5_;
-  collection_entry entry_;
-  object_writer_actor writer_;
 };
 
 } // namespace
@@ -241,7 +359,9 @@ status run_folder(job_run& run) {
   };
   run.commit(create, [&run, made]() -> status {
     WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
-    return std::make_shared<folder_import>(run, into ? into->id : made.id)->start();
+    const auto job = std::make_shared<folder_import>(run, into.value_or(made));
+    job->run().then([&run, job](const result<std::string>& outcome) { run.finish(outcome); });
+    return {};
   });
   return {};
 }

@@ -43,8 +43,9 @@ std::chrono::milliseconds time_to_settle(const std::filesystem::path& file) {
   return left.count() <= 0 || is_closed_by_writers(file) ? milliseconds{} : left;
 }
 
-folder_watcher::folder_watcher(std::filesystem::path root, std::function<void()> changed)
+folder_watcher::folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions)
     : root_{std::move(root)}, changed_{std::move(changed)},
+      change_events_{appeared_events | IN_CLOSE_WRITE | (reports_deletions ? IN_DELETE | IN_MOVED_FROM : 0U)},
       notifications_{::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)}, stop_{::eventfd(0, EFD_CLOEXEC)} {
   if (notifications_ && stop_)
     thread_ = std::thread{[this] { run(); }};
@@ -81,8 +82,7 @@ std::optional<folder_watcher::clock::time_point> folder_watcher::watch_tree() {
 
   bool complete = true;
   auto watch_folder = [this, &complete](const std::filesystem::path& folder) {
-    const int watch =
-        ::inotify_add_watch(notifications_.get(), folder.c_str(), appeared_events | IN_CLOSE_WRITE | IN_MODIFY);
+    const int watch = ::inotify_add_watch(notifications_.get(), folder.c_str(), change_events_ | IN_MODIFY);
     if (watch >= 0)
       folders_.insert(watch);
     else if (errno == ENOSPC)
@@ -126,8 +126,7 @@ folder_watcher::activity folder_watcher::read_events() const {
     const bool leads_to_root = above != ancestors_.end() && event.len > 0 && above->second.contains(at + sizeof event);
     const bool is_relevant = leads_to_root || folders_.contains(event.wd);
     seen.written |= is_relevant && (event.mask & IN_MODIFY) != 0;
-    seen.changed |=
-        (is_relevant && (event.mask & (appeared_events | IN_CLOSE_WRITE)) != 0) || (event.mask & IN_Q_OVERFLOW) != 0;
+    seen.changed |= (is_relevant && (event.mask & change_events_) != 0) || (event.mask & IN_Q_OVERFLOW) != 0;
   }
   return seen;
 }

@@ -23,7 +23,7 @@ public:
   /// Calls `changed` on its thread: once when it watches the whole tree, whenever changes have been followed by half a
   /// second of quiet or have gone on for a minute, and when a file that stays open has settled. The folder may be
   /// missing or be replaced. The data folder of a node is not watched.
-  folder_watcher(std::filesystem::path root, std::function<void()> changed);
+  folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions = false);
   folder_watcher(const folder_watcher&) = delete;
   folder_watcher& operator=(const folder_watcher&) = delete;
   ~folder_watcher();
@@ -45,6 +45,7 @@ private:
 
   std::filesystem::path root_;
   std::function<void()> changed_;
+  std::uint32_t change_events_; ///< an inotify mask
   file_descriptor notifications_, stop_;
   std::set<int> folders_;                          ///< the watches of the tree
   std::map<int, std::set<std::string>> ancestors_; ///< the watches above it, with the names that lead to the root

@@ -1,6 +1,7 @@
 #include "actors/queue/job_records.hpp"
 
 #include "messages/support/retry.hpp"
+#include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -55,7 +56,12 @@ status check_kind_settings(const job_settings& s) {
                                              {"keep", s.keep != 0, s.kind == "backup" || s.kind == "pin"},
                                              {"olderThan", s.older_than != 0, s.kind == "offload"},
                                              {"minSize", s.min_size != 0, s.kind == "offload"},
-                                             {"repair", s.repair, s.kind == "check"}})
+                                             {"repair", s.repair, s.kind == "check"},
+                                             {"exclude", !s.exclude.empty(), s.kind == "folder"},
+                                             {"links", s.links, s.kind == "folder"},
+                                             {"folders", s.folders, s.kind == "folder"},
+                                             {"delete", s.deletes, s.kind == "folder"},
+                                             {"allowEmpty", s.allow_empty, s.kind == "folder"}})
     if (given && !allowed)
       return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");
   if (has_source && s.source.empty())
@@ -65,7 +71,26 @@ status check_kind_settings(const job_settings& s) {
                 "A folder job needs an absolute path as `source`, and a collection as `target`.");
   if (s.kind == "backup" && !s.target.empty() && !s.target.starts_with('/'))
     return fail(errc::invalid_argument, "`target` must be an absolute path.", s.target);
+  if (s.exclude.size() > 256 || std::ranges::any_of(s.exclude, [](const auto& text) { return text.size() > 1024; }))
+    return fail(errc::invalid_argument, "`exclude` can have 256 patterns of up to 1024 bytes.");
   return {};
+}
+
+/// Adds the alert if `t`, which ends a run, makes the job's failure a lasting one, and its end likewise.
+result<transaction_builder> with_failure_alert(const records::reader& state, const queue_job& job,
+                                               transaction_builder t) {
+  records::transaction_batch batch{state};
+  batch.add(std::move(t));
+  WEIR_TRY(const auto before, lasting_failure(state, job));
+  WEIR_TRY(const auto after, lasting_failure(batch, job));
+  WEIR_TRY(const bool is_upgraded, records::groups_available(state)); // earlier members may lack these events
+  auto joined = std::move(batch).take();
+  const auto cause = fact("cause", std::string{"job-failing"});
+  if (is_upgraded && after && !before)
+    joined.say(event_kind::risk_raised, "job/" + job.name, job.owner, {cause, fact("message", after->message)});
+  if (is_upgraded && before && !after)
+    joined.say(event_kind::risk_cleared, "job/" + job.name, job.owner, {cause});
+  return joined;
 }
 
 } // namespace
@@ -122,6 +147,29 @@ result<std::vector<queue_run>> runs_of(const records::reader& state, const job_k
     return runs.size() < limit;
   };
   WEIR_CHECK(state.each<queue_run>(take, {records::encode_prefix(std::get<0>(key), std::get<1>(key)), {}}));
+  return runs;
+}
+
+result<std::optional<queue_run>> lasting_failure(const records::reader& state, const queue_job& job) {
+  const std::size_t needed = std::min(job.settings.retries, 3U) + 1;
+  std::vector<queue_run> failed;
+  const auto take = [&](const stored<queue_run>& run) {
+    if (run.value.state == "failed")
+      failed.push_back(run.value);
+    return run.value.state != "done" && failed.size() < needed;
+  };
+  WEIR_CHECK(state.each<queue_run>(take, {records::encode_prefix(job.owner, job.name), {}}));
+  return failed.size() == needed && !job.paused ? std::optional{std::move(failed.front())} : std::nullopt;
+}
+
+result<std::vector<queue_run>> lasting_failures(const records::reader& state, const owner_id& owner) {
+  WEIR_TRY(const auto jobs, list_jobs(state, owner));
+  std::vector<queue_run> runs;
+  for (const auto& job : jobs) {
+    WEIR_TRY(auto run, job.runs == 0 ? std::optional<queue_run>{} : lasting_failure(state, job));
+    if (run)
+      runs.push_back(*std::move(run));
+  }
   return runs;
 }
 
@@ -206,7 +254,7 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
         : outcome == "failed" ? event_kind::queue_failed
                               : event_kind::queue_cancelled,
         job.name, job.owner, {fact("run", number), fact("message", run.value.message)});
-  return t;
+  return with_failure_alert(state, job, std::move(t));
 }
 
 result<transaction_builder> remove_job(const records::reader& state, const job_key& key) {

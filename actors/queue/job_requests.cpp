@@ -93,6 +93,14 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
                   {.patient = false});
 }
 
+void describe_folder_settings(schema::builder& f, job_settings& s) {
+  f("exclude", s.exclude, "For folder, the patterns of paths to leave out, as for `weir sync`.").or_single();
+  f("links", s.links, "For folder, store symbolic links.");
+  f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
+  f("delete", s.deletes, "For folder, delete the entries that the folder no longer has.");
+  f("allowEmpty", s.allow_empty, "For folder, let `delete` mirror a folder that has no files left.");
+}
+
 } // namespace job_rules
 
 void serve_job_requests(service& jobs) {
@@ -129,6 +137,7 @@ void job_view::describe(schema::builder& f) {
   f("owner", owner);
   f("origin", origin).one_of("built-in config api");
   job_settings::fields(settings, f);
+  job_rules::describe_folder_settings(f, settings);
   f("paused", paused);
   f("running", running);
   f("due", due, "When the next run starts; 0 if none is planned.");
@@ -150,6 +159,7 @@ void put_job_request::describe(schema::builder& f) {
   f("minSize", settings.min_size, "Offload only contents of at least this size.").in(schema::unit::bytes);
   f("repair", settings.repair, "For check, repair damaged blocks from other copies.");
   f("member", member, "For folder in a cluster, the member that has the folder. The default is the one that is asked.");
+  job_rules::describe_folder_settings(f, settings);
 }
 
 } // namespace weir::queue

@@ -241,7 +241,7 @@ private:
       tracked.events =
           caf::actor_cast<caf::actor>(self()->system().spawn(event_watcher, env(), job, trigger(job.settings.on)));
     if (job.settings.kind == "folder")
-      tracked.folder = std::make_unique<folder_watcher>(job.settings.source, trigger("folder"));
+      tracked.folder = std::make_unique<folder_watcher>(job.settings.source, trigger("folder"), job.settings.deletes);
   }
 
   task<nothing> on_trigger(const request_context& /* c */, const job_trigger& q) {

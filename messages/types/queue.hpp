@@ -18,6 +18,9 @@ struct job_settings {
   std::uint32_t keep = 0;                     ///< backup: backups; pin: versions; 0 is the kind's default
   std::uint64_t older_than = 0, min_size = 0; ///< offload: seconds and bytes
   bool repair = false;                        ///< check
+  // Of a folder job. `fields` leaves them out, because the job's record has them at its end.
+  std::vector<std::string> exclude{};
+  bool links = false, folders = false, deletes = false, allow_empty = false;
 
   friend bool operator==(const job_settings&, const job_settings&) = default;
   template <class Self, class V>
@@ -37,7 +40,7 @@ struct job_settings {
 
 /// Key: owner, name.
 struct queue_job {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   owner_id owner;
   std::string name;
   std::string origin; ///< built-in, config or api
@@ -67,6 +70,11 @@ struct queue_job {
     v("running", s.running);
     v("seen", s.seen);
     v("versions", s.versions);
+    v("exclude", s.settings.exclude, 2);
+    v("links", s.settings.links, 2);
+    v("folders", s.settings.folders, 2);
+    v("delete", s.settings.deletes, 2);
+    v("allowEmpty", s.settings.allow_empty, 2);
   }
 };
 

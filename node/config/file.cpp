@@ -20,6 +20,8 @@ constexpr std::string_view config_file = "configuration";
 char list_separator(std::string_view key) {
   if (key == "providers" || key == "exclude-providers" || key.ends_with(".miners"))
     return ',';
+  if (key.starts_with("jobs.") && key.ends_with(".exclude")) // a pattern can have a comma
+    return '\n';
   const auto found = std::ranges::find(settings(), key, &setting::name);
   if (found == settings().end() || found->argument.find("…") == key.npos)
     return 0;

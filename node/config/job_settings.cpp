@@ -1,6 +1,7 @@
 #include "node/config/job_settings.hpp"
 
 #include "actors/queue/job_records.hpp"
+#include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/values.hpp"
 
@@ -24,10 +25,22 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
     return count(key == "keep" ? s.keep : s.retries);
   if (key == "min-size")
     return into(s.min_size, parse_size(value));
-  if (key == "repair")
-    return into_switch(s.repair, value);
-  constexpr std::array<std::string_view, 10> keys{"kind",   "every", "on",         "retries",  "source",
-                                                  "target", "keep",  "older-than", "min-size", "repair"};
+  for (const auto& [name, flag] : {std::pair{"repair", &s.repair},
+                                   {"links", &s.links},
+                                   {"folders", &s.folders},
+                                   {"delete", &s.deletes},
+                                   {"allow-empty", &s.allow_empty}})
+    if (key == name)
+      return into_switch(*flag, value);
+  if (key == "exclude") {
+    for (const auto pattern : split_views(value, '\n'))
+      if (!pattern.empty())
+        s.exclude.emplace_back(pattern);
+    return {};
+  }
+  constexpr auto keys =
+      std::to_array<std::string_view>({"kind", "every", "on", "retries", "source", "target", "keep", "older-than",
+                                       "min-size", "repair", "exclude", "links", "folders", "delete", "allow-empty"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

@@ -1,6 +1,9 @@
 #include "storage/import/ignore_rules.hpp"
 
+#include "messages/types/text.hpp"
+
 #include <algorithm>
+#include <filesystem>
 
 #include <fnmatch.h>
 
@@ -29,6 +32,39 @@ bool segments_match(const std::vector<std::string>& pattern, const std::vector<s
   return matched.back();
 }
 
+/// The paths below `root` that the pattern names as a shell would. Each starts with a slash.
+std::vector<std::string> paths_below(std::string pattern, const std::string& root) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  std::vector<std::string> found;
+  if (const char* home = std::getenv("HOME"); home != nullptr && pattern.starts_with("~/"))
+    pattern.replace(0, 1, home);
+  if (pattern.starts_with("./"))
+    found.push_back(pattern.substr(1));
+  const auto as_folder = [](const fs::path& path) { return (path / "").lexically_normal().string(); };
+  // If the folder has a subfolder of its own name, the pattern means that one.
+  const bool starts_with_root = pattern.starts_with(as_folder(root)) && !fs::exists(fs::path{root} / root, ignored);
+  if (!pattern.starts_with('/') && !pattern.starts_with("./") && !pattern.starts_with("../") && !starts_with_root)
+    return found;
+  const auto whole = fs::absolute(pattern, ignored).lexically_normal();
+  const auto resolved = fs::weakly_canonical(whole.parent_path(), ignored) / whole.filename();
+  for (const auto& [path, top] : {std::pair{whole.string(), as_folder(fs::absolute(root, ignored))},
+                                  {resolved.string(), as_folder(fs::weakly_canonical(root, ignored))}})
+    if (!top.empty() && path.starts_with(top)) {
+      found.push_back(path.substr(top.size() - 1));
+      break;
+    }
+  return found;
+}
+
+/// Makes brackets plain characters, as they are in a name that the shell has completed.
+std::string with_literal_brackets(std::string_view path) {
+  std::string pattern;
+  for (const char c : path)
+    pattern.append(c == '[' || c == '\\' ? "\\" : "").push_back(c);
+  return pattern;
+}
+
 } // namespace
 
 void ignore_rules::add(std::string_view line) {
@@ -44,6 +80,60 @@ void ignore_rules::add(std::string_view line) {
   if (made.segments.back() == "**") // matches what is inside a folder, not the folder itself
     made.segments.emplace_back("*");
   rules_.push_back(std::move(made));
+}
+
+status ignore_rules::add_typed(std::string_view line, const std::string& root) {
+  if (line.starts_with("+ "))
+    return fail(errc::invalid_argument,
+                "The `+ ` lines of rclone are not supported. Put `!PATTERN` after the line that it is an exception to.",
+                std::string{line});
+  const auto first = rules_.size();
+  add(line);
+  if (rules_.size() == first)
+    return {};
+  const std::string negation = line.starts_with('!') ? "!" : "";
+  const bool is_rclone = line.starts_with("- ");
+  const auto pattern = line.substr(is_rclone ? 2 : negation.size());
+  std::vector<std::string> spellings{std::string{pattern}};
+  if (!is_utf8(pattern))
+    add(negation + spellings.emplace_back(latin1_to_utf8(pattern)));
+  for (const auto& spelling : spellings) {
+    if (is_rclone && spelling.find_first_not_of(' ') != std::string::npos) // only a slash at its start anchors it
+      add((spelling.starts_with('/') ? "" : "**/") + spelling);
+    for (const auto& path : paths_below(spelling, root)) {
+      std::error_code ignored;
+      add(negation + (std::filesystem::exists(root + path, ignored) ? with_literal_brackets(path) : path));
+    }
+  }
+  for (auto i = first; i < rules_.size(); ++i)
+    rules_[i].typed = typed_.size();
+  typed_.emplace_back(line);
+  return {};
+}
+
+void ignore_rules::mark_matches(std::string_view path, bool is_folder, std::vector<bool>& matched) const {
+  if (typed_.empty())
+    return;
+  matched.resize(typed_.size());
+  const auto names = slash_separated(path);
+  for (const auto& r : rules_)
+    if (r.typed < matched.size() && !matched[r.typed] && (is_folder || !r.folders_only))
+      matched[r.typed] = segments_match(r.segments, names);
+}
+
+std::vector<std::string> ignore_rules::unmatched(const std::vector<bool>& matched) const {
+  std::vector<std::string> patterns;
+  for (std::size_t i = 0; i < typed_.size(); ++i)
+    if (i >= matched.size() || !matched[i])
+      patterns.push_back(typed_[i]);
+  return patterns;
+}
+
+bool ignore_rules::excludes_path(std::string_view path, bool is_folder) const {
+  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1))
+    if (excludes(path.substr(0, slash), true))
+      return true;
+  return excludes(path, is_folder);
 }
 
 bool ignore_rules::excludes(std::string_view path, bool is_folder) const {

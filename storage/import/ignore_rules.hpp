@@ -1,5 +1,7 @@
 #pragma once
 // Patterns that exclude paths from an import, with the syntax and meaning of .gitignore.
+#include "messages/types/result.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,18 +12,30 @@ class ignore_rules {
 public:
   /// Adds one line of an ignore file. Blank lines and comments add nothing.
   void add(std::string_view line);
+  /// Adds a pattern as people type it for the folder `root`. It can also be a path that starts with the folder's own,
+  /// with `./` or with `~/`, one of rclone's `- ` lines, or Latin-1. errc::invalid_argument for rclone's `+ ` lines.
+  status add_typed(std::string_view line, const std::string& root);
   bool empty() const { return rules_.empty(); }
 
   /// Whether the last pattern that matches excludes `path`, which is relative and has no empty names. The caller does
   /// not enter an excluded folder. The time is proportional to the pattern's segments times the path's.
   bool excludes(std::string_view path, bool is_folder) const;
+  /// Whether the path or a folder above it is excluded.
+  bool excludes_path(std::string_view path, bool is_folder) const;
+
+  /// Notes in `matched`, which starts empty, the typed patterns that match the path.
+  void mark_matches(std::string_view path, bool is_folder, std::vector<bool>& matched) const;
+  /// The typed patterns that have matched nothing.
+  std::vector<std::string> unmatched(const std::vector<bool>& matched) const;
 
 private:
   struct rule {
     std::vector<std::string> segments; ///< "**" stands for any number of names
     bool negated = false, folders_only = false;
+    std::size_t typed = SIZE_MAX; ///< the index of its pattern in `typed_`
   };
   std::vector<rule> rules_;
+  std::vector<std::string> typed_;
 };
 
 } // namespace weir

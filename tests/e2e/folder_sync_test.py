@@ -18,11 +18,11 @@ def sync_names_what_it_cannot_store_and_stores_the_rest(folder):
     with devnet_node(folder) as (_, api, _):
         done = run_weir("sync", source, "files", "--json", "--api", api.base)
         summary = json.loads(done.stdout or "{}")
-        check(done.returncode == 1 and summary["files"] == 2 and len(summary["failed"]) == 3, f"{done}")
-        check(stored_paths(api, "files") == ["a", "z"], "the other files are not stored")
+        check(done.returncode == 1 and summary["files"] == 3 and len(summary["failed"]) == 1, f"{done}")
+        check([path[:3] for path in stored_paths(api, "files")] == ["a", "bad", "z"], "the other files are not stored")
         done = run_weir("sync", source, "files", "--api", api.base)
-        check(all(name in done.stderr for name in ("pipe", "bad", "d" * 250)) and "3 paths not stored" in done.stdout, f"{done}")
-        weir(api, "sync", source, "files", "--exclude", "pipe", "--exclude", "bad*", "--exclude", "d*/")
+        check(all(name in done.stderr for name in ("pipe", "d" * 250)) and "1 path not stored" in done.stdout, f"{done}")
+        weir(api, "sync", source, "files", "--exclude", "d*/")
 
 
 def sync_warns_about_secrets_unless_they_are_excluded(folder):

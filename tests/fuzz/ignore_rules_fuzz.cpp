@@ -13,5 +13,10 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzz::require(!rules.excludes(path, false) || rules.excludes(path, true));
   rules.add("!" + pattern);
   fuzz::require(!rules.excludes(path, true));
+  ignore_rules typed;
+  std::vector<bool> matched;
+  if (typed.add_typed(pattern, "missing/folder"))
+    typed.mark_matches(path, true, matched);
+  fuzz::require(!typed.excludes(path, true) || typed.unmatched(matched).empty());
   return 0;
 }

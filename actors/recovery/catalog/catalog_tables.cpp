@@ -73,7 +73,8 @@ std::string counted_fields(replication r) {
 }
 
 std::string counted_fields(const queue::queue_job& j) {
-  return summary_of_fields(j.settings, j.paused);
+  const auto& s = j.settings;
+  return summary_of_fields(s, j.paused, s.exclude, s.links, s.folders, s.deletes, s.allow_empty);
 }
 
 /// Judges the mutations of one transaction.

@@ -29,7 +29,7 @@ public:
   adding(context& c, progress& bar) : c_{c}, bar_{bar}, upload_{c.node()} {}
 
   result<json::value> run(const std::string& path) {
-    WEIR_TRY(excluded_, exclude_rules(c_));
+    WEIR_TRY(excluded_, exclude_rules(c_, path));
     if (path == "-")
       return run_input(path, "import");
     WEIR_TRY(auto name, content_name(path));

@@ -4,7 +4,7 @@
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/text_file.hpp"
 
-#include <algorithm>
+#include <ranges>
 
 namespace weir::cli {
 
@@ -33,23 +33,14 @@ std::string noted_paths::text() const {
          + (count > first.size() ? " and " + std::to_string(count - first.size()) + " more" : "");
 }
 
-result<ignore_rules> exclude_rules(const context& c) {
+result<ignore_rules> exclude_rules(const context& c, const std::string& root) {
   ignore_rules rules;
   for (const auto& file : c.given().all("ignore-file"))
-    WEIR_CHECK(each_text_line(file, 4096, [&rules](std::string_view line, std::size_t) {
-      rules.add(line);
-      return status{};
-    }));
+    WEIR_CHECK(
+        each_text_line(file, 4096, [&](std::string_view line, std::size_t) { return rules.add_typed(line, root); }));
   for (const auto& pattern : c.given().all("exclude"))
-    rules.add(pattern);
+    WEIR_CHECK(rules.add_typed(pattern, root));
   return rules;
-}
-
-bool excludes_path(const ignore_rules& rules, std::string_view path, bool is_folder) {
-  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1))
-    if (rules.excludes(path.substr(0, slash), true))
-      return true;
-  return rules.excludes(path, is_folder);
 }
 
 path_filter::path_filter(const ignore_rules& rules, const std::string& root) : rules_{rules} {
@@ -59,6 +50,7 @@ path_filter::path_filter(const ignore_rules& rules, const std::string& root) : r
 }
 
 bool path_filter::skip(const std::string& inside, bool is_folder) {
+  rules_.mark_matches(inside, is_folder, matched_);
   const bool excluded = !rules_.empty() && rules_.excludes(inside, is_folder);
   if (excluded)
     excluded_.add(inside + (is_folder ? "/" : ""));
@@ -72,16 +64,17 @@ void path_filter::add_data_folder(const std::string& inside) {
     data_folders_.push_back(inside + "/");
 }
 
-bool path_filter::is_in_data_folder(std::string_view inside) const {
-  return std::ranges::any_of(data_folders_, [inside](const std::string& folder) { return inside.starts_with(folder); });
-}
-
-void path_filter::report(context& c) const {
+void path_filter::report(context& c, bool is_encrypted) const {
   for (const auto& folder : data_folders_)
     c.note(data_folder_note(printable(folder)));
   if (excluded_.count > 0 && !c.given().has("quiet"))
     c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
-  if (secret_.count > 0 && !c.given().has("encrypt"))
+  noted_paths unmatched;
+  for (const auto& pattern : rules_.unmatched(matched_) | std::views::reverse) // those of --exclude first
+    unmatched.add(printable(pattern));
+  if (unmatched.count > 0)
+    c.note("warning: " + counted(unmatched.count, "exclude pattern") + " matched nothing: " + unmatched.text());
+  if (secret_.count > 0 && !is_encrypted && !c.given().has("encrypt"))
     c.note("warning: unless encrypted, deals are public and cannot be withdrawn, and these paths may hold secrets: "
            + secret_.text() + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");
 }

@@ -15,10 +15,7 @@ struct noted_paths {
 };
 
 /// The patterns of --ignore-file, followed by those of --exclude.
-result<ignore_rules> exclude_rules(const context& c);
-
-/// Whether the rules exclude the path or a folder above it.
-bool excludes_path(const ignore_rules& rules, std::string_view path, bool is_folder);
+result<ignore_rules> exclude_rules(const context& c, const std::string& root);
 
 /// Filters the paths of one walk, and remembers those that the user must be told about.
 class path_filter {
@@ -30,13 +27,12 @@ public:
   bool skip(const std::string& inside, bool is_folder);
   /// Remembers a node's data folder that the walk has left out.
   void add_data_folder(const std::string& inside);
-  /// Whether the path is in one of those that the rules do not exclude anyway.
-  bool is_in_data_folder(std::string_view inside) const;
   /// Notes what was excluded, and warns about the remaining paths that may hold secrets.
-  void report(context& c) const;
+  void report(context& c, bool is_encrypted = false) const;
 
 private:
   const ignore_rules& rules_;
+  std::vector<bool> matched_;
   noted_paths excluded_, secret_;
   std::vector<std::string> data_folders_;
 };

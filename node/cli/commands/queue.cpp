@@ -34,6 +34,7 @@ std::vector<command> queue_commands() {
       api_command("queue set NAME", "queue.set", "site --kind pin --source example.org --every 1h",
                   as_line("{name}  {kind} job saved"),
                   {{"every", "DURATION", "the time from the end of one run to the next"},
+                   {"exclude", "PATTERN", "for folder, leave out the paths that match", true},
                    {"older-than", "DURATION", "offload only contents of at least this age", false, {}, "olderThan"}}),
       api_command("queue show NAME", "queue.get", "backup"),
       api_command("queue run NAME", "queue.run", "gc", as_line("{name}  queued", "Follow it with `weir queue log`.")),

@@ -20,6 +20,7 @@ public:
   status check_deletion(std::uint64_t deleting, std::uint64_t existing);
   /// The value of each failure is its path. `problem` tells why the run stopped early. Does nothing without `begin`.
   status end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem = {});
+  bool is_recorded() const { return number_ != 0; }
 
 private:
   client& node_;

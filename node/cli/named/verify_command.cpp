@@ -43,7 +43,7 @@ public:
       return fail(errc::invalid_path, "Only one of the two is a folder. Name two folders, or two files.", local);
     crew workers{c_.node(), parallel_comparisons};
     const auto visit = [&](const tree_entry& entry) -> result<bool> {
-      if (excludes_path(excluded_, entry.path, entry.type == entry_type::folder))
+      if (excluded_.excludes_path(entry.path, entry.type == entry_type::folder))
         return false;
       match(entry, workers);
       const std::lock_guard lock{mutex_};
@@ -292,7 +292,7 @@ int report(context& c, const folder_comparison& compared) {
 }
 
 result<int> run(context& c) {
-  WEIR_TRY(const auto excluded, exclude_rules(c));
+  WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(1)));
   WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true, .names = true}));
   if (name.answer.is_null())
     return fail(errc::unsupported, "The node is too old to verify a folder. Upgrade it.");

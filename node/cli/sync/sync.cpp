@@ -1,11 +1,14 @@
 // sync: makes a collection match a folder.
 #include "adapters/json/build.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/path_filter.hpp"
+#include "node/cli/commands/run_recorder.hpp"
 #include "node/cli/sync/sync_sender.hpp"
 #include "node/cli/trees/tree_reads.hpp"
+#include "storage/import/extra_attributes.hpp"
 #include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
@@ -48,6 +51,9 @@ result<sync_target> prepare_target(context& c) {
   target.keeps_versions = given.has("versions");
   if (is_missing() && name.find('/') != std::string::npos)
     c.note("note: the name of the new collection is '" + name + "'. For a folder of a collection, pass --to PATH.");
+  const auto choice = encryption.empty() && found ? (*found)["encryption"].text : encryption;
+  target.is_encrypted =
+      choice == "on" || (choice != "off" && c.node().get("/encryption").value_or({})["encrypt"].boolean());
   if (is_missing() && dry_run)
     return target;
   if (is_missing()) {
@@ -77,18 +83,9 @@ result<sync_target> prepare_target(context& c) {
   return target;
 }
 
-/// After an error, a path may only seem to be gone.
-bool may_delete(context& c, const sync_plan& plan, bool has_failed) {
-  if (!c.given().has("delete") || plan.extra_paths.empty())
-    return false;
-  if (has_failed)
-    c.note("Nothing is deleted, because some paths could not be stored.");
-  return !has_failed;
-}
-
 /// Whether only the mode or the time of a file has changed.
 bool is_update(const planned_file& f) {
-  return !f.is_parent && f.source == f.path;
+  return !f.is_parent && !f.is_restamped && f.source == f.path;
 }
 
 bool is_moved(const planned_file& f) {
@@ -108,31 +105,30 @@ sync_totals list_plan(context& c, const sync_plan& plan) {
       c.line(text);
   };
   for (const auto& f : plan.files) {
-    totals.bytes += f.local.size;
+    totals.bytes += f.size;
     if (!f.is_parent)
       show(f.path, totals.files);
   }
   for (const auto& f : plan.copies)
     if (is_moved(f))
       show(f.path, totals.files);
-  if (may_delete(c, plan, !plan.failures.empty()))
-    for (const auto& path : plan.extra_paths)
-      if (!path.ends_with('/'))
-        show("delete " + path, totals.deleted);
+  for (const auto& path : plan.extra_paths)
+    if (!path.ends_with('/'))
+      show("delete " + path, totals.deleted);
   return totals;
 }
 
 /// Copies come first, while their sources are unchanged, and deletions last.
 result<sync_totals> apply_plan(context& c, const sync_target& target, sync_plan& plan) {
   progress bar{c.err(), error_is_terminal() && !c.json()};
-  sync_sender sender{c.node(), target.route, bar};
+  sync_sender sender{c.node(), target, bar};
   WEIR_TRY(const auto not_copied, sender.copy(plan.copies));
-  plan.unchanged -= count_of(not_copied, is_update);
+  plan.unchanged -= count_of(not_copied, [](const planned_file& f) { return !f.is_parent && !is_moved(f); });
   plan.files.insert(plan.files.end(), not_copied.begin(), not_copied.end());
   if (!plan.files.empty()) {
     std::uint64_t bytes = 0;
     for (const auto& f : plan.files)
-      bytes += f.local.size;
+      bytes += f.size;
     const auto files = count_of(plan.files, [](const planned_file& f) { return !f.is_parent; });
     bar.start(counted(files, "file"), bytes);
     WEIR_CHECK(sender.send(plan.files));
@@ -141,9 +137,10 @@ result<sync_totals> apply_plan(context& c, const sync_target& target, sync_plan&
   }
   sync_totals totals{sender.sent_files() + count_of(plan.copies, is_moved) - count_of(not_copied, is_moved),
                      sender.sent_bytes(), count_of(plan.copies, is_update) - count_of(not_copied, is_update)};
-  if (may_delete(c, plan, !plan.failures.empty() || !sender.failures().empty())) {
-    WEIR_TRY(totals.deleted, sender.remove(plan.extra_paths));
-  }
+  if (sender.grown().count > 0)
+    c.note("warning: these files grew while they were read, and are stored up to their earlier length: "
+           + sender.grown().text());
+  WEIR_TRY(totals.deleted, sender.remove(plan.extra_paths));
   plan.failures.insert(plan.failures.end(), sender.failures().begin(), sender.failures().end());
   return totals;
 }
@@ -176,20 +173,49 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
   return plan.failures.empty() ? 0 : 1;
 }
 
+/// Runs and attributes came with the same release, and a cluster records a run only if all its members have that.
+status begin_run(context& c, sync_target& target, run_recorder& recorder) {
+  if (c.given().has("dry-run")) {
+    target.has_attributes = target.route.empty() || c.node().get(target.route + "/runs?limit=1").ok();
+    return {};
+  }
+  const auto top = read_top_attributes(c.argument(0));
+  if (!top.dropped.empty())
+    c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
+  WEIR_CHECK(target.with_retries([&] { return recorder.begin(c.given().has("delete"), top.text); }));
+  target.has_attributes = recorder.is_recorded();
+  return {};
+}
+
+result<sync_totals> plan_and_apply(context& c, const sync_target& target, const ignore_rules& excluded,
+                                   run_recorder& recorder, sync_plan& plan) {
+  WEIR_TRY(plan, make_plan(c, target, excluded));
+  if (!c.given().has("force"))
+    WEIR_CHECK(target.with_retries([&] { return recorder.check_deletion(plan.extra_files(), plan.existing); }));
+  return c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan);
+}
+
 result<int> run(context& c) {
   if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored))
     return fail(errc::invalid_argument, "The first argument must be a folder.", printable(c.argument(0)));
   WEIR_CHECK(check_outside_data_folders(c.argument(0))); // before the collection is created
-  WEIR_TRY(const auto excluded, exclude_rules(c));
-  WEIR_TRY(const auto target, prepare_target(c));
-  WEIR_TRY(auto plan, make_plan(c, target, excluded));
-  if (c.given().has("delete") && !c.given().has("allow-empty") && plan.is_source_empty && plan.failures.empty()
-      && std::ranges::any_of(plan.extra_paths, [](const std::string& path) { return !path.ends_with('/'); }))
-    return fail(errc::precondition,
-                "The folder has no files, so --delete would delete everything. Check that its disk is mounted, or "
-                "pass --allow-empty.",
-                printable(c.argument(0)));
-  WEIR_TRY(const auto totals, c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan));
+  WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(0)));
+  WEIR_TRY(const auto retry_for, parse_seconds(c.given().get("retry-for", "2m")));
+  WEIR_TRY(auto target, prepare_target(c));
+  target.retry_for = std::chrono::seconds{std::min<std::uint64_t>(retry_for, UINT32_MAX)};
+  run_recorder recorder{c.node(), target.route, c.argument(0), target.folder};
+  WEIR_CHECK(begin_run(c, target, recorder));
+  sync_plan plan;
+  const auto done = plan_and_apply(c, target, excluded, recorder, plan);
+  if (!done) {
+    if (!is_outage(done.error()))
+      (void)recorder.end({}, plan.failures, failure_of({}, done.error()).message);
+    return done.error();
+  }
+  const auto& totals = *done;
+  WEIR_CHECK(target.with_retries([&] {
+    return recorder.end({totals.files, totals.bytes, plan.unchanged, totals.deleted}, plan.failures);
+  }));
   return report(c, plan, totals);
 }
 
@@ -207,8 +233,11 @@ command sync_command() {
           {{"to", "PATH", "put the files below this folder of the collection"},
            {"delete", "", "delete the entries that the folder no longer has, except excluded ones"},
            {"allow-empty", "", "let --delete mirror a folder that has no files left, as an unmounted disk has none"},
+           {"force", "", "let --delete remove most files although an earlier run had another source"},
            {"versions", "", "make the collection keep replaced and deleted files from now on"},
-           {"checksum", "", "compare the bytes of every file, even if its modification time is unchanged"},
+           {"checksum", "", "compare the bytes of every file, even if its times are unchanged"},
+           {"ignore-ctime", "", "trust size and modification time, where change times or inodes are not stable"},
+           {"retry-for", "DURATION", "how long to retry when the node stops answering (default: 2m)"},
            {"encrypt", "", "encrypt what is uploaded into the collection from now on"},
            {"no-encrypt", "", "do not encrypt what is uploaded into the collection from now on"},
            {"storage", "KIND", "the kind of the copies of what is uploaded from now on", false, {"market", "warm"}},

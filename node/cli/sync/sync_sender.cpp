@@ -7,6 +7,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "storage/hash/md5.hpp"
+#include "storage/import/extra_attributes.hpp"
 
 #include <unordered_map>
 
@@ -21,37 +22,9 @@ constexpr std::size_t requests_at_once = 4;
 constexpr std::size_t removals_at_once = 500;
 
 /// Whether every other file would fail in the same way.
-bool ends_sync(errc code) {
-  return code == errc::unreachable || code == errc::protocol || code == errc::timeout || code == errc::no_quorum
-         || code == errc::unauthenticated || code == errc::forbidden || code == errc::cancelled
-         || code == errc::shutting_down;
-}
-
-/// A missing permission concerns only this file, unlike a refusal by the node.
-result<steady_file> open_local(const found_file& f) {
-  auto file = open_found(f);
-  if (!file && file.error().code == errc::forbidden)
-    file.error().code = errc::io;
-  return file;
-}
-
-result<bytes> read_next(steady_file& file, std::uint64_t max) {
-  bytes data(std::min(max, file.size() - file.position()));
-  for (std::span rest{data}; !rest.empty();) {
-    WEIR_TRY(const auto got, file.read(rest));
-    rest = rest.subspan(got);
-  }
-  return data;
-}
-
-/// A file is read before it is sent, so that one that changes meanwhile is not stored.
-result<bytes> read_whole(const planned_file& f) {
-  if (f.local.type != found_file::kind::file)
-    return to_bytes(as_bytes(f.local.target));
-  WEIR_TRY(auto file, open_local(f.local));
-  WEIR_TRY(auto data, read_next(file, file.size()));
-  WEIR_CHECK(file.unchanged());
-  return data;
+bool ends_sync(const error& e) {
+  return is_outage(e) || e.code == errc::protocol || e.code == errc::unauthenticated || e.code == errc::forbidden
+         || e.code == errc::cancelled;
 }
 
 byte_source source_of(bytes_view rest) {
@@ -65,7 +38,7 @@ byte_source source_of(bytes_view rest) {
 
 /// JSON would alter a path that is not UTF-8.
 bool is_batchable(const planned_file& f) {
-  return f.local.size <= put_many_limits::max_file_size && !f.displaces && is_utf8(f.path);
+  return f.size <= put_many_limits::max_file_size && !f.displaces && is_utf8(f.path);
 }
 
 struct planned_batch {
@@ -73,30 +46,32 @@ struct planned_batch {
   std::size_t size = 0, list_size = 0;
 
   /// An upper bound, for a path of which JSON escapes every byte.
-  static std::size_t listed_size(const planned_file& f) { return 6 * f.path.size() + 128; }
+  static std::size_t listed_size(const planned_file& f) { return 6 * f.path.size() + 2 * f.attributes.size() + 256; }
   bool has_room_for(const planned_file& f) const {
-    return files.size() < put_many_limits::max_files && size + f.local.size <= put_many_limits::max_bytes
+    return files.size() < put_many_limits::max_files && size + f.size <= put_many_limits::max_bytes
            && list_size + listed_size(f) <= put_many_limits::max_list_bytes;
   }
   void add(const planned_file& f) {
     files.push_back(&f);
-    size += f.local.size;
+    size += f.size;
     list_size += listed_size(f);
   }
 };
 
 void list_file(json::writer& list, const planned_file& f) {
-  list.begin_object().member("path", f.path).member("size", f.local.size).member("mtime", f.mtime);
+  list.begin_object().member("path", f.path).member("size", f.size).member("mtime", f.mtime);
   if (f.mode)
     list.member("mode", *f.mode);
-  if (f.local.type == found_file::kind::link)
+  if (f.kind == file_kind::link)
     list.member("symlink", true);
+  if (!f.attributes.empty())
+    list.member("changeStamp", f.change_stamp).member("attributes", f.attributes);
   list.end_object();
 }
 
 /// A node of an earlier release lacks the route, and a reverse proxy may refuse the size of the body.
-bool refuses_batches(errc code) {
-  return code == errc::not_found || code == errc::too_large || code == errc::protocol;
+bool refuses_batches(const error& e) {
+  return e.code == errc::not_found || e.code == errc::too_large || e.code == errc::protocol;
 }
 
 status outcome_in(const json::value& answer, std::size_t index) {
@@ -111,6 +86,10 @@ json::value entry_body(const planned_file& f) {
   auto body = json::object({{"path", f.path}, {"mtime", f.mtime}});
   if (f.mode)
     member_at(body, "mode") = json::scalar(*f.mode);
+  if (!f.attributes.empty()) {
+    member_at(body, "changeStamp") = json_string(f.change_stamp);
+    member_at(body, "attributes") = json_string(f.attributes);
+  }
   return body;
 }
 
@@ -120,7 +99,7 @@ std::string copy_body(const planned_file& f, const std::string& source, const st
   member_at(body, "sourceEtag") = json_string(etag);
   member_at(body, "contentType") = json_string(f.content_type);
   member_at(body, "replaceMetadata") = json::scalar(true);
-  member_at(body, "symlink") = json::scalar(f.local.type == found_file::kind::link);
+  member_at(body, "symlink") = json::scalar(f.kind == file_kind::link);
   return body.dump();
 }
 
@@ -133,8 +112,8 @@ result<std::vector<planned_file>> sync_sender::copy(const std::vector<planned_fi
     if (!outcome())
       break;
     workers.add([this, &f, &left](client& node) {
-      const auto copied = node.send("POST", route_ + "/copy-one", copy_body(f, f.source, f.source_etag));
-      if (!copied && ends_sync(copied.error().code))
+      const auto copied = post(node, "/copy-one", copy_body(f, f.source, f.source_etag));
+      if (!copied && ends_sync(copied.error()))
         record(f, copied.error());
       const std::lock_guard guard{mutex_};
       if (!copied)
@@ -151,9 +130,11 @@ result<std::uint64_t> sync_sender::remove(const std::vector<std::string>& paths)
   for (auto next = paths.begin(); next != paths.end();) {
     auto entries = json::array();
     for (; next != paths.end() && entries.items.size() < removals_at_once; ++next)
-      entries.items.push_back(json::object({{"path", *next}}));
-    WEIR_TRY(const auto answer,
-             node_.send("POST", route_ + "/remove-many", json::object({{"entries", entries}}).dump()));
+      if (!spared_.contains(*next))
+        entries.items.push_back(json::object({{"path", *next}}));
+    if (entries.items.empty())
+      break;
+    WEIR_TRY(const auto answer, post(node_, "/remove-many", json::object({{"entries", entries}}).dump()));
     for (const auto& item : answer["items"].items)
       if (item["code"].text != "none")
         failures_.push_back(fail(errc_from_name(item["code"].text), item["message"].text, item["path"].text));
@@ -177,11 +158,11 @@ status sync_sender::send(const std::vector<planned_file>& files) {
       if (!batch.has_room_for(f))
         flush();
       batch.add(f);
-    } else if (f.local.size <= min_part_size) {
-      workers.add([this, &f](client& node) { record(f, send_whole(node, f)); });
+    } else if (f.size <= min_part_size) {
+      workers.add([this, &f](client& node) { send_alone(node, f); });
     } else {
       flush(); // small files do not wait for a long upload
-      record(f, send_in_parts(f));
+      send_alone(node_, f);
     }
   }
   flush();
@@ -190,57 +171,115 @@ status sync_sender::send(const std::vector<planned_file>& files) {
 }
 
 void sync_sender::send_batch(client& node, const std::vector<const planned_file*>& files) {
-  if (!outcome())
-    return;
-  std::vector<const planned_file*> listed, alone;
+  std::vector<const planned_file*> alone;
+  auto pending = files;
+  const auto sent = with_retries([&] { return try_batch(node, pending, alone); });
+  for (const auto* f : pending)
+    record(*f, sent);
+  for (const auto* f : alone)
+    send_alone(node, *f);
+}
+
+/// After an outage it returns the error, and `pending` has the files to send again. That includes those that may be
+/// stored, because their only copy can be on a member that has failed.
+status sync_sender::try_batch(client& node, std::vector<const planned_file*>& pending,
+                              std::vector<const planned_file*>& alone) {
+  std::vector<const planned_file*> listed;
   json::writer list;
   bytes body;
   body.reserve(put_many_limits::max_bytes + put_many_limits::max_list_bytes);
   list.begin_array();
-  for (const auto* f : files) {
-    if (const auto data = read_whole(*f); !data) {
-      record(*f, data.error());
-    } else if (data->size() != f->local.size || !takes_batches_) { // the batch has room for the planned size
-      alone.push_back(f);
-    } else {
-      list_file(list, *f);
+  for (const auto* planned : std::exchange(pending, {})) {
+    auto f = *planned;
+    auto file = live_reader::open(f);
+    if (f.size > planned->size || !takes_batches_) { // the batch has room for the planned size
+      alone.push_back(planned);
+    } else if (const auto data = file ? read_whole(f, *file) : file.error()) {
+      list_file(list, f);
       body.insert(body.end(), data->begin(), data->end());
-      listed.push_back(f);
+      listed.push_back(planned);
+    } else {
+      record(f, data.error());
     }
   }
-  const auto size = body.size();
+  if (listed.empty())
+    return {};
   const auto line = list.end_array().take() + '\n';
   body.insert(body.begin(), line.begin(), line.end());
-  const auto answer = listed.empty() ? result<json::value>{json::value{}}
-                                     : node.put(route_ + "/batch?overwrite=1", body.size(), source_of(body));
-  if (!answer && refuses_batches(answer.error().code)) {
-    takes_batches_ = false;
+  const auto answer = node.put(route_ + "/batch?overwrite=1", body.size(), source_of(body));
+  if (!answer && refuses_batches(answer.error())) {
+    if (!is_outage(answer.error()))
+      takes_batches_ = false;
     alone.insert(alone.end(), listed.begin(), listed.end());
-  } else {
-    count(size, size);
-    for (std::size_t i = 0; i < listed.size(); ++i)
-      record(*listed[i], answer ? outcome_in(*answer, i) : answer.error());
+    return {};
   }
-  for (const auto* f : alone)
-    if (outcome())
-      record(*f, send_whole(node, *f));
+  status outage;
+  for (std::size_t i = 0; i < listed.size(); ++i) {
+    if (const auto stored = answer ? outcome_in(*answer, i) : answer.error(); stored || !is_outage(stored.error())) {
+      count(listed[i]->size, listed[i]->size);
+      record(*listed[i], stored);
+    } else {
+      outage = stored;
+      pending.push_back(listed[i]);
+    }
+  }
+  return outage;
 }
 
-status sync_sender::send_whole(client& node, const planned_file& f) {
-  WEIR_TRY(const auto data, read_whole(f));
+/// Gives up as soon as another request has ended the command.
+status sync_sender::with_retries(const std::function<status()>& attempt) {
+  return target_.with_retries([&] { return outcome() ? attempt() : fail(errc::cancelled); });
+}
+
+result<json::value> sync_sender::post(client& node, const std::string& route, const std::string& body) {
+  json::value answer;
+  WEIR_CHECK(with_retries([&]() -> status {
+    WEIR_TRY(answer, node.send("POST", route_ + route, body));
+    return {};
+  }));
+  return answer;
+}
+
+status sync_sender::finish_reading(const planned_file& f, const live_reader& file) {
+  WEIR_TRY(const bool has_grown, file.finish());
+  if (const std::lock_guard guard{mutex_}; has_grown)
+    grown_.add(printable(f.disk_path));
+  return {};
+}
+
+/// A file is read before it is sent, so that one that changes meanwhile is not stored.
+result<bytes> sync_sender::read_whole(const planned_file& f, live_reader& file) {
+  WEIR_TRY(auto data, file.read(f.size));
+  WEIR_CHECK(finish_reading(f, file));
+  return data;
+}
+
+void sync_sender::send_alone(client& node, const planned_file& f) {
+  const auto attempt = [&]() -> status {
+    auto current = f;
+    WEIR_TRY(auto file, live_reader::open(current));
+    return current.size <= min_part_size ? send_whole(node, current, file) : send_in_parts(node, current, file);
+  };
+  record(f, with_retries(attempt));
+}
+
+status sync_sender::send_whole(client& node, const planned_file& f, live_reader& file) {
+  WEIR_TRY(const auto data, read_whole(f, file));
   const query parameters{{"path", f.path},
                          {"mtime", f.mtime},
                          {"mode", f.mode ? std::to_string(*f.mode) : ""},
-                         {"symlink", f.local.type == found_file::kind::link ? "1" : ""},
+                         {"symlink", f.kind == file_kind::link ? "1" : ""},
                          {"displace", f.displaces ? "1" : ""},
+                         {"changeStamp", f.change_stamp},
+                         {"attributes", f.attributes},
                          {"overwrite", "1"}};
   return put(node, route_ + "/data" + query_text(parameters), data);
 }
 
 /// The id of an earlier upload of this version of the file, or of a new one.
-result<std::string> sync_sender::find_upload(const planned_file& f) {
+result<std::string> sync_sender::find_upload(client& node, const planned_file& f) {
   std::string id;
-  WEIR_CHECK(node_.each(route_ + "/uploads", {{"prefix", f.path}}, [&](const json::value& upload) {
+  WEIR_CHECK(node.each(route_ + "/uploads", {{"prefix", f.path}}, [&](const json::value& upload) {
     if (upload["path"].text == f.path && upload["metadata"]["x-amz-meta-mtime"].text == f.mtime)
       id = upload["id"].text;
     return id.empty();
@@ -248,19 +287,19 @@ result<std::string> sync_sender::find_upload(const planned_file& f) {
   if (!id.empty())
     return id;
   const auto body = entry_body(f);
-  WEIR_TRY(const auto made, node_.send("POST", route_ + "/uploads", body.dump()));
+  WEIR_TRY(const auto made, node.send("POST", route_ + "/uploads", body.dump()));
   return made["id"].text;
 }
 
-status sync_sender::send_in_parts(const planned_file& f) {
-  WEIR_TRY(auto file, open_local(f.local));
-  WEIR_TRY(const auto id, find_upload(f));
-  const auto upload = route_ + "/uploads/" + coded(id), at_path = query_text({{"path", f.path}});
-  WEIR_TRY(const auto earlier, node_.get(upload + at_path));
+/// Sends the parts that the upload lacks, and returns the number of all.
+result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& f, live_reader& file,
+                                              const std::string& upload) {
+  const auto at_path = query_text({{"path", f.path}});
+  WEIR_TRY(const auto earlier, node.get(upload + at_path));
   std::unordered_map<std::uint64_t, std::string> etags;
   for (const auto& part : earlier["parts"].items)
     etags[part["number"].u64().value_or(0)] = part["etag"].text;
-  const auto part_size = std::max(min_part_size, (file.size() / max_parts / mebibyte + 1) * mebibyte);
+  const auto part_size = std::max(min_part_size, (f.size / max_parts / mebibyte + 1) * mebibyte);
   std::uint64_t parts = 0;
   status sent; // the first error of a part, under `mutex_`
   auto parts_outcome = [this, &sent](const status& part = {}) {
@@ -268,8 +307,8 @@ status sync_sender::send_in_parts(const planned_file& f) {
     return sent = sent ? part : sent;
   };
   crew workers{node_, requests_at_once};
-  while (file.position() < file.size() && outcome() && parts_outcome()) {
-    WEIR_TRY(auto data, read_next(file, part_size));
+  while (!file.at_end() && outcome() && parts_outcome()) {
+    WEIR_TRY(auto data, file.read(part_size));
     md5_stream md5;
     if (etags.contains(++parts))
       md5.update(data);
@@ -277,21 +316,37 @@ status sync_sender::send_in_parts(const planned_file& f) {
     if (etags[parts] == to_hex(md5.current()))
       count(data.size(), 0);
     else
-      workers.add([this, &parts_outcome, target = std::move(target), data = std::move(data)](client& node) {
-        (void)parts_outcome(put(node, target, data));
+      workers.add([this, &parts_outcome, target = std::move(target), data = std::move(data)](client& own) {
+        (void)parts_outcome(put(own, target, data));
       });
   }
   workers.finish();
   if (!sent)
     return sent.error();
   WEIR_CHECK(outcome());
-  WEIR_CHECK(file.unchanged());
-  auto body = json::object({{"overwrite", true}, {"parts", parts}});
+  WEIR_CHECK(finish_reading(f, file));
+  return parts;
+}
+
+status sync_sender::send_in_parts(client& node, const planned_file& f, live_reader& file) {
+  WEIR_TRY(const auto id, find_upload(node, f));
+  const auto upload = route_ + "/uploads/" + coded(id), at_path = query_text({{"path", f.path}});
+  const auto parts = send_parts(node, f, file, upload);
+  if (!parts && parts.error().code == errc::changed) // no later run would resume it
+    (void)node.send("DELETE", upload + at_path);
+  if (!parts && parts.error().code == errc::not_found)
+    return fail(errc::unreachable, "The node that had the parts of a file no longer serves this upload.", f.path);
+  if (!parts)
+    return parts.error();
+  auto body = json::object({{"overwrite", true}, {"parts", *parts}});
   if (f.displaces)
     member_at(body, "displace") = json::scalar(true);
-  WEIR_TRY(const auto entry, node_.send("POST", upload + "/complete" + at_path, body.dump()));
-  if (f.mode && entry["mode"].u64() != std::uint64_t{*f.mode}) // a resumed upload has the mode of its start
-    WEIR_CHECK(node_.send("POST", route_ + "/copy-one", copy_body(f, f.path, entry["etag"].text)));
+  WEIR_TRY(const auto entry, node.send("POST", upload + "/complete" + at_path, body.dump()));
+  // A resumed upload has the metadata of its start.
+  if (f.mode
+      && (entry["mode"].u64() != std::uint64_t{*f.mode}
+          || entry["metadata"][extra_attributes_header].text != f.attributes))
+    WEIR_CHECK(node.send("POST", route_ + "/copy-one", copy_body(f, f.path, entry["etag"].text)));
   return {};
 }
 
@@ -314,8 +369,10 @@ void sync_sender::count(std::uint64_t done, std::uint64_t sent) {
 void sync_sender::record(const planned_file& f, const status& s) {
   const std::lock_guard guard{mutex_};
   sent_files_ += s && !f.is_parent ? 1 : 0;
-  if (!s && !ends_sync(s.error().code))
-    failures_.push_back(failure_of(f.local, s.error()));
+  if (!s && !f.source.empty())
+    spared_.insert(f.source);
+  if (!s && !ends_sync(s.error()))
+    failures_.push_back(failure_of(f.disk_path, s.error()));
   else if (outcome_)
     outcome_ = s;
 }

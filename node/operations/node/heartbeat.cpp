@@ -2,6 +2,7 @@
 
 #include "actors/cluster/objects/allocation.hpp"
 #include "actors/cluster/objects/replicas.hpp"
+#include "actors/queue/job_records.hpp"
 #include "actors/support/chain_view.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/cluster/condition.hpp"
@@ -75,6 +76,9 @@ void heartbeat::beat() {
     return finish(outcome::withheld, std::move(unknown));
   if (summary.verdict == data_verdict::lost || summary.verdict == data_verdict::at_risk)
     return finish(outcome::withheld, summary.verdict == data_verdict::lost ? "Data is lost." : "Data is at risk.");
+  // A user's job must not silence the operator's monitor.
+  if (const auto runs = queue::lasting_failures(*node_.newest(), queue::node_owner).value_or({}); !runs.empty())
+    return finish(outcome::withheld, "The job " + runs.front().job + " keeps failing.");
   has_failed_member(node_) ? send_unless_copies_are_lost() : send();
 }
 

@@ -1,4 +1,5 @@
 // The overview: totals by replication status, what needs attention, and the recent flow of data.
+#include "actors/queue/job_records.hpp"
 #include "node/operations/cluster/attention.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/core/pages.hpp"
@@ -15,6 +16,25 @@ struct summary_request {
   void describe(schema::builder& f) { describe_revision(f, at); }
 };
 
+void add_job_attention(const context& c, summary_view& summary) {
+  constexpr std::size_t max_items = 100;
+  const auto state = c.newest();
+  for (const auto& run : queue::lasting_failures(*state, c.who.admin ? queue::node_owner : c.who.owner).value_or({})) {
+    if (!c.who.admin && queue::find_job(*state, {run.owner, run.job}).value_or({}).by_operator)
+      continue;
+    attention_item item;
+    item.kind = "job";
+    item.subject = item.name = run.job;
+    item.owner = run.owner;
+    item.problem = {errc::io, "The job keeps failing. " + run.message};
+    item.action = "weir queue log " + run.job;
+    item.count = 1;
+    if (summary.attention.size() < max_items)
+      summary.attention.push_back(std::move(item));
+    ++summary.needs;
+  }
+}
+
 task<summary_view> summary(const context& c, const summary_request& q) {
   if (q.at) {
     WEIR_TRY(const auto past, c.view(q.at));
@@ -24,6 +44,7 @@ task<summary_view> summary(const context& c, const summary_request& q) {
   c.node->tally->reach(c.current_epoch());
   auto now = c.node->tally->summary(c.who);
   add_divergence_attention(c, now);
+  add_job_attention(c, now);
   if (c.node->heartbeat && c.who.admin)
     c.node->heartbeat->add_attention(now);
   return with_cluster_attention(c, std::move(now));

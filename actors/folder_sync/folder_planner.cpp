@@ -1,0 +1,290 @@
+#include "actors/folder_sync/folder_planner.hpp"
+
+#include "messages/types/text.hpp"
+#include "storage/datasets/name_escape.hpp"
+#include "storage/datasets/source_folder.hpp"
+#include "storage/import/extra_attributes.hpp"
+#include "storage/support/data_folder_guard.hpp"
+
+#include <algorithm>
+
+#include <unistd.h>
+
+namespace weir::folder_sync {
+
+namespace {
+
+constexpr std::size_t max_folder_depth = 256;
+
+result<std::vector<std::string>> sorted_names(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator at{folder, failed}; !failed && at != end(at); at.increment(failed))
+    names.push_back(at->path().filename().string());
+  if (failed)
+    return os_error(failed.value(), "Cannot read the folder", folder);
+  std::ranges::sort(names);
+  return names;
+}
+
+bool is_file_path(const std::string& path) {
+  return !path.ends_with('/');
+}
+
+void set_source(planned_file& f, const std::string& path, const stored_file& stored) {
+  f.source = path;
+  f.source_etag = stored.etag;
+  f.content_type = path == f.path ? stored.content_type : std::string{};
+}
+
+} // namespace
+
+std::uint64_t sync_plan::extra_files() const {
+  return static_cast<std::uint64_t>(std::ranges::count_if(extra_paths, is_file_path));
+}
+
+std::string folder_planner::disk_path(std::string_view inside) const {
+  inside.remove_suffix(inside.ends_with('/') ? 1 : 0);
+  return (options_.source + (options_.source.ends_with('/') ? "" : "/")).append(inside);
+}
+
+std::string folder_planner::stored_path(const std::string& inside) const {
+  return options_.folder + (options_.has_attributes ? datasets::escape_name(inside) : inside);
+}
+
+std::string folder_planner::local_name(const std::string& stored) const {
+  return options_.has_attributes ? datasets::unescape_name(stored) : stored;
+}
+
+void folder_planner::record(const std::string& inside, const status& outcome) {
+  if (!outcome)
+    plan_.failures.push_back(failure_of(disk_path(inside), outcome.error()));
+}
+
+result<bool> folder_planner::step() {
+  if (stack_.empty()) {
+    WEIR_CHECK(check_outside_data_folders(options_.source));
+    struct stat about {};
+    if (::stat(options_.source.c_str(), &about) != 0)
+      return os_error(errno, "Cannot read the folder", options_.source);
+    WEIR_CHECK(enter({}, about));
+  } else if (auto& folder = stack_.back(); folder.next < folder.names.size()) {
+    const auto inside = folder.inside + folder.names[folder.next++];
+    record(inside, visit(inside));
+  } else {
+    WEIR_CHECK(leave());
+  }
+  return !stack_.empty();
+}
+
+status folder_planner::enter(const std::string& inside, const struct stat& about) {
+  if (stack_.size() > max_folder_depth)
+    return fail(errc::too_large, "The folders are nested too deeply.");
+  WEIR_TRY(auto names, sorted_names(disk_path(inside)));
+  stack_.push_back({inside, about, std::move(names), plan_.extra_paths.size(), emptied_.size()});
+  return {};
+}
+
+/// A folder that has lost all its files looks like the mount point of a disk that is not mounted, so they stay.
+status folder_planner::leave() {
+  const auto folder = std::move(stack_.back());
+  stack_.pop_back();
+  if (options_.deletes)
+    WEIR_CHECK(find_extra_paths(folder));
+  if (!folder.has_files && !options_.allow_empty
+      && (emptied_.size() > folder.first_emptied
+          || std::ranges::any_of(std::span{plan_.extra_paths}.subspan(folder.first_extra), is_file_path))) {
+    if (stack_.empty())
+      return fail(errc::precondition,
+                  "The folder has no files, so --delete would delete everything. Check that its disk is mounted, or "
+                  "pass --allow-empty.",
+                  datasets::printable_path(options_.source));
+    plan_.extra_paths.resize(folder.first_extra);
+    emptied_.resize(folder.first_emptied);
+    emptied_.push_back(folder.inside);
+  }
+  record(folder.inside, plan_folder(folder));
+  if (!stack_.empty()) {
+    stack_.back().has_files |= folder.has_files;
+    return {};
+  }
+  for (const auto& inside : emptied_)
+    record(inside, fail(errc::precondition, "The folder has none of its files left. Check that its disk is mounted. If "
+                                            "they were deleted, remove the folder too, or pass --allow-empty."));
+  return {};
+}
+
+status folder_planner::visit(const std::string& inside) {
+  const auto disk = disk_path(inside);
+  struct stat about {};
+  const int failure = ::lstat(disk.c_str(), &about) == 0 ? 0 : errno;
+  if (failure == ENOENT && ::access(disk_path(stack_.back().inside).c_str(), F_OK) == 0) // it was deleted just now
+    return {};
+  const bool is_folder = failure != 0 || S_ISDIR(about.st_mode); // such as a mount point that refuses this user
+  host_.visit(inside, is_folder);
+  if (!options_.excluded.empty() && options_.excluded.excludes(inside, is_folder))
+    return {};
+  if (failure != 0)
+    return os_error(failure, "The path cannot be read", disk);
+  if (!options_.has_attributes && !is_utf8(inside))
+    return fail(errc::invalid_path, "The name is not UTF-8, and the node is too old to store it.");
+  if (is_folder && is_data_folder(disk)) {
+    host_.note(remark::data_folder, inside);
+    return {};
+  }
+  if (is_folder && disk.ends_with("/lost+found") && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
+    return {};
+  if (!is_folder && !S_ISREG(about.st_mode) && !S_ISLNK(about.st_mode)) {
+    host_.note(remark::special_file, inside);
+    return options_.deletes ? add_extra_paths(stored_path(inside)) : status{};
+  }
+  stack_.back().has_entries = true;
+  if (is_folder)
+    return enter(inside + "/", about);
+  stack_.back().has_files = true;
+  return S_ISLNK(about.st_mode) ? visit_link(inside, about) : add(describe(file_kind::file, inside, about));
+}
+
+/// A link replaces a file or a folder that is then gone only if that was asked for.
+status folder_planner::visit_link(const std::string& inside, const struct stat& about) {
+  auto link = describe(file_kind::link, inside, about);
+  WEIR_TRY(const auto same, host_.find(link.path));
+  WEIR_TRY(const auto below, host_.next_path(link.path + "/", {}));
+  const bool loses_data = !options_.keeps_versions && !options_.deletes && ((same && !same->is_link) || !below.empty());
+  if (!options_.links || loses_data) {
+    ++plan_.skipped_links;
+    host_.note(remark::skipped_link, inside);
+    return {};
+  }
+  std::error_code failed;
+  link.target = std::filesystem::read_symlink(link.disk_path, failed).string();
+  link.size = link.target.size();
+  return failed ? os_error(failed.value(), "The link cannot be read", link.disk_path) : add(std::move(link));
+}
+
+/// A folder with entries gets an entry of its own only to keep its attributes, because S3 clients see that entry.
+status folder_planner::plan_folder(const open_folder& folder) {
+  if (!options_.folders || (folder.inside.empty() && (options_.folder.empty() || !options_.has_attributes)))
+    return {};
+  auto f = describe(file_kind::folder, folder.inside, folder.about);
+  f.is_parent = folder.has_entries || folder.inside.empty();
+  WEIR_TRY(const auto known, host_.find(f.path));
+  const bool is_unusual =
+      (f.mode && *f.mode != options_.default_folder_mode)
+      || (!f.attributes.empty() && f.attributes != extra_attributes{::geteuid(), ::getegid()}.text());
+  return !f.is_parent || known || is_unusual || (f.mode && options_.keeps_versions) ? add(std::move(f)) : status{};
+}
+
+/// Only a name that a complete listing lacks is gone. So a path that fails, or is left out, keeps all that is below it.
+status folder_planner::find_extra_paths(const open_folder& folder) {
+  const auto prefix = stored_path(folder.inside);
+  for (auto after = prefix;;) {
+    WEIR_TRY(auto path, host_.next_path(prefix, after));
+    if (path.empty())
+      return {};
+    const auto slash = path.find('/', prefix.size());
+    path.resize(std::min(slash, path.size()));
+    // A name that is both a file and a folder is met twice.
+    WEIR_TRY(const auto met, slash == std::string::npos ? std::optional<stored_file>{} : host_.find(path));
+    if (!met && !std::ranges::binary_search(folder.names, local_name(path.substr(prefix.size()))))
+      WEIR_CHECK(add_extra_paths(path));
+    after = std::move(path.append(slash == std::string::npos ? "" : "/\xff")); // no UTF-8 text has this byte
+  }
+}
+
+/// Adds the file at the path and all that is below it, except what is excluded.
+status folder_planner::add_extra_paths(const std::string& path) {
+  const auto add_one = [this](const std::string& extra) {
+    if (!options_.excluded.excludes_path(local_name(extra.substr(options_.folder.size())), !is_file_path(extra)))
+      plan_.extra_paths.push_back(extra);
+  };
+  WEIR_TRY(const auto file, host_.find(path));
+  if (file)
+    add_one(path);
+  const auto prefix = path + "/";
+  for (std::string below;;) {
+    WEIR_TRY(below, host_.next_path(prefix, below));
+    if (below.empty())
+      return {};
+    add_one(below);
+  }
+}
+
+planned_file folder_planner::describe(file_kind kind, const std::string& inside, const struct stat& about) {
+  planned_file f{kind, disk_path(inside), stored_path(inside)};
+  f.size = kind == file_kind::file ? static_cast<std::uint64_t>(about.st_size) : 0;
+  f.mtime = mtime_of(about);
+  if (options_.has_modes)
+    f.mode = about.st_mode & ALLPERMS;
+  if (!options_.has_attributes)
+    return f;
+  if (f.size > 0)
+    f.change_stamp = change_stamp_of(about);
+  auto found = read_extra_attributes(f.disk_path, about);
+  f.attributes = std::move(found.text);
+  if (!found.dropped.empty())
+    host_.note(remark::dropped_attributes, inside);
+  return f;
+}
+
+/// A file of the same size counts as unchanged if its times are the recorded ones, or else its CID.
+result<bool> folder_planner::has_same_bytes(const planned_file& f, const stored_file& stored) const {
+  if (stored.is_lost || stored.size != f.size || stored.is_link != (f.kind == file_kind::link))
+    return false;
+  const bool has_same_times =
+      stored.mtime == f.mtime
+      && (options_.ignore_ctime || f.change_stamp.empty() || stored.change_stamp == f.change_stamp);
+  if (f.size == 0 || (has_same_times && !options_.checksum && !stored.is_link))
+    return true;
+  WEIR_TRY(const auto local_cid, cid_of(f, [this] { return host_.is_cancelled(); }));
+  return local_cid == stored.cid;
+}
+
+status folder_planner::add(planned_file f) {
+  WEIR_TRY(const auto known, host_.find(f.path));
+  WEIR_TRY(const bool is_same, known ? has_same_bytes(f, *known) : false);
+  WEIR_TRY(f.displaces, options_.has_modes && (!is_same || options_.deletes) ? check_displacement(f) : false);
+  if (is_same && !f.displaces) {
+    plan_.unchanged += f.is_parent ? 0 : 1;
+    const bool has_new_metadata = (f.mode && (known->mode != std::uint64_t{*f.mode} || known->mtime != f.mtime))
+                                  || (options_.has_attributes && known->attributes != f.attributes);
+    f.is_restamped =
+        !has_new_metadata && !options_.ignore_ctime && !f.change_stamp.empty() && known->change_stamp != f.change_stamp;
+    set_source(f, f.path, *known);
+    if (has_new_metadata || f.is_restamped)
+      plan_.copies.push_back(std::move(f));
+    return {};
+  }
+  if (f.kind == file_kind::file && ::faccessat(AT_FDCWD, f.disk_path.c_str(), R_OK, AT_EACCESS) != 0)
+    return os_error(errno, "The path cannot be read", f.disk_path);
+  WEIR_CHECK(find_moved(f));
+  (f.source.empty() ? plan_.files : plan_.copies).push_back(std::move(f));
+  return {};
+}
+
+status folder_planner::find_moved(planned_file& f) const {
+  const auto path = host_.find_similar(f);
+  if (path.empty() || path == f.path || f.displaces || f.kind != file_kind::file)
+    return {};
+  WEIR_TRY(const auto candidate, host_.find(path));
+  WEIR_TRY(const auto local_cid, cid_of(f, {}));
+  if (candidate && candidate->cid == local_cid)
+    set_source(f, path, *candidate);
+  return {};
+}
+
+/// A folder replaces a file as a new file does. A file replaces a whole folder only if that is asked for, or if the
+/// collection keeps what it replaces.
+result<bool> folder_planner::check_displacement(const planned_file& f) const {
+  WEIR_TRY(const auto below, is_file_path(f.path) ? host_.next_path(f.path + "/", {}) : std::string{});
+  if (!below.empty() && !options_.keeps_versions && !options_.deletes && !options_.replaces_folders)
+    return fail(errc::already_exists, "The collection has a folder at this path. Pass --delete to replace it.");
+  for (auto slash = f.path.find('/'); slash != std::string::npos; slash = f.path.find('/', slash + 1)) {
+    WEIR_TRY(const auto file, host_.find(f.path.substr(0, slash)));
+    if (file)
+      return true;
+  }
+  return !below.empty();
+}
+
+} // namespace weir::folder_sync

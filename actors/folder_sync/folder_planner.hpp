@@ -1,0 +1,100 @@
+#pragma once
+// Walks a folder, compares it with a collection, and decides what `weir sync` or a folder job sends, copies and
+// deletes. Besides the plan, it keeps only the names of the folders on its current path.
+#include "actors/folder_sync/planned_file.hpp"
+#include "storage/import/ignore_rules.hpp"
+
+namespace weir::folder_sync {
+
+struct stored_file {
+  std::uint64_t size = 0;
+  std::string mtime, change_stamp, attributes, cid, etag, content_type;
+  std::optional<std::uint64_t> mode;
+  bool is_link = false, is_lost = false;
+};
+
+/// Why a path is worth a note, although it is no failure.
+enum class remark : std::uint8_t { data_folder, special_file, skipped_link, dropped_attributes };
+
+/// The collection, and the caller's part in a walk. `inside` is a path relative to the folder, as the disk spells it.
+class planner_host {
+public:
+  virtual ~planner_host() = default;
+  virtual result<std::optional<stored_file>> find(const std::string& path) const = 0;
+  /// The first path of the collection that starts with `prefix` and sorts after `after`; empty if there is none.
+  virtual result<std::string> next_path(const std::string& prefix, const std::string& after) const = 0;
+  /// A path that may have the same bytes; empty if none is known.
+  virtual std::string find_similar(const planned_file& /* f */) const { return {}; }
+  /// Is told of each path before the excludes apply.
+  virtual void visit(const std::string& inside, bool is_folder) = 0;
+  virtual void note(remark what, const std::string& inside) = 0;
+  virtual bool is_cancelled() const { return false; }
+};
+
+struct plan_options {
+  std::string source;
+  std::string folder{}; ///< in the collection; empty, or with a slash at its end
+  ignore_rules excluded{};
+  bool has_modes = true, has_attributes = true; ///< false for nodes of earlier releases
+  bool keeps_versions = false;
+  bool links = true, folders = true; ///< whether these get entries
+  bool deletes = false, allow_empty = false;
+  bool replaces_folders = false; ///< a file replaces a folder, even without versions or `deletes`
+  bool checksum = false, ignore_ctime = false;
+  std::uint32_t default_folder_mode = 0755;
+};
+
+struct sync_plan {
+  std::vector<planned_file> files;      ///< to upload
+  std::vector<planned_file> copies;     ///< their bytes are in the collection already
+  std::vector<std::string> extra_paths; ///< to delete; final only when the walk has ended
+  std::uint64_t unchanged = 0, skipped_links = 0;
+  std::vector<error> failures; ///< the value of each is the path that cannot be stored
+
+  std::uint64_t extra_files() const;
+};
+
+class folder_planner {
+public:
+  /// The arguments outlive it. The caller may take `files` and `copies` out of the plan between two steps.
+  folder_planner(const plan_options& options, planner_host& host, sync_plan& plan)
+      : options_{options}, host_{host}, plan_{plan} {}
+
+  /// Plans one path. Returns false after the last. An error concerns the whole folder or the collection;
+  /// errc::precondition if everything would be deleted.
+  result<bool> step();
+
+private:
+  struct open_folder {
+    std::string inside; ///< empty, or with a slash at its end
+    struct stat about {};
+    std::vector<std::string> names; ///< sorted
+    std::size_t first_extra = 0, first_emptied = 0, next = 0;
+    bool has_entries = false, has_files = false;
+  };
+
+  std::string disk_path(std::string_view inside) const;
+  std::string stored_path(const std::string& inside) const;
+  std::string local_name(const std::string& stored) const;
+  status enter(const std::string& inside, const struct stat& about);
+  status leave();
+  status visit(const std::string& inside);
+  status visit_link(const std::string& inside, const struct stat& about);
+  status plan_folder(const open_folder& folder);
+  status find_extra_paths(const open_folder& folder);
+  status add_extra_paths(const std::string& path);
+  planned_file describe(file_kind kind, const std::string& inside, const struct stat& about);
+  status add(planned_file f);
+  result<bool> has_same_bytes(const planned_file& f, const stored_file& stored) const;
+  result<bool> check_displacement(const planned_file& f) const;
+  status find_moved(planned_file& f) const;
+  void record(const std::string& inside, const status& outcome);
+
+  const plan_options& options_;
+  planner_host& host_;
+  sync_plan& plan_;
+  std::vector<open_folder> stack_;
+  std::vector<std::string> emptied_; ///< folders that have lost all their files
+};
+
+} // namespace weir::folder_sync

@@ -1,0 +1,122 @@
+#include "actors/folder_sync/planned_file.hpp"
+
+#include "storage/datasets/source_folder.hpp"
+#include "storage/support/steady_file.hpp"
+#include "storage/unixfs/file_importer.hpp"
+
+#include <fcntl.h>
+
+namespace weir::folder_sync {
+
+namespace {
+
+std::string seconds_text(const timespec& time) {
+  return std::to_string(time.tv_sec) + "." + std::to_string(1'000'000'000 + time.tv_nsec).substr(1);
+}
+
+error changed_while_read() {
+  return fail(errc::changed, "The file changed while it was being read.");
+}
+
+std::size_t quick_hash(bytes_view data) {
+  return std::hash<std::string_view>{}(as_text(data));
+}
+
+class discarding_sink : public block_sink {
+  status write(const cid&, bytes_view) override { return {}; }
+};
+
+} // namespace
+
+std::string mtime_of(const struct stat& about) {
+  return seconds_text(about.st_mtim);
+}
+
+std::string change_stamp_of(const struct stat& about) {
+  return seconds_text(about.st_ctim) + "/" + std::to_string(about.st_ino);
+}
+
+error failure_of(const std::string& disk_path, const error& why) {
+  return fail(why.code, why.message.empty() ? std::string{info(why.code).title} : why.message,
+              datasets::printable_path(disk_path));
+}
+
+result<live_reader> live_reader::open(planned_file& f) {
+  live_reader reader;
+  reader.disk_path_ = f.disk_path;
+  reader.target_ = f.target;
+  if (f.kind == file_kind::file) {
+    auto& about = reader.opened_;
+    reader.fd_ = file_descriptor{::open(f.disk_path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
+    if (!reader.fd_ || ::fstat(reader.fd_.get(), &about) != 0) {
+      const auto why = os_error(errno, "The file cannot be read", f.disk_path);
+      return fail(why.code == errc::not_found ? why.code : errc::io, why.message); // unlike a refusal by the node
+    }
+    if (!S_ISREG(about.st_mode))
+      return changed_while_read();
+    if (has_wrong_size(reader.fd_.get(), about))
+      return fail(errc::unsupported, "The file does not report its real size.");
+    f.size = static_cast<std::uint64_t>(about.st_size);
+    f.mtime = mtime_of(about);
+    if (f.mode)
+      f.mode = about.st_mode & ALLPERMS;
+    if (!f.change_stamp.empty())
+      f.change_stamp = change_stamp_of(about);
+  }
+  reader.size_ = f.size;
+  return reader;
+}
+
+result<bytes> live_reader::read_range(std::uint64_t offset, std::uint64_t size) const {
+  if (!fd_)
+    return to_bytes(as_bytes(target_).subspan(offset, size));
+  bytes data(size);
+  WEIR_TRY(const auto got, read_at(fd_.get(), data, offset, disk_path_));
+  if (got != size)
+    return changed_while_read();
+  return data;
+}
+
+result<bytes> live_reader::read(std::uint64_t max) {
+  WEIR_TRY(auto data, read_range(position_, std::min(max, size_ - position_)));
+  position_ += data.size();
+  reads_.emplace_back(data.size(), quick_hash(data));
+  return data;
+}
+
+result<bool> live_reader::finish() const {
+  struct stat now {};
+  if (!fd_ || (::fstat(fd_.get(), &now) == 0 && is_unchanged(opened_, now)))
+    return false;
+  // An append sets the times before the size, so the size may still be the old one.
+  if (now.st_size < opened_.st_size)
+    return changed_while_read();
+  std::uint64_t offset = 0;
+  for (const auto& [size, hash] : reads_) {
+    WEIR_TRY(const auto again, read_range(offset, size));
+    if (quick_hash(again) != hash)
+      return changed_while_read();
+    offset += size;
+  }
+  if (::fstat(fd_.get(), &now) != 0 || now.st_size <= opened_.st_size)
+    return changed_while_read();
+  return true;
+}
+
+result<std::string> cid_of(planned_file f, const std::function<bool()>& is_cancelled) {
+  constexpr std::uint64_t hashed_at_once = 16 << 20;
+  WEIR_TRY(auto reader, live_reader::open(f));
+  discarding_sink sink;
+  unixfs::file_importer importer{sink};
+  while (!reader.at_end()) {
+    if (is_cancelled && is_cancelled())
+      return fail(errc::cancelled);
+    WEIR_TRY(const auto data, reader.read(hashed_at_once));
+    WEIR_CHECK(importer.write(data));
+  }
+  WEIR_CHECK(reader.finish());
+  WEIR_TRY(const auto made, importer.finish());
+  return made.id.text();
+}
+
+} // namespace weir::folder_sync

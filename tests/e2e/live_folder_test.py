@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""`weir sync` and folder jobs on folders that are in use, with excludes as people type them, and through outages."""
+import http.server
+import json
+import os
+import pathlib
+import subprocess
+
+from harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, same_trees, weir, write_tree
+from heartbeat_test import await_doctor, push_monitor
+from pin_cluster import eventually
+from pinning_service_test import same
+from told_node import ID, command, node_that, say
+
+FILES = "/api/v1/collections/files"
+ROUTE = f"/collections/{ID}"
+EMPTY_COLLECTION = {("GET", f"{ROUTE}/entries"): say({"items": []}), ("GET", "/collections/files"): say({"id": ID})}
+
+
+def paths(api: Api) -> list[str]:
+    return [entry["path"] for entry in api.everything(f"{FILES}/entries", recursive=1)]
+
+
+def sync_in(cwd: pathlib.Path, api: Api, *words: object) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([WEIR, "sync", *words, "--api", api.base], cwd=cwd, env={**os.environ, "HOME": str(cwd)},
+                          capture_output=True, text=True, timeout=DEADLINE, check=False)
+
+
+def unpack(path: pathlib.Path, content: bytes) -> None:
+    """Replaces the file as an archive with fixed dates does."""
+    new = path.parent.parent / "unpacked"
+    new.write_bytes(content)
+    os.utime(new, (5, 5))
+    new.rename(path)
+
+
+def the_change_time_finds_other_bytes_and_makes_no_version_of_the_same(folder: pathlib.Path) -> None:
+    (source := folder / "source").mkdir()
+    unpack(source / "a", b"1")
+    with devnet_node(folder) as (_, api, _):
+        def sync(*options: str) -> tuple[int, int]:
+            return weir(api, "sync", source, "files", *options)[0]["bytes"], api.get(FILES)["oldVersions"]
+
+        api.post("/api/v1/collections", {"name": "files", "versions": True})
+        api.request("PUT", f"{FILES}/data?path=a&mtime=5.000000000&mode={(source / 'a').stat().st_mode & 0o777}", b"1")
+        for _round in range(2):  # the first has the entry of an earlier release
+            same(sync(), (0, 0))
+            stamp = api.get(f"{FILES}/entry", path="a")["metadata"]["x-amz-meta-weir-change"]
+            check(stamp.endswith(f"/{(source / 'a').stat().st_ino}"), "the next run reads the file again")
+            unpack(source / "a", b"1")
+        sync()
+        unpack(source / "a", b"2")
+        same((sync("--ignore-ctime"), sync()), ((0, 0), (1, 1)))
+
+
+def a_failed_path_spares_only_itself(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, dict.fromkeys(("disk/photo", "gone", "gone.d/x", "pipe", os.fsdecode(b"caf\xe9/\xff")), b"1"))
+    with devnet_node(folder) as (_, api, _):
+        weir(api, "sync", source, "files")
+        weir(api, "get", "files", "-o", folder / "back")
+        check(same_trees(source, folder / "back"), "a name that is not UTF-8 has changed")
+        escaped = paths(api)[0]
+        for name in ("disk/photo", "gone", "gone.d/x", "pipe"):
+            (source / name).unlink()
+        (source / "gone.d").rmdir()
+        os.mkfifo(source / "pipe")
+        write_tree(source, {"/".join(["d" * 250] * 5): b"too long"})
+        [done] = weir(api, "sync", source, "files", "--delete", expect=1)
+        same((done["deleted"], len(done["failed"]), paths(api)), (3, 2, [escaped, "disk/", "disk/photo"]))
+
+
+def excludes_work_as_people_type_them(folder: pathlib.Path) -> None:
+    private = "privé [1]"
+    write_tree(folder, {f"src/{private}/tax": b"1", "src/.env": b"2", "rclone": b"# list\r\n- priv*/**\r\n- priv*/\r\n",
+                        "latin": "privé*\n".encode("latin-1"), "plus": b"+ *.jpg\n- *\n"})
+    (folder / "alias").symlink_to("src")
+    starts = (f"{folder}/src", f"{folder}/alias", "src", "./src", ".", "~/src")
+    with devnet_node(folder) as (_, api, _):
+        for words in (*(("--exclude", f"{start}/{private}/") for start in starts), ("--exclude", "/priv*"),
+                      ("--ignore-file", "rclone"), ("--ignore-file", "latin")):
+            same((words, sync_in(folder, api, "src", "files", "-n", *words).stdout.splitlines()[:-1]), (words, [".env"]))
+        said = sync_in(folder, api, "src", "files", "-n", "--exclude", "/tax", "--exclude", "./priv*").stderr
+        check("matched nothing: /tax\n" in said and "secrets" in said, said)
+        check("rclone" in sync_in(folder, api, "src", "files", "--ignore-file", "plus").stderr, "an inclusion is ignored")
+        weir(api, "sync", folder / "src", "files", "--encrypt")
+        check("secrets" not in sync_in(folder, api, "src", "files").stderr, "an encrypted collection gets the warning")
+
+
+def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
+    size = 9 << 20
+    for offset, sent, last in ((size, 1, "POST"), (0, 0, "DELETE")):
+        def write_meanwhile(request: http.server.BaseHTTPRequestHandler, offset: int = offset) -> None:
+            with open(folder / "source/log", "r+b") as log:
+                for at in (offset, size + 1) if "/parts/1" in request.path else ():
+                    os.pwrite(log.fileno(), b"x", at)
+            request.say(201, {})
+
+        write_tree(folder, {"source/log": bytes(size)})
+        with node_that({**EMPTY_COLLECTION, ("GET", f"{ROUTE}/uploads"): say({"items": []}), ("PUT", ROUTE): write_meanwhile,
+                        ("POST", f"{ROUTE}/uploads"): say({"id": "u"})}) as node:
+            out, said = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
+        same((json.loads(out)["files"], json.loads(out)["bytes"], node.asked[-1][0], "grew" in said), (sent, size, last, bool(sent)))
+
+
+def an_outage_repeats_only_the_files_without_an_answer(folder: pathlib.Path) -> None:
+    write_tree(folder / "source", {"a": b"a", "b": b"b"})
+    answers = [(503, {"code": "shutting-down"}), (200, {"items": [{"code": "none"}, {"code": "outcome-unknown"}]}),
+               (200, {"items": [{"code": "none"}]}), (503, {"code": "no-quorum"})]
+    with node_that({**EMPTY_COLLECTION, ("PUT", f"{ROUTE}/batch"): lambda request: request.say(*answers.pop(0))}) as node:
+        out, _ = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
+        same(json.loads(out), {"files": 2, "bytes": 2, "unchanged": 0})
+        _, said = command(node, "sync", folder / "source", "files", "--retry-for", "0s").communicate(timeout=DEADLINE)
+        check("no-quorum" in said, said)
+
+
+def a_job_has_the_settings_of_sync(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, {"gone": b"g", "cache/x": b"x", "a,b.tmp": b"t"})
+    unpack(source / "a", b"1")
+    (source / "link").symlink_to("a")
+    (source / "hollow").mkdir()
+    (folder / "weir.toml").write_text(f'[jobs.mirror]\nkind = "folder"\nsource = "{source}"\ntarget = "files"\n'
+                                      'exclude = ["./cache", "a,b.*"]\nlinks = true\nfolders = true\ndelete = true\n')
+    with devnet_node(folder, "--config", folder / "weir.toml") as (_, api, watch):
+        weir(api, "queue", "set", "plain", "--kind", "folder", "--source", source, "--target", "plain", "--exclude", "*.tmp")
+        for job in ("mirror", "plain"):
+            watch.wait_for(lambda e, job=job: e["kind"] == "queue.done" and e["subject"] == job)
+        same(paths(api), ["a", "gone", "hollow/", "link"])
+        (source / "gone").unlink()
+        eventually("the job deletes the file", lambda: paths(api) == ["a", "hollow/", "link"])
+        unpack(source / "a", b"2")
+        eventually("the change time is noticed", lambda: api.request("GET", "/api/v1/collections/plain/data?path=a", raw=True) == b"2")
+        same([entry["path"] for entry in api.everything("/api/v1/collections/plain/entries", recursive=1)], ["a", "cache/x", "gone"])
+        same(next((run["state"], run["files"]) for run in weir(api, "snapshots", "files")), ("complete", 4))
+
+
+def a_job_that_keeps_failing_alerts_and_stops_the_heartbeat(folder: pathlib.Path) -> None:
+    with push_monitor() as monitor, devnet_node(folder, *monitor.options()) as (_, api, watch):
+        weir(api, "queue", "set", "inbox", "--kind", "folder", "--source", folder / "inbox", "--target", "files", "--retries", 1)
+        watch.wait_for(lambda e: e["kind"] == "risk.raised" and e["subject"] == "job/inbox")
+        await_doctor(api, "warning", "inbox keeps failing")
+        same([item["subject"] for item in api.get("/api/v1/summary")["attention"] if item["kind"] == "job"], ["inbox"])
+        (folder / "inbox").mkdir()
+        watch.wait_for(lambda e: e["kind"] == "risk.cleared" and e["subject"] == "job/inbox")
+        monitor.await_beats()
+
+
+if __name__ == "__main__":
+    run_tests([the_change_time_finds_other_bytes_and_makes_no_version_of_the_same, a_failed_path_spares_only_itself,
+               excludes_work_as_people_type_them, a_file_is_stored_if_it_only_grows,
+               an_outage_repeats_only_the_files_without_an_answer, a_job_has_the_settings_of_sync,
+               a_job_that_keeps_failing_alerts_and_stops_the_heartbeat])
