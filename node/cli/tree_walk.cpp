@@ -44,6 +44,7 @@ struct visitors {
   const flaw_visitor& flaw;
   const entry_filter& skip;
   const data_folder_visitor& data_folder;
+  bool like_sync;
 };
 
 result<std::vector<std::string>> names_in(const std::string& folder, const std::string& inside, const visitors& who) {
@@ -57,7 +58,7 @@ result<std::vector<std::string>> names_in(const std::string& folder, const std::
     const bool is_folder = entry->d_type == DT_UNKNOWN && ::lstat((folder + "/" + name).c_str(), &about) == 0
                                ? S_ISDIR(about.st_mode)
                                : entry->d_type == DT_DIR;
-    if (name == "." || name == "..")
+    if (name == "." || name == ".." || (who.like_sync && (entry->d_type == DT_SOCK || entry->d_type == DT_FIFO)))
       continue;
     const auto path = inside.empty() ? name : inside + "/" + name;
     if (is_folder && is_data_folder(name, ::dirfd(open.get()))) {
@@ -67,7 +68,7 @@ result<std::vector<std::string>> names_in(const std::string& folder, const std::
     }
     if (who.skip && who.skip(path, is_folder))
       continue;
-    if (is_utf8(name))
+    if (who.like_sync || is_utf8(name))
       names.push_back(std::move(name));
     else
       WEIR_CHECK(told(who.flaw, fail(errc::invalid_path,
@@ -127,7 +128,7 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
         {found_file::kind::file, disk, inside, static_cast<std::uint64_t>(about.st_size), {}, is_unsized(disk, about)});
   if (S_ISLNK(about.st_mode)) {
     WEIR_TRY(auto target, link_target(disk));
-    if (!is_utf8(target))
+    if (!who.like_sync && !is_utf8(target))
       return told(who.flaw, fail(errc::invalid_path,
                                  "The target of this link is not UTF-8; use `weir car create` and `weir dag import`.",
                                  printable(disk)));
@@ -140,9 +141,9 @@ status visit_one(const std::string& disk, const std::string& inside, std::size_t
 } // namespace
 
 status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw, const entry_filter& skip,
-                 const data_folder_visitor& data_folder) {
+                 const data_folder_visitor& data_folder, bool like_sync) {
   WEIR_CHECK(check_outside_data_folders(path));
-  return visit_one(path, "", 0, {visit, flaw, skip, data_folder});
+  return visit_one(path, "", 0, {visit, flaw, skip, data_folder, like_sync});
 }
 
 std::string one_line(const std::string& name) {

@@ -33,9 +33,9 @@ using data_folder_visitor = std::function<void(const std::string&)>;
 
 /// Depth first. errc::invalid_argument (`path` is in a data folder), errc::not_found, errc::io (unreadable),
 /// errc::invalid_path (a name that cannot be stored), errc::unsupported (a device, a socket). With `flaw` the walk goes
-/// on behind these, and what may not be read is one, too.
+/// on behind these, and what may not be read is one, too. `like_sync` takes any name, and skips sockets and pipes.
 status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw = {},
-                 const entry_filter& skip = {}, const data_folder_visitor& data_folder = {});
+                 const entry_filter& skip = {}, const data_folder_visitor& data_folder = {}, bool like_sync = false);
 
 /// A file may have control characters in its name, the name of a content is
 /// for people: "new\nline" with a backslash.

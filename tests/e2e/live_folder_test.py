@@ -60,6 +60,8 @@ def a_failed_path_spares_only_itself(folder: pathlib.Path) -> None:
         weir(api, "sync", source, "files")
         weir(api, "get", "files", "-o", folder / "back")
         check(same_trees(source, folder / "back"), "a name that is not UTF-8 has changed")
+        os.mkfifo(folder / "back/agent")
+        same({row["difference"] for row in weir(api, "verify", "files", folder / "back", expect=1) if "difference" in row}, {"unsafe"})
         escaped = paths(api)[0]
         for name in ("disk/photo", "gone", "gone.d/x", "pipe"):
             (source / name).unlink()

@@ -192,7 +192,7 @@ private:
         [this](const error& e) {
           add({e.value, "unreadable", e.message});
         },
-        skip, [this](const std::string& path) { c_.note(data_folder_note(printable(path))); }));
+        skip, [this](const std::string& path) { c_.note(data_folder_note(printable(path))); }, true));
     if (skipped > 0)
       c_.note("Excluded " + counted(skipped, "local path") + ", which may not be stored.");
     bar_.start("verifying", total);
