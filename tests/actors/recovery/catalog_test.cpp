@@ -209,7 +209,7 @@ TEST_F(stored_catalog, a_base_in_segments_counts_once_all_are_retrievable) {
   options.pieces.min_piece = 256;
   options.pieces.max_piece = 32 << 10;
   start_with_seed();
-  for (int i = 0; i < 100; ++i)
+  for (int i = 0; i < 160; ++i)
     upload(to_hex(random_bytes(300)), random_bytes(10));
   pack("last");
   settle();
