@@ -152,7 +152,7 @@ test('two tabs that upload leave the pages their connections', async () => {
   for (const tab of [page, second]) await tab.waitForSelector('.job.done')
   clearInterval(free)
   assert.equal(most, 2)
-  assert.equal(mock.entries.length, 12)
+  assert.equal(mock.uploadedPaths.length, 12)
 })
 
 test('what is dropped on the page of an instance is staged for it, and the page says so', async () => {
@@ -188,5 +188,5 @@ test('a folder that takes long to read is seen at once, and a reload would ask',
   assert.ok(await page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true }))), 'the browser asks before it leaves')
   for (let i = 0; i < 3; i++) await page.evaluate(() => window.goOn())
   await says('.uploads h2', '1 item added')
-  assert.deepEqual(mock.entries.sort(), ['letters/a.txt', 'letters/b.txt', 'letters/deep/c.txt'])
+  assert.deepEqual(mock.uploadedPaths.sort(), ['letters/a.txt', 'letters/b.txt', 'letters/deep/c.txt'])
 })

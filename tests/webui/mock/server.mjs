@@ -54,7 +54,7 @@ export class Mock {
   constructor(world, { dist, token = '' }) {
     Object.assign(this, { world, dist, token })
     this.uploads = new Map()
-    this.entries = []
+    this.uploadedPaths = []
     this.ffs = new FfsApi(world, { json, page, bodyOf, Problem })
     this.streams = new Set()
     this.refuseStream = false
@@ -177,7 +177,7 @@ export class Mock {
 
   async put_collections({ req, res, parts, query }) {
     await bodyOf(req)
-    this.entries.push(`${parts[0]}/${query.get('path')}`)
+    this.uploadedPaths.push(`${parts[0]}/${query.get('path')}`)
     json(res, {})
   }
 

@@ -27,7 +27,7 @@ function startingWith(options: Options, names?: string[]): Options {
 export function LimitFields({ user }: { user?: UserWithUsage }) {
   return (
     <>
-      <Field label="Most copies" name="maxCopies" value={user?.maxCopies ? String(user.maxCopies) : ''} hint="No limit, or for example 3" />
+      <Field label="Maximum copies" name="maxCopies" value={user?.maxCopies ? String(user.maxCopies) : ''} hint="No limit, or for example 3" />
       <Field label="Longest lock" name="maxLock" value={user?.maxLock ? exactSpan(user.maxLock) : ''} hint="100 years, or for example 90d" />
       <Select label="Allowed locks" name="lockModes" options={startingWith(lockOptions, user?.lockModes)} />
       <Select label="Allowed storage" name="storageKinds" options={startingWith(storageOptions, user?.storageKinds)} />
@@ -49,7 +49,7 @@ export function Account() {
       <Facts rows={[
         ['Old versions', `${bytes(user.oldVersionsSize)} in ${plural(user.oldVersions, 'version')}`],
         ['Settings', user.settingsBytes ? `${bytes(user.settingsBytes)} beyond their allowance` : 'Within their allowance'],
-        ['Most copies', user.maxCopies ? count(user.maxCopies) : 'No limit'],
+        ['Maximum copies', user.maxCopies ? count(user.maxCopies) : 'No limit'],
         ['Longest lock', user.maxLock ? exactSpan(user.maxLock) : '100 years'],
         ['Allowed locks', startingWith(lockOptions, user.lockModes)[0][1]],
         ['Allowed storage', startingWith(storageOptions, user.storageKinds)[0][1]],
