@@ -219,6 +219,21 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   restore @10 (request :CollectionsRestoreRequest) -> LocalCopyChange;
   # Retrieve the local copies of the files of a collection or a folder from providers.
   # `collections.restore`. For any caller. An FFS token needs the scope `store`.
+  runs @11 (request :CollectionsRunsRequest) -> CollectionsRunsResult;
+  # List the runs of `weir sync` and of folder jobs, newest first.
+  # `collections.runs`. For any caller. An FFS token needs the scope `read`.
+  lastRuns @12 (request :CollectionsLastRunsRequest) -> CollectionsLastRunsResult;
+  # Show the last complete run, and a later one that is not complete.
+  # `collections.lastRuns`. For any caller. An FFS token needs the scope `read`.
+  checkDeletion @13 (request :CollectionsCheckDeletionRequest);
+  # Fail if a run would delete most of the files that another source has stored.
+  # `collections.checkDeletion`. For any caller. An FFS token needs the scope `read`.
+  beginRun @14 (request :CollectionsBeginRunRequest) -> SyncRun;
+  # Record the start of a run.
+  # `collections.beginRun`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+  endRun @15 (request :CollectionsEndRunRequest) -> SyncRun;
+  # Record the outcome of a run. A run that has ended stays as it is.
+  # `collections.endRun`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
 }
 
 interface ContentsApi @0xa331cbcb2f5953ac {
@@ -378,6 +393,9 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   batch @16 (request :EntriesBatchRequest, body :Data, source :ByteSource) -> EntriesBatchResult;
   # Upload up to 1000 small files to paths of a collection, from a binary body. The body is a line such as `[{"path":"a/b","size":3}]` of at most 1 MiB, with the `files` of `entries.putMany`. Their bytes follow: at most 128 KiB each and 2 MiB together. An error of one file does not stop the others.
   # `entries.batch`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+  revert @17 (request :EntriesRevertRequest) -> EntriesRevertResult;
+  # Restore a folder as of a time, or its deleted files. The restored files become new versions, 500 at a time. After an error, repeat the request.
+  # `entries.revert`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
 }
 
 interface EventsApi @0x8562e0fb0b2cd8ba {
@@ -549,6 +567,9 @@ interface NodeApi @0x815829eb825007ca {
   resolve @5 (request :ResolveRequest) -> ResolvedName;
   # Find the content, collection, data set or FFS CID that a name means. An id wins over a name, and a name over a prefix. The error for an ambiguous name lists the candidates with their dates.
   # `resolve`. For any caller. An FFS token needs the scope `read`.
+  cost @6 () -> CostResult;
+  # Show what your contents cost, including old versions. The operator sees all.
+  # `cost`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface PeeringApi @0xa6e3f1d91cff59ed {
@@ -1415,6 +1436,8 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   warning @33 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
   asOf @34 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
   keptUntil @35 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  lastCompleteRun @36 :SyncRun;
+  incompleteRun @37 :SyncRun; # The newest run that is not complete, unless a later one of its folder is.
 }
 
 struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
@@ -1424,6 +1447,16 @@ struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
   next @3 :Int64; # When the rules will remove more; 0 if they will not.
   held @4 :UInt64; # The number of versions that are due and held back. They go when the reason has ended.
   heldBecause @5 :Text; # The path of the first of them, and the reason.
+}
+
+struct CollectionsBeginRunRequest @0xf8543053fe13a29b {
+  id @0 :Text; # The id or the name of the collection.
+  host @1 :Text; # The name of the machine that has the source.
+  source @2 :Text; # The absolute path of the folder that is read.
+  folder @3 :Text; # The folder of the collection that is written. The default is its top.
+  deletes @4 :Bool; # Whether it deletes the files that its source lacks.
+  attributes @5 :Text; # The mode, owner and extended attributes of the source folder itself.
+  key @6 :Text; # A random text. A repeated request with the same key returns the same run.
 }
 
 struct CollectionsChangeRequest @0x857003583fb6ddc2 {
@@ -1450,6 +1483,15 @@ struct CollectionsChangeRequest @0x857003583fb6ddc2 {
   lifecycle @20 :List(LifecycleRule); # Rules that delete files by their age. They replace the earlier rules.
   tags @21 :List(Tag); # Tags of the collection. They replace the earlier tags.
   dryRun @22 :Bool; # Change nothing, and count the versions that the new rules would remove.
+}
+
+struct CollectionsCheckDeletionRequest @0x87e091ed867a7fb6 {
+  id @0 :Text; # The id or the name of the collection.
+  host @1 :Text; # The name of the machine that has the source.
+  source @2 :Text; # The absolute path of the folder that is read.
+  folder @3 :Text; # The folder of the collection that is written. The default is its top.
+  deleting @4 :UInt64; # The number of files that the run would delete.
+  existing @5 :UInt64; # The number of files that the folder has before the run.
 }
 
 struct CollectionsCommitRequest @0xb9d51ba85fa8cc81 {
@@ -1481,8 +1523,30 @@ struct CollectionsCreateRequest @0xa2f9285cc1b4a1c8 {
   tags @21 :List(Tag); # Tags of the collection. They replace the earlier tags.
 }
 
+struct CollectionsEndRunRequest @0xf0edda713646235a {
+  id @0 :Text; # The id or the name of the collection.
+  run @1 :UInt64; # Required. The number of the run.
+  files @2 :UInt64; # The number of new and changed files.
+  bytes @3 :UInt64; # The bytes that were sent.
+  unchanged @4 :UInt64;
+  deleted @5 :UInt64;
+  failed @6 :UInt64; # The number of paths that could not be stored.
+  failures @7 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
+  problem @8 :Text; # Why the run stopped early, if it did.
+}
+
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
   id @0 :Text; # The id or the name of the collection.
+}
+
+struct CollectionsLastRunsRequest @0x9ea2a29e2b8d67ab {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Only runs that wrote to this path or below it.
+}
+
+struct CollectionsLastRunsResult @0xc478452bba604dab {
+  lastCompleteRun @0 :SyncRun;
+  incompleteRun @1 :SyncRun; # The newest run that is not complete, unless a later one of its folder is.
 }
 
 struct CollectionsListRequest @0xe9468d848d95bc0f {
@@ -1547,6 +1611,18 @@ struct CollectionsRestoreRequest @0x8321d30541e50c83 {
   path @1 :Text; # A folder or a file. The default is the whole collection.
   asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
   after @3 :Text; # The `next` of the previous response.
+}
+
+struct CollectionsRunsRequest @0xf50edf08b896a1a8 {
+  id @0 :Text; # The id or the name of the collection.
+  limit @1 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @2 :Text; # The value of `next` from the previous page.
+}
+
+struct CollectionsRunsResult @0xe0bbdedf0622b12a {
+  items @0 :List(SyncRun);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct CollectionsSetDocumentRequest @0x8129f41f09af7971 {
@@ -1701,6 +1777,11 @@ struct Copy @0xd5ca4071a2d71a9e {
   problem @5 :Problem; # Why the last fetch failed.
   attempts @6 :UInt64;
   changed @7 :Int64;
+}
+
+struct CostResult @0x9693d90e66f4d120 {
+  cost @0 :Text; # The contents' share of the price of their current deals, in attoFIL.
+  rent @1 :Text; # Their share of the rent of warm copies, in attoUSDFC per month.
 }
 
 struct CreatedApiKey @0xe156139a76dbf3d4 {
@@ -2185,7 +2266,7 @@ struct DealsResolveRequest @0x94b835d6d7a467cc {
 
 struct DenylistsImportRequest @0x8a686d6fd5377d64 {
   name @0 :Text; # Required. Letters, digits, - and _. A list with this name is replaced.
-  data @1 :Data; # The list in the compact denylist format, or a part of it.
+  data @1 :Data; # Required. The list in the compact denylist format, or a part of it.
   offset @2 :UInt64; # The size of the parts before this one.
   more @3 :Bool; # Another part follows. The list is in force after its last part.
 }
@@ -2260,6 +2341,8 @@ struct EntriesCopyOneRequest @0xb82351165d3200aa {
   mode @10 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
   symlink @11 :Bool; # The bytes are the target of a symbolic link.
   sourceVersion @12 :Text; # The version of `source` to copy. The default is the current one.
+  changeStamp @13 :Text; # The file's change time and inode, kept as `x-amz-meta-weir-change`.
+  attributes @14 :Text; # The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.
 }
 
 struct EntriesCopyRequest @0x9952c09e48f2ff89 {
@@ -2355,6 +2438,8 @@ struct EntriesPutManyRequestFiles @0xcf11af3c64d0eb2b {
   mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
   mode @4 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
   symlink @5 :Bool; # The bytes are the target of a symbolic link.
+  changeStamp @6 :Text; # The file's change time and inode, kept as `x-amz-meta-weir-change`.
+  attributes @7 :Text; # The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.
 }
 
 struct EntriesPutManyResult @0xe1df83d7f9100c84 {
@@ -2379,6 +2464,8 @@ struct EntriesPutRequest @0xdb04768f65b9bac1 {
   mode @5 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
   symlink @6 :Bool; # The bytes are the target of a symbolic link.
   displace @7 :Bool; # Delete a file where the path needs a folder, and a folder of the path's own name.
+  changeStamp @8 :Text; # The file's change time and inode, kept as `x-amz-meta-weir-change`.
+  attributes @9 :Text; # The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.
 }
 
 struct EntriesRemoveManyRequest @0x8ee58d83dbf6f58a {
@@ -2423,6 +2510,18 @@ struct EntriesRemoveVersionRequest @0x95278b7d7d9e525b {
   path @1 :Text; # Required. The path in the collection.
   version @2 :Text; # Required. The id of a version or of a delete marker.
   bypassGovernance @3 :Bool; # Remove it despite a retention in governance mode.
+}
+
+struct EntriesRevertRequest @0xdb459e1e612a7003 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The folder. The default is the whole collection.
+  asOf @2 :OptionalInt64; # Restore the files of this time. Without it, each deleted file gets its last version back. In milliseconds since 1970.
+  deleteNewer @3 :Bool; # With `asOf`: delete the files that have no kept version of that time.
+}
+
+struct EntriesRevertResult @0xa62109e1cdbe0c90 {
+  restored @0 :UInt64; # The number of entries that got an earlier version back.
+  deleted @1 :UInt64;
 }
 
 struct EntriesSummaryRequest @0xdc28d59f7e347620 {
@@ -3082,6 +3181,8 @@ struct MultipartBeginRequest @0xa43edbd0d2f86fc3 {
   mtime @3 :Text; # The file's modification time in seconds since 1970, kept as `x-amz-meta-mtime`.
   mode @4 :OptionalUInt64; # The file's permission bits, kept in `x-amz-meta-mode`.
   symlink @5 :Bool; # The bytes are the target of a symbolic link.
+  changeStamp @6 :Text; # The file's change time and inode, kept as `x-amz-meta-weir-change`.
+  attributes @7 :Text; # The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.
 }
 
 struct MultipartCompleteRequest @0xa0328aecca92b39e {
@@ -3187,6 +3288,8 @@ struct NameSummary @0xba983069a6b7008a {
   provisional @18 :Bool; # The node has just started, and the verdict awaits the chain's head.
   parts @19 :List(Text); # With `parts`: the ids of the contents that hold the data.
   names @20 :NameRecovery; # With `names`, if the catalog is on.
+  oldVersionsCost @21 :Text; # With `cost`: the same for the contents that only old versions have.
+  oldVersionsRent @22 :Text; # With `cost`: the rent of those contents.
 }
 
 struct NamesGetRequest @0xe4ff0595c0d06d2b {
@@ -3775,6 +3878,11 @@ struct QueueJob @0x9376714cdd1a311b {
   lastRun @16 :QueueRun;
   runsOn @17 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
   member @18 :Text; # The id of the member whose configuration or folder it is.
+  exclude @19 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  links @20 :Bool; # For folder, store symbolic links.
+  folders @21 :Bool; # For folder, store empty folders and the attributes of folders.
+  delete @22 :Bool; # For folder, delete the entries that the folder no longer has.
+  allowEmpty @23 :Bool; # For folder, let `delete` mirror a folder that has no files left.
 }
 
 struct QueueJobsRecord @0xa8cda6380f953d8f {
@@ -3870,6 +3978,11 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   minSize @10 :UInt64; # Offload only contents of at least this size. In bytes.
   repair @11 :Bool; # For check, repair damaged blocks from other copies.
   member @12 :Text; # For folder in a cluster, the member that has the folder. The default is the one that is asked.
+  exclude @13 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  links @14 :Bool; # For folder, store symbolic links.
+  folders @15 :Bool; # For folder, store empty folders and the attributes of folders.
+  delete @16 :Bool; # For folder, delete the entries that the folder no longer has.
+  allowEmpty @17 :Bool; # For folder, let `delete` mirror a folder that has no files left.
 }
 
 struct Quota @0xc6843c4d00aae592 {
@@ -4285,6 +4398,11 @@ struct RoutingStatusResult @0xf50048a1be80ebb3 {
   warning @9 :Text; # Why peers of the public network cannot find this node.
 }
 
+struct RunFailure @0xc5b91034babffe56 {
+  path @0 :Text;
+  message @1 :Text;
+}
+
 struct S3Key @0xdf2fdc0d0853a3eb {
   accessKey @0 :Text;
   owner @1 :Text;
@@ -4538,6 +4656,25 @@ struct SwarmPeersResult @0xcb728f7b9be2c5c9 {
   items @0 :List(SwarmPeer);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct SyncRun @0x8e8532ca5758f97c {
+  number @0 :UInt64;
+  state @1 :Text; # complete, partial (some paths failed), failed (it stopped early) or unfinished.
+  host @2 :Text; # The name of the machine that has the source.
+  source @3 :Text; # The absolute path of the folder that is read.
+  folder @4 :Text; # The folder of the collection that is written. The default is its top.
+  deletes @5 :Bool; # Whether it deletes the files that its source lacks.
+  attributes @6 :Text; # The mode, owner and extended attributes of the source folder itself.
+  started @7 :Int64;
+  ended @8 :Int64; # As `asOf`, it selects the files that the run left. 0 while it is unfinished.
+  files @9 :UInt64; # The number of new and changed files.
+  bytes @10 :UInt64; # The bytes that were sent.
+  unchanged @11 :UInt64;
+  deleted @12 :UInt64;
+  failed @13 :UInt64; # The number of paths that could not be stored.
+  failures @14 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
+  problem @15 :Text; # Why the run stopped early, if it did.
 }
 
 struct Tag @0xebbfa4fc05023ef1 {

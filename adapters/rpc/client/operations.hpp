@@ -38,6 +38,10 @@ public:
   template <class Fill = no_parameters>
   auto node_summary(Fill fill = {}) { return call(api().getNode().summaryRequest(), fill); }
 
+  /// Show what your contents cost, including old versions. The operator sees all.
+  template <class Fill = no_parameters>
+  auto node_cost(Fill fill = {}) { return call(api().getNode().costRequest(), fill); }
+
   /// Show the bytes that were added, packed, proposed and activated over time.
   template <class Fill = no_parameters>
   auto node_flow(Fill fill = {}) { return call(api().getNode().flowRequest(), fill); }
@@ -174,6 +178,10 @@ public:
   template <class Fill = no_parameters>
   auto entries_remove_version(Fill fill = {}) { return call(api().getEntries().removeVersionRequest(), fill); }
 
+  /// Restore a folder as of a time, or its deleted files.
+  template <class Fill = no_parameters>
+  auto entries_revert(Fill fill = {}) { return call(api().getEntries().revertRequest(), fill); }
+
   /// Apply the retention rule and the lifecycle rules of a collection now.
   template <class Fill = no_parameters>
   auto collections_prune(Fill fill = {}) { return call(api().getCollections().pruneRequest(), fill); }
@@ -189,6 +197,26 @@ public:
   /// Retrieve the local copies of the files of a collection or a folder from providers.
   template <class Fill = no_parameters>
   auto collections_restore(Fill fill = {}) { return call(api().getCollections().restoreRequest(), fill); }
+
+  /// List the runs of `weir sync` and of folder jobs, newest first.
+  template <class Fill = no_parameters>
+  auto collections_runs(Fill fill = {}) { return call(api().getCollections().runsRequest(), fill); }
+
+  /// Show the last complete run, and a later one that is not complete.
+  template <class Fill = no_parameters>
+  auto collections_last_runs(Fill fill = {}) { return call(api().getCollections().lastRunsRequest(), fill); }
+
+  /// Fail if a run would delete most of the files that another source has stored.
+  template <class Fill = no_parameters>
+  auto collections_check_deletion(Fill fill = {}) { return call(api().getCollections().checkDeletionRequest(), fill); }
+
+  /// Record the start of a run.
+  template <class Fill = no_parameters>
+  auto collections_begin_run(Fill fill = {}) { return call(api().getCollections().beginRunRequest(), fill); }
+
+  /// Record the outcome of a run.
+  template <class Fill = no_parameters>
+  auto collections_end_run(Fill fill = {}) { return call(api().getCollections().endRunRequest(), fill); }
 
   /// Begin to upload a file in parts.
   template <class Fill = no_parameters>

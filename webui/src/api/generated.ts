@@ -358,6 +358,8 @@ export type CollectionWithVerdict = {
   asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
+  lastCompleteRun: SyncRun | null
+  incompleteRun: SyncRun | null // The newest run that is not complete, unless a later one of its folder is.
 }
 
 export type Content = {
@@ -1327,6 +1329,8 @@ export type NameSummary = {
   rent?: string // With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
   parts?: string[] // With `parts`: the ids of the contents that hold the data.
   names?: NameRecovery // With `names`, if the catalog is on.
+  oldVersionsCost?: string // With `cost`: the same for the contents that only old versions have.
+  oldVersionsRent?: string // With `cost`: the rent of those contents.
 }
 
 export type NewS3Key = {
@@ -1675,6 +1679,11 @@ export type QueueJob = {
   olderThan: number
   minSize: number
   repair: boolean
+  exclude: string[] // For folder, the patterns of paths to leave out, as for `weir sync`.
+  links: boolean // For folder, store symbolic links.
+  folders: boolean // For folder, store empty folders and the attributes of folders.
+  delete: boolean // For folder, delete the entries that the folder no longer has.
+  allowEmpty: boolean // For folder, let `delete` mirror a folder that has no files left.
   paused: boolean
   running: boolean
   due: number // When the next run starts; 0 if none is planned.
@@ -1845,6 +1854,11 @@ export type Retrieval = {
   ended: number
   updated: number
   err: ErrCause
+}
+
+export type RunFailure = {
+  path: string
+  message: string
 }
 
 export type S3Key = {
@@ -2033,6 +2047,25 @@ export type SwarmPeer = {
   bytesSent: number // On the open connections.
   bytesReceived: number
   allowed: boolean // Whether the peer gets private blocks.
+}
+
+export type SyncRun = {
+  number: number
+  state: string // complete, partial (some paths failed), failed (it stopped early) or unfinished.
+  host: string // The name of the machine that has the source.
+  source: string // The absolute path of the folder that is read.
+  folder: string // The folder of the collection that is written. The default is its top.
+  deletes: boolean // Whether it deletes the files that its source lacks.
+  attributes: string // The mode, owner and extended attributes of the source folder itself.
+  started: number
+  ended: number // As `asOf`, it selects the files that the run left. 0 while it is unfinished.
+  files: number // The number of new and changed files.
+  bytes: number // The bytes that were sent.
+  unchanged: number
+  deleted: number
+  failed: number // The number of paths that could not be stored.
+  failures: RunFailure[] // The first ten of those paths. Only the newest 100 runs keep them.
+  problem: string // Why the run stopped early, if it did.
 }
 
 export type Tag = {
