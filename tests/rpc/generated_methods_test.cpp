@@ -71,6 +71,18 @@ TEST_F(generated_client, calls_operations_as_the_owner_of_its_token) {
   const auto contents = ann->call(ann->api().getSession().getReading().listContentsRequest());
   ASSERT_TRUE(contents) << to_string(contents.error());
   EXPECT_EQ(contents->getItems().size(), 1U);
+  const auto batch = ann->entries_put_many([](auto& call) {
+    auto request = call.initRequest();
+    request.setId("notes");
+    auto files = request.initFiles(2);
+    files[0].setPath("a"); // which is taken
+    files[1].setPath("b");
+    files[1].setSize(5);
+    request.initData(5);
+  });
+  ASSERT_TRUE(batch) << to_string(batch.error());
+  EXPECT_STREQ(batch->getItems()[0].getCid().cStr(), "");
+  EXPECT_STREQ(batch->getItems()[1].getCid().cStr(), entry->getCid().cStr());
   EXPECT_EQ(ann->users_list().error().code, errc::forbidden);
   EXPECT_EQ(client::operations::open({.address = address, .token = "weir_unknown"}).error().code,
             errc::unauthenticated);
