@@ -47,18 +47,17 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
         {"user, token, ffs, s3", "Manage users, tokens, tenants and S3 keys"},
         {"swarm, peering, public", "Manage IPFS peers, and choose what they may fetch"}}},
       {"Store and read files",
-       {{"add, rm, bucket, pin", "Add, remove, group and pin files and folders"},
+       {{"add, rm, collection, pin", "Add, remove, organize and pin files and folders"},
         {"ls, cat, get, verify", "List, print, download or compare them"},
-        {"snapshots, diff", "List the runs of a sync, and what changed between them"},
-        {"collection, sync, queue", "Keep them under paths, upload changes, run jobs"},
+        {"sync, snapshots, diff", "Back up a folder, list and compare its runs"},
         {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",
        {{"status, explain, watch", "Show deals and what they wait for, follow events"},
         {"offload, restore, store", "Delete, retrieve or check the local copy"},
         {"deal, provider, piece", "Inspect deals, storage providers and pieces"},
-        {"wallet, estimate", "Manage addresses and keys, estimate costs"},
-        {"recover, resume", "Rebuild a lost node from its seed words"}}}};
+        {"wallet, estimate, bucket", "Manage keys, estimate costs, group data for deals"},
+        {"recover, resume, queue", "Rebuild a lost node, schedule backups and jobs"}}}};
   std::set<std::string> others;
   for (const auto& c : commands())
     others.insert(c.name.substr(0, c.name.find(' ')));

@@ -40,7 +40,8 @@ def wrong(schemas, schema, value, at="answer"):
         return None if value is None else wrong(schemas, schema["anyOf"][0], value, at)
     if "type" not in schema:
         return None
-    if type(value) is not KINDS[schema["type"]]:
+    kinds = schema["type"] if isinstance(schema["type"], list) else [schema["type"]]
+    if type(value) not in [KINDS[kind] for kind in kinds]:
         return f"{at} is no {schema['type']}: {value!r}"
     if value not in schema.get("enum", [value]) or not re.search(schema.get("pattern", ""), str(value)):
         return f"{at} has another form: {value!r}"

@@ -3,6 +3,7 @@
 from accounts_test import As, create, refused
 from harness import check, devnet_node, run_tests, weir, write_tree
 from pinning_service_test import same
+from recover_lists_test import CATALOG, world
 
 FILES = "/api/v1/collections/files"
 
@@ -76,6 +77,21 @@ def runs_are_bounded_and_an_append_only_key_cannot_rewrite_them(folder):
         api.request("DELETE", FILES)
 
 
+def runs_are_recovered_and_need_no_catalog_part_of_their_own(folder):
+    write_tree(folder / "source", {"sub/a": bytes(range(256)) * 600})
+    with world(folder, *CATALOG) as w:
+        weir(w.api, "sync", folder / "source", "files", "--versions", "--delete")
+        w.settle()
+        w.write_catalog()
+        recorded = weir(w.api, "snapshots", "files")
+        weir(w.api, "sync", folder / "source", "files", "--versions", "--delete")
+        same(len(weir(w.api, "snapshots", "files")), 2)
+        check(w.api.get("/api/v1/catalog")["upToDate"], "an unchanged sync has outdated the catalog")
+        w.come_back()
+        same(weir(w.api, "snapshots", "files"), recorded)
+
+
 if __name__ == "__main__":
     run_tests([each_run_selects_its_files, the_status_warns_until_the_folder_has_a_complete_run,
-               another_source_cannot_delete_most_files, runs_are_bounded_and_an_append_only_key_cannot_rewrite_them])
+               another_source_cannot_delete_most_files, runs_are_bounded_and_an_append_only_key_cannot_rewrite_them,
+               runs_are_recovered_and_need_no_catalog_part_of_their_own])
