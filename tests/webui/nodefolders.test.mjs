@@ -52,7 +52,7 @@ function inBrowser(name, run) {
 
 inBrowser('an added folder becomes a collection, despite a lost response and a restart', async ({ page, addFolder }) => {
   await page.route(/data\?path=a&/, async (route) => {
-    await route.fetch()
+    await route.fetch({ postData: 'a' }) // Playwright cannot see a body that is read from disk
     await node.stop()
     await route.abort()
   }, { times: 1 })
@@ -82,7 +82,7 @@ inBrowser('refused files are shown on every page, and a retry sends only those',
   assert.equal(await pathsIn('taken'), 'more/a more/b more/c')
 })
 
-inBrowser('"Select all" includes the rows that are not loaded', async ({ page, press, goTo }) => {
+inBrowser('selecting all includes the rows that are not loaded', async ({ page, press, goTo }) => {
   node.cli('sync', writeFolder('many', Object.fromEntries(Array.from({ length: 5001 }, (_, i) => [i, 'x']))), 'many')
   await goTo('/collections/many')
   await page.getByLabel('Select 0', { exact: true }).waitFor()

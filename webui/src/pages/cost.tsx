@@ -15,7 +15,7 @@ export function Cost({ s }: { s: Summary }) {
       <h2>Cost and term</h2>
       <Facts rows={[
         ['Cost', amounts ? amounts.filter(Boolean).join(', and ') || 'Nothing' : error ? 'Unknown' : '…'],
-        ['Kept until', s.keptUntil > 0 ? <><When ms={s.keptUntil} /> <span class="quiet">if nothing is renewed</span></> : 'No provider keeps any data yet'],
+        ['Kept until', s.keptUntil > 0 ? <><When ms={s.keptUntil} /> <span class="quiet">if nothing is renewed</span></> : 'No date yet'],
       ]} />
     </section>
   )

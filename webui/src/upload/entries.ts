@@ -68,6 +68,7 @@ export class EntryUpload {
       }
     }
     await Promise.all(Array.from({ length: connections }, sendAll))
+    this.report({ state: 'closing', sent })
     const total = this.sources.length
     if (this.failures.length > 0) throw new ApiError(0, 'io', `${total === 1 ? 'The file' : `${count(this.failures.length)} of ${plural(total, 'file')}`} could not be uploaded.`)
   }

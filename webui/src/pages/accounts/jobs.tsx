@@ -29,9 +29,7 @@ const folderFlags = [
   ['allowEmpty', 'Also delete if the folder has no files left'],
 ] as const
 
-type FolderJob = QueueJob & { exclude?: string[] } & { [flag in (typeof folderFlags)[number][0]]?: boolean }
-
-function FolderFields({ job }: { job?: FolderJob }) {
+function FolderFields({ job }: { job?: QueueJob }) {
   return (
     <>
       <Field label="Folder on the node" name="source" value={job?.source} required />

@@ -13,7 +13,7 @@ import { folderLink } from './manage'
 /** Without `asOf`, each deleted file gets its last version back. */
 export async function restoreFolder(parent: Collection, path: string, asOf?: number, deleteNewer = false): Promise<void> {
   const { restored, deleted } = await send<{ restored: number; deleted: number }>('POST', `/collections/${parent.id}/revert`, { path, asOf, deleteNewer })
-  say(`Restored ${plural(restored, 'file')}${deleted ? ` and deleted ${count(deleted)}` : ''}.`)
+  say(`Restored ${plural(restored, 'file or folder', 'files and folders')}${deleted ? ` and deleted ${count(deleted)}` : ''}.`)
 }
 
 export function askRestore(parent: Collection, path: string, asOf: number): void {

@@ -1,5 +1,5 @@
 // The runs of `weir sync` and of folder jobs into a collection.
-import type { Collection } from '../../api/generated'
+import type { Collection, CollectionWithVerdict, SyncRun } from '../../api/generated'
 import { useResource, type Items } from '../../live/resource'
 import { ask, closeDialog, Dialog } from '../../parts/dialog'
 import { Listing, type ListingColumn } from '../../parts/listing'
@@ -8,12 +8,6 @@ import { Empty } from '../../parts/trouble'
 import { bytes, count, plural } from '../../words/amounts'
 import { shown } from '../../words/shown'
 import { folderLink } from './manage'
-
-interface SyncRun {
-  number: number; state: string; host: string; source: string; folder: string; started: number; ended: number
-  files: number; bytes: number; deleted: number; failed: number; failures: { path: string; message: string }[]; problem: string
-}
-export type CollectionWithRuns = Collection & { lastCompleteRun?: SyncRun | null; incompleteRun?: SyncRun | null }
 
 const maxShown = 200
 
@@ -45,7 +39,7 @@ function Runs({ parent }: { parent: Collection }) {
   )
 }
 
-export function LastRuns({ parent }: { parent: CollectionWithRuns }) {
+export function LastRuns({ parent }: { parent: CollectionWithVerdict }) {
   const { lastCompleteRun: complete, incompleteRun: incomplete } = parent
   if (!complete && !incomplete) return null
   return (
