@@ -94,7 +94,7 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
 }
 
 void describe_folder_settings(schema::builder& f, job_settings& s) {
-  f("exclude", s.exclude, "For folder, the patterns of paths to leave out, as for `weir sync`.").or_single();
+  f("exclude", s.exclude, "For folder, the patterns of paths to leave out, as for `weir sync`.");
   f("links", s.links, "For folder, store symbolic links.");
   f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
   f("delete", s.deletes, "For folder, delete the entries that the folder no longer has.");
