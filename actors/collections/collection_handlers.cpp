@@ -151,6 +151,7 @@ task<nothing> purge_collection(const request_context& c, collection_id id, const
     return check_no_locks(*state, id, now, bypass);
   };
   WEIR_AWAIT_CHECK(c.run_blocking(pool_lane::read, check));
+  WEIR_CO_CHECK(check_may_release_name(c.who, *c.newest(), id));
   auto build = [&id, &q](const records::reader& r, const change_time& when, bool& found) {
     auto t = purge_some(r, id, when, q.keep_contents, q.bypass_governance);
     found = t && !t->empty();
@@ -188,12 +189,12 @@ task<nothing> unpin_root(const request_context& c, const collection& before) {
 
 task<nothing> on_remove(const request_context& c, const remove_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
-  WEIR_CO_CHECK(check_may_release_name(c.who, *c.newest(), found.id));
   if (q.force)
     WEIR_AWAIT_CHECK(purge_collection(c, found.id, q));
   auto build = [&found, &who = c.who](const records::reader& r) -> result<transaction_builder> {
+    WEIR_TRY(auto t, remove_collection(r, found.id));
     WEIR_CHECK(check_may_release_name(who, r, found.id));
-    return remove_collection(r, found.id);
+    return t;
   };
   WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(c.who, build));
   WEIR_AWAIT_CHECK(unpin_root(c, found));

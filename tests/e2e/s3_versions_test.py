@@ -80,7 +80,7 @@ def a_stolen_key_cannot_erase_a_locked_archive(folder):
         governed = put(s3, "/archive/governed", b"governed")
         held = put(s3, "/archive/held", b"held", {"x-amz-object-lock-legal-hold": "ON"})
         fixed = put(s3, "/archive/fixed", b"fixed", {"x-amz-object-lock-mode": "COMPLIANCE",
-                                                     "x-amz-object-lock-retain-until-date": "2200-01-01T00:00:00Z"})
+                                                     "x-amz-object-lock-retain-until-date": "2120-01-01T00:00:00Z"})
         check(s3("HEAD", "/archive/governed").headers["x-amz-object-lock-mode"] == "GOVERNANCE", "no default retention")
         versions, lift = {"governed": governed, "held": held, "fixed": fixed}, b"<LegalHold><Status>OFF</Status></LegalHold>"
 

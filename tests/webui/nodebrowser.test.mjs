@@ -98,7 +98,7 @@ async function visit(role, options) {
 test('the top level has collections, data sets and contents with their verdicts, and not what is inside them', { timeout: deadline }, async () => {
   const { page, context, faults, go, rows, press, archived } = await visit('operator')
   await go('files')
-  await soon(rows, ['survey: Unprotected', 'photos: In progress', 'invoice.txt: In progress · In bucket', 'thesis: Safe'])
+  await soon(rows, ['survey: Unprotected', 'photos: In progress · 19 B in old versions', 'invoice.txt: In progress · In bucket', 'thesis: Safe'])
   write({ 'more/inside.txt': 'An object', 'later.txt': 'A content' })
   node.cli('sync', join(node.folder, 'more'), 'more')
   node.cli('add', join(node.folder, 'later.txt'))
