@@ -193,7 +193,19 @@ private:
     co_return nothing{};
   }
 
+  void postpone(const planned_file& f) {
+    count("are still being written", f.path);
+    unstored_.emplace(f.size, f.mtime);
+  }
+
+  /// Whether the path may be the old one of a moved file that is not stored at its new one.
+  bool may_be_moved(const std::string& path) {
+    const auto old = find(path);
+    return !old || (*old && unstored_.contains({(*old)->size, (*old)->mtime}));
+  }
+
   void skip(const planned_file& f, const error& why) {
+    unstored_.emplace(f.size, f.mtime);
     if (why.code != errc::not_found || ::access(settings_.source.c_str(), F_OK) != 0) // else it was deleted just now
       plan_.failures.push_back(folder_sync::failure_of(f.disk_path, why));
   }
@@ -230,7 +242,7 @@ private:
       if (const auto valid = collections::check_path(f.path); !valid)
         skip(f, valid.error());
       else if (must_wait(f))
-        count("are still being written", f.path);
+        postpone(f);
       else
         WEIR_AWAIT_CHECK(store(std::move(f)));
     }
@@ -306,14 +318,16 @@ private:
       if (const auto& entry = outcomes.entries.at(i))
         count_stored(files[i]);
       else
-        plan_.failures.push_back(folder_sync::failure_of(files[i].disk_path, entry.error()));
+        skip(files[i], fail(errc::io, entry.error().message));
     }
     co_return nothing{};
   }
 
   task<nothing> remove_extra_paths() {
     constexpr std::size_t removals_at_once = 500;
-    const auto& paths = plan_.extra_paths;
+    auto& paths = plan_.extra_paths;
+    if (!unstored_.empty())
+      std::erase_if(paths, [this](const std::string& path) { return may_be_moved(path); });
     WEIR_AWAIT_CHECK(begin_run());
     WEIR_CO_CHECK(collections::check_deletion(*run_.d.look(), into_.id, origin_of_folder(settings_.source),
                                               paths.size(), into_.entries));
@@ -339,6 +353,7 @@ private:
   std::uint64_t number_ = 0; ///< of the collection's run, once that is recorded
   sync_outcome outcome_;
   std::vector<bool> matched_;
+  std::set<std::pair<std::uint64_t, std::string>> unstored_; ///< the sizes and times of files that failed or wait
   std::map<std::string, std::pair<std::uint64_t, std::string>> notes_; ///< the count and an example of each
   std::string data_folders_;
 

@@ -135,6 +135,14 @@ def a_job_has_the_settings_of_sync(folder: pathlib.Path) -> None:
         eventually("the change time is noticed", lambda: api.request("GET", "/api/v1/collections/plain/data?path=a", raw=True) == b"2")
         same([entry["path"] for entry in api.everything("/api/v1/collections/plain/entries", recursive=1)], ["a", "cache/x", "gone"])
         same(next((run["state"], run["files"]) for run in weir(api, "snapshots", "files")), ("complete", 4))
+        too_long = folder / "deep" / "/".join(["n" * 250] * 5)
+        too_long.mkdir(parents=True)
+        os.link(source / "a", too_long / "a")
+        (folder / "deep").rename(source / "deep")
+        (source / "a").unlink()
+        (source / "link").unlink()
+        eventually("the job deletes the link", lambda: "link" not in paths(api))
+        check("a" in paths(api), "a moved file that cannot be stored has lost its old path")
 
 
 def a_job_that_keeps_failing_alerts_and_stops_the_heartbeat(folder: pathlib.Path) -> None:
