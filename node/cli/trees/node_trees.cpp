@@ -118,6 +118,7 @@ public:
   /// A collection is flat, so the folders come from the paths. A path that ends with a slash has a folder's attributes.
   /// Only a sync, which also records extra attributes, escapes names.
   void add(const json::value& item, bool is_escaped = false) {
+    is_synced_ = is_synced_ || !extra_in(item).empty();
     is_escaped = is_escaped || !extra_in(item).empty();
     has_escaped_names_ = has_escaped_names_ || is_escaped;
     const auto& full = item["path"].text;
@@ -151,6 +152,9 @@ public:
       unusable_.push_back(unusable_entry(path, fail(errc::invalid_path, "Another entry has the same file name.")));
     }
   }
+
+  /// Whether a sync has written one of the entries.
+  bool is_synced() const { return is_synced_; }
 
   void set_top_attributes(std::string text) {
     auto& top = entries_[""].entry;
@@ -266,7 +270,7 @@ private:
   std::string path_, name_, from_;
   std::map<std::string, listed_entry> entries_;
   std::vector<tree_entry> unusable_;
-  bool has_escaped_names_ = false;
+  bool has_escaped_names_ = false, is_synced_ = false;
 };
 
 /// The top of a collection has no entry, so its attributes are those of the newest sync by that time. If that run is no
@@ -303,6 +307,12 @@ result<std::unique_ptr<stored_tree>> list_collection_tree(context& c, resolved_n
   }
   if (name.path.empty()) {
     WEIR_TRY(auto attributes, top_attributes_of(c, name));
+    // A recovery from name lists brings back no runs, and the folder may have been private.
+    if (attributes.empty() && tree->is_synced()
+        && c.node().get(name.route() + "/runs?limit=1").value_or({})["items"].items.empty()) {
+      c.note("warning: the attributes of the top folder are not recorded, so it gets the mode 700.");
+      attributes = extra_attributes{.top = {0700, {}}}.text();
+    }
     tree->set_top_attributes(std::move(attributes));
   }
   return std::unique_ptr<stored_tree>{std::move(tree)};
