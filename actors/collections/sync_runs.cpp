@@ -3,6 +3,7 @@
 #include "actors/catalog/content_versions.hpp"
 #include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
+#include "actors/holdings/usage.hpp"
 #include "messages/types/text.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/records/content_groups.hpp"
@@ -108,6 +109,7 @@ task<run_view> on_begin_run(const request_context& c, const begin_run_request& q
         out = run_view::of(run);
         thin_runs(runs, t);
         announce_run(parent, out, t.create(run));
+        WEIR_CHECK(accounts::charge(state, c.env().records(), t));
         return t;
       },
       {.patient = false});
@@ -135,6 +137,10 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
         if (runs.front().number - run.number >= recent_runs)
           run.outcome.failures.clear();
+        if (transaction_builder probe; !accounts::charge(state, c.env().records(), probe.put(run))) {
+          run.outcome.failures.clear(); // a run that has filled the quota still ends
+          run.outcome.problem = run_text(run.outcome.problem, 64);
+        }
         out = run_view::of(run);
         announce_run(parent, out, t.update(*before, run));
         return t;

@@ -3,6 +3,7 @@
 #include "messages/types/replicas.hpp"
 #include "storage/records/count_rows.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "storage/records/usage_rows.hpp"
 #include "storage/records/version_tables.hpp"
 
@@ -55,14 +56,17 @@ std::optional<R> decoded(const record_bytes& value) {
   return record ? std::optional{*std::move(record)} : std::nullopt;
 }
 
+constexpr auto runs = table_of<sync_run>::id;
+
 std::uint64_t settings_size(table_id table, const record_bytes& value) {
-  constexpr std::size_t free_pin_bytes = 1024;
+  constexpr std::size_t free_pin_bytes = 1024, free_run_bytes = 256;
   if (table == table_id::collections) {
     const auto record = decoded<collection>(value);
     return record ? record->name.size() + record->description.size() : 0;
   }
   const auto size = value ? value->size() : 0;
-  return table == table_id::service_pins ? size - std::min(size, free_pin_bytes) : size;
+  const auto free = table == table_id::service_pins ? free_pin_bytes : table == runs ? free_run_bytes : 0;
+  return size - std::min(size, free);
 }
 
 class deriver {
@@ -111,6 +115,8 @@ private:
       WEIR_CHECK(count_version(decoded<entry_version>(before), -1));
       return count_version(decoded<entry_version>(m.value), 1);
     }
+    if (m.table == runs)
+      return change_settings(m, before);
     switch (m.table) {
     case table_id::contents:
       return change_content(m, before);
@@ -374,14 +380,6 @@ private:
 };
 
 } // namespace usage_rows
-
-bool counts_for_usage(table_id table) {
-  using enum table_id;
-  return table == contents || table == ffs_cids || table == replicated_objects || table == pin_claims
-         || table == buckets || table == collections || table == collection_entries || table == fetches
-         || table == entry_versions || table == collection_policies || table == collection_documents
-         || table == service_pins;
-}
 
 result<derived_usage> derive_usage(const reader& state, std::span<const mutation> mutations) {
   return usage_rows::deriver{state, false}.run(mutations);

@@ -3,6 +3,7 @@
 
 #include "storage/hash/digest.hpp"
 #include "storage/records/count_rows.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 namespace weir::records {
 
@@ -26,6 +27,14 @@ std::string root_key(const owner_id& owner, const cid& root) {
 
 std::uint64_t owner_usage::max_cid_size() const {
   return size_classes.size() < 2 ? 0 : UINT64_MAX >> (65 - std::min<std::size_t>(size_classes.size(), 65));
+}
+
+bool counts_for_usage(table_id table) {
+  using enum table_id;
+  return table == contents || table == ffs_cids || table == replicated_objects || table == pin_claims
+         || table == buckets || table == collections || table == collection_entries || table == fetches
+         || table == entry_versions || table == collection_policies || table == collection_documents
+         || table == service_pins || table == table_of<sync_run>::id;
 }
 
 result<owner_usage> read_usage(const reader& state, const owner_id& owner) {

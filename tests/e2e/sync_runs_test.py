@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The record of each sync: snapshots, diff, the status, and the guard against another source."""
 from accounts_test import As, create, refused
+from cluster_fixture import problem_of
 from harness import check, devnet_node, run_tests, weir, write_tree
 from pinning_service_test import same
 from recover_lists_test import CATALOG, world
@@ -91,7 +92,26 @@ def runs_are_recovered_and_need_no_catalog_part_of_their_own(folder):
         same(weir(w.api, "snapshots", "files"), recorded)
 
 
+def large_runs_count_in_the_quota(folder):
+    with devnet_node(folder) as (_, api, _):
+        bob = As(api, api.post("/api/v1/users", {"name": "bob", "quota": 1000})["token"])
+        bob.post("/api/v1/collections", {"name": "files"})
+        refusal = problem_of(lambda: [bob.post(f"{FILES}/runs", {"attributes": "x" * 6000}) for _number in range(60)])
+        same(refusal["code"], "disk-full")
+        run = bob.post(f"{FILES}/runs", {})["number"]
+        same(bob.post(f"{FILES}/end-run", {"run": run, "failures": [{"path": "p" * 250, "message": "m" * 250}] * 10})["failed"], 10)
+
+
+def a_synced_folder_without_a_run_is_restored_privately(folder):
+    with devnet_node(folder) as (_, api, _):
+        api.post("/api/v1/collections", {"name": "files"})
+        api.request("PUT", f"{FILES}/data?path=a&attributes=u0%20g0", b"a")
+        weir(api, "get", "files", "-o", folder / "out")
+        same((folder / "out").stat().st_mode & 0o777, 0o700)
+
+
 if __name__ == "__main__":
     run_tests([each_run_selects_its_files, the_status_warns_until_the_folder_has_a_complete_run,
                another_source_cannot_delete_most_files, runs_are_bounded_and_an_append_only_key_cannot_rewrite_them,
-               runs_are_recovered_and_need_no_catalog_part_of_their_own])
+               runs_are_recovered_and_need_no_catalog_part_of_their_own, large_runs_count_in_the_quota,
+               a_synced_folder_without_a_run_is_restored_privately])
