@@ -130,7 +130,9 @@ result<int> list_overview(context& c) {
   if (items.empty())
     return list_own_contents(c);
   const auto by_kind = [](const char* collection, const char* dataset) {
-    return [=](const json::value& item) { return fill(item.has("entries") ? collection : dataset, item); };
+    return [collection, dataset](const json::value& item) {
+      return fill(item.has("entries") ? collection : dataset, item);
+    };
   };
   print_table(c,
               {{"KIND", by_kind("collection", "data set")},

@@ -154,7 +154,7 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
   auto text = (dry_run ? "would send " : "sent ") + counted(totals.files, "file")
               + fill(" ({bytes:size}); {unchanged} unchanged", summary);
   if (totals.updated > 0)
-    text += ", " + std::to_string(totals.updated) + " of them with a new mode or time";
+    text += ", " + std::to_string(totals.updated) + " of them with new metadata";
   if (c.given().has("delete")) {
     member_at(summary, "deleted") = json::scalar(totals.deleted);
     text += (dry_run ? "; would delete " : "; deleted ") + std::to_string(totals.deleted);
