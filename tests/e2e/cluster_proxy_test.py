@@ -88,6 +88,7 @@ def the_proxy_shows_writes_and_moves_reads_from_a_frozen_member(folder: pathlib.
         list(pool.map(use_at_once, range(100)))
         c.members[2].process.child.send_signal(signal.SIGSTOP)
         check(answering() <= {member.id for member in c.members[:2]}, "the frozen member has answered")
+        c.members[2].process.kill()
 
 
 def the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api(folder: pathlib.Path) -> None:

@@ -176,6 +176,7 @@ def a_member_without_a_copy_serves_all_public_blocks(folder: pathlib.Path) -> No
 
 if __name__ == "__main__":
     run_tests([the_gateway_fetches_only_when_told_and_keeps_a_cache, the_fetching_gateway_gives_no_private_block,
-               another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced, denied_names_and_imported_lists_are_in_force,
+               another_host_gets_only_public_data, a_denied_cid_is_neither_served_nor_announced,
+               denied_names_and_imported_lists_are_in_force,
                peers_get_offloaded_blocks_if_they_are_public, offloaded_public_blocks_are_served_after_a_restore,
                a_member_without_a_copy_serves_all_public_blocks])
