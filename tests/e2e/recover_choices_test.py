@@ -87,7 +87,9 @@ def the_history_that_a_user_changed_last_is_taken_and_any_can_be_chosen(folder: 
         lose(cluster)
         report = recover(cluster, words, "--dry-run")
         check(report["generation"] == 3 and report["histories"][1]["hasOtherChanges"] and "fork" in warnings(report), str(report))
-        check(recover(cluster, words, "--dry-run", "--history", first["id"])["generation"] == 2, "--history had no effect")
+        of_old_node = recover(cluster, words, "--dry-run", "--history", first["id"])
+        check(of_old_node["generation"] == 2, "--history had no effect")
+        check(not of_old_node["missingParts"], "the trial has removed parts that the old node's history needs")
         check("has this id" in run_recover(cluster, words, "--dry-run", "--history", "none").stderr, "an unknown id was accepted")
 
         shown = at_terminal(["recover", "--data", folder / "new", "--chain", cluster.devnet.addresses["rpc"]],

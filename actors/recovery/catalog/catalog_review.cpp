@@ -37,6 +37,13 @@ bool is_superseded(const known_part& p, const catalog_review& review) {
   return newest.is_current && (!p.is_current || p.part.through <= newest.part.through);
 }
 
+/// Whether another history has an increment that may build on the part.
+bool is_continued_elsewhere(const known_part& p, const catalog_survey& survey) {
+  return std::ranges::any_of(survey.foreign, [&p](const catalog_check& other) {
+    return other.part.exists() && other.part.lineage == p.part.lineage && p.part.through <= other.part.after;
+  });
+}
+
 /// Whether the marker, which has no piece yet, is still needed.
 result<bool> review_unpacked_marker(const records::reader& state, const content& marker, catalog_review& review) {
   WEIR_TRY(const auto b, state.find<bucket>(marker.bucket));
@@ -57,9 +64,12 @@ result<bool> review_marker(const records::reader& state, const content& marker, 
   if (!at)
     return review_unpacked_marker(state, marker, review);
   const auto part = std::ranges::find(review.survey.parts, at->value.piece, &known_part::piece);
-  if (part == review.survey.parts.end() || is_superseded(*part, review))
+  if (part == review.survey.parts.end())
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, part->piece));
+  if (is_superseded(*part, review)) // A warm copy would be removed at once, while a market deal runs on.
+    return is_continued_elsewhere(*part, review.survey)
+           && std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::active; });
   if (const auto t = tally(deals); t.good + t.written_off > 0)
     return true;
   WEIR_TRY(const auto p, state.get<piece>(part->piece));
