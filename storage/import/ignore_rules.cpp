@@ -102,7 +102,8 @@ status ignore_rules::add_typed(std::string_view line, const std::string& root) {
       add((spelling.starts_with('/') ? "" : "**/") + spelling);
     for (const auto& path : paths_below(spelling, root)) {
       std::error_code ignored;
-      add(negation + (std::filesystem::exists(root + path, ignored) ? with_literal_brackets(path) : path));
+      const bool exists = std::filesystem::exists(root + path, ignored);
+      add(negation + (exists ? with_literal_brackets(path) : path));
     }
   }
   for (auto i = first; i < rules_.size(); ++i)

@@ -23,7 +23,7 @@ status transaction_group::impl::scan_raw(table_id table, const scan_range& range
 result<committed_ptr> transaction_group::impl::write(committed entry) {
   // Each transaction counts this many rows of an older folder, and two for each of its mutations.
   constexpr std::size_t min_counted_rows = 200;
-  const auto made = std::make_shared<const committed>(std::move(entry));
+  auto made = std::make_shared<const committed>(std::move(entry));
   WEIR_CHECK(find_all(made->mutations));
   WEIR_TRY(const auto changed, record_changes::read(*this, made->mutations));
   WEIR_TRY(const auto index_rows, derive_index_rows(*this, changed));
@@ -45,7 +45,7 @@ result<committed_ptr> transaction_group::impl::write(committed entry) {
 
 void transaction_group::impl::account(const std::vector<mutation>& mutations, revision rev) {
   auto derived = derive_usage(*this, mutations);
-  write_counts(derived ? result<std::vector<mutation>>{std::move(derived->rows)} : derived.error(), rev);
+  write_counts(derived ? result<std::vector<mutation>>{std::exchange(derived->rows, {})} : derived.error(), rev);
 }
 
 bool transaction_group::impl::count_older_rows(std::size_t limit) {
