@@ -106,9 +106,9 @@ TEST_F(bucket_batches, a_public_member_leaves_the_others_encrypted) {
 }
 
 TEST_F(bucket_batches, a_damaged_member_does_not_hold_up_its_batch) {
-  const auto files = new_files(4);
+  auto files = new_files(4);
+  files[2].cid = cid::v1(codec::raw, cid_of({}, as_bytes("a block that the store lacks"))->multihash());
   commit(batch_of(files));
-  ASSERT_TRUE(blocks->remove(files[2].cid));
   ASSERT_TRUE(close_global());
   EXPECT_EQ(get<content>(files[2].id).state, content_state::stored);
   EXPECT_EQ(get<content>(files[3].id).state, content_state::packed);
