@@ -151,8 +151,8 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
 void describe_outcome(schema::builder& f, sync_outcome& outcome) {
   f("files", outcome.files, "The number of new and changed files.");
   f("bytes", outcome.bytes, "The bytes that were sent.");
-  f("unchanged", outcome.unchanged);
-  f("deleted", outcome.deleted);
+  f("unchanged", outcome.unchanged, "The number of files whose bytes were stored already.");
+  f("deleted", outcome.deleted, "The number of files that were deleted.");
   f("failed", outcome.failed, "The number of paths that could not be stored.");
   f("failures", outcome.failures, "The first ten of those paths. Only the newest 100 runs keep them.");
   f("problem", outcome.problem, "Why the run stopped early, if it did.");

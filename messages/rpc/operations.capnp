@@ -1528,8 +1528,8 @@ struct CollectionsEndRunRequest @0xf0edda713646235a {
   run @1 :UInt64; # Required. The number of the run.
   files @2 :UInt64; # The number of new and changed files.
   bytes @3 :UInt64; # The bytes that were sent.
-  unchanged @4 :UInt64;
-  deleted @5 :UInt64;
+  unchanged @4 :UInt64; # The number of files whose bytes were stored already.
+  deleted @5 :UInt64; # The number of files that were deleted.
   failed @6 :UInt64; # The number of paths that could not be stored.
   failures @7 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @8 :Text; # Why the run stopped early, if it did.
@@ -4670,8 +4670,8 @@ struct SyncRun @0x8e8532ca5758f97c {
   ended @8 :Int64; # As `asOf`, it selects the files that the run left. 0 while it is unfinished.
   files @9 :UInt64; # The number of new and changed files.
   bytes @10 :UInt64; # The bytes that were sent.
-  unchanged @11 :UInt64;
-  deleted @12 :UInt64;
+  unchanged @11 :UInt64; # The number of files whose bytes were stored already.
+  deleted @12 :UInt64; # The number of files that were deleted.
   failed @13 :UInt64; # The number of paths that could not be stored.
   failures @14 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @15 :Text; # Why the run stopped early, if it did.

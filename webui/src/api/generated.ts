@@ -2061,8 +2061,8 @@ export type SyncRun = {
   ended: number // As `asOf`, it selects the files that the run left. 0 while it is unfinished.
   files: number // The number of new and changed files.
   bytes: number // The bytes that were sent.
-  unchanged: number
-  deleted: number
+  unchanged: number // The number of files whose bytes were stored already.
+  deleted: number // The number of files that were deleted.
   failed: number // The number of paths that could not be stored.
   failures: RunFailure[] // The first ten of those paths. Only the newest 100 runs keep them.
   problem: string // Why the run stopped early, if it did.
