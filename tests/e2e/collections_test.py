@@ -178,7 +178,7 @@ def sync_sends_only_what_is_new_and_resumes_a_large_file(folder):
         (source / "a").write_bytes(b"A")
         os.utime(source / "a", ns=(before.st_atime_ns, before.st_mtime_ns))
         os.utime(source / "sub/b c", ns=(0, 0))
-        check(sync() == (0, 0, 6), "a file with the same time or the same bytes was sent")
+        check(sync("--ignore-ctime") == (0, 0, 6), "a file with the same time or the same bytes was sent")
         check(sync("--checksum") == (1, 1, 5) and c.read("in/a") == b"A", "--checksum missed a change")
 
 
