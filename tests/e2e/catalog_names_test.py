@@ -193,7 +193,7 @@ def a_part_that_cannot_be_read_back_is_reported_and_written_again(folder: pathli
 def a_base_spans_several_pieces(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog", "--max-piece", "64KiB") as cluster:
         archive = Archive(cluster)
-        archive.store("notes", 300, 20)
+        archive.store("notes", 600, 20)
         weir(archive.api, "catalog", "write")
         (archive.source / "notes/0").unlink()
         archive.sync()
