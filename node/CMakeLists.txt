@@ -11,7 +11,8 @@ target_link_libraries(weir_node PRIVATE tomlplusplus::tomlplusplus weir_wire Cap
 find_package(pugixml CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
 pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
-target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE)
+pkg_check_modules(WEIR_XXHASH REQUIRED IMPORTED_TARGET libxxhash)
+target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE PkgConfig::WEIR_XXHASH)
 weir_precompile(weir_node REUSE_FROM weir_messages)
 
 # The commit is checked at every build. It has a library of its own, so that a new commit costs one small file and a link.

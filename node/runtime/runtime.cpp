@@ -14,6 +14,7 @@
 #include "node/runtime/startup/ask.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/runtime/startup/recovery_folder.hpp"
+#include "node/runtime/xxh3_checksum.hpp"
 #include "node/support/version.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
@@ -93,8 +94,8 @@ status runtime::impl::open_storage() {
   WEIR_TRY(auto opened, records::record_store::open(folder.records()));
   records = std::move(opened);
   uses = std::make_shared<api::token_uses>(records);
-  WEIR_TRY(auto store,
-           block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block)}));
+  WEIR_TRY(auto store, block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block),
+                                                           .checksum = xxh3_checksum}));
   blocks = std::move(store);
   WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), wallet_passphrase));
   keys = std::make_shared<filecoin::keystore>(std::move(ring));

@@ -100,23 +100,27 @@ status block_store::put(const cid& id, bytes_view block) {
 status block_store::read(const cid& id, bytes& out) {
   if (state_->prefetched.take(id, out))
     return {};
+  return state_->read(id, out, state::check_by::checksum);
+}
+
+status block_store::state::read(const cid& id, bytes& out, check_by how) {
   // What is on its way into a pack is there next.
-  if (state_->small.read(id.multihash(), out))
+  if (small.read(id.multihash(), out))
     return {};
   // Packs first: to find out that a file is not there costs more than the index.
-  auto first = state_->packed->empty() ? status{block_not_found(id)} : state_->read_packed(id, out);
+  auto first = packed->empty() ? status{block_not_found(id)} : read_packed(id, out, how);
   if (first)
     return first;
-  auto loose = state_->read_loose(id, out);
+  auto loose = read_loose(id, out);
   if (!loose && loose.error().code == errc::not_found && first.error().code == errc::corrupt)
     return first;
   if (loose || (loose.error().code != errc::not_found && loose.error().code != errc::corrupt))
     return loose;
-  auto packed = state_->read_packed(id, out);
-  if (!packed && packed.error().code == errc::not_found && loose.error().code == errc::not_found)
-    if (state_->read_loose(id, out)) // its pack left in between
+  auto second = read_packed(id, out, how);
+  if (!second && second.error().code == errc::not_found && loose.error().code == errc::not_found)
+    if (read_loose(id, out)) // its pack left in between
       return {};
-  return !packed && packed.error().code == errc::not_found && loose.error().code == errc::corrupt ? loose : packed;
+  return !second && second.error().code == errc::not_found && loose.error().code == errc::corrupt ? loose : second;
 }
 
 /// Damaged copies are put aside until one is good.
@@ -192,7 +196,8 @@ status block_store::check(const cid& id) {
   WEIR_TRY(auto places, state_->packed->places(id.multihash()));
   for (const auto& where : places)
     state_->verified.erase(id.multihash(), number_of(where.place));
-  return get(id, block);
+  const bool is_stored = !id.empty() && id.hash_code() != hash_code::identity;
+  return is_stored ? state_->read(id, block, state::check_by::hash) : get(id, block);
 }
 
 result<store_stat> block_store::stat() const {

@@ -5,12 +5,13 @@
 // both. Safe to use from several threads.
 //
 // What is read is checked against its CID, or against the checksum of bytes
-// that just passed. A damaged block is moved into quarantine, told to the listener,
+// that passed. A damaged block is moved into quarantine, told to the listener,
 // and answered with errc::corrupt; from then on it is errc::not_found until it
 // is put again.
 //
 // Durability: a block is readable once `put` returned, and on disk once
 // `commit` returned. Commit before the record that speaks of the blocks.
+#include "storage/blocks/block_checksum.hpp"
 #include "storage/blocks/block_io.hpp"
 
 #include <filesystem>
@@ -99,6 +100,8 @@ public:
     std::size_t small_block = 64 << 10;
     std::uint64_t small_pack_bytes = 256 << 20; ///< where such a pack ends
     std::uint64_t small_noted_bytes = 64 << 20; ///< of them at most are read again after a crash
+    /// With it, `get` compares a packed block with a stored checksum, and hashes it only if that is missing or differs.
+    block_checksum_function checksum = nullptr;
   };
   /// `source`: the user's file that is not what it was; empty for the store's own copies.
   using damage_listener = std::function<void(const cid& id, const std::string& source)>;

@@ -19,9 +19,9 @@ result<std::uint64_t> block_store::state::measure(const cid& id) const {
   for (int attempt = 0; attempt < 2; ++attempt) { // it may get its name, or leave a pack, in between
     if (auto on_its_way = small.size_of(id.multihash()))
       return *on_its_way;
-    auto size = files->size_of(id.multihash());
-    if (size || size.error().code != errc::not_found)
-      return size;
+    if (files->has_folders())
+      if (auto size = files->size_of(id.multihash()); size || size.error().code != errc::not_found)
+        return size;
     if (auto on_its_way = group.size_of(id.multihash()))
       return *on_its_way;
     WEIR_TRY(auto places, packed->places(id.multihash()));
@@ -62,6 +62,15 @@ status block_store::state::check_once(const cid& id, bytes_view block, std::uint
   return {};
 }
 
+status block_store::state::check_by_checksum(const cid& id, bytes_view block) const {
+  const pack_index::checksum_row row{std::string{as_text(id.multihash())}, checksum(id.multihash(), block)};
+  if (packed->index().has_checksum(row))
+    return {};
+  WEIR_CHECK(verify_block(id, block));
+  packed->index().store_checksums({&row, 1});
+  return {};
+}
+
 status block_store::state::read_unchecked(const cid& id, bytes& out) const {
   if (small.read(id.multihash(), out))
     return {};
@@ -97,10 +106,12 @@ error block_store::state::changed_source(const cid& id, const pack_set::found& w
   return fail(errc::corrupt, "A file added by reference has changed.", source ? *source : id.text());
 }
 
-status block_store::state::read_place(const cid& id, const pack_set::found& where, bytes& out) {
+status block_store::state::read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how) {
   auto done = pack_set::read(where, out);
   const bool referred = where.in->manifest.references; // it may change any time
-  if (done)
+  if (done && !referred && how == check_by::checksum && uses_checksum(out.size()))
+    done = check_by_checksum(id, out);
+  else if (done)
     done = referred ? verify_block(id, out) : check_once(id, out, number_of(where.place));
   if (!done && done.error().code == errc::corrupt) {
     verified.erase(id.multihash(), number_of(where.place));
@@ -113,13 +124,13 @@ status block_store::state::read_place(const cid& id, const pack_set::found& wher
   return done;
 }
 
-status block_store::state::read_packed(const cid& id, bytes& out) {
+status block_store::state::read_packed(const cid& id, bytes& out, check_by how) {
   WEIR_TRY(auto places, packed->places(id.multihash()));
   if (places.empty())
     return block_not_found(id);
   status done;
   for (const auto& where : places)
-    if (done = read_place(id, where, out); done)
+    if (done = read_place(id, where, out, how); done)
       break;
   return done;
 }

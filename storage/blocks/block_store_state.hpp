@@ -14,12 +14,14 @@ namespace weir {
 
 struct block_store::state {
   class rotten_copies;
+  enum class check_by : std::uint8_t { hash, checksum };
 
   std::unique_ptr<flatfs> files;
   std::unique_ptr<pack_set> packed;
   write_group group;
   pack_group small;
   const std::size_t small_block;
+  const block_checksum_function checksum; ///< may be null
   verified_set verified;
   std::mutex packing;       ///< one pack is added or dropped at a time
   std::shared_mutex moving; ///< held by who looks for a packed copy before he writes a loose one
@@ -33,7 +35,7 @@ struct block_store::state {
   state(std::unique_ptr<flatfs> f, std::unique_ptr<pack_set> p, const options& o)
       : files{std::move(f)}, packed{std::move(p)}, group{*files, {o.group_blocks, o.group_bytes}},
         small{*packed, {.pack_bytes = o.small_pack_bytes, .note_every = o.small_noted_bytes}},
-        small_block{std::min(o.small_block, most_small_block)}, verified{o.remembered} {}
+        small_block{std::min(o.small_block, most_small_block)}, checksum{o.checksum}, verified{o.remembered} {}
 
   /// Under its name, on its way there, or under its name after all.
   status fetch(bytes_view multihash, bytes& out) const;
@@ -44,6 +46,11 @@ struct block_store::state {
   error damaged_loose(const cid& id);
   static error changed_source(const cid& id, const pack_set::found& where, const error& why);
   status check_once(const cid& id, bytes_view block, std::uint64_t place);
+  bool uses_checksum(std::size_t block_size) const {
+    return checksum != nullptr && block_size >= min_checksummed_block;
+  }
+  /// Falls back on the hash, and stores the checksum of a block that passes it.
+  status check_by_checksum(const cid& id, bytes_view block) const;
 
   /// The copy that is found first, as it is.
   status read_unchecked(const cid& id, bytes& out) const;
@@ -52,9 +59,11 @@ struct block_store::state {
   /// Reads and verifies the blocks. Leaves missing and damaged ones, and those in users' files, empty.
   void verify_ahead(std::span<const cid> ids, std::span<bytes> blocks);
   status read_loose(const cid& id, bytes& out);
-  status read_place(const cid& id, const pack_set::found& where, bytes& out);
+  status read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how = check_by::hash);
   /// From the first pack that has it whole.
-  status read_packed(const cid& id, bytes& out);
+  status read_packed(const cid& id, bytes& out, check_by how = check_by::hash);
+  /// From any copy that is intact.
+  status read(const cid& id, bytes& out, check_by how);
 
   /// What a pack serves is not needed loose. With `verify` only where the
   /// packed copy is what its CID says.

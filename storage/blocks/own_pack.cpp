@@ -32,6 +32,8 @@ status block_store::pack_writer_impl::append(const cid& id, bytes_view block) {
     WEIR_TRY(auto file, state_.packed->name_own_pack());
     WEIR_TRY(out_, own_pack_file::create(file, id));
   }
+  if (state_.uses_checksum(block.size())) // the caller has just hashed this buffer
+    checksums_.push_back({std::string{as_text(id.multihash())}, state_.checksum(id.multihash(), block)});
   return out_->append(id, block);
 }
 
@@ -39,6 +41,7 @@ status block_store::pack_writer_impl::commit() {
   WEIR_CHECK(failed_);
   auto out = std::exchange(out_, nullptr);
   taken_.clear();
+  const auto checksums = std::exchange(checksums_, {});
   if (!out)
     return {};
   auto done = out->finish();
@@ -48,6 +51,8 @@ status block_store::pack_writer_impl::commit() {
   if (!done) {
     state_.remove_unlisted(out->file());
     failed_ = done;
+  } else if (!checksums.empty()) {
+    state_.packed->index().store_checksums(checksums);
   }
   rotten_.tell();
   return done;

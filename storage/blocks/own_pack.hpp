@@ -36,7 +36,8 @@ private:
 
   state& state_;
   std::unique_ptr<own_pack_file> out_;
-  std::unordered_set<std::string> taken_; ///< by the open pack
+  std::unordered_set<std::string> taken_;           ///< by the open pack
+  std::vector<pack_index::checksum_row> checksums_; ///< of the open pack
   status failed_;
   state::rotten_copies rotten_{state_};
   std::uint64_t new_blocks_ = 0, new_bytes_ = 0;

@@ -158,13 +158,25 @@ status pack_index::remove(bytes_view multihash, const pack_place& place) {
   std::erase(after, place);
   if (after.size() == places.size())
     return {};
-  db_->count(places, after);
   leveldb::WriteBatch batch;
-  if (after.empty())
-    batch.Delete(key);
-  else
-    batch.Put(key, slice(encode(after)));
+  db_->reduce(batch, key, places, after);
   return db_->write(batch, false);
+}
+
+bool pack_index::has_checksum(const checksum_row& row) const {
+  const auto stored = db_->get(checksum_key + row.multihash);
+  return stored && *stored == as_text(row.checksum);
+}
+
+void pack_index::store_checksums(std::span<const checksum_row> rows) {
+  const std::lock_guard lock{db_->mutex};
+  if (db_->last_write_failed) // the next write reopens the database, which a read must not wait for
+    return;
+  leveldb::WriteBatch batch;
+  for (const auto& row : rows)
+    if (const auto places = find(as_bytes(row.multihash)); places && !places->empty())
+      batch.Put(checksum_key + row.multihash, records::slice(as_text(row.checksum)));
+  (void)db_->write(batch, false, true);
 }
 
 pack_totals pack_index::totals() const {

@@ -4,6 +4,7 @@
 // to use from several threads; additions and removals one at a time.
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
+#include "storage/blocks/block_checksum.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -64,6 +65,15 @@ public:
   /// All of a pack was added: durable, with its state.
   status commit(std::uint32_t pack, pack_state state);
   result<pack_state> state_of(std::uint32_t pack) const;
+
+  struct checksum_row {
+    std::string multihash;
+    block_checksum checksum;
+  };
+  /// Whether this is the stored checksum of the block.
+  bool has_checksum(const checksum_row& row) const;
+  /// For blocks that have a place. Reports no error: a block without a checksum is hashed.
+  void store_checksums(std::span<const checksum_row> rows);
 
   /// Takes away one place (damage), or those of a pack in some blocks.
   status remove(bytes_view multihash, const pack_place& place);

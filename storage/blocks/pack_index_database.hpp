@@ -14,8 +14,9 @@ namespace weir {
 
 namespace pack_rows {
 
-// Keys: 'b' multihash -> places; 'p' pack -> its state; "t" -> totals.
+// Keys: 'b' multihash -> places; 'c' multihash -> checksum; 'p' pack -> its state; "t" -> totals.
 inline constexpr char block_key = 'b';
+inline constexpr char checksum_key = 'c';
 inline constexpr char pack_key = 'p';
 inline constexpr std::string_view totals_key = "t";
 inline constexpr std::size_t cache_size = 12 << 20; ///< the rows of about 250,000 blocks
@@ -56,6 +57,7 @@ struct pack_index::database {
   packed_filter packed;
   std::atomic<bool> filtered{false}; ///< all blocks are in `packed`
   std::atomic<std::int64_t> misses_until_filter{0};
+  bool last_write_failed = false;
   std::uint64_t written_bytes = 0;  ///< since it was opened
   std::uint64_t removed_blocks = 0; ///< since it was compacted
   std::jthread filling;             ///< puts those there that were in the index when it was opened
@@ -101,6 +103,16 @@ struct pack_index::database {
     }
   }
 
+  /// Leaves the block with `after`, which is fewer places. The checksum goes with the last one.
+  void reduce(leveldb::WriteBatch& batch, const std::string& key, const pack_places& before, const pack_places& after) {
+    count(before, after);
+    if (!after.empty())
+      return batch.Put(key, pack_rows::slice(pack_rows::encode(after)));
+    batch.Delete(key);
+    if (before[0].size >= min_checksummed_block)
+      batch.Delete(pack_rows::checksum_key + key.substr(1));
+  }
+
   void put_totals(leveldb::WriteBatch& batch) const {
     bytes value;
     put_varint(value, blocks);
@@ -117,6 +129,7 @@ struct pack_index::database {
       if (const std::unique_lock no_lookups{lookups, std::chrono::milliseconds{10}}; no_lookups)
         target = files.writable();
     auto done = target ? files.write(**target, batch, sync) : status{target.error()};
+    last_write_failed = !done;
     if (!fresh)
       recent.clear();
     return done;

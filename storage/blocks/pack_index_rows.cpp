@@ -52,8 +52,7 @@ status pack_index::remove(std::uint32_t pack, std::vector<std::string> multihash
     auto after = places;
     if (std::erase_if(after, [&](auto& p) { return p.pack == pack; }) == 0)
       continue;
-    db_->count(places, after);
-    after.empty() ? batch.Delete(key) : batch.Put(key, slice(encode(after)));
+    db_->reduce(batch, key, places, after);
   }
   return db_->write(batch, false);
 }

@@ -69,6 +69,8 @@ public:
   std::vector<pack_pointer> packs() const;
   pack_pointer find(const std::filesystem::path& file) const;
   pack_totals totals() const;
+  /// Exists once there has been a pack.
+  pack_index& index() const { return *index_; }
 
   result<std::vector<found>> places(bytes_view multihash) const;
   /// The same, and whether the index has none, not even in a pack that does
