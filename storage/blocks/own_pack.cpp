@@ -156,6 +156,28 @@ std::uint64_t half_of_frames(const pack_set::pack& p) {
   return (std::max<std::uint64_t>(p.bytes, head) - head) / 2;
 }
 
+/// Asks about one block in every 64 KiB of a large pack of small blocks, because asking about each costs as much as
+/// storing it. True if under a quarter is dead: the pack then counts as examined, with that estimate.
+bool sample_shows_mostly_live(const pack_set::pack& p,
+                              const std::function<result<bool>(bytes_view, const pack_place&)>& is_needed) {
+  constexpr std::uint64_t stride = 64 << 10, min_samples = 128;
+  if (!p.manifest.growing || p.damaged || p.bytes < min_samples * stride || p.let_go >= half_of_frames(p))
+    return false;
+  const auto before = p.let_go.exchange(0);
+  std::uint64_t dead = 0, sampled_to = 0;
+  const auto scanned = pack_set::scan(p, [&](bytes_view multihash, const pack_place& place) -> status {
+    const auto end = (place.offset + place.size) / stride * stride;
+    if (end == sampled_to)
+      return {};
+    WEIR_TRY(const bool needed, is_needed(multihash, place));
+    dead += needed ? 0 : end - sampled_to;
+    sampled_to = end;
+    return {};
+  });
+  p.let_go += std::max(dead, before);
+  return p.counted = scanned && !p.damaged && dead < p.bytes / 4;
+}
+
 } // namespace
 
 result<store_compaction> block_store::compact(const keep_rule& keep, const std::function<status()>& go_on,
@@ -168,6 +190,12 @@ result<store_compaction> block_store::compact(const keep_rule& keep, const std::
       continue;
     if (!dry_run && p->counted && p->is_here()
         && (p->manifest.references ? p->let_go == 0 : p->let_go < half_of_frames(*p)))
+      continue;
+    const auto is_needed = [&](bytes_view multihash, const pack_place& place) -> result<bool> {
+      WEIR_CHECK(go_on ? go_on() : status{});
+      return state_->needs(p, multihash, place, keep);
+    };
+    if (!dry_run && sample_shows_mostly_live(*p, is_needed))
       continue;
     WEIR_TRY(auto live, state_->count_live(p, keep, go_on));
     // A damaged one is written anew with all that it still serves.

@@ -23,6 +23,24 @@ using test::id_of;
 
 using own_packs = test::store_with_packs;
 
+TEST_F(own_packs, a_live_pack_of_small_blocks_is_sampled_and_goes_once_it_is_dead) {
+  constexpr int count = 4000;
+  how = {};
+  reopen();
+  const auto writer = store->writer();
+  for (int i = 0; i < count; ++i)
+    ASSERT_TRUE(writer->put(id_of(i), block(i)));
+  ASSERT_TRUE(writer->commit());
+  int asked = 0;
+  EXPECT_EQ(store->compact([&](bytes_view) -> result<bool> { return ++asked > 0; })->packs, 0U);
+  EXPECT_LT(asked, count / 10);
+  for (int i = 1; i < count; ++i)
+    ASSERT_TRUE(store->remove(id_of(i)));
+  EXPECT_EQ(store->compact(keeping(0, 1))->packs, 1U);
+  EXPECT_TRUE(serves(0));
+  EXPECT_FALSE(serves(1));
+}
+
 TEST_F(own_packs, an_import_is_one_file_and_readable_once_committed) {
   ASSERT_TRUE(store->put(id_of(3), block(3)));
   auto w = store->pack_writer();
