@@ -85,13 +85,15 @@ void dht_source::stream_providers(const cid& block, const std::stop_token& stop,
 
 void dht_source::addresses_of(const std::string& name, const callback<peer_routes>& done) {
   const auto id = libp2p::peer_id::parse(name);
-  if (!id)
-    return done(id.error());
-  dht_->find_peer(*id, on_loop<libp2p::peer_info>([done](const result<libp2p::peer_info>& found) {
-    if (found)
-      return done(peer_routes{dht_route(*found)});
-    found.error().code == errc::not_found ? done(peer_routes{}) : done(found.error());
-  }));
+  id ? other_addresses_of({*id, {}}, done) : done(id.error());
+}
+
+void dht_source::other_addresses_of(const libp2p::peer_info& failed, const callback<peer_routes>& done) {
+  dht_->find_moved_peer(failed, on_loop<libp2p::peer_info>([done](const result<libp2p::peer_info>& found) {
+                          if (found)
+                            return done(peer_routes{dht_route(*found)});
+                          found.error().code == errc::not_found ? done(peer_routes{}) : done(found.error());
+                        }));
 }
 
 void dht_source::record_of(const std::string& name, const callback<bytes>& done) {

@@ -24,6 +24,7 @@ public:
   void stream_providers(const cid& block, const std::stop_token& stop,
                         const std::function<void(const peer_routes&)>& found, const callback<nothing>& done) override;
   void addresses_of(const std::string& name, const callback<peer_routes>& done) override;
+  void other_addresses_of(const libp2p::peer_info& failed, const callback<peer_routes>& done) override;
   void record_of(const std::string& name, const callback<bytes>& done) override;
   void remote_record_of(const std::string& name, const callback<bytes>& done) override;
   void publish(const announce& what, const callback<std::size_t>& done) override;

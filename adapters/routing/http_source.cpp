@@ -288,7 +288,7 @@ void merge_route(peer_routes& into, const peer_route& route, std::size_t max) {
     known = into.insert(known, {route.id, {}, route.source});
   auto& addresses = known->addresses;
   for (const auto& address : route.addresses)
-    if (addresses.size() < libp2p::max_peer_addresses && std::ranges::find(addresses, address) == addresses.end())
+    if (addresses.size() < libp2p::max_candidate_addresses && std::ranges::find(addresses, address) == addresses.end())
       addresses.push_back(address);
 }
 

@@ -262,20 +262,20 @@ void router::find_origins(const cid& block, const std::stop_token& stop,
   });
 }
 
-void router::find_addresses(const libp2p::peer_id& peer,
+void router::find_addresses(const libp2p::peer_info& peer,
                             const std::function<void(std::vector<libp2p::multiaddr>)>& found) {
   core_->thread->wake([r = core_.get(), peer, found] {
     const auto is_answered = std::make_shared<bool>(false);
     const auto ask = [&](const auto& from, const callback<nothing>& done) {
       const auto scope = r->is_local(*from) ? libp2p::address_scope::any : libp2p::address_scope::public_only;
-      from->addresses_of(peer.ipns_name(), [peer, scope, found, is_answered, done](const result<peer_routes>& routes) {
-        libp2p::peer_info dialable{peer, {}};
+      from->other_addresses_of(peer, [peer, scope, found, is_answered, done](const result<peer_routes>& routes) {
+        libp2p::peer_info dialable{peer.id, {}};
         for (const auto& route : routes.value_or({}))
           for (const auto& text : route.addresses)
-            if (const auto address = libp2p::multiaddr::parse(text); address && route.id == peer.text()
-                                                                     && libp2p::is_dialable(*address)
-                                                                     && libp2p::in_scope(*address, scope))
-              dialable.add(*address);
+            if (const auto address = libp2p::multiaddr::parse(text);
+                address && route.id == peer.id.text() && std::ranges::count(peer.addresses, *address) == 0
+                && libp2p::is_dialable(*address) && libp2p::in_scope(*address, scope))
+              dialable.add_candidate(*address);
         if (!dialable.addresses.empty() && !std::exchange(*is_answered, true))
           found(dialable.addresses);
         done(nothing{});

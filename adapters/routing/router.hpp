@@ -35,9 +35,9 @@ public:
   /// at the end with none. `is_local` is that of their source. Any thread may call it.
   void find_origins(const cid& block, const std::stop_token& stop,
                     const std::function<void(std::vector<std::string>, bool is_local)>& found);
-  /// A `libp2p::peer_finder`. It takes the first source that has a TCP address, and private ones only from a local
-  /// source.
-  void find_addresses(const libp2p::peer_id& peer, const std::function<void(std::vector<libp2p::multiaddr>)>& found);
+  /// A `libp2p::address_finder`. It takes the first source that has another dialable address, and private ones only
+  /// from a local source.
+  void find_addresses(const libp2p::peer_info& peer, const std::function<void(std::vector<libp2p::multiaddr>)>& found);
 
   struct core;
 

@@ -1,6 +1,7 @@
 #pragma once
 // A system that the router can ask. Calls and callbacks run on the router's loop, and a callback may run at once.
 // A source answers errc::unsupported to a call that it does not have.
+#include "adapters/libp2p/core/address.hpp"
 #include "messages/actors/routing.hpp"
 
 #include <functional>
@@ -29,6 +30,10 @@ public:
   }
   /// `name` is the peer's id in base36. Returns no route for an unknown peer.
   virtual void addresses_of(const std::string& name, const callback<peer_routes>& done) = 0;
+  /// The same for a peer whose addresses have failed. A source with several answers looks for one that has others.
+  virtual void other_addresses_of(const libp2p::peer_info& failed, const callback<peer_routes>& done) {
+    addresses_of(failed.id.ipns_name(), done);
+  }
   /// The caller validates the record. errc::not_found.
   virtual void record_of(const std::string& name, const callback<bytes>& done) = 0;
   /// The same, but never from the source's own memory alone.

@@ -49,7 +49,7 @@ routing_runtime::~routing_runtime() {
   if (ipfs_.gateway_fetcher)
     ipfs_.gateway_fetcher->set_provider_finder({});
   if (ipfs_.host)
-    ipfs_.host->set_peer_finder({});
+    ipfs_.host->set_address_finder({});
   services->parts.router = routing::router_actor{}; // the actor system waits for every handle
 }
 
@@ -84,7 +84,7 @@ result<std::unique_ptr<routing_runtime>> routing_runtime::start(caf::actor_syste
     if (fetcher)
       fetcher->set_provider_finder(std::bind_front(&routing::router::find_origins, started->router_.get()));
   if (ipfs.host)
-    ipfs.host->set_peer_finder(std::bind_front(&routing::router::find_addresses, started->router_.get()));
+    ipfs.host->set_address_finder(std::bind_front(&routing::router::find_addresses, started->router_.get()));
   return started;
 }
 

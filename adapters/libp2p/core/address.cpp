@@ -37,7 +37,12 @@ result<peer_info> peer_info::parse(std::string_view text) {
 }
 
 void peer_info::add(const multiaddr& address) {
-  if (addresses.size() < max_peer_addresses && std::ranges::find(addresses, address) == addresses.end())
+  if (addresses.size() < max_peer_addresses)
+    add_candidate(address);
+}
+
+void peer_info::add_candidate(const multiaddr& address) {
+  if (addresses.size() < max_candidate_addresses && std::ranges::find(addresses, address) == addresses.end())
     addresses.push_back(address);
 }
 

@@ -16,8 +16,10 @@ inline constexpr std::uint64_t ip4 = 0x04, tcp = 0x06, ip6 = 0x29, dns = 0x35, d
                                p2p = 0x01a5;
 } // namespace address_code
 
-/// Addresses beyond this number are ignored, wherever they come from.
+/// The addresses of a peer that a host stores or passes on.
 inline constexpr std::size_t max_peer_addresses = 32;
+/// The addresses that are taken from routing for a dial. Records keep many that a peer has left.
+inline constexpr std::size_t max_candidate_addresses = 128;
 /// A longer binary address from a peer is ignored.
 inline constexpr std::size_t max_wire_address_size = 384;
 
@@ -31,6 +33,8 @@ struct peer_info {
   static result<peer_info> parse(std::string_view text);
   /// Adds an address unless it is known or `max_peer_addresses` is reached.
   void add(const multiaddr& address);
+  /// The same within `max_candidate_addresses`, for a peer that is about to be dialed.
+  void add_candidate(const multiaddr& address);
   /// Adds a binary multiaddr to either list, within `max_peer_addresses` and `max_wire_address_size`.
   void add_encoded(bytes_view address);
   /// Each address followed by /p2p/ID.

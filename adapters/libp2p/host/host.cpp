@@ -88,6 +88,10 @@ void host::set_peer_finder(peer_finder finder) {
   swarm_->loop.run([&] { swarm_->set_peer_finder(std::move(finder)); });
 }
 
+void host::set_address_finder(address_finder finder) {
+  swarm_->loop.run([&] { swarm_->set_address_finder(std::move(finder)); });
+}
+
 void host::disconnect(const peer_id& peer) {
   swarm_->loop.run([this, peer] { swarm_->disconnect(peer); });
 }
@@ -111,6 +115,12 @@ void host::unprotect(const peer_id& peer) {
 bool host::is_protected(const peer_id& peer) {
   bool found = false;
   swarm_->loop.run([&] { found = swarm_->protected_peers.contains(peer); });
+  return found;
+}
+
+bool host::is_familiar(const peer_id& peer) {
+  bool found = false;
+  swarm_->loop.run([&] { found = swarm_->is_familiar(peer); });
   return found;
 }
 

@@ -14,8 +14,8 @@
 namespace weir::libp2p {
 
 struct host_limits {
-  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`. The host then closes
-  /// idle connections until three quarters of this number are left.
+  /// At this number, a new connection replaces that of the least valuable peer: see `peer_value`. Idle connections are
+  /// closed earlier: see `high_water`.
   std::size_t max_connections = 512;
   std::size_t max_connections_per_peer = 4; ///< a further one replaces the oldest
   std::size_t max_connections_per_ip = 64;  ///< inbound
@@ -39,6 +39,10 @@ struct host_limits {
   milliseconds hole_punch_interval{4'000}; ///< between the attempts at a direct connection
 
   std::size_t max_connections_per_subscriber = 8; ///< inbound, from one outside IPv4 address or IPv6 /56
+
+  /// At `high_water` connections besides those of protected peers, idle ones are closed until `low_water` are left.
+  /// Both grow in proportion with a `max_connections` above its default, and are at most all and three quarters of it.
+  std::size_t high_water = 96, low_water = 32;
 };
 
 enum class security_protocol : std::uint8_t { tls, noise };
@@ -90,11 +94,14 @@ struct dial_options {
   /// left, and a quarter of `max_dials` stays free. It has no effect on a protected peer.
   bool background = false;
   /// A peer without addresses is dialed at those that it last had, and then at those that the peer finder returns.
+  /// For a transfer, so is a peer whose addresses fail or are slow to answer.
   bool find_addresses = false;
 };
 
 /// Looks up the addresses of a peer. It is called on the loop thread, and calls `found` once, on any thread.
 using peer_finder = std::function<void(const peer_id& peer, std::function<void(std::vector<multiaddr>)> found)>;
+/// A `peer_finder` that also gets the addresses that have failed, so that it can pass over outdated answers.
+using address_finder = std::function<void(const peer_info& failed, std::function<void(std::vector<multiaddr>)> found)>;
 
 class host {
 public:
@@ -127,6 +134,8 @@ public:
   void dial(const peer_info& peer, const dial_options& how, handler<void> done);
   /// Once this returns, the previous finder is no longer called, and its pending lookups have failed.
   void set_peer_finder(peer_finder finder);
+  /// The same. A host has one finder, of either kind.
+  void set_address_finder(address_finder finder);
   void disconnect(const peer_id& peer);
   /// Returns the peers that a /dnsaddr/HOST lists. errc::unreachable if it has none.
   void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
@@ -136,6 +145,8 @@ public:
   void protect(const peer_id& peer);
   void unprotect(const peer_id& peer);
   bool is_protected(const peer_id& peer);
+  /// Whether a connected peer is protected, is on the host's own network, or has had a value above `routing`.
+  bool is_familiar(const peer_id& peer);
   /// Records that a connected peer has this value now.
   void mark(const peer_id& peer, peer_value value);
 

@@ -49,7 +49,7 @@ void peer_store::on_failed(const peer_info& peer, milliseconds now) {
   for (const auto& address : peer.addresses) {
     const auto known = std::ranges::find(failed, address, &failed_address::address);
     if (known == failed.end()) {
-      if (failed.size() >= max_peer_addresses)
+      if (failed.size() >= max_candidate_addresses)
         failed.erase(failed.begin());
       failed.push_back({address, min_backoff_, now + min_backoff_});
     } else if (known->until <= now) { // Callers that shared one dial count once.
@@ -66,6 +66,15 @@ peer_info peer_store::without_failed(const peer_info& peer, milliseconds now) co
       if (failed.until > now)
         std::erase(left.addresses, failed.address);
   return left;
+}
+
+bool peer_store::begin_lookup(const peer_id& peer, milliseconds now) {
+  auto& failed = updated_store_entry(failed_, peer, now);
+  if (now < failed.next_lookup)
+    return false;
+  failed.lookup_backoff = std::min(2 * std::max(failed.lookup_backoff, min_backoff_), max_backoff_);
+  failed.next_lookup = now + failed.lookup_backoff;
+  return true;
 }
 
 } // namespace weir::libp2p

@@ -30,6 +30,8 @@ public:
   void on_failed(const peer_info& peer, milliseconds now);
   /// Returns the peer without the addresses that are in back-off.
   peer_info without_failed(const peer_info& peer, milliseconds now) const;
+  /// Returns whether the peer may be looked up again, and then starts or doubles the back-off of its lookups.
+  bool begin_lookup(const peer_id& peer, milliseconds now);
 
 private:
   struct known_peer {
@@ -42,7 +44,8 @@ private:
   };
   struct failed_peer {
     milliseconds updated{};
-    std::vector<failed_address> addresses; ///< at most `max_peer_addresses`
+    std::vector<failed_address> addresses; ///< at most `max_candidate_addresses`
+    milliseconds lookup_backoff{}, next_lookup{};
   };
 
   milliseconds min_backoff_, max_backoff_;

@@ -90,8 +90,8 @@ result<std::shared_ptr<memory_budget>> swarm::admit(connection& upgraded) {
   if (!state.budget)
     state.budget = std::make_shared<memory_budget>(options.limits.max_peer_memory, budget_);
   state.connections.push_back(&upgraded);
-  if (++ready_connections_ >= options.limits.max_connections)
-    start_trimming();
+  ++ready_connections_;
+  start_trimming();
   mark(peer, value);
   return state.budget;
 }
@@ -106,6 +106,15 @@ void swarm::mark(const peer_id& peer, peer_value value) {
     known->second.is_requested = true;
   else if (value == peer_value::transfer)
     known->second.last_transfer = loop.now();
+}
+
+bool swarm::is_familiar(const peer_id& peer) const {
+  const auto known = peers_.find(peer);
+  if (known == peers_.end())
+    return false;
+  const auto& state = known->second;
+  return state.is_requested || state.last_transfer || protected_peers.contains(peer)
+         || !in_scope(state.connections.back()->remote_address(), options.outside);
 }
 
 peer_value swarm::value_of(const connection& link) const {

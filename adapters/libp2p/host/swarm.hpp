@@ -23,6 +23,8 @@ public:
   void connect(const peer_info& peer, address_scope scope, handler<void> done);
   void dial_with(const peer_info& peer, const dial_options& how, handler<void> done);
   void set_peer_finder(peer_finder finder);
+  void set_address_finder(address_finder finder);
+  bool is_familiar(const peer_id& peer) const;
   void mark(const peer_id& peer, peer_value value);
   void disconnect(const peer_id& peer);
   void resolve_peers(const multiaddr& dnsaddr, handler<std::vector<peer_info>> done);
@@ -70,7 +72,7 @@ private:
     std::optional<milliseconds> last_transfer;
   };
   struct dial_state {
-    explicit dial_state(loop::uv_loop& loop) : deadline{loop}, stagger{loop} {}
+    explicit dial_state(loop::uv_loop& loop) : deadline{loop}, stagger{loop}, lookup_delay{loop} {}
     std::vector<handler<void>> waiting;
     peer_info candidates;
     std::size_t tried = 0, resolving = 0;
@@ -81,7 +83,15 @@ private:
     std::optional<error> failure;
     peer_value value = peer_value::none; ///< the highest among the callers
     bool background = true;              ///< for all callers
-    loop::timer deadline, stagger;
+    loop::timer deadline, stagger, lookup_delay;
+  };
+  /// A caller whose peer is looked up.
+  struct address_search {
+    peer_info tried;
+    dial_options how;
+    handler<void> done;
+    std::optional<error> failure{}; ///< of the first dial
+    unsigned lookups = 0;
   };
 
   result<std::shared_ptr<memory_budget>> admit(connection& upgraded) override;
@@ -106,7 +116,14 @@ private:
 
   void dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done);
   void dial_in_background(const peer_info& peer, const dial_options& how, handler<void> done);
-  void find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done);
+  /// Whether a dial that ended so may succeed at another address.
+  static bool is_address_failure(const status& outcome);
+  /// Dials the given and the remembered addresses, and then those of the finder. `how` has no `find_addresses`.
+  void dial_or_find(const peer_info& peer, const dial_options& how, handler<void> done);
+  /// Whether a peer whose given addresses fail may be looked up now. Starts its back-off if so.
+  bool admit_lookup(const peer_id& peer);
+  void find_and_dial(address_search search);
+  void dial_found(address_search search, const std::vector<multiaddr>& addresses);
   void add_candidates(dial_state& dial, const std::vector<multiaddr>& addresses, const dial_options& how);
   void add_relay(dial_state& dial, const multiaddr& address, const dial_options& how);
   void resolve(const std::shared_ptr<dial_state>& dial, const peer_info& names, const dial_options& how);
@@ -117,7 +134,9 @@ private:
   std::vector<handler<void>> end_dial(const peer_id& peer, bool close_attempts);
   void fail_dial(const peer_id& peer, const error& reason);
 
-  /// Closes idle connections, now and after each `idle_after`, until the low-water mark is reached.
+  /// The number of connections that `high_water` or `low_water` stands for.
+  std::size_t water_mark(std::size_t configured, std::size_t max) const;
+  /// At the high-water mark, closes idle connections now and after each `idle_after`, down to the low-water mark.
   void start_trimming();
   void trim();
 
@@ -145,9 +164,9 @@ private:
   own_status own_state_;
   std::optional<interface_watcher> interface_watcher_;
   std::optional<loop::timer> trim_timer_;
-  peer_finder finder_;
+  address_finder finder_;
   /// The callers that wait for the finder.
-  std::map<peer_id, std::vector<std::pair<dial_options, handler<void>>>> searches_;
+  std::map<peer_id, std::vector<address_search>> searches_;
   /// The callers of `resolve_peers`, by the number of their lookup.
   std::map<std::size_t, handler<std::vector<peer_info>>> peer_lists_;
   std::size_t next_peer_list_ = 0;

@@ -9,7 +9,8 @@ namespace {
 
 constexpr milliseconds dial_stagger{250};
 constexpr std::size_t max_parallel_attempts = 8;
-constexpr std::size_t max_peer_searches = 64;
+/// Half of it is room for what a lookup adds to a running dial.
+constexpr std::size_t max_addresses_per_dial = 2 * max_candidate_addresses;
 constexpr std::size_t max_relays_per_dial = 4;
 
 /// A circuit and a hole punch cost too much for a peer that is only asked a question.
@@ -28,6 +29,11 @@ void prefer_another_transport(std::span<multiaddr> untried, const std::set<conne
     std::rotate(untried.begin(), other, other + 1);
 }
 
+void add_to_dial(std::vector<multiaddr>& candidates, const multiaddr& address) {
+  if (candidates.size() < max_addresses_per_dial && std::ranges::count(candidates, address) == 0)
+    candidates.push_back(address);
+}
+
 } // namespace
 
 void swarm::connect(const peer_info& peer, address_scope scope, handler<void> done) {
@@ -40,18 +46,9 @@ void swarm::dial_with(const peer_info& peer, const dial_options& how, handler<vo
   auto direct = how;
   direct.find_addresses = false;
   direct.background = how.background && !protected_peers.contains(peer.id);
-  if (how.find_addresses && peer.addresses.empty()) {
-    const auto known = store_.addresses_of(peer.id);
-    if (known.addresses.empty())
-      return find_and_dial(peer.id, direct, std::move(done));
-    return dial_with(known, direct, [this, id = peer.id, direct, done = std::move(done)](const status& connected) {
-      if (connected || !finder_ || connected.error().code == errc::cancelled)
-        done(connected);
-      else
-        find_and_dial(id, direct, done);
-    });
-  }
-  if (direct.background)
+  if (how.find_addresses && (peer.addresses.empty() || how.value == peer_value::transfer))
+    dial_or_find(peer, direct, std::move(done));
+  else if (direct.background)
     dial_in_background(peer, direct, std::move(done));
   else
     dial_addresses(peer, direct, std::move(done));
@@ -68,43 +65,15 @@ void swarm::dial_in_background(const peer_info& peer, const dial_options& how, h
   if (left.addresses.empty()) // The dial names the reason.
     return dial_addresses(peer, how, std::move(done));
   dial_addresses(left, how, [this, left, done = std::move(done)](const status& connected) {
-    const auto code = connected ? errc::none : connected.error().code;
-    if (code == errc::unreachable || code == errc::timeout || code == errc::unauthenticated || code == errc::protocol)
+    if (is_address_failure(connected))
       store_.on_failed(left, loop.now());
     done(connected);
   });
 }
 
-void swarm::find_and_dial(const peer_id& peer, const dial_options& how, handler<void> done) {
-  if (!finder_)
-    return dial_addresses({peer, {}}, how, std::move(done));
-  if (searches_.size() >= max_peer_searches && !searches_.contains(peer))
-    return complete<void>(std::move(done), fail(errc::overloaded, "Too many peers are being looked up.", {},
-                                                std::to_string(max_peer_searches)));
-  auto& callers = searches_[peer];
-  callers.emplace_back(how, std::move(done));
-  if (callers.size() > 1)
-    return;
-  finder_(peer, [this, peer](std::vector<multiaddr> addresses) {
-    loop.wake([this, found = peer_info{peer, std::move(addresses)}] {
-      auto ended = searches_.extract(found.id);
-      if (ended.empty())
-        return;
-      for (auto& [wanted, waiting] : ended.mapped()) {
-        if (found.addresses.empty() && !peers_.contains(found.id))
-          waiting(fail(errc::unreachable, "Routing has no address for the peer.", found.id.text()));
-        else
-          dial_with(found, wanted, std::move(waiting));
-      }
-    });
-  });
-}
-
-void swarm::set_peer_finder(peer_finder finder) {
-  finder_ = std::move(finder);
-  for (auto& [peer, callers] : std::exchange(searches_, {}))
-    for (auto& [how, done] : callers)
-      complete<void>(std::move(done), shutdown_error());
+bool swarm::is_address_failure(const status& outcome) {
+  const auto code = outcome ? errc::none : outcome.error().code;
+  return code == errc::unreachable || code == errc::timeout || code == errc::unauthenticated || code == errc::protocol;
 }
 
 void swarm::dial_addresses(const peer_info& peer, const dial_options& how, handler<void> done) {
@@ -149,7 +118,7 @@ void swarm::add_candidates(dial_state& dial, const std::vector<multiaddr>& addre
     if (is_circuit ? !may_use_relays(how) : !endpoint_of(address))
       continue;
     if (in_scope(address, scope))
-      is_circuit ? add_relay(dial, address, how) : dial.candidates.add(address);
+      is_circuit ? add_relay(dial, address, how) : add_to_dial(dial.candidates.addresses, address);
     else if (!dial.failure)
       dial.failure = fail(errc::forbidden,
                           scope == address_scope::public_only ? "The peer's address must be a public one."
@@ -217,12 +186,18 @@ void swarm::dial_next(const peer_id& peer) {
   const auto direct_attempts = dial->attempts.size() - (dial->relayed ? 1 : 0);
   const auto untried = std::span{dial->candidates.addresses}.subspan(dial->tried);
   if (!untried.empty() && direct_attempts < max_parallel_attempts) {
+    const auto count = dial->candidates.addresses.size();
+    // A long list has mostly outdated addresses, and the newest may be at either end.
+    if (count > 2 * max_parallel_attempts && dial->tried % 2 == 1)
+      std::rotate(untried.begin(), untried.end() - 1, untried.end());
+    // Every address gets its turn before the dial times out.
+    const auto turn = options.limits.dial_timeout / static_cast<int>(count + max_parallel_attempts);
     prefer_another_transport(untried, dial->attempts);
     auto attempt = add_connection(dial->candidates.addresses[dial->tried++]);
     dial->attempts.insert(attempt.get());
-    dial->stagger.start(dial_stagger, [this, peer] { dial_next(peer); });
+    dial->stagger.start(std::min(dial_stagger, turn), [this, peer] { dial_next(peer); });
     if (dial->background || untried.size() > max_parallel_attempts) // A later address will need its place.
-      attempt->set_connect_timeout(options.limits.connect_timeout);
+      attempt->set_connect_timeout(std::min(options.limits.connect_timeout, turn * int{max_parallel_attempts}));
     start_attempt(*attempt, peer, circuit::direct_dial::ordinary);
   } else if (dial->relays_tried < dial->relays.size() && !dial->relayed) {
     dial_next_relay(peer, *dial);

@@ -48,6 +48,7 @@ void quic_stream::grant(std::size_t consumed) {
 void quic_stream::write(bytes data) {
   if (!writable() || data.empty() || !reserve(data.size() + write_overhead))
     return;
+  session_.last_used_ = session_.loop_.now();
   const bool was_empty = queued_ == 0;
   queued_ += data.size();
   outbox_.push_back(std::move(data));

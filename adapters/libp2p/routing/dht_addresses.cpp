@@ -49,10 +49,16 @@ std::optional<multiaddr> first_part_of(bytes_view address) {
 } // namespace
 
 peer_info with_addresses_in(const peer_info& peer, address_scope scope) {
+  auto out = with_candidates_in(peer, scope);
+  out.addresses.resize(std::min(out.addresses.size(), max_peer_addresses));
+  return out;
+}
+
+peer_info with_candidates_in(const peer_info& peer, address_scope scope) {
   peer_info out{peer.id, {}};
   for (const auto& address : peer.addresses)
     if (is_in_dht_scope(address, scope))
-      out.add(address);
+      out.add_candidate(address);
   for (const auto& address : peer.opaque_addresses)
     if (const auto first = first_part_of(address); first && is_in_dht_scope(*first, scope))
       out.opaque_addresses.push_back(address);

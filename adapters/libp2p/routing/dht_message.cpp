@@ -2,6 +2,9 @@
 
 #include "adapters/libp2p/core/protobuf.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace weir::libp2p {
 
 bytes encode_dht_peer(const peer_info& peer) {
@@ -18,13 +21,18 @@ result<peer_info> decode_dht_peer(bytes_view encoded) {
   peer_info peer;
   bytes_view id;
   std::size_t seen = 0;
+  std::vector<multiaddr> readable; // takes each full list of `peer`
   WEIR_CHECK(pb::read(encoded, [&](const pb::field& field) {
     if (field.number == 1)
       id = field.data;
-    if (field.number == 2 && ++seen <= 4 * max_peer_addresses)
-      peer.add_encoded(field.data);
+    if (field.number != 2 || ++seen > max_candidate_addresses)
+      return status{};
+    if (peer.addresses.size() == max_peer_addresses)
+      std::ranges::move(std::exchange(peer.addresses, {}), std::back_inserter(readable));
+    peer.add_encoded(field.data);
     return status{};
   }));
+  peer.addresses.insert(peer.addresses.begin(), readable.begin(), readable.end());
   WEIR_TRY(peer.id, peer_id::from_bytes(id));
   return peer;
 }

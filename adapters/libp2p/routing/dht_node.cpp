@@ -74,6 +74,10 @@ peer_info dht_node::filtered(const peer_info& peer) const {
   return with_addresses_in(peer, scope_);
 }
 
+peer_info dht_node::candidates_of(const peer_info& peer) const {
+  return with_candidates_in(peer, scope_);
+}
+
 peer_info dht_node::own_info() const {
   return filtered({owner.info().id, owner.own_state().announced});
 }

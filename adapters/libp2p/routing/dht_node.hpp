@@ -40,6 +40,8 @@ public:
 
   /// Drops the addresses that do not belong to this network.
   peer_info filtered(const peer_info& peer) const;
+  /// The same for a peer that will be dialed and not stored, which may keep more addresses.
+  peer_info candidates_of(const peer_info& peer) const;
   /// The host with its current addresses on this network.
   peer_info own_info() const;
   /// Returns the newest valid value among `held` and those of the closest peers, and corrects these peers.

@@ -71,12 +71,21 @@ kademlia_stats kademlia::stats() {
 }
 
 void kademlia::find_peer(const peer_id& peer, handler<peer_info> done) {
+  find_moved_peer({peer, {}}, std::move(done));
+}
+
+void kademlia::find_moved_peer(const peer_info& failed, handler<peer_info> done) {
+  const auto& peer = failed.id;
   event_loop().run([&] {
     auto found = std::make_shared<peer_info>(peer_info{peer, {}});
-    auto visit = [node = node_.get(), found](const dht_message& response) {
+    auto visit = [node = node_.get(), found, old = failed.addresses](const dht_message& response) {
       if (auto match = std::ranges::find(response.closer_peers, found->id, &peer_info::id);
           match != response.closer_peers.end())
-        *found = node->filtered(*match);
+        *found = node->candidates_of(*match);
+      if (!old.empty())
+        std::erase_if(found->addresses, [&](const multiaddr& address) {
+          return !is_dialable(address) || std::ranges::count(old, address) > 0;
+        });
       if (auto connected = node->owner.status_of(found->id); connected && !connected->info.addresses.empty())
         *found = connected->info;
       return !found->addresses.empty();
@@ -141,7 +150,7 @@ void kademlia::stream_providers(const cid& content, std::size_t max_count, std::
     auto seen = std::make_shared<std::map<peer_id, bool>>(); // whether each had a TCP address
     auto visit = [node = node_.get(), seen, max_count, found = std::move(found)](const dht_message& response) {
       for (const auto& provider : response.providers) {
-        const auto reachable = node->filtered(provider);
+        const auto reachable = node->candidates_of(provider);
         const bool dialable = std::ranges::any_of(reachable.addresses, is_dialable);
         const bool has_addresses = !reachable.addresses.empty() || !reachable.opaque_addresses.empty();
         if (!dialable && (has_addresses || seen->size() >= 4 * max_count))

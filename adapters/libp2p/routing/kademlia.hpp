@@ -67,6 +67,8 @@ public:
 
   /// errc::not_found.
   void find_peer(const peer_id& peer, handler<peer_info> done);
+  /// The same, but the lookup passes over answers that have no dialable address besides those of `failed`.
+  void find_moved_peer(const peer_info& failed, handler<peer_info> done);
   /// Announces this host as a provider. Returns how many peers were told. Keys that are close in the keyspace share one
   /// lookup for a minute, so announce many keys in the order of the SHA-256 of their multihashes.
   void provide(const cid& content, handler<std::size_t> done);
