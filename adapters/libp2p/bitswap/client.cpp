@@ -31,6 +31,9 @@ fetch_id bitswap_client::start(fetch_request request, handler<fetch_progress> do
     host_.event_loop().wake([done = std::move(done), reason = *refusal] { done(reason); });
     return id;
   }
+  if (sessions_.empty()) // A block that was requested twice has been counted twice.
+    for (const auto& [peer, state] : peers_)
+      state->awaited = 0;
   auto session = sessions_[id] = std::make_shared<fetch_session>(*this, id, std::move(request), std::move(done));
   session->start();
   return id;
@@ -68,6 +71,10 @@ void bitswap_client::send(const peer_id& peer, std::vector<bitswap_wire::want> w
     if (to->requested.size() >= remembered_requests)
       to->requested_earlier = std::exchange(to->requested, {});
     to->requested.insert(std::hash<cid>{}(want.id));
+    if (want.cancel)
+      to->awaited -= std::min<std::size_t>(to->awaited, 1);
+    else if (!want.have_only)
+      ++to->awaited;
     if (to->unsent.size() < max_unsent_wants)
       to->unsent.push_back(std::move(want));
   }
@@ -163,13 +170,13 @@ void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire
   auto from = peers_.find(peer);
   if (from == peers_.end()) // nothing was requested from it
     return;
+  auto& awaited = from->second->awaited;
+  awaited -= std::min(awaited, decoded.blocks.size() + decoded.presences.size());
   if (!decoded.blocks.empty() && from->second->held_bytes <= drop_above_bytes) {
     auto held = hold(from->second, std::move(message), decoded.blocks.size());
-    workers_.submit([weak = weak_from_this(), peer, held, blocks = std::move(decoded.blocks)]() -> loop::task {
-      return [weak, peer, held, blocks, ids = bitswap_wire::compute_cids(blocks)] {
-        if (auto self = weak.lock())
-          self->on_blocks(peer, held, blocks, ids);
-      };
+    hasher_.add(decoded.blocks, awaited > 0, [weak = weak_from_this(), peer, held](auto blocks, auto ids) {
+      if (auto self = weak.lock())
+        self->on_blocks(peer, held, blocks, ids);
     });
   }
   if (decoded.presences.empty())
@@ -185,7 +192,7 @@ void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire
 }
 
 void bitswap_client::on_blocks(const peer_id& peer, const std::shared_ptr<const bytes>& message,
-                               const std::vector<bitswap_wire::block>& blocks, const std::vector<cid>& ids) {
+                               std::span<const bitswap_wire::block> blocks, std::span<const cid> ids) {
   auto sessions = all_sessions();
   auto found = peers_.find(peer);
   auto from = found == peers_.end() ? std::make_shared<remote>() : found->second;

@@ -2,6 +2,7 @@
 // The state that all fetches share: one want stream for each peer, and the hashing of received blocks.
 // Internal, and for the loop thread only.
 #include "adapters/libp2p/bitswap/bitswap.hpp"
+#include "adapters/libp2p/bitswap/block_hasher.hpp"
 #include "adapters/libp2p/bitswap/message.hpp"
 #include "adapters/libp2p/core/worker_pool.hpp"
 
@@ -43,6 +44,7 @@ private:
     /// Hashes of the CIDs that were requested lately, in two generations. Any other block is a wrong one.
     std::unordered_set<std::size_t> requested, requested_earlier;
     std::size_t wrong_blocks = 0;
+    std::size_t awaited = 0;    ///< an estimate of the requested blocks that are still to come
     std::size_t held_bytes = 0; ///< of messages that are being hashed or stored
     std::vector<loop::task> paused;
   };
@@ -55,13 +57,14 @@ private:
 
   std::shared_ptr<const bytes> hold(const std::shared_ptr<remote>& from, bytes message, std::size_t blocks);
   void on_blocks(const peer_id& peer, const std::shared_ptr<const bytes>& message,
-                 const std::vector<bitswap_wire::block>& blocks, const std::vector<cid>& ids);
+                 std::span<const bitswap_wire::block> blocks, std::span<const cid> ids);
   std::vector<std::shared_ptr<fetch_session>> all_sessions() const;
 
   host& host_;
   const bitswap_options& options_;
   bitswap_stats& stats_;
   worker_pool& workers_;
+  block_hasher hasher_{host_.event_loop(), workers_};
   std::map<peer_id, std::shared_ptr<remote>> peers_;
   std::map<fetch_id, std::shared_ptr<fetch_session>> sessions_;
   std::set<peer_id> connected_; ///< the peers that speak bitswap

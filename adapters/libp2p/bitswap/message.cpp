@@ -1,5 +1,6 @@
 #include "adapters/libp2p/bitswap/message.hpp"
 
+#include "adapters/libp2p/core/buffer.hpp"
 #include "adapters/libp2p/core/protobuf.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -78,6 +79,12 @@ std::optional<cid_format> format_of(bytes_view prefix) {
   return cid_format{static_cast<int>(fields[0]), fields[1], fields[2]};
 }
 
+/// Appends the tag and the length of a length-delimited field.
+void put_field_head(bytes& out, std::uint64_t number, std::size_t size) {
+  put_varint(out, number << 3 | 2);
+  put_varint(out, size);
+}
+
 } // namespace
 
 const std::vector<std::string>& protocols() {
@@ -150,16 +157,21 @@ void put_wants(bytes& out, std::span<const want> wants, bool full) {
 }
 
 void put_block(bytes& out, version peer, const cid& id, bytes_view data) {
+  put_block_head(out, peer, id, data.size());
+  append(out, data);
+}
+
+void put_block_head(bytes& out, version peer, const cid& id, std::size_t size) {
   if (peer == version::v1_0)
-    return pb::put_bytes(out, 2, data);
+    return put_field_head(out, 2, size);
   bytes prefix, head;
   for (std::uint64_t field : {static_cast<std::uint64_t>(id.version()), id.codec(), id.hash_code(),
                               static_cast<std::uint64_t>(id.digest().size())})
     put_varint(prefix, field);
   pb::put_bytes(head, 1, prefix);
-  head.push_back(2 << 3 | 2); // the tag of `data`, written here so that the block is copied only once
-  put_varint(head, data.size());
-  pb::put_bytes(out, 3, head, data);
+  put_field_head(head, 2, size);
+  put_field_head(out, 3, head.size() + size);
+  append(out, head);
 }
 
 void put_presence(bytes& out, const presence& answer) {

@@ -49,6 +49,8 @@ std::vector<cid> compute_cids(std::span<const block> blocks);
 
 void put_wants(bytes& out, std::span<const want> wants, bool full = false);
 void put_block(bytes& out, version peer, const cid& id, bytes_view data);
+/// Appends all of a block's field but its `size` bytes of data, which must follow.
+void put_block_head(bytes& out, version peer, const cid& id, std::size_t size);
 void put_presence(bytes& out, const presence& answer);
 
 } // namespace weir::libp2p::bitswap_wire

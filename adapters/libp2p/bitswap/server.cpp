@@ -1,5 +1,7 @@
 #include "adapters/libp2p/bitswap/server.hpp"
 
+#include "messages/types/varint.hpp"
+
 namespace weir::libp2p {
 
 namespace {
@@ -7,6 +9,7 @@ namespace {
 constexpr std::size_t answer_target_size = 1 << 20, max_wants_per_answer = 128, max_unsent_answers = 2 << 20;
 /// A want-have for a block up to this size is answered with the block, as Kubo does.
 constexpr std::uint64_t max_block_for_have = 1024;
+constexpr std::size_t max_copied_block = 32 << 10;
 
 bool asks_for_more(const bitswap_wire::want& later, const bitswap_wire::want& earlier) {
   if (later.have_only != earlier.have_only)
@@ -15,6 +18,30 @@ bool asks_for_more(const bitswap_wire::want& later, const bitswap_wire::want& ea
 }
 
 } // namespace
+
+void bitswap_server::answer::add_block(bitswap_wire::version version, const cid& id, bytes& block) {
+  ++blocks;
+  block_bytes += block.size();
+  if (block.size() <= max_copied_block)
+    return bitswap_wire::put_block(tail, version, id, block);
+  bitswap_wire::put_block_head(tail, version, id, block.size());
+  parts.push_back(std::exchange(tail, {}));
+  parts.push_back(std::exchange(block, {}));
+}
+
+void bitswap_server::answer::write_to(stream& out) {
+  parts.push_back(std::move(tail));
+  std::size_t size = 0;
+  for (const auto& part : parts)
+    size += part.size();
+  if (size == 0)
+    return;
+  bytes prefix;
+  put_varint(prefix, size);
+  out.write(std::move(prefix));
+  for (auto& part : parts)
+    out.write(std::move(part));
+}
 
 template <class Step>
 auto bitswap_server::resume(const peer_id& peer, Step step) {
@@ -106,11 +133,11 @@ void bitswap_server::serve(const peer_id& peer) {
 
 bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& options, const peer_id& peer,
                                                    bitswap_wire::version version, const batch& wants) {
-  thread_local bytes block;
+  bytes block;
   answer out;
   bool presences = version == bitswap_wire::version::v1_2;
   for (const auto& [place, want] : wants) {
-    if (out.message.size() >= answer_target_size)
+    if (out.block_bytes >= answer_target_size)
       break;
     const bool allowed = options.source && options.may_serve && want.id.hash_code() != hash_code::identity
                          && options.may_serve(peer, want.id);
@@ -119,15 +146,13 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
       auto size = options.source->size_of(want.id);
       available = size.ok();
       if (size && *size > max_block_for_have) {
-        bitswap_wire::put_presence(out.message, {want.id, true});
+        bitswap_wire::put_presence(out.tail, {want.id, true});
         out.served.push_back(place);
         continue;
       }
     }
     if (available && options.source->get(want.id, block) && block.size() <= max_block_size) {
-      bitswap_wire::put_block(out.message, version, want.id, block);
-      ++out.blocks;
-      out.block_bytes += block.size();
+      out.add_block(version, want.id, block);
       out.served.push_back(place);
       continue;
     }
@@ -137,7 +162,7 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
     }
     out.missing.push_back(place);
     if (presences && want.send_dont_have)
-      bitswap_wire::put_presence(out.message, {want.id, false});
+      bitswap_wire::put_presence(out.tail, {want.id, false});
   }
   return out;
 }
@@ -161,8 +186,7 @@ void bitswap_server::send(const peer_id& peer, ledger& wants, answer& ready) {
   stats_.bytes_sent += ready.block_bytes;
   if (ready.blocks > 0)
     host_.mark(peer, peer_value::transfer);
-  if (!ready.message.empty())
-    wants.out->write_message(std::move(ready.message));
+  ready.write_to(*wants.out);
   auto drained = [](bitswap_server& self, const peer_id& id, ledger& waiting, const status& sent) {
     if (!sent) // the peer stalled or reset the stream, and must ask again
       return self.on_disconnected(id);

@@ -36,7 +36,12 @@ private:
     bool busy = false; ///< opening the stream, reading blocks, or waiting for the peer to take them
   };
   struct answer {
-    bytes message;
+    /// Takes the buffer of a large block, and copies a small one.
+    void add_block(bitswap_wire::version version, const cid& id, bytes& block);
+    void write_to(stream& out);
+
+    std::vector<bytes> parts; ///< of the message, before `tail`
+    bytes tail;
     std::vector<position> served, missing, awaited; ///< the last are missing, but may soon arrive
     std::uint64_t blocks = 0, block_bytes = 0;
   };

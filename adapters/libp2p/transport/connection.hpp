@@ -77,7 +77,7 @@ public:
   /// errc::overloaded at the stream limit.
   result<std::shared_ptr<transport_stream>> open_stream() { return session_->open_stream(); }
   std::size_t stream_count() const { return session_->stream_count(); }
-  /// The loop time at which a stream last opened or received data.
+  /// The loop time at which a stream last opened, sent or received data.
   milliseconds last_used() const { return session_->last_used(); }
   /// Null until the connection is ready, and for QUIC.
   yamux::session* muxer() const { return session_ ? session_->muxer() : nullptr; }

@@ -1,5 +1,6 @@
 #include "adapters/libp2p/transport/upgraded_session.hpp"
 
+#include "adapters/libp2p/core/buffer.hpp"
 #include "adapters/libp2p/transport/noise.hpp"
 
 #include <algorithm>
@@ -9,6 +10,8 @@ namespace weir::libp2p {
 namespace {
 
 constexpr std::size_t flush_batch_size = 192 << 10;
+/// Smaller parts are copied together, so that they share a record of the secure channel.
+constexpr std::size_t min_uncopied_part = 16 << 10;
 constexpr int flush_batches_per_turn = 4; ///< then the other connections get a turn
 /// Stream data is produced only while the pipe has no queue, so a longer queue consists of unread TLS replies.
 constexpr std::size_t max_pipe_queue = 1 << 20;
@@ -114,17 +117,35 @@ void upgraded_session::flush_later() {
   });
 }
 
+status upgraded_session::encrypt_frames(bytes& wire) {
+  thread_local bytes small_parts;
+  status outcome;
+  const auto encrypt = [&](bytes_view plaintext) {
+    if (outcome)
+      outcome = channel_->send(plaintext, wire);
+  };
+  const auto on_part = [&](bytes_view part) {
+    if (part.size() < min_uncopied_part)
+      return append(small_parts, part);
+    encrypt(small_parts);
+    small_parts.clear();
+    encrypt(part);
+  };
+  small_parts.clear();
+  muxer_->produce_to(on_part, flush_batch_size);
+  encrypt(small_parts);
+  return outcome;
+}
+
 status upgraded_session::flush() {
-  thread_local bytes plaintext, wire;
+  thread_local bytes wire;
   for (int i = 0; i < flush_batches_per_turn; ++i) {
     if (pipe_->queued() > 0)
       return {};
-    plaintext.clear();
     wire.clear();
-    muxer_->produce(plaintext, flush_batch_size);
-    if (plaintext.empty())
+    WEIR_CHECK(encrypt_frames(wire));
+    if (wire.empty())
       return {};
-    WEIR_CHECK(channel_->send(plaintext, wire));
     WEIR_CHECK(transmit(wire));
   }
   flush_later();

@@ -27,6 +27,8 @@ private:
   void keep_alive();
   void flush_later();
   status flush();
+  /// Appends the next batch of frames to `wire`.
+  status encrypt_frames(bytes& wire);
   status transmit(bytes_view wire);
   void check(const status& outcome);
 

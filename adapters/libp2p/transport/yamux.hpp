@@ -20,6 +20,9 @@ inline constexpr unsigned syn = 1, ack = 2, fin = 4, rst = 8;
 
 void put_header(bytes& out, frame_type type, unsigned flags, std::uint32_t stream_id, std::size_t length);
 
+/// Takes the next bytes for the peer. They are valid only during the call, which must not use the session.
+using output_sink = std::function<void(bytes_view)>;
+
 class session;
 
 class muxed_stream final : public transport_stream {
@@ -46,8 +49,8 @@ private:
   void on_fin();
   void on_pong();
   void on_window_update(std::uint32_t delta);
-  /// Appends the next frame to `out`. Returns whether another is ready.
-  bool produce(bytes& out);
+  /// Passes the next frame to `out`. Returns whether another is ready.
+  bool produce(const output_sink& out);
   void detach_if_closed();
 
   void grant(std::size_t consumed) override;
@@ -90,6 +93,8 @@ public:
   status receive(bytes_view in);
   /// Appends frames to `out` until it has about `max_size` bytes. Streams take turns.
   void produce(bytes& out, std::size_t max_size);
+  /// The same without a copy: `out` gets views of the buffers that were written to the streams.
+  void produce_to(const output_sink& out, std::size_t max_size);
 
   /// errc::overloaded at the stream limit.
   result<std::shared_ptr<muxed_stream>> open();
@@ -98,7 +103,7 @@ public:
   void close(const error& reason);
 
   std::size_t stream_count() const { return streams_.size(); }
-  /// The loop time at which a stream last opened or received data.
+  /// The loop time at which a stream last opened, sent or received data.
   milliseconds last_used() const { return last_used_; }
 
 private:

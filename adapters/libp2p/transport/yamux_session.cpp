@@ -110,15 +110,24 @@ void session::end_frame() {
 }
 
 void session::produce(bytes& out, std::size_t max_size) {
-  append(out, control_); // first, because a stream's SYN must precede its data
+  produce_to([&out](bytes_view part) { append(out, part); }, max_size - std::min(max_size, out.size()));
+}
+
+void session::produce_to(const output_sink& out, std::size_t max_size) {
+  std::size_t size = 0;
+  const output_sink counted = [&](bytes_view part) {
+    size += part.size();
+    out(part);
+  };
+  counted(control_); // first, because a stream's SYN must precede its data
   control_.clear();
-  while (!ready_.empty() && out.size() < max_size) {
+  while (!ready_.empty() && size < max_size) {
     auto found = streams_.find(ready_.front());
     ready_.pop_front();
     if (found == streams_.end())
       continue;
     auto next = found->second;
-    next->scheduled_ = next->produce(out);
+    next->scheduled_ = next->produce(counted);
     if (next->scheduled_)
       ready_.push_back(next->id_);
   }

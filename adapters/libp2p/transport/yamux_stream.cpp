@@ -1,4 +1,3 @@
-#include "adapters/libp2p/core/buffer.hpp"
 #include "adapters/libp2p/transport/yamux.hpp"
 
 #include <algorithm>
@@ -83,23 +82,32 @@ void muxed_stream::on_window_update(std::uint32_t delta) {
     session_->schedule(*this);
 }
 
-bool muxed_stream::produce(bytes& out) {
+bool muxed_stream::produce(const output_sink& out) {
+  const auto send_header = [&out](frame_type type, unsigned flags, std::uint32_t stream_id, std::size_t length) {
+    bytes header;
+    header.reserve(header_size);
+    put_header(header, type, flags, stream_id, length);
+    out(header);
+  };
   auto size = std::min({queued_, max_frame_data, static_cast<std::size_t>(send_credit_)});
   if (write_closed_ && queued_ == 0 && gate_ == fin_gate::needs_ping) {
-    put_header(out, frame_type::ping, syn, 0, id_);
+    send_header(frame_type::ping, syn, 0, id_);
     gate_ = fin_gate::awaits_pong;
   }
   bool last = write_closed_ && !fin_sent_ && size == queued_ && gate_ == fin_gate::open;
   if (size == 0 && !last)
     return false;
-  put_header(out, size > 0 ? frame_type::data : frame_type::window_update, last ? fin : 0, id_, size);
+  send_header(size > 0 ? frame_type::data : frame_type::window_update, last ? fin : 0, id_, size);
   queued_ -= size;
   send_credit_ -= size;
-  for (auto end = out.size() + size; out.size() < end;) {
-    auto rest = bytes_view{outbox_.front()}.subspan(outbox_sent_);
-    fill_to(out, end, rest);
-    outbox_sent_ = rest.empty() ? 0 : outbox_.front().size() - rest.size();
-    if (rest.empty()) {
+  session_->last_used_ = session_->loop_.now();
+  while (size > 0) {
+    const auto count = std::min(size, outbox_.front().size() - outbox_sent_);
+    out(bytes_view{outbox_.front()}.subspan(outbox_sent_, count));
+    size -= count;
+    outbox_sent_ += count;
+    if (outbox_sent_ == outbox_.front().size()) {
+      outbox_sent_ = 0;
       release(outbox_.front().size() + write_overhead);
       outbox_.pop_front();
     }
