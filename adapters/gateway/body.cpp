@@ -103,6 +103,7 @@ result<sized_content> file_content(block_source& source, const cid& file) {
   return sized_content{reader->size(), [reader](std::uint64_t offset, std::uint64_t max) -> result<http::owned_bytes> {
                          if (offset != reader->position())
                            WEIR_CHECK(reader->seek(offset));
+                         reader->set_end(offset + max);
                          WEIR_TRY(const auto data, reader->next(max));
                          if (data.empty())
                            return fail(errc::corrupt, "The file ends before its recorded size.");

@@ -1,7 +1,7 @@
 #pragma once
 // Response bodies that are produced part by part, on the thread that reads blocks.
 #include "adapters/gateway/request.hpp"
-#include "adapters/http/content.hpp"
+#include "adapters/http/download_sender.hpp"
 #include "storage/blocks/block_io.hpp"
 
 #include <functional>
@@ -11,16 +11,12 @@ namespace weir::gateway {
 /// A producer stops once a part has this many bytes. The last block can take it up to 2 MiB further.
 inline constexpr std::size_t part_size = 512 << 10;
 
-struct body_part {
-  bytes buffer;
-  http::owned_bytes tail; ///< follows `buffer`, and shares a block's memory
-  bool last = false;
-};
+using http::body_part;
 
 /// Fills the next part. After an error of the block source it is called again with the same part, and continues.
 using body_producer = std::function<status(body_part&)>;
 
-/// Returns between 1 and `max` bytes from `offset`, which is before the end.
+/// Returns between 1 and `max` bytes from `offset`, which is before the end. It reads ahead within `max`.
 using byte_reader = std::function<result<http::owned_bytes>(std::uint64_t offset, std::uint64_t max)>;
 
 /// Bytes of a known size that can be read at any offset.

@@ -38,7 +38,7 @@ status check_same_origin(const http::request& r) {
 
 struct gateway_state {
   backend node;
-  std::shared_ptr<transfer_pool> transfers;
+  std::shared_ptr<transfer_pool> local, offloaded, from_network; ///< apart, so that local data always has room
 };
 
 /// One request on its way through authentication, name resolution and authorization.
@@ -209,9 +209,12 @@ private:
     const std::stop_source closed;
     auto reader = target_.from_network ? node.open_network_reader(!cached_only, closed.get_token())
                                        : node.open_reader(access.retrievable && !cached_only);
-    gateway_->transfers->start({x_, client_ ? client_->owner : std::string{},
-                                std::make_shared<responder>(std::move(request_), std::move(target_)), std::move(reader),
-                                std::move(fields_), cached_only, closed});
+    const auto& pool = target_.from_network ? gateway_->from_network
+                       : access.local       ? gateway_->local
+                                            : gateway_->offloaded;
+    pool->start({x_, client_ ? client_->owner : std::string{},
+                 std::make_shared<responder>(std::move(request_), std::move(target_)), std::move(reader),
+                 std::move(fields_), cached_only, closed});
   }
 
   std::shared_ptr<gateway_state> gateway_;
@@ -259,8 +262,9 @@ void respond_to_connect(http::exchange& x, bool is_proxy) {
 } // namespace
 
 subdomain_handler add_routes(http::router& routes, backend node, std::size_t max_transfers) {
-  auto transfers = std::make_shared<transfer_pool>(max_transfers, node.clock);
-  const auto state = std::make_shared<gateway_state>(gateway_state{std::move(node), std::move(transfers)});
+  const auto pool = [clock = node.clock](std::size_t places) { return std::make_shared<transfer_pool>(places, clock); };
+  const auto state = std::make_shared<gateway_state>(
+      gateway_state{std::move(node), pool(max_transfers), pool(max_transfers), pool(4 * max_transfers)});
   const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x, site{})->start(); };
   routes.add("GET", "/ipfs/{cid}", serve);
   routes.add("GET", "/ipfs/{cid}/{path*}", serve);

@@ -34,11 +34,20 @@ public:
   transfer& operator=(const transfer&) = delete;
   ~transfer() { leave_pool(); }
 
-  void read_part() {
+  void send() {
+    const auto me = shared_from_this();
+    http::send_download(work.exchange, {[me](http::part_callback done) { me->read_part(std::move(done)); },
+                                        [this] { return make_head(); }, [this](const error& why) { on_error(why); }});
+  }
+
+  void read_part(http::part_callback done) {
+    waiting_since.reset();
     auto step = [source = work.source, closed = work.closed.get_token()](block_source& blocks) {
       return closed.stop_requested() ? status{fail(errc::cancelled)} : source->step(blocks);
     };
-    work.reader(std::move(step), [me = shared_from_this()](const status& outcome) { me->on_part(outcome); });
+    work.reader(std::move(step), [this, done = std::move(done)](const status& outcome) {
+      outcome ? on_part(done) : done(outcome.error());
+    });
   }
 
   void evict() {
@@ -59,16 +68,17 @@ private:
       pool_->per_owner_.erase(work.owner);
   }
 
-  void on_part(const status& outcome) {
-    auto& x = *work.exchange;
-    if (!x.open())
-      return;
-    if (!outcome)
-      return on_error(outcome.error());
-    if (!x.begun())
-      return begin();
+  void on_part(const http::part_callback& done) {
+    if (auto& complete = work.source->plan.complete) {
+      if (complete->status >= 400) // The error page of a website is cached like its other files.
+        complete->fields.set("Cache-Control", "no-store");
+      add_fields(complete->fields, work.fields);
+      return work.exchange->respond(*std::move(complete));
+    }
+    auto part = std::exchange(work.source->part, {});
+    part.last = part.last || work.exchange->request().verb == http::method::head;
     waiting_since = pool_->clock_();
-    x.on_drain([me = shared_from_this()] { me->write_part(); });
+    done(std::move(part));
   }
 
   void on_error(const error& why) {
@@ -80,34 +90,10 @@ private:
     respond_error(*work.exchange, why, work.fields, not_cached ? 412 : 0);
   }
 
-  void begin() {
-    auto& x = *work.exchange;
-    auto& plan = work.source->plan;
-    auto& part = work.source->part;
-    if (plan.complete && plan.complete->status >= 400) // The error page of a website is cached like its other files.
-      plan.complete->fields.set("Cache-Control", "no-store");
-    if (!plan.complete && part.last && (part.buffer.empty() || part.tail.view.empty()))
-      plan.complete = {plan.head.status, std::move(plan.head.fields),
-                       part.buffer.empty() ? std::move(part.tail) : http::owned_bytes{std::move(part.buffer)}};
-    if (plan.complete) {
-      add_fields(plan.complete->fields, work.fields);
-      return x.respond(*std::move(plan.complete));
-    }
-    add_fields(plan.head.fields, work.fields);
-    x.begin(std::move(plan.head));
-    x.request().verb == http::method::head ? x.end() : write_part();
-  }
-
-  void write_part() {
-    waiting_since.reset();
-    auto& x = *work.exchange;
-    auto part = std::exchange(work.source->part, {});
-    x.write(std::move(part.buffer));
-    x.write(std::move(part.tail));
-    if (part.last)
-      x.end();
-    else if (x.open())
-      read_part();
+  http::head make_head() const {
+    auto head = std::move(work.source->plan.head);
+    add_fields(head.fields, work.fields);
+    return head;
   }
 
   std::shared_ptr<transfer_pool> pool_;
@@ -141,7 +127,7 @@ void transfer_pool::start(job work) {
                          fail(errc::overloaded, "The gateway is sending too many responses. Retry later.", {},
                               std::to_string(max_transfers_)),
                          work.fields);
-  std::make_shared<transfer>(shared_from_this(), std::move(work))->read_part();
+  std::make_shared<transfer>(shared_from_this(), std::move(work))->send();
 }
 
 } // namespace weir::gateway

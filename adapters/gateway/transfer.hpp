@@ -1,6 +1,5 @@
 #pragma once
-// Sends a responder's output to a client with back-pressure. The next part is read while the previous one is written,
-// and no further, so a response holds at most two parts. HTTP thread only.
+// Limits the responses that the gateway sends at once, and passes their parts to the download sender. HTTP thread only.
 #include "adapters/gateway/backend.hpp"
 #include "adapters/gateway/responder.hpp"
 

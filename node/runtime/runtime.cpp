@@ -57,6 +57,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_CHECK(apply_inherited_limits(*i.records->snapshot(), i.options));
   WEIR_CHECK(i.bind());
   i.doors->services().ipfs = i.ipfs;
+  i.doors->services().blocks = i.ipfs->blocks;
   i.doors->services().cluster = i.member ? i.member->context() : nullptr;
   WEIR_CHECK(i.open_network());
   WEIR_TRY(i.routing,

@@ -6,6 +6,9 @@
 
 #include <algorithm>
 
+#include <fcntl.h>
+#include <unistd.h>
+
 namespace weir {
 
 status block_store::writer_impl::write(const cid& id, bytes_view block) {
@@ -160,7 +163,17 @@ void block_store::state::verify_ahead(std::span<const cid> ids, std::span<bytes>
 }
 
 void block_store::expect(std::span<const cid> ids) {
-  state_->prefetched.expect(ids);
+  if (state_->checksum == nullptr)
+    return state_->prefetched.expect(ids);
+  for (const auto& id : ids) {
+    if (id.hash_code() == hash_code::identity)
+      continue;
+    if (const auto places = state_->packed->places(id.multihash()); places && !places->empty())
+      pack_set::expect(places->front());
+    else if (const auto file = open_descriptor(state_->files->path_of(id.multihash()), O_RDONLY))
+      fetch_soon(file->get(), 0,
+                 static_cast<std::uint64_t>(std::clamp<off_t>(::lseek(file->get(), 0, SEEK_END), 0, max_block_size)));
+  }
 }
 
 bool block_store::has(const cid& id) const {

@@ -131,7 +131,7 @@ public:
   /// Several blocks, hashed together, and now, even those that were checked
   /// before. Block i goes into out[i]. Damage and errors as with `get`.
   status get_hashed(std::span<const cid* const> ids, std::span<bytes> out);
-  /// Reads them ahead and hashes them together: without a SHA unit that is several times as fast.
+  /// Has the kernel read them ahead. A store without checksums also hashes them together, on a helper thread.
   void expect(std::span<const cid> ids) override;
 
   bool has(const cid& id) const;

@@ -4,6 +4,7 @@
 #include "storage/car/car_file.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace weir {
 
@@ -65,12 +66,29 @@ result<std::vector<pack_set::found>> pack_set::places(bytes_view multihash) cons
   return std::move(found.places);
 }
 
+namespace {
+
+/// Holds the offset of an announced block until it is read. A collision only costs a needless read-ahead.
+std::atomic<std::uint64_t>& announcement_slot(const pack_place& place) {
+  static std::array<std::atomic<std::uint64_t>, 1 << 14> slots;
+  return slots[((place.offset + place.pack) * 0x9e3779b97f4a7c15) >> 50];
+}
+
+} // namespace
+
+void pack_set::expect(const found& where) {
+  if (where.in->manifest.references)
+    return;
+  announcement_slot(where.place) = where.place.offset;
+  fetch_soon(where.in->fd.get(), where.place.offset, where.place.size);
+}
+
 /// Who reads the large blocks of a pack one after the other is told by where
 /// the last one ended. The kernel's own window is smaller than one such block.
 /// The prefetcher's threads read slightly out of order, so a read shortly before the window's end also extends it.
 void pack_set::read_ahead(const pack& p, const pack_place& place) {
   constexpr std::uint64_t large = 64 << 10, head = 128, window = 8 << 20;
-  if (place.size < large)
+  if (auto offset = place.offset; place.size < large || announcement_slot(place).compare_exchange_strong(offset, 0))
     return;
   const auto last = p.read_to.exchange(place.offset + place.size, std::memory_order_relaxed);
   const auto ahead = p.ahead_to.load(std::memory_order_relaxed), end = std::min(place.offset + window, p.bytes.load());

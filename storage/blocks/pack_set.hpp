@@ -83,6 +83,8 @@ public:
   /// errc::io; errc::corrupt when the file ends before, or what it refers to
   /// is not as it was.
   static status read(const found& where, bytes& out);
+  /// Has the kernel read the block. Its `read` then reads nothing ahead, because the reader announces what it needs.
+  static void expect(const found& where);
   /// The place is damaged: nothing is served from it any more.
   status forget(bytes_view multihash, const pack_place& place);
   /// It was mended: it is served from there again.

@@ -129,10 +129,14 @@ status file_reader::seek(std::uint64_t offset) {
 void file_reader::expect_from(level& at, std::size_t child) {
   constexpr std::size_t few = 4;
   // The next blocks are announced before the last ones are used up, so that the source is never idle.
-  if (++in_a_row_ <= few || child + max_expected_blocks / 2 < at.expected)
+  if ((++in_a_row_ <= few && !end_) || child + max_expected_blocks / 2 < at.expected)
     return;
   const auto first = std::max(child, at.expected);
-  at.expected = std::min(first + max_expected_blocks, at.parent->children.size());
+  const auto limit = std::min(first + max_expected_blocks, at.parent->children.size());
+  auto last = child;
+  for (auto offset = position_ - skip_; last < limit && offset < end_.value_or(UINT64_MAX); ++last)
+    offset += at.parent->sizes[last];
+  at.expected = std::max(first, last);
   if (first < at.expected)
     source_.expect(std::span{at.parent->children}.subspan(first, at.expected - first));
 }

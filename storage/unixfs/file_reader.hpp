@@ -30,6 +30,10 @@ public:
   /// The next byte will be this one; errc::invalid_range behind the end.
   status seek(std::uint64_t offset);
 
+  /// Says where the caller will stop. The source is then told of the blocks before that offset at once, and of no
+  /// others.
+  void set_end(std::uint64_t offset) { end_ = offset; }
+
   /// The next bytes, at least one and at most `max`, valid until the next call;
   /// empty at the end.
   result<bytes_view> next(std::size_t max);
@@ -63,6 +67,7 @@ private:
   std::shared_ptr<const node> leaf_owner_;
   std::uint64_t skip_ = 0; ///< bytes to pass over before the next one
   std::uint64_t position_ = 0;
+  std::optional<std::uint64_t> end_;
   std::size_t in_a_row_ = 0;            ///< blocks that were read since the last seek
   std::shared_ptr<spare_buffer> spare_; ///< null until the first large leaf
 };

@@ -6,7 +6,7 @@ import re
 from harness import check, devnet_node, run_tests, weir
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-LANES = ["read", "history", "file", "password", "transfer"]
+LANES = ["read", "history", "file", "password", "transfer", "download"]
 
 
 def services_of_the_table() -> list[str]:

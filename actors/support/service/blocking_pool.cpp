@@ -24,6 +24,7 @@ constexpr auto limits_by_lane = std::to_array<lane_limits>({
     {"file", 8, 4, 4096, 1024},
     {"password", 1, 1, 64, 64},
     {"transfer", 192, 32, 4096, 1024},
+    {"download", 32, 16, 65536, 16384},
 });
 
 /// The actor's handler owns it, so that the captures of `work` are normally destroyed on the actor.
@@ -136,7 +137,7 @@ struct blocking_pool::state {
     const auto is_own = [&owner](const queued_pool_job& other) { return other.job.owner == owner; };
     const bool full = lane.waiting.size() >= limits.waiting;
     if (full
-        || (!owner.value.empty()
+        || (!owner.value.empty() && lane.waiting.size() >= limits.waiting_per_owner
             && std::cmp_greater_equal(std::ranges::count_if(lane.waiting, is_own), limits.waiting_per_owner)))
       return fail(errc::overloaded, "Too many requests of this kind are waiting. Try again later.",
                   std::string{limits.name}, std::to_string(full ? limits.waiting : limits.waiting_per_owner));

@@ -15,6 +15,7 @@ enum class pool_lane : std::uint8_t {
   file,     ///< short work on files and blocks
   password, ///< hashing, which takes much memory
   transfer, ///< long work, such as a fetch or a copy. It must end soon after `domain::stopping` is set.
+  download, ///< reads one part of a download from the local disk
 };
 
 struct blocking_job {

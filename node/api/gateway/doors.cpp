@@ -4,12 +4,12 @@
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "adapters/routing/paths.hpp"
-#include "messages/actors/block_reads.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/gateway/access.hpp"
 #include "node/api/gateway/network_reader.hpp"
 #include "node/api/streams/dataset_downloads.hpp"
 #include "node/api/streams/generated_download.hpp"
+#include "node/operations/core/step_reader.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "node/operations/routing/routing_services.hpp"
 #include "storage/support/file.hpp"
@@ -24,16 +24,13 @@ void health(const http::exchange_ptr& x) {
   x->respond(http::response::json(200, R"({"status":"ok"})"));
 }
 
-gateway::block_reader retriever_reader(services& node, bool may_retrieve) {
-  return [&node, from = may_retrieve ? read_from::local_or_provider : read_from::local,
-          session = std::make_shared<read_session>()](std::function<status(block_source&)> step,
-                                                      const std::function<void(const status&)>& done) {
-    if (!node.actors.retriever)
-      return done(not_in_this_role<retriever_actor>());
-    node.self
-        ->request(caf::actor_cast<block_reader_actor>(node.actors.retriever), slow_ask_time,
-                  run_read_step{std::move(step), from, session})
-        .then([done](nothing) { done({}); }, [done](const caf::error& e) { done(from_caf(e)); });
+gateway::block_reader stored_block_reader(services& node, bool may_retrieve) {
+  const auto from = may_retrieve ? read_from::local_or_provider : read_from::local;
+  return [blocks = std::make_shared<step_reader>(node, node.self, owner_id{"gateway/"}, from)](
+             step_reader::step step, std::function<void(const status&)> done) {
+    blocks->run(std::move(step)).then([done = std::move(done)](const result<nothing>& outcome) {
+      done(to_status(outcome));
+    });
   };
 }
 
@@ -92,7 +89,7 @@ void serve_piece(services& node, const piece_host_actor& host, const http::excha
 gateway::subdomain_handler add_gateway_routes(http::router& routes, services& node, const access_rules& rules) {
   routes.add("GET", "/health", health);
   gateway::backend backend;
-  backend.open_reader = [&node](bool may_retrieve) { return retriever_reader(node, may_retrieve); };
+  backend.open_reader = [&node](bool may_retrieve) { return stored_block_reader(node, may_retrieve); };
   backend.clock = [&node] { return node.clock(); };
   backend.websites = node.options.gateway_public;
   backend.domains = node.options.gateway_domains;

@@ -17,25 +17,6 @@ struct step_state {
   http::headers fields{};
 };
 
-void read_part(const command& c, const std::shared_ptr<caller_blocks>& blocks,
-               const std::shared_ptr<step_state>& state) {
-  auto write = [c, blocks, state] {
-    auto part = std::exchange(state->part, {});
-    if (!part.buffer.empty())
-      c.send(std::move(part.buffer), state->fields);
-    if (!part.tail.view.empty())
-      c.send(std::move(part.tail), state->fields);
-    if (part.last)
-      c.finish(http::owned_bytes{});
-    else if (c.http.x->open())
-      read_part(c, blocks, state);
-  };
-  blocks->run(c.http, [state](caller_blocks& from) { return state->produce(from, state->part, state->fields); })
-      .then([c, write](const result<nothing>& outcome) {
-        outcome ? c.http.x->on_drain(write) : c.fail(outcome.error());
-      });
-}
-
 struct rooted_path {
   cid root;
   std::string below;
@@ -101,8 +82,20 @@ void append(body_part& part, std::string_view text) {
 }
 
 void send_blocks(const command& c, const block_output::producer& produce) {
-  block_output::read_part(c, std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out),
-                          std::make_shared<block_output::step_state>(block_output::step_state{produce}));
+  const std::stop_source ended;
+  const auto stop = [ended] { std::stop_source{ended}.request_stop(); };
+  c.http.x->on_close(stop);
+  const auto on_timeout = std::make_shared<std::stop_callback<std::function<void()>>>(c.timed_out, stop);
+  const auto blocks = std::make_shared<caller_blocks>(c.http, c.may_fetch, ended.get_token());
+  const auto state = std::make_shared<block_output::step_state>(block_output::step_state{produce});
+  const auto call = std::make_shared<const command>(c);
+  auto read = [call, blocks, state, on_timeout](http::part_callback done) {
+    blocks->run(call->http, [state](caller_blocks& from) { return state->produce(from, state->part, state->fields); })
+        .map([state](nothing) { return std::exchange(state->part, {}); })
+        .then(std::move(done));
+  };
+  http::send_download(c.http.x, {std::move(read), [call, state] { return call->head(state->fields); },
+                                 [call](const error& why) { call->fail(why); }});
 }
 
 status path_argument::require_link() const {

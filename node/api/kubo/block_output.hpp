@@ -1,6 +1,5 @@
 #pragma once
-// Responses that are produced from blocks, part by part, on the retriever's thread. The next part is read while the
-// previous one is written, and no further.
+// Responses that are produced from blocks, part by part, in the steps of a `step_reader`.
 //
 // A producer is called again after an error, once a missing block has been retrieved. It must therefore change its
 // state only after the reads that can fail. It must not refer to the command.

@@ -121,6 +121,10 @@ result<std::string> command::encode_key(const std::string& key, std::string_view
   return cid::v1(codec::libp2p_key, multihash).text(base);
 }
 
+http::head command::head(const http::headers& fields) const {
+  return {200, response_fields(*this, fields), {}};
+}
+
 void command::finish(http::owned_bytes rest) const {
   if (!http.x->begun())
     return http.x->respond({200, response_fields(*this), std::move(rest)});
@@ -134,7 +138,7 @@ void command::finish(const json::value& object) const {
 
 void command::send(http::owned_bytes part, const http::headers& fields) const {
   if (!http.x->begun())
-    http.x->begin({200, response_fields(*this, fields), {}});
+    http.x->begin(head(fields));
   http.x->write(std::move(part));
 }
 

@@ -37,6 +37,8 @@ struct command {
   result<std::string> encode_key(const std::string& key, std::string_view option_name = "ipns-base",
                                  const char* absent = "base36") const;
 
+  /// The head of a streamed response, with more fields.
+  http::head head(const http::headers& fields) const;
   /// Sends the rest of the response.
   void finish(http::owned_bytes rest) const;
   void finish(const json::value& object) const;

@@ -10,6 +10,7 @@
 #include "node/operations/core/call.hpp"
 #include "node/operations/dag/block_import.hpp"
 #include "node/operations/store/requests.hpp"
+#include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
@@ -185,7 +186,8 @@ struct pin_verifier {
       return std::optional{verbose ? json_line(json::object({{"Cid", encode(p.cid)}, {"Ok", true}})) : ""};
     cids links;
     const auto block = blocks.get(*id);
-    if (const auto read = block ? links_of(*id, *block, links) : block.error(); !read) {
+    const auto hashed = block ? verify_block(*id, *block) : block.error(); // a read compares only a checksum
+    if (const auto read = hashed ? links_of(*id, *block, links) : hashed; !read) {
       const auto bad = json::object({{"Cid", encode(*id)}, {"Err", error_text(read.error())}});
       return std::optional{json_line(json::object({{"Cid", encode(p.cid)}, {"BadNodes", json::array({bad})}}))};
     }

@@ -32,7 +32,7 @@ result<body_producer> open_file(caller_blocks& blocks, const path_argument& at, 
   if (only_file)
     at.fields->set("X-Content-Length", std::to_string(length));
   return body_producer{[read = content->read, offset = start, end = start + length](body_part& part) mutable -> status {
-    constexpr std::size_t min_shared = 512 << 10; // A shared leaf ends the part, so small ones are copied.
+    constexpr std::size_t min_shared = 128 << 10; // A shared leaf ends the part, so small ones are copied.
     if (offset < end) {
       WEIR_TRY(auto data, read(offset, end - offset));
       offset += data.view.size();

@@ -47,6 +47,15 @@ task<schema::boxed> local_call::start(const api::context& c, const api::operatio
   return response;
 }
 
+result<http::exchange_ptr> local_call::open_exchange() {
+  WEIR_CHECK(status{outcome_});
+  http::request head;
+  head.verb = http::method::get;
+  auto x = std::make_shared<http::exchange>(*this, std::move(head));
+  exchange_ = x.get();
+  return x;
+}
+
 void local_call::detach() {
   if (auto* x = std::exchange(exchange_, nullptr))
     release(*x);
@@ -155,15 +164,17 @@ void local_call::begin(http::head what) {
 }
 
 bool local_call::write_body(http::owned_bytes data) {
-  if (output_.size() > max_local_output || data.view.size() > output_left_.value_or(UINT64_MAX)) {
+  if (output_size_ > max_local_output || data.view.size() > output_left_.value_or(UINT64_MAX)) {
     abort(fail(errc::internal));
     return false;
   }
   if (output_left_)
     *output_left_ -= data.view.size();
-  output_.insert(output_.end(), data.view.begin(), data.view.end());
+  output_size_ += data.view.size();
+  if (!data.view.empty())
+    output_.push_back(std::move(data));
   answer_receiver();
-  return output_.size() <= local_window;
+  return output_size_ <= local_window;
 }
 
 void local_call::end() {
@@ -211,6 +222,7 @@ void local_call::answer_receiver() {
   if (!receiver_ || (outcome_ && output_.empty() && !has_ended_))
     return;
   const auto receiver = *std::exchange(receiver_, {});
+  output_size_ = 0;
   if (outcome_)
     receiver(response_part{std::exchange(output_, {}), has_ended_, content_type_});
   else
@@ -226,10 +238,11 @@ task<response_part> local_call::read_file_part() {
   const response_part empty{{}, *output_left_ == 0, content_type_};
   return context_.run_blocking(pool_lane::file, [file = file_, offset, size, empty]() -> result<response_part> {
     auto part = empty;
-    part.data.resize(size);
-    WEIR_TRY(const auto got, read_at(file->get(), part.data, offset, {}));
+    bytes data(size);
+    WEIR_TRY(const auto got, read_at(file->get(), data, offset, {}));
     if (got != size)
       return fail(errc::io, "The file became shorter while it was sent.");
+    part.data.emplace_back(std::move(data));
     return part;
   });
 }

@@ -4,10 +4,12 @@
 // any thread may destroy it.
 #include "node/api/core/http_call.hpp"
 
+#include <list>
+
 namespace weir::rpc {
 
 struct response_part {
-  bytes data;
+  std::list<http::owned_bytes> data;
   bool is_last = false;
   std::string content_type;
 };
@@ -21,6 +23,8 @@ class local_call final : public http::exchange_transport, public std::enable_sha
 public:
   /// Ends with the response. For a download it ends when the response has begun.
   task<schema::boxed> start(const api::context& c, const api::operation& op, schema::boxed request, byte_range range);
+  /// Instead of `start`: returns the exchange for a download that is not an operation.
+  result<http::exchange_ptr> open_exchange();
   /// Passes the next part of an upload to the handler, and ends when that has taken it. One at a time.
   task<nothing> send(chunk data, bool is_last);
   /// The next bytes of a download. One at a time.
@@ -43,7 +47,7 @@ private:
   void close_on_eof() override {}
   void dropped(bool begun) override;
   void upgrade(http::headers fields, std::shared_ptr<http::upgraded> protocol) override;
-  std::uint64_t queued() const override { return output_.size(); }
+  std::uint64_t queued() const override { return output_size_; }
 
   void feed_handler();
   void answer_receiver();
@@ -67,7 +71,8 @@ private:
   std::optional<task_promise<nothing>> sender_;
 
   // The download.
-  bytes output_;
+  std::list<http::owned_bytes> output_;
+  std::size_t output_size_ = 0;
   std::string content_type_;
   std::optional<std::uint64_t> output_left_; ///< of a response that has a length
   bool has_ended_ = false;

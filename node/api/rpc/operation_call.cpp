@@ -1,21 +1,18 @@
 #include "node/api/rpc/operation_call.hpp"
 
 #include "node/api/rpc/http_thread.hpp"
-#include "node/api/rpc/local_call.hpp"
+#include "node/api/rpc/sink_writer.hpp"
 #include "node/api/rpc/struct_values.hpp"
 
 namespace weir::rpc {
 
 namespace {
 
-constexpr std::size_t sink_write_size = 128U << 10; // as in download.cpp
-constexpr auto stream_timeout = 60 * kj::SECONDS;
-
 chunk to_chunk(capnp::Data::Reader data) {
   return std::make_shared<const bytes>(data.begin(), data.end());
 }
 
-/// The KJ thread's end of a `local_call`. Destroying it cancels that.
+/// One call of a generated method. Destroying it cancels the call.
 class operation_call {
 public:
   operation_call(session_ptr s, const api::operation& op, capnp::InterfaceSchema::Method method, any_call call)
@@ -24,12 +21,6 @@ public:
         open_call_{counter(session_->books(), &connection_books::calls)} {}
   operation_call(const operation_call&) = delete;
   operation_call& operator=(const operation_call&) = delete;
-  ~operation_call() {
-    if (local_)
-      http_loop(session_->world()).wake([local = std::move(local_)] {
-        local->cancel(fail(errc::unreachable, "The client disconnected."));
-      });
-  }
 
   result<kj::Promise<void>> start() {
     WEIR_CHECK(authorize(session_->who(), op_.allowed));
@@ -52,9 +43,8 @@ public:
       range = {params_.get("offset").as<std::uint64_t>(), params_.get("length").as<std::uint64_t>()};
     const auto body = op_.consumes.empty() || has_source ? nullptr : to_chunk(params_.get("body").as<capnp::Data>());
 
-    local_ = std::make_shared<local_call>();
     auto response =
-        on_http_thread<schema::boxed>(session_->node(), [local = local_, c, op = &op_, request, range, body] {
+        on_http_thread<schema::boxed>(session_->node(), [local = writer_.call(), c, op = &op_, request, range, body] {
           auto started = local->start(c, *op, request, range);
           if (body)
             std::ignore = local->send(body, true);
@@ -83,23 +73,16 @@ private:
     return {};
   }
 
-  template <class T>
-  kj::Promise<T> within_timeout(kj::Promise<T> answer, const char* message) {
-    return answer.exclusiveJoin(session_->node().timer->afterDelay(stream_timeout).then([message]() -> kj::Promise<T> {
-      return to_exception(fail(errc::timeout, message));
-    }));
-  }
-
   /// It ends only with an error, because the response ends the call.
   kj::Promise<void> upload() {
     auto read = params_.get("source").as<capnp::DynamicCapability>().newRequest("read").send().then(
         [](capnp::Response<capnp::DynamicStruct> part) { return to_chunk(part.get("data").as<capnp::Data>()); });
-    return within_timeout(kj::mv(read), "The source gave no bytes for a minute.")
+    return within_stream_timeout(session_->node(), kj::mv(read), "The source gave no bytes for a minute.")
         .then([this](const chunk& data) -> kj::Promise<void> {
           if (const auto valid = session_->valid(); !valid)
             return to_exception(valid.error());
           return on_http_thread<nothing>(session_->node(),
-                                         [local = local_, data] { return local->send(data, data->empty()); })
+                                         [local = writer_.call(), data] { return local->send(data, data->empty()); })
               .then([this, is_last = data->empty()](nothing) {
                 return is_last ? kj::Promise<void>{kj::NEVER_DONE} : upload();
               });
@@ -107,31 +90,11 @@ private:
   }
 
   kj::Promise<void> download() {
-    return on_http_thread<response_part>(session_->node(), [local = local_] { return local->receive(); })
-        .then([this](response_part part) {
-          part_ = std::move(part);
-          return write_part(0);
-        });
-  }
-
-  kj::Promise<void> write_part(std::size_t from) {
-    if (const auto valid = session_->valid(); !valid)
-      return to_exception(valid.error());
-    auto sink = params_.get("sink").as<capnp::DynamicCapability>().as<wire::ByteSink>();
-    if (const auto size = std::min(sink_write_size, part_.data.size() - from); size != 0) {
-      auto write = sink.writeRequest(capnp::MessageSize{size / 8 + 16, 0});
-      write.setData(kj::arrayPtr(part_.data.data() + from, size));
-      sent_ += size;
-      return within_timeout(write.send(), "The sink accepted no bytes for a minute.").then([this, next = from + size] {
-        return write_part(next);
-      });
-    }
-    if (!part_.is_last)
-      return download();
-    auto to = results();
-    to.set("contentType", part_.content_type.c_str());
-    to.set("sent", sent_);
-    return sink.closeRequest().send().ignoreResult();
+    return writer_.write_to(params_.get("sink").as<capnp::DynamicCapability>().as<wire::ByteSink>()).then([this] {
+      auto to = results();
+      to.set("contentType", writer_.content_type().c_str());
+      to.set("sent", writer_.sent());
+    });
   }
 
   session_ptr session_;
@@ -141,9 +104,7 @@ private:
   capnp::DynamicStruct::Reader params_;
   counted open_call_;
   std::optional<counted> open_stream_;
-  std::shared_ptr<local_call> local_;
-  response_part part_;
-  std::uint64_t sent_ = 0;
+  sink_writer writer_{session_};
 };
 
 } // namespace

@@ -1,55 +1,30 @@
 // GetObject and HeadObject.
+#include "actors/retrieval/readable_content.hpp"
 #include "adapters/http/ranges.hpp"
-#include "messages/actors/block_reads.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
 #include "node/api/s3/settings.hpp"
-#include "node/api/streams/bytes.hpp"
-#include "node/api/streams/upload_pump.hpp"
-#include "storage/blocks/block_io.hpp"
 
 #include <numeric>
 
 namespace weir::api::s3 {
 
-namespace {
+object_reader::object_reader(const s3_call& c, const collection_entry& entry, std::uint64_t offset,
+                             std::uint64_t length)
+    : call_{c}, unchecked_{entry.cid.codec() == codec::raw ? content_id{} : entry.content},
+      file_{*c.node,   c.x,    reader_for(c, {{}, {}, {}, read_from::local_or_provider, entry.cid}),
+            entry.cid, offset, length} {}
 
-task<chunk> read_chunk(file_read& file, std::uint64_t offset, std::uint64_t length) {
-  const task_promise<chunk> done;
-  file.read(offset, static_cast<std::uint32_t>(length), done, done);
-  return done.get_task();
-}
-
-} // namespace
-
-/// An object of one block takes one message, and leaves nothing to close.
-task<http::owned_bytes> object_reader::read_single_block() {
-  auto block = std::make_shared<bytes>();
-  auto cut = [block, from = std::exchange(at_, end_), to = end_](nothing) -> result<http::owned_bytes> {
-    if (block->size() < to)
-      return fail(errc::corrupt);
-    return http::owned_bytes{block, bytes_view{*block}.subspan(from, to - from)};
-  };
-  run_read_step step{[id = root_, block](block_source& source) { return source.get(id, *block); },
-                     read_from::local_or_provider, std::make_shared<read_session>()};
-  return call_.ask(slow_ask_time, caf::actor_cast<block_reader_actor>(call_.node->actors.retriever), std::move(step))
-      .map(std::move(cut));
-}
-
-task<http::owned_bytes> object_reader::read_file_piece() {
-  if (!file_) {
-    const auto by_cid = content_.value.empty() ? root_ : cid{};
-    const open_read wanted{call_.who.owner, content_, {}, read_from::local_or_provider, by_cid};
-    WEIR_AWAIT(const auto ticket, call_.ask(slow_ask_time, call_.node->actors.retriever, wanted));
-    file_ = file_read::begin(http_call{call_, call_.x}, wanted, ticket);
-    if (ticket.entry.type == directory_entry::kind::directory)
-      co_return call_.refuse_as(errors::invalid_object_state, "The content is a folder. Read it with `weir get`.");
+task<http::owned_bytes> object_reader::next() {
+  // A removal before the reader's lease may be deleting the blocks. A single block is read whole or not at all.
+  if (!unchecked_.value.empty()) {
+    const open_read wanted{call_.who.owner, std::exchange(unchecked_, {}), {}, read_from::local_or_provider, {}};
+    WEIR_CO_CHECK(find_readable_content(*call_.newest(), wanted));
   }
-  WEIR_AWAIT(const auto data, read_chunk(*file_, at_, std::min<std::uint64_t>(max_chunk, end_ - at_)));
-  if (!data || data->empty())
-    co_return fail(errc::corrupt, "The object has fewer bytes than its recorded size.");
-  at_ += data->size();
-  co_return http::owned_bytes{data, *data};
+  WEIR_AWAIT_RESULT(auto piece, file_.next());
+  if (!piece && piece.error().code == errc::invalid_path)
+    co_return call_.refuse_as(errors::invalid_object_state, "The content is a folder. Read it with `weir get`.");
+  co_return piece;
 }
 
 namespace {
@@ -119,30 +94,6 @@ http::headers object_headers(const s3_call& c, const collections::found_version&
   return fields;
 }
 
-/// The head goes out with the first bytes, so that an error before them has its own status. The next piece is read
-/// while the previous one is being sent, so a response holds at most two.
-task<nothing> send_range(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length,
-                         http::head head) {
-  bool has_room = true;
-  for (object_reader reader{c, entry, offset, length}; c.x->open();) {
-    WEIR_AWAIT(auto piece, reader.next());
-    if (!has_room && c.x->open())
-      WEIR_AWAIT_CHECK(response_drained(c.x));
-    if (!c.x->begun() && reader.at_end()) {
-      c.x->respond({head.status, std::move(head.fields), std::move(piece)});
-      break;
-    }
-    if (!c.x->begun())
-      c.x->begin(head);
-    has_room = c.x->write(std::move(piece));
-    if (reader.at_end()) {
-      c.x->end();
-      break;
-    }
-  }
-  co_return nothing{};
-}
-
 task<nothing> send_object(const s3_call& c, const collections::found_version& found) {
   const auto& entry = found.entry;
   const auto condition = evaluate_conditions(c.request(), {}, entry);
@@ -155,11 +106,16 @@ task<nothing> send_object(const s3_call& c, const collections::found_version& fo
   http::head head{whole ? 200 : 206, c.with_response_fields(object_headers(c, found, whole)), range.length};
   if (!whole)
     head.fields.add("Content-Range", range.field);
-  if (range.length != 0 && c.request().verb != http::method::head)
-    return send_range(c, entry, range.offset, range.length, std::move(head));
-  c.x->begin(std::move(head));
-  c.x->end();
-  return nothing{};
+  if (range.length == 0 || c.request().verb == http::method::head) {
+    http::send_download(c.x, {std::move(head), 0, 0, {}}, {});
+    return nothing{};
+  }
+  const task_promise<nothing> ended;
+  auto reader = std::make_shared<object_reader>(c, entry, range.offset, range.length);
+  http::send_download(
+      c.x, {std::move(head), 0, 0, {}},
+      {.read = parts_from(std::move(reader)), .on_error = ended, .on_end = [ended] { ended(nothing{}); }});
+  return ended.get_task();
 }
 
 } // namespace

@@ -1,10 +1,7 @@
 #pragma once
 // Reads a range of an object, piece by piece. An offloaded object is retrieved from a provider.
 #include "node/api/s3/s3_call.hpp"
-
-namespace weir::api {
-class file_read;
-}
+#include "node/api/streams/file_read.hpp"
 
 namespace weir::api::s3 {
 
@@ -12,22 +9,16 @@ class object_reader {
 public:
   /// The range lies inside the object. An entry without a content is read by its CID. `c` outlives the reader, and the
   /// reader outlives its tasks.
-  object_reader(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length)
-      : call_{c}, content_{entry.content}, root_{entry.cid}, at_{offset}, end_{offset + length} {}
+  object_reader(const s3_call& c, const collection_entry& entry, std::uint64_t offset, std::uint64_t length);
 
-  bool at_end() const { return at_ >= end_; }
+  bool at_end() const { return file_.at_end(); }
   /// The next piece, which is not empty.
-  task<http::owned_bytes> next() { return root_.codec() == codec::raw ? read_single_block() : read_file_piece(); }
+  task<http::owned_bytes> next();
 
 private:
-  task<http::owned_bytes> read_single_block();
-  task<http::owned_bytes> read_file_piece();
-
   const s3_call& call_;
-  content_id content_;
-  cid root_;
-  std::uint64_t at_, end_;
-  std::shared_ptr<file_read> file_;
+  content_id unchecked_; ///< the content, until it is known to be readable
+  file_read file_;
 };
 
 } // namespace weir::api::s3

@@ -13,8 +13,8 @@
 #include "adapters/http/ranges.hpp"
 #include "adapters/http/url.hpp"
 #include "node/api/core/routes.hpp"
+#include "node/api/streams/file_read.hpp"
 #include "node/api/streams/generated_download.hpp"
-#include "node/api/streams/streamed_answer.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/datasets/index_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
@@ -32,23 +32,22 @@ constexpr std::string_view car_type = "application/vnd.ipld.car";
 constexpr std::string_view pad_help =
     "With 1, a CAR of at most half its piece is followed by zeros, as providers require.";
 
-/// Sends a range of a file, part after part, with one read in flight.
-class file_sender : public std::enable_shared_from_this<file_sender> {
+/// Reads a range of a file from the CARs that hold its parts.
+class range_reader {
 public:
-  file_sender(const http_call& c, resolved_path file, address provider, read_from source, http::head head,
-              std::uint64_t from, std::uint64_t to)
-      : out_{c, std::move(head)}, file_{std::move(file)}, provider_{std::move(provider)}, source_{source}, at_{from},
+  range_reader(context c, resolved_path file, address provider, read_from source, std::uint64_t from, std::uint64_t to)
+      : context_{std::move(c)}, file_{std::move(file)}, provider_{std::move(provider)}, source_{source}, at_{from},
         end_{to} {}
 
-  void step() {
-    if (!out_.wanted())
-      return;
-    if (const auto opened = read_ && !read_->reader->done() ? status{} : open_next_part(); !opened)
-      return out_.fail(opened.error());
-    const auto& c = out_.asked();
-    c.ask(slow_ask_time, c.node->actors.dataset_reader, read_part{read_})
-        .then([self = shared_from_this()](const result<chunk>& data) {
-          data ? self->send(*data) : self->out_.fail(data.error());
+  bool at_end() const { return at_ >= end_; }
+
+  task<http::owned_bytes> next() {
+    if (!read_ || read_->reader->done())
+      WEIR_CHECK(open_next_part());
+    return context_.ask(slow_ask_time, context_.node->actors.dataset_reader, read_part{read_})
+        .map([this](const chunk& data) {
+          at_ += data->size();
+          return http::owned_bytes{data, *data};
         });
   }
 
@@ -57,7 +56,7 @@ private:
     while (file_.sources.at(part_).offset + file_.sources[part_].length <= at_)
       ++part_;
     const auto& source = file_.sources[part_];
-    WEIR_TRY(const auto place, datasets::find_car(*out_.asked().newest(), file_.set.id, source.car));
+    WEIR_TRY(const auto place, datasets::find_car(*context_.newest(), file_.set.id, source.car));
     WEIR_TRY(auto reader, datasets::part_reader::open(source));
     reader.select(at_, end_);
     read_ = std::make_shared<part_read>(
@@ -66,12 +65,7 @@ private:
     return {};
   }
 
-  void send(const chunk& data) {
-    at_ += data->size();
-    out_.send(data, at_ >= end_, [self = shared_from_this()] { self->step(); });
-  }
-
-  streamed_answer out_;
+  context context_;
   resolved_path file_;
   address provider_;
   read_from source_;
@@ -111,18 +105,13 @@ status send_file(const http_call& c, const data_request& q, const resolved_path&
                              {"Content-Disposition", "attachment; filename*=UTF-8''" + http::percent_encode(name)}};
   auto plan = http::plan_content(c.x->request(), size, http::mime_type(name),
                                  http::entity_tag(to_hex(sha2_256(as_bytes(version)))), fields);
-  if (plan.answer) {
-    c.x->respond(std::move(*plan.answer));
-  } else if (plan.length == 0 || c.x->request().verb == http::method::head) {
-    c.x->begin(std::move(plan.first));
-    c.x->end();
-  } else {
-    const auto from = q.offset + plan.offset;
-    const auto source = q.from.empty()      ? read_from::local_or_provider
-                        : q.from == "local" ? read_from::local
-                                            : read_from::provider;
-    std::make_shared<file_sender>(c, at, q.provider, source, std::move(plan.first), from, from + plan.length)->step();
-  }
+  const auto from = q.offset + plan.offset;
+  const auto source = q.from.empty()      ? read_from::local_or_provider
+                      : q.from == "local" ? read_from::local
+                                          : read_from::provider;
+  auto reader =
+      std::make_shared<range_reader>(context{c.who, c.node, c.self}, at, q.provider, source, from, from + plan.length);
+  http::send_download(c.x, std::move(plan), {.read = parts_from(std::move(reader)), .on_error = errors_to(c)});
   return {};
 }
 

@@ -4,8 +4,9 @@
 #include "adapters/http/ranges.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/bytes.hpp"
-#include "node/api/streams/streamed_answer.hpp"
+#include "node/api/streams/file_read.hpp"
 #include "node/operations/core/hot_reads.hpp"
+#include "storage/export/car_selector.hpp"
 
 namespace weir::api {
 
@@ -47,25 +48,23 @@ task<nothing> data(const http_call& c, const data_request& q) {
   co_return nothing{};
 }
 
-class car_sender : public std::enable_shared_from_this<car_sender> {
+class car_reader : public std::enable_shared_from_this<car_reader> {
 public:
-  car_sender(const http_call& c, const read_ticket& t, bool only_root, http::head head)
-      : ticket_{*c.node, t}, request_{t.read, true, only_root}, out_{c, std::move(head)} {}
+  car_reader(std::shared_ptr<step_reader> blocks, const cid& root, dag_scope scope)
+      : blocks_{std::move(blocks)}, car_{*blocks_, path_resolver{root, {}}, {scope, {}}} {}
 
-  void step() {
-    if (!out_.wanted())
-      return;
-    const auto self = shared_from_this();
-    const auto& node = *out_.asked().node;
-    node.self->request(node.actors.retriever, slow_ask_time, request_)
-        .then([self](const dag_part& part) { self->out_.send(part.car, part.done, [self] { self->step(); }); },
-              [self](const caf::error& e) { self->out_.fail(from_caf(e)); });
+  bool at_end() const { return car_.done(); }
+
+  task<http::owned_bytes> next() {
+    return blocks_
+        ->run([self = shared_from_this()](block_source&) { return self->car_.append(self->part_, max_chunk); })
+        .map([this](nothing) { return http::owned_bytes{std::exchange(part_, {})}; });
   }
 
 private:
-  open_ticket ticket_;
-  read_dag request_;
-  streamed_answer out_;
+  std::shared_ptr<step_reader> blocks_;
+  car_selector car_;
+  bytes part_;
 };
 
 struct car_request : file_request {
@@ -84,13 +83,11 @@ task<nothing> car(const http_call& c, const car_request& q) {
                              {"Content-Disposition", "attachment; filename=\"" + file + "\""},
                              {"Content-Type", "application/vnd.ipld.car; version=1; order=dfs; dups=n"},
                              {"ETag", http::entity_tag((only_root ? "block." : "all.") + file)}}};
-  if (c.x->request().verb == http::method::head) {
-    const open_ticket closes{*c.node, at.ticket};
-    c.x->begin(std::move(head));
-    c.x->end();
-  } else {
-    std::make_shared<car_sender>(c, at.ticket, only_root, std::move(head))->step();
-  }
+  const open_ticket closes{*c.node, at.ticket};
+  auto reader = std::make_shared<car_reader>(reader_for(c, at.dag.read), at.ticket.entry.cid,
+                                             only_root ? dag_scope::block : dag_scope::all);
+  http::send_download(c.x, {std::move(head), 0, 0, {}},
+                      {.read = parts_from(std::move(reader)), .on_error = errors_to(c)});
   co_return nothing{};
 }
 

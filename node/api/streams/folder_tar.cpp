@@ -1,6 +1,6 @@
 // Writes a UnixFS tree into a tar archive. Memory holds one part of a file and one page of each folder on the way down.
-#include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
+#include "node/api/streams/file_read.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -76,54 +76,42 @@ private:
 
   /// Writes a file or the header of a folder, and closes the ticket.
   task<nothing> add(std::string path, read_ticket ticket, tar_name name) {
-    open_ticket closes{*call_.node, ticket};
+    std::optional<open_ticket> closes{std::in_place, *call_.node, ticket};
     if (!name.attributes && ticket.entry.cid.codec() == codec::dag_pb) {
       read_attributes request{ticket.read, {}};
       request.of.push_back(ticket.entry.cid);
       WEIR_AWAIT(const auto known, ask(caf::actor_cast<attributes_actor>(call_.node->actors.retriever), request));
       name.attributes = known.at(0);
     }
-    closes.release();
     if (ticket.entry.type != directory_entry::kind::directory) {
-      WEIR_AWAIT_CHECK(add_file(path, ticket, name));
+      closes.reset();
+      WEIR_AWAIT_CHECK(add_file(ticket, name));
       co_return nothing{};
     }
     out_.add_header({tar_entry::kind::folder, name.path + "/"}, name.attributes.value_or(file_attributes{}));
     folders_.push_back({path, name.path});
+    closes->release();
     WEIR_AWAIT_CHECK(list_page(ticket));
     co_return nothing{};
   }
 
-  task<nothing> add_file(std::string path, read_ticket ticket, tar_name name) {
-    const auto file = file_read::begin(call_, at(path), ticket);
+  task<nothing> add_file(read_ticket ticket, tar_name name) {
     const auto size = ticket.entry.size;
+    file_read file{*call_.node, call_.x, blocks_, ticket.entry.cid, 0, size};
     const auto attributes = name.attributes.value_or(file_attributes{});
     if (size > 0 && (name.is_symlink || ticket.entry.type == directory_entry::kind::symlink)) {
-      WEIR_AWAIT(const auto target, read_part_of(*file, path, 0, size));
-      out_.add_header({tar_entry::kind::symlink, name.path, 0, std::string{as_text(*target)}}, attributes);
+      WEIR_AWAIT(const auto target, file.next());
+      out_.add_header({tar_entry::kind::symlink, name.path, 0, std::string{as_text(target.view)}}, attributes);
       co_return nothing{};
     }
     out_.add_header({tar_entry::kind::file, name.path, size}, attributes);
-    for (std::uint64_t done = 0; done < size;) {
+    while (!file.at_end()) {
+      WEIR_AWAIT(auto data, file.next());
+      out_.add_shared(std::move(data));
       WEIR_AWAIT_CHECK(out_.make_room());
-      WEIR_AWAIT(const auto data, read_part_of(*file, path, done, size));
-      out_.add_bytes(*data);
-      done += data->size();
     }
     out_.end_file(size);
     co_return nothing{};
-  }
-
-  static task<chunk> read_part_of(file_read& file, const std::string& path, std::uint64_t offset, std::uint64_t size) {
-    const task_promise<chunk> read;
-    const auto take = [read, path](const chunk& data) {
-      if (data && !data->empty())
-        return read(data);
-      read(fail(errc::corrupt, "The file has fewer bytes than its recorded size.", path));
-    };
-    const auto length = std::min<std::uint64_t>(tar_output::part_size, size - offset);
-    file.read(offset, static_cast<std::uint32_t>(length), take, [read](const error& e) { read(e); });
-    return read.get_task();
   }
 
   tar_output& out_;
@@ -131,6 +119,7 @@ private:
   open_read root_;
   std::vector<tar_folder> folders_;
   std::shared_ptr<const void> version_ = keep_version(*call_.node, root_);
+  std::shared_ptr<step_reader> blocks_ = reader_for(call_, root_);
 };
 
 } // namespace

@@ -1,6 +1,6 @@
 #pragma once
 // Sends bytes that are generated on the blocking pool, such as the outer CAR of an encrypted piece. It supports HEAD,
-// Range and ETag like a file, and holds one part of 1 MiB at a time.
+// Range and ETag like a file, in parts of 1 MiB.
 #include "adapters/http/exchange.hpp"
 #include "node/operations/core/services.hpp"
 

@@ -15,7 +15,30 @@ http::head tar_output::head_for(const std::string& name) {
   return head;
 }
 
-tar_output::tar_output(http_call c, const std::string& name) : now_{c.now()}, out_{std::move(c), head_for(name)} {}
+tar_output::tar_output(http_call c, const std::string& name) : now_{c.now()}, call_{std::move(c)} {
+  auto slot = std::make_shared<part_callback_slot>([this](http::part_callback first) { deliver_ = std::move(first); });
+  on_request_ = slot;
+  http::send_download(call_.x, {[slot](http::part_callback next) { std::exchange(*slot, nullptr)(std::move(next)); },
+                                [name] { return head_for(name); }, errors_to(call_)});
+}
+
+bytes& tar_output::buffer() {
+  const auto tail = std::exchange(part_.tail, {});
+  part_.buffer.insert(part_.buffer.end(), tail.view.begin(), tail.view.end());
+  return part_.buffer;
+}
+
+void tar_output::add_bytes(bytes_view data) {
+  auto& out = buffer();
+  out.insert(out.end(), data.begin(), data.end());
+}
+
+void tar_output::add_shared(http::owned_bytes data) {
+  if (is_full() || data.view.size() < part_size / 4)
+    add_bytes(data.view);
+  else
+    part_.tail = std::move(data);
+}
 
 std::string tar_output::path_inside(std::string_view path) const {
   std::string inside;
@@ -39,7 +62,7 @@ void tar_output::add_header(tar_entry entry, const file_attributes& attributes) 
   entry.mode = attributes.mode.value_or(entry.type == tar_entry::kind::folder ? 0755 : 0644) & 0777;
   entry.modified = time.seconds;
   entry.nanoseconds = time.nanoseconds;
-  add_tar_header(buffer_, entry);
+  add_tar_header(buffer(), entry);
 }
 
 task<nothing> tar_output::make_room() {
@@ -49,16 +72,24 @@ task<nothing> tar_output::make_room() {
     return fail(errc::too_large, "The archive has too many symbolic links.", {}, std::to_string(max_symlinks));
   if (!is_full())
     return nothing{};
-  const task_promise<nothing> drained;
-  out_.send(std::make_shared<const bytes>(std::exchange(buffer_, {})), false, [drained] { drained(nothing{}); });
-  return drained.get_task();
+  const task_promise<nothing> requested;
+  *on_request_.lock() = [this, requested](http::part_callback next) {
+    deliver_ = std::move(next);
+    requested(nothing{});
+  };
+  std::exchange(deliver_, nullptr)(std::exchange(part_, {}));
+  return requested.get_task();
 }
 
 void tar_output::finish(const result<nothing>& outcome) {
+  const auto deliver = std::exchange(deliver_, nullptr);
+  if (!deliver)
+    return;
   if (!outcome)
-    return out_.fail(outcome.error());
-  buffer_.resize(buffer_.size() + tar_end);
-  out_.send(std::make_shared<const bytes>(std::exchange(buffer_, {})), true, [] {});
+    return deliver(outcome.error());
+  add_bytes(bytes(tar_end));
+  part_.last = true;
+  deliver(std::exchange(part_, {}));
 }
 
 std::string safe_tar_name(std::string name) {

@@ -1,7 +1,7 @@
 #pragma once
-// A tar archive that is sent while it is written. Memory holds about one part of it. HTTP thread only.
+// A tar archive that is sent while it is written. Memory holds about two parts of it. HTTP thread only.
 #include "messages/actors/attributes.hpp"
-#include "node/api/streams/streamed_answer.hpp"
+#include "node/api/streams/file_read.hpp"
 #include "storage/export/tar.hpp"
 
 #include <unordered_set>
@@ -17,14 +17,16 @@ public:
 
   tar_output(http_call c, const std::string& name);
 
-  const http_call& call() const { return out_.asked(); }
-  bool is_full() const { return buffer_.size() >= part_size; }
+  const http_call& call() const { return call_; }
+  bool is_full() const { return part_.buffer.size() >= part_size || !part_.tail.view.empty(); }
 
   /// Missing attributes become the usual mode and the time of the request. A path that would lead through an earlier
   /// symbolic link gets " (2)" after the link's name.
   void add_header(tar_entry entry, const file_attributes& attributes);
-  void add_bytes(bytes_view data) { buffer_.insert(buffer_.end(), data.begin(), data.end()); }
-  void end_file(std::uint64_t size) { add_tar_padding(buffer_, size); }
+  void add_bytes(bytes_view data);
+  /// Sends a large buffer without a copy, if `make_room` is called next.
+  void add_shared(http::owned_bytes data);
+  void end_file(std::uint64_t size) { add_tar_padding(buffer(), size); }
 
   /// Sends the buffer if it is full, and ends when there is room for more. errc::cancelled once the client has gone.
   task<nothing> make_room();
@@ -32,12 +34,19 @@ public:
   void finish(const result<nothing>& outcome);
 
 private:
+  using part_callback_slot = std::function<void(http::part_callback)>;
+
   std::string path_inside(std::string_view path) const;
+  /// Returns the end of the archive, to append to.
+  bytes& buffer();
 
   std::unordered_set<std::size_t> symlinks_; ///< hashes of their paths
   unix_ms now_;
-  streamed_answer out_;
-  bytes buffer_;
+  http_call call_;
+  http::body_part part_;
+  http::part_callback deliver_; ///< takes `part_`; null while the sender has not asked for it
+  /// Gets the sender's next request. The sender owns it, so a writer that waits is destroyed when the client goes.
+  std::weak_ptr<part_callback_slot> on_request_;
 };
 
 /// Returns a name that cannot lead out of its folder when the archive is unpacked.

@@ -15,6 +15,9 @@
 #include <set>
 #include <string>
 
+namespace weir {
+class block_store;
+}
 namespace weir::http {
 class client;
 }
@@ -71,7 +74,8 @@ struct services {
   node_options options;
   committer commits;
   watch_hub_actor hub;
-  tree actors;                 ///< a handle is null when this node's role does not run that actor
+  tree actors; ///< a handle is null when this node's role does not run that actor
+  std::shared_ptr<block_store> blocks;
   chain_actor chain;           ///< null without a network
   devnet_control_actor devnet; ///< null without an embedded devnet
   ffs::config_limits config_limits;
