@@ -162,6 +162,18 @@ void block_store::state::verify_ahead(std::span<const cid> ids, std::span<bytes>
     good[i] ? verified.insert(*found[i].id, copies[i].second) : copies[i].first->clear();
 }
 
+std::size_t block_store::get_loose_group(std::span<const cid> ids, std::span<bytes> out) {
+  std::size_t count = 0;
+  for (const auto& id : ids.first(std::min<std::size_t>(ids.size(), commp::best_kernel().width))) {
+    if (const auto places = state_->packed->places(id.multihash()); !places || !places->empty())
+      break;
+    ++count;
+  }
+  if (count != 0)
+    state_->verify_ahead(ids.first(count), out);
+  return count;
+}
+
 void block_store::expect(std::span<const cid> ids) {
   if (state_->checksum == nullptr)
     return state_->prefetched.expect(ids);

@@ -131,6 +131,9 @@ public:
   /// Several blocks, hashed together, and now, even those that were checked
   /// before. Block i goes into out[i]. Damage and errors as with `get`.
   status get_hashed(std::span<const cid* const> ids, std::span<bytes> out);
+  /// Reads the first of the blocks, as long as they are loose and can be hashed together, and returns their number.
+  /// One that fails is left empty, and `get` tells why.
+  std::size_t get_loose_group(std::span<const cid> ids, std::span<bytes> out);
   /// Has the kernel read them ahead. A store without checksums also hashes them together, on a helper thread.
   void expect(std::span<const cid> ids) override;
 

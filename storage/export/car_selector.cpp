@@ -71,7 +71,7 @@ status car_selector::append_next(bytes& out) {
   const auto max_pending = walk_limits{}.pending;
   if (pending_.size() + children.size() > max_pending)
     return fail(errc::too_large, "The DAG has too many open links.", node.id.text(), std::to_string(max_pending));
-  if (earlier == written_.end() && node.id.hash_code() != hash_code::identity) {
+  if (earlier == written_.end() && (selection_.identity_blocks || node.id.hash_code() != hash_code::identity)) {
     put_varint(out, node.id.data().size() + block_.size());
     out.insert(out.end(), node.id.data().begin(), node.id.data().end());
     out.insert(out.end(), block_.begin(), block_.end());

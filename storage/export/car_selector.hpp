@@ -1,6 +1,6 @@
 #pragma once
 // Writes the CAR that a trustless gateway returns (https://specs.ipfs.tech/http-gateways/trustless-gateway/): the
-// blocks along a path, then the selected blocks below its target, depth first. Identity blocks are left out.
+// blocks along a path, then the selected blocks below its target, depth first.
 // Memory: the unvisited links beside the current branch and, without duplicates, about 50 bytes for each block.
 #include "storage/export/path_resolver.hpp"
 
@@ -25,8 +25,9 @@ struct entity_range {
 
 struct car_selection {
   dag_scope scope = dag_scope::all;
-  entity_range range;      ///< used for files with dag_scope::entity
-  bool duplicates = false; ///< write a block each time that it is linked to
+  entity_range range;           ///< used for files with dag_scope::entity
+  bool duplicates = false;      ///< write a block each time that it is linked to
+  bool identity_blocks = false; ///< write them too
 };
 
 class car_selector {

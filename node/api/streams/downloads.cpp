@@ -51,7 +51,9 @@ task<nothing> data(const http_call& c, const data_request& q) {
 class car_reader : public std::enable_shared_from_this<car_reader> {
 public:
   car_reader(std::shared_ptr<step_reader> blocks, const cid& root, dag_scope scope)
-      : blocks_{std::move(blocks)}, car_{*blocks_, path_resolver{root, {}}, {scope, {}}} {}
+      : blocks_{std::move(blocks)}, car_{*blocks_,
+                                         path_resolver{root, {}},
+                                         {.scope = scope, .range = {}, .identity_blocks = true}} {}
 
   bool at_end() const { return car_.done(); }
 

@@ -7,7 +7,7 @@ namespace weir::api {
 
 step_reader::step_reader(services& node, caf::scheduled_actor* self, owner_id owner, read_from from, const cid& root)
     : node_{node}, self_{self}, owner_{std::move(owner)}, from_{from}, store_{node.blocks} {
-  if (store_ && !root.empty())
+  if (!root.empty())
     lease(root);
 }
 
@@ -18,15 +18,6 @@ void step_reader::lease(const cid& block) {
   } else if (block != root_) {
     step_lease_ = store_->leases().acquire(block);
   }
-}
-
-void step_reader::expect(std::span<const cid> ids) {
-  constexpr std::ptrdiff_t max_kept = 64;
-  current_->expect(ids);
-  if (session_)
-    return;
-  expected_.insert(expected_.end(), ids.begin(), ids.end());
-  expected_.erase(expected_.begin(), expected_.end() - std::min(max_kept, std::ssize(expected_)));
 }
 
 status step_reader::read(const cid& id, bytes& out) {
@@ -46,13 +37,13 @@ status step_reader::call(const step& work, block_source& source) {
 }
 
 task<nothing> step_reader::run(step work) {
-  if (!node_.actors.retriever || !store_)
+  if (!node_.actors.retriever)
     co_return not_in_this_role<retriever_actor>();
   const auto me = shared_from_this();
   result<nothing> local = nothing{};
   if (!session_ && from_ != read_from::provider) {
     WEIR_AWAIT_RESULT(local, node_.actors.pool->run(self_, {pool_lane::download, owner_},
-                                                    [me, work] { return me->call(work, *me->store_); }));
+                                                    [me, work] { return me->call(work, me->local_); }));
     if (local || missing_.empty())
       co_return local;
   }
@@ -62,8 +53,8 @@ task<nothing> step_reader::run(step work) {
   auto on_retriever = [me, work, root = session_ ? cid{} : root_](block_source& source) -> status {
     if (!root.empty())
       WEIR_CHECK(lease_step(root)(source));
-    if (!me->expected_.empty())
-      source.expect(std::exchange(me->expected_, {}));
+    if (const auto announced = me->local_.take_announced(); !announced.empty())
+      source.expect(announced);
     return me->call(work, source);
   };
   if (!session_)

@@ -3,7 +3,7 @@
 // other download. Once a block is missing, they run on the retriever, which waits for providers without a thread.
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/core/context.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/blocks/read_ahead_source.hpp"
 
 namespace weir::api {
 
@@ -18,7 +18,7 @@ public:
   /// missing block has been retrieved, so it must be able to continue after an error. Any thread may destroy it.
   task<nothing> run(step work);
 
-  void expect(std::span<const cid> ids) override;
+  void expect(std::span<const cid> ids) override { current_->expect(ids); }
   /// The block store or the retriever's source, during a step.
   block_source& source() const { return *current_; }
 
@@ -32,9 +32,9 @@ private:
   owner_id owner_;
   read_from from_;
   std::shared_ptr<block_store> store_;
+  read_ahead_source local_{*store_};
   std::shared_ptr<read_session> session_; ///< null while all blocks were local
   block_source* current_ = nullptr;
-  std::vector<cid> expected_; ///< the latest hints to the store, which the retriever gets too
   cid root_;
   cid missing_;                                         ///< the block that the last step could not read
   std::shared_ptr<const void> root_lease_, step_lease_; ///< the second is of a step's first block
