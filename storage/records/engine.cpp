@@ -1,5 +1,6 @@
 #include "storage/records/engine.hpp"
 
+#include "storage/records/compaction_scheduler.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/read_only_files.hpp"
 #include "storage/records/scan_bound.hpp"
@@ -56,17 +57,15 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   how.max_open_files = options.log ? 200 : static_cast<int>(std::clamp(::sysconf(_SC_OPEN_MAX) / 8, 200L, 500L));
   // Uncompressed, so that one flipped byte damages one record, not a block of them.
   how.compression = leveldb::kNoCompression;
-  leveldb::DB* db = nullptr;
-  auto opened = leveldb::DB::Open(how, folder.string(), &db);
+  auto opened = open_with_scheduler(how, folder.string(), made->db_);
   if (auto why = from_leveldb(opened, folder.string()); why.code == errc::disk_full) {
     made->read_only_files_ = read_only_files(how.env);
     how.env = made->read_only_files_.get();
     how.create_if_missing = false;
     made->writable_ = std::move(why);
-    if (leveldb::DB::Open(how, folder.string(), &db).ok())
+    if (open_with_scheduler(how, folder.string(), made->db_).ok())
       opened = {};
   }
-  made->db_.reset(db);
   if (!opened.ok())
     return from_leveldb(opened, folder.string());
   return made;
@@ -101,29 +100,10 @@ leveldb::ReadOptions checked(const leveldb::Snapshot* at) {
   return how;
 }
 
-// LevelDB merges a table into the next level once as few as 100 calls of Get have passed over it, which rewrites tens
-// of megabytes. That pays under load, but not for the lookups of a start. An iterator is slower and is not counted.
-leveldb::Status engine::look_up(const leveldb::ReadOptions& how, std::string_view key, std::string& value) {
-  constexpr std::uint32_t max_early_lookups = 50'000;
-  if (early_lookups_.load(std::memory_order_relaxed) < max_early_lookups) {
-    ++early_lookups_;
-    const std::unique_ptr<leveldb::Iterator> at{db_->NewIterator(how)};
-    const scan_bound bound{key};
-    at->Seek(slice(key));
-    if (at->status().ok()) { // otherwise Get may not need the damaged block
-      if (!at->Valid() || view(at->key()) != key)
-        return leveldb::Status::NotFound({});
-      value = view(at->value());
-      return {};
-    }
-  }
-  return db_->Get(how, slice(key), &value);
-}
-
 result<std::optional<std::string>> engine::get_unsealed(std::string_view key, const leveldb::Snapshot* at) {
   std::string sealed;
   auto how = checked(at);
-  auto s = look_up(how, key, sealed);
+  auto s = db_->Get(how, slice(key), &sealed);
   if (s.IsCorruption()) {
     // Another record of the block may be the damaged one: ours has its own checksum.
     how.verify_checksums = false;

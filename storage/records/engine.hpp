@@ -71,7 +71,6 @@ public:
 
 private:
   result<std::optional<std::string>> get_unsealed(std::string_view key, const leveldb::Snapshot* at);
-  leveldb::Status look_up(const leveldb::ReadOptions& how, std::string_view key, std::string& value);
 
   mutable std::mutex pending_lock_;
   std::shared_ptr<group_changes> pending_;
@@ -80,7 +79,6 @@ private:
   status writable_;
   std::unique_ptr<leveldb::Env> read_only_files_;
   std::unique_ptr<leveldb::DB> db_; // goes before what it uses
-  std::atomic<std::uint32_t> early_lookups_{0};
 };
 
 /// Reads that notice a damaged block.

@@ -33,9 +33,9 @@ result<committed_ptr> transaction_group::impl::write(committed entry) {
     WEIR_TRY(indexed.emplace_back(), find(row.table, row.key, row.value.has_value()));
   }
   upto = made->rev.value;
-  account(made->mutations, made->rev);
   if (!changed.all().empty())
     write_counts(derive_share_rows(*this, changed), made->rev);
+  account(made->mutations, made->rev); // after the shares, which read the earlier totals of groups
   changes->write(made, touched);
   for (std::size_t i = 0; i < indexed.size(); ++i)
     changes->write_index(*indexed[i], index_rows[i].value.has_value(), made->rev);

@@ -52,6 +52,7 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
   WEIR_TRY(auto kept, opened->number("oldest"));
   oldest = std::max<std::uint64_t>({kept, log->first().value, 1});
   head = log->last().value;
+  opened->recent.start_caching_reads();
   return opened;
 }
 

@@ -2,6 +2,7 @@
 
 #include "storage/records/before_images.hpp"
 #include "storage/records/count_rows.hpp"
+#include "storage/records/derived_indexes.hpp"
 #include "storage/records/layout.hpp"
 
 namespace weir::records {
@@ -145,15 +146,20 @@ result<std::optional<resolved_row>> newest_reader::find_applied_row(std::string_
   if (auto recent = source.recent.find(place, at_))
     return recent->record ? std::optional{resolved_row{*std::move(recent->record), recent->value_slot}} : std::nullopt;
   WEIR_TRY(auto data, source.get(place, pin_.at(), where));
+  const auto table = layout::table_of_record(place);
+  const bool is_cached = !is_index(table) && table != table_id::ffs_logs; // see group_changes::remember
   if (!data) {
+    if (is_cached)
+      source.recent.put_read(place, nullptr, 0, at_);
     source.keys.missed(place, source.db());
     return std::optional<resolved_row>{};
   }
   auto record = layout::decode_record(*data);
   if (!record)
     return layout::damaged(where());
-  WEIR_TRY(auto row,
-           resolve_row(source, pin_.at(), layout::table_of_record(place), layout::key_of_record(place), *record));
+  WEIR_TRY(auto row, resolve_row(source, pin_.at(), table, layout::key_of_record(place), *record));
+  if (is_cached)
+    source.recent.put_read(place, &row.record, row.slot, at_);
   return std::optional{std::move(row)};
 }
 
@@ -188,8 +194,13 @@ result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::str
     if (head != at_.value)
       return std::optional<raw_record>{};
   }
+  const auto place = layout::record_key(table, key);
+  // A watcher often asks what the transaction that it has just received has replaced.
+  if (const revision next{at_.value + 1}; pin_.source()->recent.last_write(place) == next)
+    if (auto before = read_before_image(*pin_.source(), table, key, next, pin_.at()); before && *before)
+      return before;
   // Most records have not changed since, and a lookup costs less than a search of the history.
-  auto newest = find_applied(layout::record_key(table, key));
+  auto newest = find_applied(place);
   if (newest && *newest && was_there((*newest)->rev, at_))
     return newest;
   if (newest && *newest && (*newest)->rev.value == at_.value + 1) // the state before its last write

@@ -32,6 +32,14 @@ public:
   /// As it is in a state that has at least what was committed up to `state`;
   /// nothing when it has left the memory, or was written later.
   std::optional<found> find(std::string_view place, revision state) const;
+  /// The earliest state for which `find` has the record, which is usually its last write.
+  std::optional<revision> last_write(std::string_view place) const;
+
+  /// Enables `put_read`. From now on every write of a record must call `put`.
+  void start_caching_reads();
+  /// Keeps a record that was read from the database in `state`, unless it may have been written since. Null: it
+  /// is absent.
+  void put_read(std::string_view place, const raw_record* record, std::uint32_t value_slot, revision state);
 
 private:
   /// Where a record begins, counted in all bytes that were ever written, and a few bits of its key's hash. Of keys
@@ -45,11 +53,18 @@ private:
 
   /// Bytes of its record; 0 when that was written over. With the lock.
   std::size_t room_of(slot s) const;
+  /// The start of the record in the ring, or null. The caller holds the lock.
+  const char* locate(std::string_view place) const;
+  /// The caller holds the lock.
+  void insert(std::uint64_t hash, std::string_view place, std::optional<std::string_view> value, revision written,
+              std::uint32_t value_slot);
 
   const std::size_t size_;
   mutable std::mutex lock_; ///< guards what follows
   std::unique_ptr<char[]> ring_;
   std::vector<line> lines_;
+  std::vector<revision> line_writes_; ///< for each line, the last write of any of its keys
+  bool caches_reads_ = false;
   std::uint64_t end_; ///< begins beyond `size_`, so that an empty slot is one that was written over
 };
 

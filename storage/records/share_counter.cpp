@@ -114,6 +114,10 @@ private:
 
   /// Adds every unchanged reference of a content that moves. The counts of its group tell which reads are needless.
   status add_all(const content_id& id, const group_id& group, references& known) {
+    if (known.empty() && has_one_file_per_member(group)) {
+      known[{content_entries::id, encode_prefix(last_collection_)}] = {reference_kind::owning, reference_kind::owning};
+      return {};
+    }
     group_names possible{1, 1, 1, 1};
     if (!group.value.empty()) {
       WEIR_TRY(possible, read_row<group_names>(state_, names_key(group)));
@@ -125,9 +129,27 @@ private:
       WEIR_CHECK(find_unchanged(content_versions::id, id, {}, known, SIZE_MAX, found));
     for (auto& key : found) {
       WEIR_TRY(const auto kind, possible.borrowed != 0 ? stored_kind(key) : reference_kind::owning);
+      last_collection_ = collection_in_key(key.second);
       known[std::move(key)] = {kind, kind};
     }
     return {};
+  }
+
+  /// Whether the only reference of each member is a file in `last_collection_` that owns it. That is the usual case
+  /// when a batch is packed, and the path does not matter to the counts.
+  bool has_one_file_per_member(const group_id& group) {
+    if (group.value.empty() || last_collection_.value.empty() || !reached_.is_complete)
+      return false;
+    const auto [known, is_new] = is_uniform_.try_emplace(shares_prefix(last_collection_) + share_suffix(group, {}));
+    if (is_new) {
+      const auto share = read_row<collection_share>(state_, known->first);
+      const auto names = read_row<group_names>(state_, names_key(group));
+      const auto totals = read_row<group_totals>(state_, totals_key(group));
+      known->second = share && names && totals && totals->count != 0 && names->versions == 0 && names->borrowed == 0
+                      && names->named == totals->count && names->entries == totals->count
+                      && share->files == totals->count;
+    }
+    return known->second;
   }
 
   /// The unchanged references of a content that stays cancel out, except in the counts of distinct contents. One of
@@ -205,6 +227,8 @@ private:
   const reader& state_;
   progress reached_;
   std::map<content_id, references> affected_;
+  collection_id last_collection_;          ///< of the last reference that `add_all` has read
+  std::map<std::string, bool> is_uniform_; ///< results of `has_one_file_per_member`, by the key of the share
   changed_rows<collection_share> shares_;
   changed_rows<group_names> names_;
   changed_rows<null_versions> null_versions_;

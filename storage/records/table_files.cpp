@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -56,15 +57,33 @@ public:
   leveldb::Status Sync() override { return {}; }
 };
 
+/// LevelDB flushes a table after each block, although nothing reads it before it is synced and closed.
+class buffered_table final : public leveldb::WritableFile {
+public:
+  explicit buffered_table(leveldb::WritableFile* file) : file_{file} {}
+
+  leveldb::Status Append(const leveldb::Slice& data) override { return file_->Append(data); }
+  leveldb::Status Close() override { return file_->Close(); }
+  leveldb::Status Flush() override { return {}; }
+  leveldb::Status Sync() override { return file_->Sync(); }
+
+private:
+  std::unique_ptr<leveldb::WritableFile> file_;
+};
+
 class environment final : public leveldb::EnvWrapper {
 public:
   explicit environment(bool with_log) : EnvWrapper{leveldb::Env::Default()}, with_log_{with_log} {}
 
   leveldb::Status NewWritableFile(const std::string& path, leveldb::WritableFile** made) override {
-    if (with_log_ || !path.ends_with(".log"))
-      return EnvWrapper::NewWritableFile(path, made);
-    *made = new no_file;
-    return {};
+    if (!with_log_ && path.ends_with(".log")) {
+      *made = new no_file;
+      return {};
+    }
+    auto created = EnvWrapper::NewWritableFile(path, made);
+    if (created.ok() && path.ends_with(".ldb"))
+      *made = new buffered_table{*made};
+    return created;
   }
 
   leveldb::Status NewRandomAccessFile(const std::string& path, leveldb::RandomAccessFile** made) override {

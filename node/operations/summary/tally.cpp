@@ -12,7 +12,7 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::size_t max_recent = 20'000;  ///< more than a bucket has
+constexpr std::size_t max_recent = 4096;    ///< more than a transaction changes
 constexpr std::uint64_t max_catch_up = 256; ///< transactions that are read at once
 
 std::size_t index(content_state s) {

@@ -219,6 +219,33 @@ TEST_F(derived_rows, follow_the_records_at_every_revision_and_after_a_replay_or_
   EXPECT_TRUE(store->check()->empty());
 }
 
+TEST_F(derived_rows, follow_groups_that_move_with_one_file_for_nearly_every_member) {
+  const auto commit_rows = [this](std::vector<mutation> rows) {
+    for (const auto& m : rows)
+      m.value ? void(model[{m.table, m.key}] = *m.value) : void(model.erase({m.table, m.key}));
+    ASSERT_EQ(commit(test::change(std::move(rows))), errc::none);
+  };
+  for (int round = 0; round < 100 && !HasFailure(); ++round) {
+    std::vector<mutation> regular, moved;
+    for (const auto& [place, row] : model)
+      regular.push_back(test::erase(place.second, place.first));
+    for (unsigned i = 0; i < contents; ++i) {
+      const content c{content_id{"content-" + std::to_string(i)}, owner_id{"ann"}, "name", root("root"), 1, 10 + i};
+      collection_entry entry{collection_id{"k" + std::to_string(i / 8)}, "path-" + std::to_string(i), c.id};
+      entry.owns_content = true;
+      regular.push_back(row_of(entry));
+      regular.push_back({table_id::contents, c.id.value, encode_member_row(c, group_id{"g" + std::to_string(i / 4)})});
+      if (random() % 4 != 0)
+        moved.push_back({table_id::contents, c.id.value, encode_member_row(c, group_id{"g3"})});
+    }
+    commit_rows(std::move(regular));
+    commit_rows(random_transaction(2).mutations);
+    moved.push_back(random_row());
+    commit_rows(std::move(moved));
+    expect_newest();
+  }
+}
+
 TEST_F(derived_rows, compaction_leaves_no_history_and_no_replaced_value) {
   for (int round = 0; round < 50; ++round)
     commit_two_groups();
