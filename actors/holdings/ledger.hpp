@@ -52,7 +52,7 @@ public:
   result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
   /// `release` for a stored content, whose blocks are a copy of it.
   result<std::uint64_t> release_copy(const release_permit& /* permit */, const content_id& id) { return release(id); }
-  // The same two for many holders, with one write for 256 blocks and one call of the listener.
+  // The same two for many holders, with one call of the listener. More holders make each one cheaper.
   result<std::uint64_t> release_all(std::span<const content_id> holders,
                                     const std::function<bool(const cid&)>& except = {});
   result<std::uint64_t> release_copies(const release_permit& /* permit */, std::span<const content_id> ids) {
@@ -106,10 +106,12 @@ private:
   /// DAG would look as if no read needed it.
   status hand_over_to_readers(const content_id& holder);
   result<std::vector<content_id>> unfinished_uploads(const std::string& prefix = {}) const;
+  /// Locks `mutex_` after a thread that waits here already, so that a long release does not starve uploads.
+  std::unique_lock<std::mutex> lock_in_turn();
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<block_store> blocks_;
-  std::mutex mutex_;
+  std::mutex mutex_, next_turn_;
   std::function<void()> released_;
   status complete_; ///< of `hold_again`: a missing row means that nobody needs the block
 };

@@ -16,7 +16,11 @@ inline constexpr std::size_t slice = 256;
 using pair_key = std::tuple<std::string, std::string>;
 
 inline std::string key_of(std::string_view first, std::string_view second) {
-  return records::encode_key(pair_key{std::string{first}, std::string{second}});
+  std::string key;
+  key.reserve(first.size() + second.size() + 4);
+  records::detail::put_escaped(key, first);
+  key += second;
+  return key;
 }
 
 inline std::string text_of(const cid& id) {

@@ -26,13 +26,24 @@ result<bool> each_stored_key(const reader& state, const scan_range& range, const
   return more;
 }
 
-result<bool> visit_group(const reader& state, const group_id& group, const set_visitor& visit) {
+bool passes(content_group& group, const group_filter& wanted) {
+  group.shared.group = group.id;
+  return wanted(group.shared);
+}
+
+result<bool> visit_group(const reader& state, const group_id& group, const set_visitor& visit,
+                         const group_filter& wanted = {}) {
+  if (wanted) {
+    WEIR_TRY(auto record, state.find<content_group>(group));
+    if (!record || !passes(record->value, wanted))
+      return true;
+  }
   WEIR_TRY(auto set, find_set(state, group));
   return set ? visit(*std::move(set)) : result<bool>{true};
 }
 
 template <class Index>
-status each_loose_set(const reader& state, const std::string& prefix, const set_visitor& visit) {
+status each_loose_in(const reader& state, const std::string& prefix, const set_visitor& visit) {
   content_id previous; // a content can have several parts in one piece
   WEIR_CHECK(each_stored_key<Index>(state, {prefix, {}}, [&](const auto& key) -> result<bool> {
     const auto& id = std::get<content_id>(key);
@@ -48,10 +59,12 @@ status each_loose_set(const reader& state, const std::string& prefix, const set_
 
 template <class LooseIndex>
 status each_indexed_set(const reader& state, const std::string& kind, const std::string& value,
-                        const std::string& loose_prefix, const set_visitor& visit) {
-  const auto visit_key = [&](const group_index::key_type& key) { return visit_group(state, std::get<2>(key), visit); };
+                        const std::string& loose_prefix, const set_visitor& visit, const group_filter& wanted = {}) {
+  const auto visit_key = [&](const group_index::key_type& key) {
+    return visit_group(state, std::get<2>(key), visit, wanted);
+  };
   WEIR_TRY(const bool more, each_stored_key<group_index>(state, {encode_prefix(kind, value), {}}, visit_key));
-  return more ? each_loose_set<LooseIndex>(state, loose_prefix, visit) : status{};
+  return more ? each_loose_in<LooseIndex>(state, loose_prefix, visit) : status{};
 }
 
 template <class Key>
@@ -122,14 +135,34 @@ result<std::optional<content_set>> find_set(const reader& state, const group_id&
                                    edited ? edited->rev : revision{}, std::move(record->value.shared.life)}};
 }
 
+status each_loose_set(const reader& state, const set_visitor& visit) {
+  return each_loose_in<bucket_contents>(state, {}, visit);
+}
+
+status each_set_if(const reader& state, const group_filter& wanted, const set_visitor& visit) {
+  result<bool> more = true;
+  WEIR_CHECK(state.each<content_group>([&](stored<content_group> group) {
+    if (!wanted || passes(group.value, wanted))
+      more = visit_group(state, group.value.id, visit);
+    return more.ok() && *more;
+  }));
+  if (!more)
+    return more.error();
+  return *more ? each_loose_set(state, visit) : status{};
+}
+
 status each_set(const reader& state, const set_visitor& visit) {
-  const auto visit_key = [&](const group_id& group) { return visit_group(state, group, visit); };
-  WEIR_TRY(const bool more, each_stored_key<table_of<content_group>>(state, {}, visit_key));
-  return more ? each_loose_set<bucket_contents>(state, {}, visit) : status{};
+  return each_set_if(state, {}, visit);
+}
+
+status each_set_of_piece_if(const reader& state, const cid& piece, const group_filter& wanted,
+                            const set_visitor& visit) {
+  return each_indexed_set<piece_contents>(state, group_index::by_piece, encode_key(piece), encode_prefix(piece), visit,
+                                          wanted);
 }
 
 status each_set_of_piece(const reader& state, const cid& piece, const set_visitor& visit) {
-  return each_indexed_set<piece_contents>(state, group_index::by_piece, encode_key(piece), encode_prefix(piece), visit);
+  return each_set_of_piece_if(state, piece, {}, visit);
 }
 
 status each_set_of_bucket(const reader& state, const bucket_id& bucket, const set_visitor& visit) {

@@ -64,6 +64,14 @@ status each_set_of_piece(const reader& state, const cid& piece, const set_visito
 status each_set_of_bucket(const reader& state, const bucket_id& bucket, const set_visitor& visit);
 status each_set_of_owner(const reader& state, const owner_id& owner, const set_visitor& visit);
 
+/// Decides by a group's record, which costs a fraction of its set. `shared` has no id, name, CID, sizes or creation.
+using group_filter = std::function<bool(const content& shared)>;
+/// These visit the groups that pass the filter, and every loose content.
+status each_set_if(const reader& state, const group_filter& wanted, const set_visitor& visit);
+status each_set_of_piece_if(const reader& state, const cid& piece, const group_filter& wanted,
+                            const set_visitor& visit);
+status each_loose_set(const reader& state, const set_visitor& visit);
+
 /// In the order of ids. `member_ids` reads only an index.
 result<std::vector<content_id>> member_ids(const reader& state, const content_set& set,
                                            std::size_t limit = max_group_members, const content_id& after = {});

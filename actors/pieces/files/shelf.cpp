@@ -221,7 +221,8 @@ status piece_shelf::release_packed(const records::reader& state, const content_i
   return {};
 }
 
-result<bool> piece_shelf::release_packed(const records::reader& state, std::span<const content_id> members) {
+result<bool> piece_shelf::release_packed(const records::reader& state, std::span<const content_id> members,
+                                         const std::function<bool()>& is_outdated) {
   if (members.empty())
     return true;
   if (cluster::is_clustered(state).value_or(false)) // the references are this member's replica
@@ -238,7 +239,7 @@ result<bool> piece_shelf::release_packed(const records::reader& state, std::span
   bool keeps_any = false;
   // Where the piece is damaged, the copy beside it is the good one.
   WEIR_CHECK(ledger_->release_all(members, [&](const cid& block) {
-    const bool keeps = blocks().has_only_own_copy(block);
+    const bool keeps = (is_outdated && is_outdated()) || blocks().has_only_own_copy(block);
     keeps_any = keeps_any || keeps;
     return keeps;
   }));

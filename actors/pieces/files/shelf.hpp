@@ -90,8 +90,10 @@ public:
   /// All parts of a local content are in files that are packs: what it held
   /// one by one it holds no longer.
   status release_packed(const records::reader& state, const content_id& id);
-  /// The same for members of one set. Returns false if one of them may still hold a block.
-  result<bool> release_packed(const records::reader& state, std::span<const content_id> members);
+  /// The same for contents that are all like the first. Returns false if one of them may still hold a block.
+  /// `is_outdated` is asked before each block, which is kept if it returns true.
+  result<bool> release_packed(const records::reader& state, std::span<const content_id> members,
+                              const std::function<bool()>& is_outdated = {});
 
 private:
   std::filesystem::path build_mark_of(const cid& piece) const;
