@@ -124,7 +124,11 @@ private:
     for (const auto& id : **pieces) {
       if (is_forced)
         forced_pieces_.insert(id);
-      if (records::group_of_key(key).value.empty())
+      // A large piece is offloaded in several transactions. Its last contents must not be copied out in between.
+      const bool is_group = !records::group_of_key(key).value.empty();
+      if (is_group)
+        mark_piece(id, drop);
+      if (!is_group || newest()->get<piece>(id).value_or({}).value.contents > records::max_contents_per_transaction)
         throttle_.request(self(), env(), id, [this, id] { mark_piece(id, drop_sparse); });
       else
         mark_piece(id, drop_sparse);
