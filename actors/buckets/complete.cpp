@@ -7,6 +7,7 @@
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "storage/records/group_tables.hpp"
 
 #include <set>
 #include <utility>
@@ -21,6 +22,49 @@ namespace {
 result<bool> waits_in(const bucket_id& id, const records::reader& state, const content& c) {
   return c.bucket == id ? awaits_packing(state, c) : result<bool>{false};
 }
+
+/// Writes placements and contents. For the members of a batch it leaves out the index rows, which the store derives
+/// wherever there are groups, and the search for an earlier placement: the content's precondition excludes one.
+class placement_writer {
+public:
+  placement_writer(const records::reader& state, transaction_builder& t) : state_{state}, t_{t} {}
+
+  status place(const content& c, const placement& at) {
+    if (std::exchange(group_, c.group) != c.group)
+      WEIR_CHECK(examine_group());
+    if (is_batch_) {
+      t_.mutate(table_id::placements, records::table_of<placement>::encoded_key(at), records::encode(at), true);
+      return {};
+    }
+    WEIR_TRY(const auto before, state_.find<placement>({at.content, at.part}));
+    t_.put(at, before ? &before->value : nullptr);
+    return {};
+  }
+
+  /// Writes the content that was placed last, as a loose one.
+  void update(const stored<content>& before, const content& after) {
+    if (is_batch_)
+      t_.must_be_unchanged(before).mutate(table_id::contents, after.id.value, records::encode(after));
+    else
+      t_.update(before, after);
+  }
+
+private:
+  status examine_group() {
+    WEIR_TRY(is_batch_, group_.value.empty() ? result<bool>{false} : records::groups_available(state_));
+    if (!is_batch_)
+      return {};
+    WEIR_TRY(const auto record, state_.get<records::content_group>(group_));
+    is_batch_ = record.value.piece.empty();
+    t_.mutate(table_id::group_edits, group_.value, std::string{});
+    return {};
+  }
+
+  const records::reader& state_;
+  transaction_builder& t_;
+  group_id group_;
+  bool is_batch_ = false;
+};
 
 } // namespace
 
@@ -64,10 +108,37 @@ result<transaction_builder> mark_for_encryption(const records::reader& state, co
   return t;
 }
 
-completion_steps::completion_steps(bucket_id id, built_pieces built) : id_{std::move(id)}, built_{std::move(built)} {
+void completion_order::add(const content& sample, std::span<const content_id> members) {
+  const auto kind = kinds_.try_emplace({sample.owner, sample.bucket_name, sample.copies}, kinds_.size()).first->second;
+  for (const auto& id : members)
+    ranks_.push_back({std::hash<std::string>{}(id.value), kind, static_cast<std::uint32_t>(ranks_.size())});
+}
+
+void completion_order::sort(std::span<placement> placements) && {
+  std::ranges::sort(ranks_, {}, &rank::id_hash);
+  std::map<cid, std::uint32_t> pieces;
+  std::vector<std::array<std::uint32_t, 4>> keys; // the last number is the present position
+  keys.reserve(placements.size());
+  for (const auto& at : placements) {
+    const auto found = std::ranges::lower_bound(ranks_, std::hash<std::string>{}(at.content.value), {}, &rank::id_hash);
+    const auto own = found == ranks_.end() ? rank{} : *found;
+    keys.push_back({pieces.try_emplace(at.piece, pieces.size()).first->second, own.kind, own.position,
+                    static_cast<std::uint32_t>(keys.size())});
+  }
+  std::ranges::sort(keys);
+  // Follows each cycle of the permutation, because a sorted copy would take 16 MiB.
+  for (std::uint32_t first = 0; first < keys.size(); ++first)
+    for (auto to = first, from = std::exchange(keys[to].back(), to); from != first;
+         to = from, from = std::exchange(keys[to].back(), to))
+      std::swap(placements[to], placements[from]);
+}
+
+completion_steps::completion_steps(bucket_id id, built_pieces built, completion_order order)
+    : id_{std::move(id)}, built_{std::move(built)} {
   // The parts of a content become neighbours, because one transaction must place them all.
   const auto split = std::ranges::partition(built_.placements, [](const placement& at) { return at.parts == 1; });
   std::ranges::sort(split, {}, [](const placement& at) { return std::tie(at.content, at.part); });
+  std::move(order).sort({built_.placements.begin(), split.begin()});
 }
 
 result<std::vector<completion_steps::placed_content>> completion_steps::choose(const records::reader& state) {
@@ -134,11 +205,11 @@ result<transaction_builder> completion_steps::build(const records::reader& state
   WEIR_TRY(const auto chosen, choose(state));
   WEIR_TRY(auto needed, record_pieces(state, chosen, changed, t));
   lost_twins twins{state, std::move(needed), t};
+  placement_writer writer{state, t};
   relinked_.clear();
   std::uint64_t placed = 0;
   for (const auto& [at, c] : chosen) {
-    WEIR_TRY(const auto before, state.find<placement>({at->content, at->part}));
-    t.put(*at, before ? &before->value : nullptr);
+    WEIR_CHECK(writer.place(c.value, *at));
     if (std::pair root{c.value.cid, needs_encryption(c.value)}; built_.packed_before.contains(root)) {
       WEIR_CHECK(twins.follow(c.value, *at));
       relinked_.push_back(std::move(root));
@@ -151,7 +222,7 @@ result<transaction_builder> completion_steps::build(const records::reader& state
     after.problem = {};
     after.failing_since = no_epoch;
     after.group = {};
-    t.update(c, after);
+    writer.update(c, after);
     t.say(event_kind::content_packed, after.id.value, after.owner, {fact("piece", at->piece), fact("bucket", id_)});
     ++placed;
   }

@@ -4,6 +4,7 @@
 #include "messages/actors/pieces.hpp"
 #include "storage/records/content_groups.hpp"
 
+#include <map>
 #include <set>
 
 namespace weir {
@@ -18,11 +19,28 @@ result<std::vector<content>> contents_of_bucket(const records::reader& state, co
 result<transaction_builder> mark_for_encryption(const records::reader& state, const archive_context* archive,
                                                 const bucket_id& id, std::span<const content_id> contents);
 
+/// The order in which contents are placed. It keeps batches together, so that a step reads neighbouring rows and
+/// changes few groups, and it keeps equal contents together, so that the new groups are full. Any order is correct.
+class completion_order {
+public:
+  void add(const content& sample, std::span<const content_id> members);
+  void sort(std::span<placement> placements) &&;
+
+private:
+  struct rank {
+    std::size_t id_hash = 0;
+    std::uint32_t kind = 0, position = 0;
+  };
+  std::vector<rank> ranks_;
+  std::map<std::tuple<owner_id, std::string, std::uint32_t>, std::uint32_t>
+      kinds_; ///< by owner, bucket name and copies
+};
+
 /// Records the pieces of a bucket and moves its contents into their groups, in transactions of a bounded size. The last
 /// one completes the bucket. Contents that have left the bucket meanwhile are not placed.
 class completion_steps {
 public:
-  completion_steps(bucket_id id, built_pieces built);
+  completion_steps(bucket_id id, built_pieces built, completion_order order);
 
   /// Builds the next transaction. It may be called again until that is committed.
   result<transaction_builder> build(const records::reader& state, epoch now, unix_ms time);

@@ -2,29 +2,21 @@
 
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
+#include "actors/pieces/freed_pages.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
-/// Null in a program without jemalloc.
-extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size, void* value,
-                                     std::size_t size);
-
 namespace weir {
 
 namespace {
-
-/// jemalloc keeps freed pages for the arena that had them, and for as long as that is idle.
-void release_freed_pages() {
-  if (mallctl != nullptr)
-    mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0); // 4096 is MALLCTL_ARENAS_ALL
-}
 
 /// What a ready bucket holds.
 struct bucket_survey {
   std::vector<content_id> contents;
   std::vector<content_id> unmarked; ///< have to be encrypted, although they did not when they were assigned
   std::vector<packing_group> groups;
+  completion_order order;
 };
 
 status find_unmarked(const records::reader& state, const records::content_set& set, std::vector<content_id>& out) {
@@ -45,6 +37,7 @@ result<bucket_survey> survey_bucket(const records::reader& state, const archive_
   WEIR_CHECK(each_waiting_in(state, id, [&](const records::content_set& set) -> status {
     groups.group_of(set.sample);
     WEIR_TRY(auto ids, records::member_ids(state, set));
+    found.order.add(set.sample, ids);
     std::ranges::move(ids, std::back_inserter(found.contents));
     const bool is_undecided = encrypts && set.sample.encryption == encryption_choice::inherit;
     return is_undecided ? find_unmarked(state, set, found.unmarked) : status{};
@@ -108,7 +101,7 @@ private:
     WEIR_AWAIT(auto built, build(id, std::move(waiting.contents)));
     release_freed_pages();
     if (built.refused.empty())
-      WEIR_AWAIT_CHECK(complete(id, std::move(built)));
+      WEIR_AWAIT_CHECK(complete(id, std::move(built), std::move(waiting.order)));
     else
       WEIR_AWAIT_CHECK(retry_without(id, built.refused));
     co_return nothing{};
@@ -176,8 +169,8 @@ private:
     co_return nothing{};
   }
 
-  task<nothing> complete(const bucket_id& id, built_pieces built) {
-    completion_steps steps{id, std::move(built)};
+  task<nothing> complete(const bucket_id& id, built_pieces built, completion_order order) {
+    completion_steps steps{id, std::move(built), std::move(order)};
     commit_options options;
     options.blocked = [this, id](const error& e) { show_problem(id, e); };
     const auto next = [&](const records::reader& state) { return steps.build(state, current_epoch(), now()); };

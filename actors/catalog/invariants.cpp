@@ -131,7 +131,8 @@ private:
   /// Checks the members that the transaction does not write themselves. One of them stands for all, except where a rule
   /// depends on its entries. The preconditions exclude a member that joins or leaves meanwhile.
   result<finding> check_group(const mutation& m) {
-    WEIR_TRY(const auto after, read_after<records::content_group>(m.key));
+    WEIR_TRY(const auto record, after_.find<records::content_group>(group_id{m.key}));
+    const auto* after = record ? &record->value : nullptr;
     if (after && after->shared.local)
       return finding{};
     WEIR_TRY(const auto set, records::find_set(state_, group_id{m.key}));

@@ -7,12 +7,18 @@
 
 namespace weir {
 
+/// Placements with an empty `piece`. They are made on demand, because those of a full bucket take 30 MB.
+struct planned_placements {
+  std::size_t count = 0;
+  std::function<placement(std::size_t)> at;
+};
+
 /// An encrypted piece that is planned and not yet written.
 struct catalog_carrier {
   bucket_id bucket;
-  std::vector<placement> placements; ///< with an empty `piece`
-  std::uint64_t free_room = 0;       ///< size of the largest attachment that leaves the padded size as it is
-  std::uint64_t max_room = 0;        ///< the same for the largest piece; only the catalog's own bucket may use it
+  planned_placements placements;
+  std::uint64_t free_room = 0; ///< size of the largest attachment that leaves the padded size as it is
+  std::uint64_t max_room = 0;  ///< the same for the largest piece; only the catalog's own bucket may use it
 };
 
 struct supplied_part {

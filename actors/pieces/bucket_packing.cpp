@@ -4,6 +4,7 @@
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "storage/filecoin/provider_filter.hpp"
+#include "storage/records/group_tables.hpp"
 
 #include <algorithm>
 
@@ -97,8 +98,8 @@ result<std::vector<packing_group>> sort_contents(const packing_context& context,
                                                  built_pieces& out) {
   piece_dedup dedup{context.state, context.shelf, context.now, out};
   packing_groups groups;
-  const auto sort = [&](content& c, bool is_stored) -> status {
-    WEIR_TRY(const bool is_placed, dedup.place(c));
+  const auto sort = [&](content& c, bool is_stored, bool is_unique) -> status {
+    WEIR_TRY(const bool is_placed, is_unique ? result<bool>{false} : dedup.place(c));
     if (is_placed)
       return {};
     if (auto& group = groups.group_of(c); is_stored && !group.contents.empty())
@@ -108,12 +109,27 @@ result<std::vector<packing_group>> sort_contents(const packing_context& context,
     return {};
   };
   for (auto& c : std::exchange(order.contents, {}))
-    WEIR_CHECK(sort(c, false));
-  std::ranges::sort(order.ids); // neighbouring records are read together
-  for (const auto& id : std::exchange(order.ids, {})) {
-    WEIR_TRY(auto c, context.state.find<content>(id));
-    if (c && c->value.state != content_state::removed)
-      WEIR_CHECK(sort(c->value, true));
+    WEIR_CHECK(sort(c, false, false));
+  auto ids = std::exchange(order.ids, {});
+  std::ranges::sort(ids); // neighbouring records are read together
+  const auto is_unique = find_unique_contents(context.state, ids);
+  std::vector<packing_group*> known(ids.size()); // from another member of the content's batch
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (is_unique[i] && known[i] != nullptr) {
+      known[i]->ids.push_back(std::move(ids[i]));
+      continue;
+    }
+    WEIR_TRY(auto c, context.state.find<content>(ids[i]));
+    if (!c || c->value.state == content_state::removed)
+      continue;
+    if (is_unique[i] && !c->value.group.value.empty()) {
+      auto& group = groups.group_of(c->value);
+      WEIR_TRY(const auto members, records::ids_in_group(context.state, c->value.group));
+      for (const auto& member : members)
+        for (const auto& same : std::ranges::equal_range(std::span{ids}.subspan(i), member))
+          known[&same - ids.data()] = &group;
+    }
+    WEIR_CHECK(sort(c->value, true, is_unique[i]));
   }
   return groups.take();
 }

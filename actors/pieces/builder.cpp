@@ -6,6 +6,7 @@
 #include "actors/pieces/by_copies.hpp"
 #include "actors/pieces/encrypted_pack.hpp"
 #include "actors/pieces/encrypted_plan.hpp"
+#include "actors/pieces/freed_pages.hpp"
 #include "actors/pieces/name_lister.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_privacy.hpp"
@@ -116,18 +117,24 @@ struct piece_packer::job {
     return visit(page, true);
   }
 
+  void end_phase() const {
+    constexpr std::size_t min_contents = 32'768;
+    if (settings.size() >= min_contents)
+      release_freed_pages();
+  }
+
   /// Numbers the content and lists its names. Returns its first path.
-  result<std::string> add(content_blocks& planned, const content& c, bool is_from_state) {
+  result<std::string> add(content_blocks& planned, const content& c, const indexed_names& indexed, bool is_from_state) {
     const auto& providers = is_from_state ? order.contents.at(0).providers : c.providers;
     planned.number = static_cast<std::uint32_t>(settings.size());
     settings.push_back(&*distinct_settings.insert({c.owner, c.copies, c.terms.own, c.allow_padding, providers}).first);
     if (!names)
-      return first_path_of(*state, c.id);
+      return indexed.first;
     const auto room = room_for_names(planned, options);
     if (is_from_state)
-      return names->add(planned, &c, room);
+      return names->add(planned, &c, indexed, room);
     WEIR_TRY(const auto record, state->find<content>(c.id));
-    return names->add(planned, record ? &record->value : nullptr, room);
+    return names->add(planned, record ? &record->value : nullptr, indexed, room);
   }
 
   std::vector<std::vector<content_blocks>> split_by_copies(std::vector<content_blocks> contents) const {
@@ -189,9 +196,10 @@ result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
   contents.reserve(work.order.contents.size() + work.order.ids.size());
   WEIR_CHECK(work.each_page([&](std::span<const content> page, bool is_from_state) -> status {
     WEIR_CHECK(work.from_members.borrow(page));
+    WEIR_TRY(const auto names, find_names(*work.state, page));
     for (const auto& c : page) {
       WEIR_TRY(contents.emplace_back(), list(c));
-      WEIR_TRY(const auto path, work.add(contents.back(), c, is_from_state));
+      WEIR_TRY(const auto path, work.add(contents.back(), c, names[&c - page.data()], is_from_state));
       key_starts.push_back(keys.append(packing_order_key(c, path)).size());
     }
     return {};
@@ -278,10 +286,12 @@ status piece_packer::pack_encrypted(planned_piece plan, job& work) {
                               [&plan, &written] { return index_entries(plan, written); },
                               {},
                               [&work, &car](const byte_sink& sink) { return work.names->write(car, sink); }};
-  wanted.placements.reserve(car.contents.size());
-  for (const auto& part : car.contents)
-    wanted.placements.push_back({part.content, part.part, part.parts, {}, 0, 0, car.car_size, part.root});
+  wanted.placements = {car.contents.size(), [&car](std::size_t i) {
+                         const auto& part = car.contents[i];
+                         return placement{part.content, part.part, part.parts, {}, 0, 0, car.car_size, part.root};
+                       }};
   WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, std::move(wanted), work.options));
+  work.end_phase();
   work.out.claims.push_back(std::move(pack.claim));
   written.id = pack.record.cid;
   written.padded_size = pack.record.padded_size;
@@ -308,12 +318,15 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     WEIR_TRY(work.names, name_lister::create(domain_, order.bucket, std::move(spool)));
   }
   work.state = encrypt ? work.names->state() : domain_.look();
+  work.end_phase();
   WEIR_TRY(auto contents, list_all(work));
+  work.end_phase();
   work.out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
   if (!work.out.refused.empty())
     return std::move(work.out);
   for (auto& together : work.split_by_copies(std::move(contents))) {
     WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
+    work.end_phase();
     for (auto& p : plan)
       if (const auto packed = encrypt ? pack_encrypted(std::move(p), work) : pack_piece(std::move(p), work); !packed)
         return blame(work, packed.error());

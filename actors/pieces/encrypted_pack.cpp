@@ -1,6 +1,5 @@
 #include "actors/pieces/encrypted_pack.hpp"
 
-#include "actors/encryption/catalog_supplier.hpp"
 #include "storage/encrypted/block_offsets.hpp"
 #include "storage/encrypted/name_list.hpp"
 #include "storage/encrypted/piece_writer.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 // Writes the local files of an encrypted piece: the plain CAR with its attachments, and the list of its outer CIDs.
 #include "actors/encryption/archive_keys.hpp"
+#include "actors/encryption/catalog_supplier.hpp"
 #include "actors/pieces/files/block_index.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
@@ -13,7 +14,7 @@ struct encrypted_pack_order {
   segment_source car; ///< the data, without attachments
   /// Lists the blocks in the order of `car`. It is called twice, so that the list need not be kept in between.
   std::function<std::vector<block_index::entry>()> blocks;
-  std::vector<placement> placements; ///< with an empty `piece`
+  planned_placements placements;
   /// Streams the name list without its HMAC. It is called twice.
   std::function<status(const byte_sink&)> write_names;
 };

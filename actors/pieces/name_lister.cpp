@@ -4,8 +4,10 @@
 #include "actors/encryption/archive_records.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/warm/records/tables.hpp"
+#include "storage/records/prefix_scan.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 
 namespace weir {
@@ -35,8 +37,16 @@ result<std::optional<entry_version>> marker_over(const records::reader& state, c
 }
 
 /// Visits the current entries of a content and then its old versions, until `visit` returns false.
-status each_name_of(const records::reader& state, const content_id& id,
+status each_name_of(const records::reader& state, const content_id& id, const indexed_names& names,
                     const std::function<result<bool>(const listed_name&)>& visit) {
+  if (names.first.empty())
+    return {};
+  using entry_key = records::table_of<collection_entry>::key_type;
+  if (const auto key = names.is_one_entry ? records::decode_key<entry_key>(names.first) : std::nullopt) {
+    WEIR_TRY(auto entry, state.get<collection_entry>(*key));
+    WEIR_CHECK(visit({std::move(entry.value)}));
+    return {};
+  }
   WEIR_TRY(const auto entries, state.keys<records::content_entries>(id));
   for (const auto& [of, parent, path] : entries) {
     WEIR_TRY(auto entry, state.get<collection_entry>({parent, path}));
@@ -70,17 +80,25 @@ status write_list_line(const result<std::string>& line, const byte_sink& out) {
 
 } // namespace
 
-result<std::string> first_path_of(const records::reader& state, const content_id& id) {
-  const auto prefix = records::encode_prefix(id);
-  std::string first;
-  // After the content, the keys of both indexes have the collection and the path.
-  for (const auto table : {records::content_entries::id, records::content_versions::id})
-    if (first.empty())
-      WEIR_CHECK(state.scan_raw(table, {prefix, {}}, [&](std::string_view key, std::string_view, revision) {
-        first = key.substr(prefix.size());
-        return false;
-      }));
-  return first;
+result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content> contents) {
+  std::vector<std::size_t> order(contents.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::sort(order, {}, [&](std::size_t i) { return std::string_view{contents[i].id.value}; });
+  const auto prefix = [&](std::size_t i) { return records::encode_prefix(contents[order[i]].id); };
+  std::vector<indexed_names> found(contents.size());
+  for (const auto table : {records::content_entries::id, records::content_versions::id}) {
+    const auto scan = [&](const records::scan_range& range, const auto& visit) {
+      return state.scan_raw(table, range, [&](std::string_view key, std::string_view, revision) { return visit(key); });
+    };
+    WEIR_CHECK(records::scan_prefixes(scan, {order.size(), prefix}, [&](std::size_t i, std::string_view key) {
+      auto& names = found[order[i]];
+      names.is_one_entry = names.first.empty() && table == records::content_entries::id;
+      if (names.first.empty())
+        names.first = key.substr(prefix(i).size());
+      return names.is_one_entry ? records::scan_step::next_key : records::scan_step::next_prefix;
+    }));
+  }
+  return found;
 }
 
 result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket, std::filesystem::path spool) {
@@ -103,7 +121,8 @@ result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket
   return made;
 }
 
-result<std::string> name_lister::add(content_blocks& planned, const content* c, std::uint64_t room) {
+result<std::string> name_lister::add(content_blocks& planned, const content* c, const indexed_names& names,
+                                     std::uint64_t room) {
   starts_.push_back(spool_.size());
   std::string first_path;
   if (c == nullptr || c->state == content_state::removed || planned.blocks.empty())
@@ -112,7 +131,7 @@ result<std::string> name_lister::add(content_blocks& planned, const content* c, 
   WEIR_CHECK(spool_.append(own_line));
   planned.names = own_line.size() + truncation_flag_size + (planned.blocks.size() == 1 ? 0 : listed_part_size);
   std::set<const std::string*> counted;
-  WEIR_CHECK(each_name_of(*state_, c->id, [&](const listed_name& name) -> result<bool> {
+  WEIR_CHECK(each_name_of(*state_, c->id, names, [&](const listed_name& name) -> result<bool> {
     if (first_path.empty())
       first_path = records::encode_prefix(name.entry.collection, name.entry.path);
     auto& [reference, parent] = *collection_lines_.try_emplace('#' + name.entry.collection.value + '\n').first;

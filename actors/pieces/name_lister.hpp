@@ -11,8 +11,14 @@
 
 namespace weir {
 
-/// The collection and path of the content's first name, as a key. Empty if it has none.
-result<std::string> first_path_of(const records::reader& state, const content_id& id);
+/// What the indexes say about the names of a content.
+struct indexed_names {
+  std::string first;         ///< the key of its first entry, or else of its first old version; empty if it has neither
+  bool is_one_entry = false; ///< it has no other name than that entry
+};
+
+/// One for each of the contents, which must be distinct. It is fastest if their ids are close together.
+result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content> contents);
 
 class name_lister {
 public:
@@ -20,9 +26,9 @@ public:
   static result<name_lister> create(const domain& d, const bucket_id& bucket, std::filesystem::path spool);
 
   const snapshot& state() const { return state_; }
-  /// Adds the content with the next `number`, sets `planned.names`, and returns its `first_path_of`. `c` is its record
+  /// Adds the content with the next `number`, sets `planned.names`, and returns its first path. `c` is its record
   /// in `state`, or null. The names that exceed `room` are left out of all lists.
-  result<std::string> add(content_blocks& planned, const content* c, std::uint64_t room);
+  result<std::string> add(content_blocks& planned, const content* c, const indexed_names& names, std::uint64_t room);
   /// Streams the list of a piece, without its HMAC. Each content must have been added.
   status write(const planned_segment& car, const byte_sink& out) const;
   /// For the piece's record. It is empty if the list lacks a name, or if older members could not read the record.

@@ -7,6 +7,7 @@
 #include "actors/encryption/encryption_rules.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 
 namespace weir {
 
@@ -115,6 +116,30 @@ result<bool> piece_dedup::place(const content& c) {
     out_.placements.push_back(std::move(at));
   }
   return !places.empty();
+}
+
+std::vector<bool> find_unique_contents(const records::reader& state, std::span<const content_id> ids) {
+  constexpr std::size_t rows_per_search = 80, none = SIZE_MAX;
+  std::unordered_map<std::string_view, std::size_t> positions(ids.size());
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    positions.emplace(ids[i].value, i);
+  std::vector<bool> is_unique(ids.size());
+  auto rows_left = ids.size();
+  auto candidate = none; // the content of the previous row, if that was the first with its CID
+  std::string previous_cid;
+  const auto visit = [&](std::string_view key, std::string_view, revision) {
+    const auto end = key.find(std::string_view{"\0\x01", 2}); // see `put_escaped`
+    const bool is_first = end != key.npos && key.substr(0, end) != previous_cid;
+    if (candidate != none)
+      is_unique[candidate] = is_first;
+    previous_cid = key.substr(0, end);
+    const auto own = is_first ? positions.find(key.substr(end + 2)) : positions.end();
+    candidate = own == positions.end() ? none : own->second;
+    rows_left += candidate == none ? 0 : rows_per_search;
+    return rows_left-- > 0;
+  };
+  (void)state.scan_raw(records::cid_contents::id, {}, visit); // after an error the rest stays unknown
+  return is_unique;
 }
 
 void join(built_pieces& all, built_pieces more) {

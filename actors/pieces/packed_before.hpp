@@ -41,6 +41,10 @@ private:
   std::map<std::tuple<cid, bool, std::uint32_t, provider_filter>, std::vector<placement>> searches_;
 };
 
+/// For each id, true if no other content has its CID, and false if that is unknown. It reads the index of CIDs for as
+/// long as these contents are frequent enough in it to make that cheaper than a search for each.
+std::vector<bool> find_unique_contents(const records::reader& state, std::span<const content_id> ids);
+
 /// Both are one answer: a piece that both name comes once, for the most copies.
 void join(built_pieces& all, built_pieces more);
 

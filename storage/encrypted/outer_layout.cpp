@@ -110,6 +110,9 @@ std::uint64_t outer_size(std::uint64_t plain_size) {
 std::uint64_t max_plain_size(std::uint64_t padded_size) {
   if (!valid_piece_size(padded_size))
     return 0;
+  thread_local std::pair<std::uint64_t, std::uint64_t> last; // a plan asks the same for each content
+  if (last.first == padded_size)
+    return last.second;
   // The outer size falls slightly where groups double, which is at a plain size of 4^n: never near a piece's capacity.
   const auto capacity = unpadded_size_of(padded_size);
   std::uint64_t fits = 0, too_large = capacity;
@@ -117,6 +120,7 @@ std::uint64_t max_plain_size(std::uint64_t padded_size) {
     const auto middle = fits + (too_large - fits) / 2;
     (outer_size(middle) <= capacity ? fits : too_large) = middle;
   }
+  last = {padded_size, fits};
   return fits;
 }
 

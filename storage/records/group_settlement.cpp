@@ -14,20 +14,20 @@ bool writes_table(const transaction& t, table_id table) {
   return std::ranges::find(t.mutations, table, &mutation::table) != t.mutations.end();
 }
 
-result<bool> leaves_group_piece(const reader& after, const content& member, std::uint32_t part, const mutation& m) {
+result<bool> leaves_group_piece(const content_group& group, std::uint32_t part, const mutation& m) {
   if (part != 0)
     return m.value.has_value();
-  WEIR_TRY(const auto group, after.get<content_group>(member.group));
   if (!m.value)
-    return !group.value.piece.empty();
+    return !group.piece.empty();
   WEIR_TRY(const auto place, decode<placement>(*m.value));
-  return place.piece != group.value.piece || place.parts != 1;
+  return place.piece != group.piece || place.parts != 1;
 }
 
 /// Also makes the transaction conflict with one that groups a content by its present placements.
 result<std::map<content_id, content>> moved_members(const reader& state, transaction& t) {
   const pending_contents after{state, t};
   std::map<content_id, content> moved;
+  stored<content_group> group; // of the previous member
   for (const auto& m : t.mutations) {
     const auto key = m.table == table_id::placements ? decode_key<placement_key>(m.key) : std::nullopt;
     if (!key)
@@ -40,10 +40,14 @@ result<std::map<content_id, content>> moved_members(const reader& state, transac
     }
     if (!row || group_of_row(row->value).empty())
       continue;
+    if (const group_id own{std::string{group_of_row(row->value)}}; own != group.value.id) {
+      WEIR_TRY(group, after.get<content_group>(own));
+    }
+    WEIR_TRY(const bool leaves, leaves_group_piece(group.value, part, m));
+    if (!leaves)
+      continue;
     WEIR_TRY(auto member, read_content(after, id.value, row->value, row->rev));
-    WEIR_TRY(const bool leaves, leaves_group_piece(after, member.value, part, m));
-    if (leaves)
-      moved.emplace(id, std::move(member.value));
+    moved.emplace(id, std::move(member.value));
   }
   return moved;
 }

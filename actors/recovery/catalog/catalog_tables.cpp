@@ -343,6 +343,12 @@ private:
   std::map<std::pair<group_id, revision>, records::content_group> groups_;
 };
 
+/// Only the node packs groups, and it changes no counted field. Judging the members would read each of them.
+bool packs_groups(const committed& t) {
+  return std::ranges::any_of(t.events,
+                             [](auto& e) { return e.kind == event_kind::content_packed && records::is_set_event(e); });
+}
+
 } // namespace
 
 bool is_in_catalog(table_id table) {
@@ -360,17 +366,15 @@ bool is_in_catalog(table_id table) {
 result<bool> has_counted_change(const records::record_store& store, const records::reader& newest,
                                 const committed& transaction) {
   change_counter counter{store, newest, transaction};
+  const bool is_packing = packs_groups(transaction);
   for (const auto& m : transaction.mutations)
-    if (auto counts = counter.counts(m); !counts || *counts)
+    if (auto counts = is_packing && m.table == table_id::contents ? false : counter.counts(m); !counts || *counts)
       return counts;
   return false;
 }
 
 result<bool> has_user_change(const records::record_store& store, const committed& transaction) {
-  // Only the node packs groups, and judging the members would read each of them.
-  if (std::ranges::any_of(transaction.events, [](const event& e) {
-        return e.kind == event_kind::content_packed && records::is_set_event(e);
-      }))
+  if (packs_groups(transaction))
     return false;
   const auto newest = store.snapshot();
   change_counter counter{store, *newest, transaction};

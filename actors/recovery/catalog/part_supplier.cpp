@@ -8,10 +8,12 @@
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/content_groups.hpp"
+#include "storage/records/group_tables.hpp"
 #include "storage/support/file.hpp"
 
 #include <mutex>
 #include <set>
+#include <unordered_set>
 
 #include <fcntl.h>
 
@@ -33,15 +35,19 @@ struct carrier_facts {
   bool is_marker = true;
   bool has_own_providers = false; ///< a tenant pays for it, or its owner has chosen who stores it
   bool wants_base = false, is_warm = false;
-  std::uint64_t data_size = 0;
+  std::uint64_t data_size = 0; ///< complete only for a warm piece
   std::uint32_t copies = 0;
   std::set<cid> replaced; ///< pieces that are retired when this one is recorded
 };
 
 result<carrier_facts> examine_carrier(const records::reader& state, const catalog_carrier& carrier) {
   carrier_facts facts;
-  facts.is_marker = !carrier.placements.empty();
-  for (const auto& at : carrier.placements) {
+  facts.is_marker = carrier.placements.count != 0;
+  std::unordered_set<std::string> alike; // members of the groups that were examined
+  for (std::size_t i = 0; i < carrier.placements.count; ++i) {
+    const auto at = carrier.placements.at(i);
+    if (alike.erase(at.content.value) != 0)
+      continue;
     WEIR_TRY(const auto c, state.find<content>(at.content));
     facts.is_marker = facts.is_marker && c && c->value.owner == catalog_owner;
     if (!c)
@@ -54,6 +60,11 @@ result<carrier_facts> examine_carrier(const records::reader& state, const catalo
     WEIR_TRY(const auto earlier, state.find<placement>({at.content, 0}));
     if (earlier)
       facts.replaced.insert(earlier->value.piece);
+    if (facts.is_warm || c->value.group.value.empty())
+      continue;
+    WEIR_TRY(auto members, records::ids_in_group(state, c->value.group));
+    for (auto& id : members)
+      alike.insert(std::move(id.value));
   }
   return facts;
 }
@@ -131,18 +142,17 @@ struct part_draft {
   outgrown_rooms& outgrown;
   row_source source;
   const age::identity& key;
-  part_header header; ///< that of a base
-  /// A header has them only while it is encoded, because those of a full bucket take 30 MB.
-  std::vector<placement>& placements;
+  part_header header;                   ///< that of a base
+  const planned_placements& placements; ///< a header has them only while it is encoded
   std::uint64_t room = 0, base_room = 0;
   bool is_marker = false;
   bool may_split = false; ///< a base may go on in further pieces
 
   result<part_writer> begin(part_header chosen, const byte_sink& sink) const {
-    chosen.placements.swap(placements);
-    auto writer = part_writer::create(chosen, key, sink);
-    chosen.placements.swap(placements);
-    return writer;
+    chosen.placements.reserve(placements.count);
+    for (std::size_t i = 0; i < placements.count; ++i)
+      chosen.placements.push_back(placements.at(i));
+    return part_writer::create(chosen, key, sink);
   }
 
   /// Nothing if it does not fit.
