@@ -2,6 +2,8 @@
 """The S3 API beside MinIO, and a node with a million objects. Both programs sync what they acknowledge.
 
 single: one node and one MinIO take turns.
+reads: both programs get the same large object. Before each GET, all files of the program's folder are either dropped
+from the page cache or read into it. Eight clients then read the first half of each eighth of the object from the disk.
 cluster: three members take turns with four MinIO servers of one drive each, both with their default redundancy. The 32
 clients send all requests to the first server.
 many: each run fills a new node, which packs its full buckets meanwhile. The sustained rate is that of the whole filling,
@@ -148,6 +150,35 @@ def large_mib_per_second(s3: S3, method: str, path: str, file: pathlib.Path) -> 
     return file.stat().st_size / MIB / seconds_of(lambda: subprocess.run(command, check=True))
 
 
+def write_random(file: pathlib.Path, mib: int) -> None:
+    with open(file, "wb") as out:
+        for _ in range(mib):
+            out.write(os.urandom(MIB))
+
+
+def set_cached(folder: pathlib.Path, cached: bool) -> None:
+    os.sync()
+    for parent, _, names in os.walk(folder):
+        for name in names:
+            with contextlib.suppress(OSError), open(pathlib.Path(parent, name), "rb") as file:  # a socket, or deleted meanwhile
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+                while cached and file.read(MIB):
+                    pass
+
+
+def read_per_byte_sent(node: Process, s3: S3, path: str, size: int) -> float:
+    """The larger of what the node reads from the disk and from the page cache. Gaps show reads beyond a range's end."""
+    def counters() -> list[int]:
+        fields = dict(line.split(": ") for line in pathlib.Path(f"/proc/{node.child.pid}/io").read_text().splitlines())
+        return [int(fields["read_bytes"]), int(fields["rchar"])]
+
+    before, length, url = counters(), size // 16, f"http://{s3.host}{s3.presign('GET', path)}"
+    clients = [subprocess.Popen(["curl", "-fsS", "-o", os.devnull, "-r", f"{start}-{start + length - 1}", url])
+               for start in range(0, size, 2 * length)]
+    check({client.wait() for client in clients} == {0}, "a range failed")
+    return max(now - then for now, then in zip(counters(), before, strict=True)) / (8 * length)
+
+
 def compared(measure: str, weir: list[float], minio: list[float], floor: float) -> dict[str, object]:
     ours, theirs = statistics.median(weir), statistics.median(minio)
     return {"measure": measure, "weir": round(ours), "minio": round(theirs), "ratio": round(ours / theirs, 2),
@@ -158,20 +189,40 @@ def beside_minio(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[
     rates: dict[tuple[str, str], list[float]] = {}
     with weir_s3(folder / "weir") as (_, weir), minio_s3(folder / "minio") as minio:
         for run in range(options.runs):
-            with open(folder / "large", "wb") as large:
-                for _ in range(options.large_mib):
-                    large.write(os.urandom(MIB))
+            write_random(folder / "large", options.large_mib)
             for name, s3 in (("weir", weir), ("minio", minio)):
                 call(s3, "PUT", f"/run{run}")
                 for method in ("PUT", "GET"):
                     rates.setdefault((f"{method} of 4 KiB, objects/s", name), []).append(
                         small_objects_per_second(s3, method, f"run{run}", options.small, folder))
-                for method in ("PUT", "GET"):
-                    rates.setdefault((f"{method} of {options.large_mib} MiB, MiB/s", name), []).append(
-                        large_mib_per_second(s3, method, f"/run{run}/large", folder / "large"))
+                rates.setdefault((f"PUT of {options.large_mib} MiB, MiB/s", name), []).append(
+                    large_mib_per_second(s3, "PUT", f"/run{run}/large", folder / "large"))
     for measure in dict.fromkeys(measure for measure, _ in rates):
-        floor = 0.8 if "4 KiB" in measure else 0.9 if measure.startswith("GET") else 0.6
+        floor = 0.8 if "4 KiB" in measure else 0.6
         yield compared(measure, rates[measure, "weir"], rates[measure, "minio"], floor)
+
+
+def large_reads(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[dict[str, object]]:
+    rates: dict[tuple[bool, str], list[float]] = {}
+    overheads = []
+    for run in range(options.runs):
+        (data := folder / f"run{run}").mkdir()
+        write_random(large := data / "large", options.large_mib)
+        with weir_s3(data / "weir") as (node, weir), minio_s3(data / "minio") as minio:
+            for name, s3 in (("weir", weir), ("minio", minio)):
+                call(s3, "PUT", "/reads")
+                large_mib_per_second(s3, "PUT", "/reads/large", large)
+                for cached in (False, True):
+                    set_cached(data / name, cached)
+                    rates.setdefault((cached, name), []).append(large_mib_per_second(s3, "GET", "/reads/large", large))
+            set_cached(data / "weir", False)
+            overheads.append(read_per_byte_sent(node, weir, "/reads/large", options.large_mib * MIB))
+        shutil.rmtree(data)
+    for cached, source, floor in ((True, "cached", 1), (False, "from disk", 0)):
+        yield compared(f"GET of {options.large_mib} MiB, {source}, MiB/s", rates[cached, "weir"], rates[cached, "minio"], floor)
+    overhead = statistics.median(overheads)
+    yield {"measure": "eight parallel ranges, bytes read for each byte sent", "weir": round(overhead, 2), "floor": 1.15,
+           "met": overhead <= 1.15}
 
 
 def beside_minio_cluster(folder: pathlib.Path, options: argparse.Namespace) -> Iterator[dict[str, object]]:
@@ -242,7 +293,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--json", action="store_true")
     parser.add_argument("--runs", type=int, default=3)
-    parser.add_argument("--rows", default="single,cluster,many")
+    parser.add_argument("--rows", default="single,reads,cluster,many")
     parser.add_argument("--small", type=int, default=5000, help="objects of 4 KiB in each run")
     parser.add_argument("--large-mib", type=int, default=1024)
     parser.add_argument("--objects", type=int, default=1_000_000, help="of the large node")
@@ -253,7 +304,8 @@ def main() -> int:
     met = True
     for name in options.rows.split(","):
         with scratch(keep_on_failure=False) as folder:
-            for row in {"single": beside_minio, "cluster": beside_minio_cluster, "many": many_objects}[name](folder, options):
+            for row in {"single": beside_minio, "reads": large_reads, "cluster": beside_minio_cluster,
+                        "many": many_objects}[name](folder, options):
                 met = met and bool(row["met"])
                 print(json.dumps(row) if options.json else "  ".join(f"{k}: {v}" for k, v in row.items()), flush=True)
     return 0 if met else 1
