@@ -7,10 +7,12 @@
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/pieces/files/car_states.hpp"
 #include "actors/pieces/files/shelf.hpp"
-#include "actors/retrieval/sources.hpp"
+#include "actors/retrieval/download_plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/timer.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/varint.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -29,6 +31,13 @@ constexpr std::chrono::seconds fetch_timeout{120};
 
 using read_ptr = std::shared_ptr<part_read>;
 using chunk_promise = caf::typed_response_promise<chunk>;
+
+wanted_block wanted_range(const cid& piece_id, car_range range) {
+  auto name = to_bytes(piece_id.digest());
+  put_varint(name, range.offset);
+  put_varint(name, range.length);
+  return {.id = cid::v1(codec::raw, hash_code::identity, name), .place = {piece_id, range.offset, range.length}};
+}
 
 struct reader_state {
   explicit reader_state(dataset_reader_actor::pointer self) : self{self} {}
@@ -132,7 +141,40 @@ struct reader_state {
                 r.piece.text());
   }
 
-  void fetch(const read_ptr& r, chunk_promise answer) {
+  /// One plan serves a read and those that follow it.
+  download_plan& plan_of(const read_ptr& first) {
+    if (!first->plan) {
+      const auto plan = std::make_shared<download_plan>(plans, first->from == read_from::provider);
+      auto offloaded = first->piece;
+      std::size_t count = 0;
+      for (auto r = first; r && count < download_plan::max_blocks / 2; r = r->next.lock()) {
+        r->plan = plan;
+        if (std::error_code missing;
+            r->piece != offloaded && std::filesystem::exists(local_piece_path(parts.pieces, r->piece), missing))
+          continue;
+        offloaded = r->piece;
+        for (const auto range : r->reader->remaining()) {
+          plan->append({wanted_range(r->piece, range)});
+          ++count;
+        }
+      }
+    }
+    return *static_cast<download_plan*>(first->plan.get());
+  }
+
+  void fetch(const read_ptr& r, const chunk_promise& answer) {
+    if (parts.fetcher && r->only_provider.empty() && r->from != read_from::local) {
+      auto& plan = plan_of(r);
+      const auto id = wanted_range(r->piece, r->reader->wanted()).id;
+      if (const auto from = plan.take(id, buffer))
+        return accept(r, answer, *from, buffer);
+      if (plan.wait(id, [this, r, answer] { fetch(r, answer); }))
+        return;
+    }
+    fetch_alone(r, answer);
+  }
+
+  void fetch_alone(const read_ptr& r, chunk_promise answer) {
     const auto from = next_provider(*r);
     if (!from && parts.supplier && r->only_provider.empty() && r->from != read_from::provider
         && has_car_source(*d.look(), r->piece))
@@ -142,33 +184,33 @@ struct reader_state {
       return;
     }
     const auto range = r->reader->wanted();
-    const auto failed = [this, r, answer, range, who = from->provider](const error& e) {
-      r->failed.insert(who);
-      r->problems += " " + filecoin::to_text(who) + ": " + e.message;
-      count(who, r->piece, e, {records::fact("offset", range.offset), records::fact("length", range.length)});
-      fetch(r, answer);
-    };
     self->request(parts.fetcher, fetch_timeout, fetch_range{*from, r->piece, range.offset, range.length})
-        .then(
-            [this, r, answer, failed, who = from->provider](const chunk& fetched) {
-              auto data = r->reader->accept(fetched ? bytes_view{*fetched} : bytes_view{});
-              if (!data)
-                return failed(data.error());
-              if (last_counted != std::pair{who, r->piece}) // not for each of a million small files
-                count(who, r->piece, fail(errc::none));
-              last_counted = {who, r->piece};
-              deliver(r, *std::move(data), answer);
-            },
-            [failed](const caf::error& e) { failed(from_caf(e)); });
+        .then([this, r, answer, who = from->provider](
+                  const chunk& fetched) { accept(r, answer, who, fetched ? bytes_view{*fetched} : bytes_view{}); },
+              [this, r, answer, who = from->provider](const caf::error& e) { retry(r, answer, who, from_caf(e)); });
   }
 
-  void count(const address& from, const cid& piece_id, const error& e, const records::facts& details = {}) {
-    const auto build = [counted = std::make_shared<bool>(false), from, piece_id, details,
-                        e](const records::reader& newest) -> result<transaction_builder> {
-      return std::exchange(*counted, true) ? transaction_builder{}
-                                           : count_retrieval(newest, from, piece_id, e, details);
-    };
-    d.commits.commit(self, build, [](const status&) {});
+  void accept(const read_ptr& r, const chunk_promise& answer, const address& who, bytes_view fetched) {
+    auto data = r->reader->accept(fetched);
+    if (!data && r->plan)
+      plan_of(r).reject(who);
+    if (!data)
+      return retry(r, answer, who, data.error());
+    if (std::exchange(counted_piece, r->piece) != r->piece)
+      counted.clear();
+    if (counted.insert(who).second) // not for each of a million small files
+      plans.traffic.record(who, r->piece, fail(errc::none));
+    deliver(r, *std::move(data), answer);
+  }
+
+  void retry(const read_ptr& r, const chunk_promise& answer, const address& who, const error& e) {
+    const auto range = r->reader->wanted();
+    if (r->failed.insert(who).second) {
+      r->problems += " " + filecoin::to_text(who) + ": " + e.message;
+      plans.traffic.record(who, r->piece, e,
+                           {records::fact("offset", range.offset), records::fact("length", range.length)});
+    }
+    fetch_alone(r, answer);
   }
 
   result<generation_files> list(const list_generation& wanted) const {
@@ -194,7 +236,9 @@ struct reader_state {
   domain d;
   dataset_reader_parts parts;
   bytes buffer;
-  std::pair<address, cid> last_counted;
+  plan_context plans;
+  cid counted_piece;
+  std::set<address> counted; ///< the providers whose success with that piece is recorded
 };
 
 dataset_reader_actor::behavior_type run_reader(self_of<dataset_reader_actor, reader_state> self, domain d,
@@ -202,6 +246,9 @@ dataset_reader_actor::behavior_type run_reader(self_of<dataset_reader_actor, rea
   prepare(self);
   self->state.d = std::move(d);
   self->state.parts = std::move(parts);
+  self->state.plans = {{self, &self->state.d, self->state.parts.fetcher}, [self](std::function<void()> work) {
+                         run_after(self, self->state.d.commits.timer, {}, std::move(work));
+                       }};
   return {
       [self](const read_part& request) {
         auto answer = self->make_response_promise<chunk>();

@@ -1,5 +1,6 @@
 #include "actors/retrieval/read_source.hpp"
 
+#include "actors/retrieval/download_plan.hpp"
 #include "storage/blocks/read_leases.hpp"
 
 namespace weir {
@@ -35,10 +36,40 @@ bool block_cache::get(const cid& id, bytes& out) {
   return true;
 }
 
-/// Each is read once more for it.
 void read_source::expect(std::span<const cid> ids) {
-  if (from_ != read_from::provider)
+  if (from_ != read_from::provider && (plan_ == nullptr || !plan_->has_started()))
     loose_.expect(ids);
+  for (const auto& id : ids)
+    if (plan_ != nullptr && !plan_->contains(id))
+      plan_->append({{id}});
+}
+
+void read_source::expect_dag(const cid& root) {
+  if (std::exchange(expected_dag_, root) != root)
+    announce_blocks(*this, {{root, wanted_block::links::all}});
+}
+
+bool plans_downloads(block_source& source) {
+  const auto* own = dynamic_cast<read_source*>(&source);
+  return own != nullptr && own->plan() != nullptr;
+}
+
+void announce_blocks(block_source& source, std::vector<wanted_block> blocks) {
+  if (blocks.empty() || !plans_downloads(source))
+    return;
+  auto& plan = *static_cast<read_source&>(source).plan();
+  if (!plan.contains(blocks.front().id) || !plan.contains(blocks.back().id))
+    plan.prepend(std::move(blocks));
+}
+
+void begin_content(block_source& source, const cid& root) {
+  if (auto* own = dynamic_cast<read_source*>(&source))
+    own->set_current_root(root);
+}
+
+void expect_dag(block_source& source, const cid& root) {
+  if (auto* own = dynamic_cast<read_source*>(&source))
+    own->expect_dag(root);
 }
 
 void read_source::lease(const cid& block) {
@@ -58,12 +89,21 @@ std::function<status(block_source&)> lease_step(const cid& root) {
 status read_source::read(const cid& id, bytes& out) {
   if (std::exchange(wants_lease_, false))
     lease(id);
-  if (cache_.get(id, out))
+  if (cache_.get(id, out)) {
+    if (plan_ != nullptr)
+      plan_->supply(id, out, false);
     return {};
+  }
+  if (plan_ != nullptr && plan_->take(id, out)) {
+    cache_.put(id, out); // for a step that is repeated
+    return {};
+  }
   auto problem = block_not_found(id);
   if (from_ != read_from::provider) {
     for (block_source* source : {static_cast<block_source*>(&loose_), static_cast<block_source*>(&pieces_)}) {
       auto got = source->get(id, out);
+      if (got && plan_ != nullptr)
+        plan_->supply(id, out, true);
       if (got)
         return {};
       if (got.error().code == errc::corrupt)

@@ -12,6 +12,8 @@
 
 namespace weir {
 
+class download_plan;
+
 /// Blocks by their multihash, the longest unused forgotten first.
 class block_cache {
 public:
@@ -33,9 +35,9 @@ class read_source : public unixfs::folder_caching_source {
 public:
   /// `folders` is shared by all reads, so a read that names its source does not use it.
   read_source(block_cache& cache, unixfs::folder_cache& folders, block_store& loose, piece_source& pieces,
-              read_from from)
+              read_from from, download_plan* plan = nullptr)
       : folder_caching_source{from == read_from::local_or_provider ? &folders : nullptr}, cache_{cache}, loose_{loose},
-        pieces_{pieces}, from_{from} {}
+        pieces_{pieces}, from_{from}, plan_{plan} {}
 
   /// The block that the last read lacked; empty when it lacked none.
   const cid& missing() const { return missing_; }
@@ -54,6 +56,12 @@ public:
   void end_leases() { first_lease_ = latest_lease_ = nullptr; }
   /// The block of the first lease, which is normally the root of the read.
   const cid& first_block() const { return first_block_; }
+  /// Null if the read may not use providers.
+  download_plan* plan() const { return plan_; }
+  /// The root that a reader of many contents is reading now. A piece without an index is found through it.
+  const cid& current_root() const { return current_root_; }
+  void set_current_root(const cid& root) { current_root_ = root; }
+  void expect_dag(const cid& root);
 
 private:
   status read(const cid& id, bytes& out) override;
@@ -62,6 +70,8 @@ private:
   block_store& loose_;
   piece_source& pieces_;
   read_from from_;
+  download_plan* plan_;
+  cid expected_dag_, current_root_;
   cid missing_;
   bool damaged_ = false;
   bool wants_lease_ = true;

@@ -80,7 +80,9 @@ retriever_state::read_ptr retriever_state::make_read(const content& c, read_from
   auto r = std::make_shared<open_one>();
   r->what = c;
   r->from = from;
-  r->source = std::make_unique<read_source>(r->cache, folders, *parts.blocks, *pieces, from);
+  if (parts.fetcher && from != read_from::local)
+    r->plan = std::make_shared<download_plan>(plans, from == read_from::provider);
+  r->source = std::make_unique<read_source>(r->cache, folders, *parts.blocks, *pieces, from, r->plan.get());
   return r;
 }
 
@@ -206,6 +208,7 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
   state.d = std::move(d);
   state.parts = std::move(parts);
   state.options = options;
+  state.plans = state.make_plan_context();
   return {
       [self](const open_read& wanted) { return self->state.open(wanted, false); },
       [self](const read_bytes& wanted) { return self->state.read(wanted); },

@@ -30,6 +30,8 @@ status dag_reading::step(const read_dag& wanted, block_source& source) {
       done = true;
       return {};
     }
+    if (!begun && !wanted.only_root)
+      expect_dag(source, *id);
     if (wanted.data && !begun)
       *car = car_header({*id});
     begun = true;

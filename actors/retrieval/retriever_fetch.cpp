@@ -65,11 +65,15 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
     r->cache.put(block, std::move(folder));
     return post([done] { done({}); });
   }
+  if (!damaged && r->plan && r->plan->has_started() && fetch_planned(r, block, done))
+    return;
   if (!d.cluster || r->from == read_from::provider)
     return fetch_from_providers(r, block, damaged, done);
   auto answered = [this, r, block, damaged, done](const result<bytes>& data, const std::string& member) {
     if (data) {
       r->member = member;
+      if (r->plan)
+        r->plan->supply(block, *data, true);
       r->cache.put(block, *data);
       done({});
     } else if (parts.fetcher && (r->from != read_from::local || damaged)) {
@@ -81,16 +85,39 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
   cluster::read_block_from_members(self, d, block, r->member, answered);
 }
 
+bool retriever_state::fetch_planned(const read_ptr& r, const cid& block, const finish& done) {
+  if (bytes data; r->plan->take(block, data)) {
+    r->cache.put(block, std::move(data));
+    post([done] { done({}); });
+    return true;
+  }
+  return r->plan->wait(block, [this, r, block, done] { fetch(r, block, false, done); });
+}
+
+plan_context retriever_state::make_plan_context() {
+  return {{self, &d, parts.fetcher},
+          [this](std::function<void()> work) { post(std::move(work)); },
+          [this](const cid& id) { return parts.blocks->has(id); },
+          [this](const cid& id, bytes& out) { return fetched_folders.get(id, out); },
+          [this](const cid& id, const bytes& block) {
+            if (is_folder_node(id, block))
+              fetched_folders.put(id, block);
+          }};
+}
+
 void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
-  auto ranges = ranges_of(*d.look(), *index, block, r->avoid, &piece_sources);
+  auto ranges = ranges_of(*d.look(), *index, block, r->avoid, &plans.traffic.sources);
   if (!ranges) {
     done(ranges.error());
     return;
   }
   if (ranges->empty() && parts.fetcher)
     return fetch_by_scan(r, block, damaged, done);
+  if (!damaged && r->plan && !r->plan->has_started() && fetch_planned(r, block, done))
+    return;
   // Whoever gave the last block gives the next one too.
   std::stable_partition(ranges->begin(), ranges->end(), [&](auto& x) { return r->used.contains(x.from.provider); });
+  std::ranges::stable_partition(*ranges, [&](auto& x) { return !plans.traffic.is_suspect(x.from.provider); });
   next_source(r, block, damaged, std::make_shared<std::vector<fetch_range>>(*std::move(ranges)), {}, done);
 }
 
@@ -107,7 +134,8 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
   sources->erase(sources->begin());
   auto failed = [this, r, block, damaged, sources, range, problems, done](const error& e) {
     r->avoid.insert(range.from.provider);
-    count(
+    plans.traffic.suspect(range.from.provider);
+    plans.traffic.record(
         range.from.provider, range.piece, e,
         {records::fact("block", block), records::fact("offset", range.offset), records::fact("length", range.length)});
     next_source(r, block, damaged, sources, problems + " " + filecoin::to_text(range.from.provider) + ": " + e.message,
@@ -149,18 +177,12 @@ void retriever_state::fetched(const read_ptr& r, const cid& block, bool damaged,
   if (damaged && r->what.local)
     self->send(parts.mender, atom::commit_v, block, chunk{std::make_shared<bytes>(data)});
   if (r->used.insert(from.from.provider).second)
-    count(from.from.provider, from.piece, fail(errc::none));
+    plans.traffic.record(from.from.provider, from.piece, fail(errc::none));
   if (is_folder_node(block, data))
     fetched_folders.put(block, data);
+  if (r->plan)
+    r->plan->supply(block, data, true);
   r->cache.put(block, std::move(data));
-}
-
-void retriever_state::count(const address& from, const cid& piece_id, const error& e, const records::facts& details) {
-  auto counted = std::make_shared<bool>(false);
-  auto build = [counted, from, piece_id, e, details](const records::reader& newest) -> result<transaction_builder> {
-    return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece_id, e, details);
-  };
-  d.commits.commit(self, build, [](const status&) {});
 }
 
 } // namespace weir

@@ -45,11 +45,22 @@ result<directory_entry> look_at(const std::string& name, const cid& id, block_so
 
 } // namespace
 
-status folder_page::find_names(unixfs::tree_reader& tree) {
+status folder_page::find_names(block_source& source) {
   looked = 0;
   names.clear();
+  if (wants_shards_ && lacked_node_) {
+    announce_blocks(source, {{folder, wanted_block::links::shards}});
+    WEIR_CHECK(source.get(folder)); // the plan learns its links, which the folder cache would hide
+    wants_shards_ = false;
+  }
   const auto wanted = std::min(left, names_of_part);
-  auto found = tree.page(folder, after, wanted, names);
+  auto found = unixfs::tree_reader{source}.page(folder, after, wanted, names);
+  lacked_node_ = !found;
+  std::vector<wanted_block> nodes;
+  for (const auto& link : names)
+    if (link.id.codec() != codec::raw)
+      nodes.push_back({link.id});
+  announce_blocks(source, std::move(nodes));
   if (!names.empty())
     after = names.back().name;
   left = found && names.size() < wanted ? 0 : left - names.size();
@@ -57,9 +68,8 @@ status folder_page::find_names(unixfs::tree_reader& tree) {
 }
 
 status folder_page::step(block_source& source, const block_index& index) {
-  unixfs::tree_reader tree{source};
   if (looked == names.size())
-    WEIR_CHECK(find_names(tree));
+    WEIR_CHECK(find_names(source));
   for (const auto end = std::min(looked + looks_of_part, names.size()); looked < end; ++looked) {
     WEIR_TRY(auto entry, look_at(names[looked].name, names[looked].id, source, index));
     entries.push_back(std::move(entry));

@@ -26,7 +26,7 @@ void retriever_state::fetch_by_scan(const read_ptr& r, const cid& block, bool da
   const auto search = std::make_shared<offset_search>(offset_search{r, block, damaged, done});
   search->avoid = r->avoid;
   const auto state = d.look();
-  for (const auto& root : {block, r->source->first_block()})
+  for (const auto& root : {block, r->source->current_root(), r->source->first_block()})
     if (search->segments.empty() && !root.empty())
       search->segments = unindexed_segments(*state, *index, root).value_or({});
   search->is_certain = !search->segments.empty();
@@ -44,7 +44,11 @@ void retriever_state::load_offsets(const search_ptr& search, std::size_t next) {
     auto providers = sources_of(*state, id).value_or({});
     std::erase_if(providers, [&](const provider_endpoint& from) { return search->avoid.contains(from.provider); });
     if (!providers.empty())
-      return offsets->load(id, std::move(providers), [this, search, next] { load_offsets(search, next + 1); });
+      return offsets->load(id, std::move(providers), [this, search, next] {
+        if (search->read->plan)
+          search->read->plan->retry_skipped();
+        load_offsets(search, next + 1);
+      });
   }
   auto ranges = ranges_of(*state, *index, search->block, search->avoid).value_or({});
   if (!ranges.empty())
@@ -94,7 +98,7 @@ void retriever_state::advance_scan(const search_ptr& search, const scan_ptr& sca
     scans.erase(scan);
     search->read->avoid.insert(scan->source.provider);
     search->add_failure(scan->source.provider, e);
-    count(scan->source.provider, scan->segment.piece, e);
+    plans.traffic.record(scan->source.provider, scan->segment.piece, e);
     continue_search(search);
   };
   self->request(parts.fetcher, timeout, range)

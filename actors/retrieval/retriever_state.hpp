@@ -1,6 +1,7 @@
 #pragma once
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
 #include "actors/encryption/reading/block_offsets_loader.hpp"
+#include "actors/retrieval/download_plan.hpp"
 #include "actors/retrieval/read_ahead.hpp"
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
@@ -55,7 +56,11 @@ struct folder_page {
   std::vector<directory_entry> entries;
 
 private:
-  status find_names(unixfs::tree_reader& tree);
+  status find_names(block_source& source);
+
+  /// A long page is probably part of a walk over the whole folder.
+  bool wants_shards_ = left >= 500;
+  bool lacked_node_ = false;
 };
 
 /// Attributes while they are read, in the same way.
@@ -85,6 +90,7 @@ struct retriever_state {
     directory_entry entry;
     read_from from = read_from::local_or_provider;
     block_cache cache{read_cache_bytes};
+    std::shared_ptr<download_plan> plan; ///< null if the read may not use providers
     std::unique_ptr<read_source> source;
     std::set<address> avoid; ///< lied or vanished during this read
     std::set<address> used;
@@ -125,6 +131,8 @@ struct retriever_state {
   void fetch(read_ptr r, const cid& block, bool damaged, finish done);
   /// Whether a block that the read lacks may be fetched. The copies of other members count as local ones.
   bool may_fetch(const open_one& r) const;
+  /// Returns false if the read's plan does not bring the block.
+  bool fetch_planned(const read_ptr& r, const cid& block, const finish& done);
   void fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done);
   void next_source(read_ptr r, const cid& block, bool damaged, std::shared_ptr<std::vector<fetch_range>> sources,
                    std::string problems, finish done);
@@ -137,9 +145,9 @@ struct retriever_state {
   void advance_scan(const search_ptr& search, const scan_ptr& scan);
   void fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data);
   range_read_ahead::ports read_ahead_ports();
+  plan_context make_plan_context();
   /// Calls `work` after the messages that wait, which keeps the stack flat.
   void post(std::function<void()> work);
-  void count(const address& from, const cid& piece, const error& e, const records::facts& details = {});
   result<read_ptr> find(std::uint64_t number) const;
   status make_room(const owner_id& who);
   read_ptr make_read(const content& c, read_from from);
@@ -154,11 +162,11 @@ struct retriever_state {
   unixfs::folder_cache folders;
   /// Folder nodes from providers. Every read of an offloaded file passes through them, and `folders` has only large
   /// ones.
-  block_cache fetched_folders{4 << 20};
+  block_cache fetched_folders{16 << 20};
+  plan_context plans;
   std::map<std::uint64_t, read_ptr> reads;
   std::vector<std::pair<open_read, ticket_promise>> waiting_reads;
   bool awaits_idle_read = false;
-  piece_sources_cache piece_sources;
   retrieval_queue retrievals;
   range_read_ahead read_ahead{read_ahead_ports()};
   segment_scans scans;

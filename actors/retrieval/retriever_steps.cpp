@@ -10,7 +10,7 @@ struct retriever_state::running_step {
   std::set<cid> retrieved; ///< for this step
 
   void finish(const status& outcome) {
-    if (!retrieved.empty())
+    if (!retrieved.empty() || (read->plan && read->plan->has_started()))
       read->cache = block_cache{read_cache_bytes}; // a reader that waits for its client holds no retrieved blocks
     outcome ? answer.deliver(nothing{}) : answer.deliver(to_caf(outcome.error()));
   }

@@ -5,6 +5,7 @@
 #include "adapters/retrieval/refusal.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir::retrieval {
@@ -95,7 +96,7 @@ struct fetcher_state {
     r.range = http::byte_range{what.offset, what.length};
     r.max_body = error_text_limit;
     r.connect_timeout = options.connect_timeout;
-    r.timeout = options.range_timeout;
+    r.timeout = options.range_timeout * std::clamp(what.length >> 20U, 1U, 3U);
     auto url = r.url;
     if (pauses->remaining(url).count() > 0) {
       if (goes_on(t, refused_range(429, url)))
@@ -121,8 +122,8 @@ struct fetcher_state {
   caf::typed_response_promise<chunk> range(const fetch_range& what) {
     auto promise = self->make_response_promise<chunk>();
     if (what.length == 0 || what.length > options.max_range) {
-      promise.deliver(to_caf(fail(errc::too_large, "A range must be 1 byte to 4 MiB long.", std::to_string(what.length),
-                                  std::to_string(options.max_range))));
+      promise.deliver(to_caf(fail(errc::too_large, "A range must be 1 byte to 12 MiB long.",
+                                  std::to_string(what.length), std::to_string(options.max_range))));
       return promise;
     }
     auto t = set_out(what.from);

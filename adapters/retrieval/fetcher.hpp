@@ -16,10 +16,10 @@ namespace weir::retrieval {
 
 struct fetcher_options {
   loop::milliseconds connect_timeout{10'000};
-  loop::milliseconds range_timeout{30'000};
-  std::uint32_t max_range = 4 << 20; ///< bytes: errc::too_large above it
-  std::size_t max_waiting = 256;     ///< requests under way; more are errc::overloaded
-  std::size_t parallel = 5;          ///< ranges of one whole piece
+  loop::milliseconds range_timeout{30'000}; ///< for each MiB of a range, up to three times
+  std::uint32_t max_range = 12 << 20;       ///< bytes: errc::too_large above it
+  std::size_t max_waiting = 256;            ///< requests under way; more are errc::overloaded
+  std::size_t parallel = 5;                 ///< ranges of one whole piece
   /// First pause of a download after a 429 or 5xx. Its three pauses outlast the 5 s for which Curio caches an error.
   loop::milliseconds busy_pause{1000};
   deals::boost_client* boost = nullptr; ///< outlives the actor; without it, only addresses on chain are used

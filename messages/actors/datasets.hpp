@@ -36,6 +36,8 @@ struct part_read {
   std::set<address> failed{};
   std::string problems{}; ///< what the failed sources answered
   read_from from = read_from::local_or_provider;
+  std::weak_ptr<part_read> next{}; ///< is read after this one, so their ranges are retrieved together
+  std::shared_ptr<void> plan{};    ///< used by the reader only
 };
 
 /// Returns the next verified bytes, at least one and at most 3 MiB.

@@ -11,7 +11,7 @@ struct fetch_range {
   provider_endpoint from;
   cid piece;
   std::uint64_t offset = 0; ///< in the unpadded piece
-  std::uint32_t length = 0; ///< at most 4 MiB
+  std::uint32_t length = 0; ///< at most 12 MiB
 };
 /// A whole piece into a file: parallel ranges, resumed where an earlier try stopped.
 struct fetch_piece {

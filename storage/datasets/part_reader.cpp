@@ -64,7 +64,21 @@ car_range part_reader::wanted() const {
   const auto leaf_bytes = leaf_frames_size(source_.length);
   if (leaves_.empty())
     return {source_.car_offset + leaf_bytes, static_cast<std::uint32_t>(source_.car_length - leaf_bytes)};
-  const auto first = at_ / leaf_size, last = std::min(first + leaves_per_range, leaf_count(end_));
+  return leaves_from(at_ / leaf_size);
+}
+
+std::vector<car_range> part_reader::remaining() const {
+  std::vector<car_range> ranges;
+  if (!done() && leaves_.empty())
+    ranges.push_back(wanted());
+  for (auto first = at_ / leaf_size; !done() && first < leaf_count(end_); first += leaves_per_range)
+    ranges.push_back(leaves_from(first));
+  return ranges;
+}
+
+car_range part_reader::leaves_from(std::uint64_t first) const {
+  const auto leaf_bytes = leaf_frames_size(source_.length);
+  const auto last = std::min(first + leaves_per_range, leaf_count(end_));
   const auto from = first * frame_size(leaf_size), to = std::min(last * frame_size(leaf_size), leaf_bytes);
   return {source_.car_offset + from, static_cast<std::uint32_t>(to - from)};
 }

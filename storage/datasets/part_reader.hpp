@@ -22,6 +22,8 @@ public:
   void select(std::uint64_t from, std::uint64_t to);
   bool done() const { return at_ >= end_; }
   car_range wanted() const;
+  /// All ranges that `wanted` will name from now on.
+  std::vector<car_range> remaining() const;
   /// Returns the next bytes of the file, which are none after the range with the part's nodes. After errc::corrupt the
   /// same range can be passed again from another copy.
   result<bytes> accept(bytes_view data);
@@ -29,6 +31,7 @@ public:
   const index_source& source() const { return source_; }
 
 private:
+  car_range leaves_from(std::uint64_t first) const;
   status accept_nodes(bytes_view data);
 
   index_source source_;

@@ -5,6 +5,7 @@
 #include "actors/support/self.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"
+#include "storage/age/payload.hpp"
 #include "storage/encrypted/piece_reader.hpp"
 #include "storage/support/file.hpp"
 
@@ -21,7 +22,7 @@ namespace {
 
 /// Each holds at most 512 KiB of verified nodes.
 constexpr std::size_t max_open_piece_readers = 64;
-constexpr std::uint64_t max_outer_range = 4 << 20; ///< the fetcher's limit
+constexpr std::uint64_t max_outer_range = 12 << 20; ///< the fetcher's limit
 constexpr std::chrono::seconds outer_range_timeout{120};
 constexpr std::chrono::minutes outer_piece_timeout{24 * 60};
 
@@ -48,6 +49,20 @@ status decrypt_download(const piece& p, const age::identity& key, const std::str
   return sync_file(out.get(), into);
 }
 
+/// The part of the outer CAR to request for a plain range. It includes the last group's node, and the front if that is
+/// needed, where they are so near that the bytes between cost less than another request.
+encrypted::extent outer_span(const encrypted::outer_layout& layout, const fetch_range& plain, bool needs_front,
+                             bool needs_node) {
+  const auto max_gap = plain.length / 5;
+  const auto last = (plain.offset + plain.length - 1) / age::chunk_size;
+  auto start = layout.leaf_frame(plain.offset / age::chunk_size).offset, end = layout.leaf_frame(last).end();
+  if (needs_front && start - layout.front_size() <= max_gap)
+    start = 0;
+  if (const auto node = layout.node_frame(last / layout.group_chunks()); needs_node && node.offset - end <= max_gap)
+    end = node.end();
+  return {start, end - start};
+}
+
 struct decrypting_fetcher_state {
   explicit decrypting_fetcher_state(fetcher_actor::pointer self) : self{self} {}
 
@@ -70,33 +85,56 @@ struct decrypting_fetcher_state {
   }
 
   /// A reader is verified against the piece's root, so it serves every provider of the piece.
-  task<encrypted::piece_reader> reader_of(piece p, fetch_range request) {
-    if (const auto known = std::ranges::find(readers, p.cid, &open_reader::first); known != readers.end()) {
-      readers.splice(readers.begin(), readers, known);
-      co_return readers.front().second;
-    }
-    WEIR_CO_TRY(const auto layout, encrypted::outer_layout::of(p.cipher.pack_size));
-    WEIR_AWAIT(const auto key, key_of(p));
-    WEIR_AWAIT(const auto front, fetch_outer(request, {0, layout.front_size()}));
+  std::optional<encrypted::piece_reader> find_reader(const cid& piece_id) {
+    const auto known = std::ranges::find(readers, piece_id, &open_reader::first);
+    if (known == readers.end())
+      return std::nullopt;
+    readers.splice(readers.begin(), readers, known);
+    return known->second;
+  }
+
+  result<encrypted::piece_reader> add_reader(const piece& p, const age::identity& key, bytes_view front) {
     const auto opened = encrypted::piece_reader::open(front, {&key, 1}, p.root);
     if (!opened)
-      co_return as_decryption_error(opened.error(), p);
+      return as_decryption_error(opened.error(), p);
     readers.remove_if([&p](const open_reader& other) { return other.first == p.cid; });
     readers.emplace_front(p.cid, *opened);
     if (readers.size() > max_open_piece_readers)
       readers.pop_back();
-    co_return *opened;
+    return *opened;
   }
 
   task<chunk> read_range(piece p, fetch_range request) {
-    WEIR_AWAIT(const auto reader, reader_of(p, request));
-    WEIR_CO_TRY(const auto plan, reader.plan({request.offset, request.length}));
-    const auto fetched = std::make_shared<std::vector<bytes>>();
-    for (const auto& range : plan.fetch) {
-      WEIR_AWAIT(auto data, fetch_outer(request, range));
-      fetched->push_back(std::move(data));
+    WEIR_CO_TRY(const auto layout, encrypted::outer_layout::of(p.cipher.pack_size));
+    if (request.offset > layout.plain_size() || request.length > layout.plain_size() - request.offset)
+      co_return fail(errc::invalid_range, "The range ends after the plain CAR of the piece.", p.cid.text());
+    if (request.length == 0)
+      co_return chunk{std::make_shared<const bytes>()};
+    const encrypted::extent wanted{request.offset, request.length};
+    auto reader = find_reader(p.cid);
+    const auto span = outer_span(layout, request, !reader, !reader || !reader->plan(wanted).value_or({}).cached);
+    bytes data;
+    if (!reader) {
+      WEIR_AWAIT(const auto key, key_of(p));
+      WEIR_AWAIT(data, fetch_outer(request, {0, span.offset == 0 ? span.size : layout.front_size()}));
+      WEIR_CO_TRY(reader, add_reader(p, key, data));
     }
-    const auto decrypt = [reader, plan, fetched] { return reader.decrypt(plan, *fetched); };
+    WEIR_CO_TRY(auto plan, reader->plan(wanted));
+    if (plan.fetch.back().end() <= span.end())
+      plan.fetch = {span};
+    else if (span.offset == 0)
+      plan.fetch.front() = span;
+    const auto fetched = std::make_shared<std::vector<bytes>>();
+    if (span.offset == 0)
+      fetched->push_back(std::move(data));
+    std::vector<task<bytes>> requests;
+    for (auto i = fetched->size(); i < plan.fetch.size(); ++i)
+      requests.push_back(fetch_outer(request, plan.fetch[i]));
+    for (auto& running : requests) {
+      WEIR_AWAIT(auto part, std::move(running));
+      fetched->push_back(std::move(part));
+    }
+    const auto decrypt = [reader = *reader, plan, fetched] { return reader.decrypt(plan, *fetched); };
     WEIR_AWAIT_RESULT(auto plain, d.pool->run(self, {pool_lane::file}, decrypt));
     if (!plain)
       co_return as_decryption_error(plain.error(), p);

@@ -81,7 +81,7 @@ TEST_F(fetcher, every_way_to_fail_has_its_code) {
   EXPECT_EQ(range(piece.size(), 100).error().code, errc::protocol);      // 416
   EXPECT_EQ(range(piece.size() - 50, 100).error().code, errc::protocol); // shorter than asked
   EXPECT_EQ(range(0, 0).error().code, errc::too_large);
-  EXPECT_EQ(range(0, (4 << 20) + 1).error().code, errc::too_large);
+  EXPECT_EQ(range(0, (12 << 20) + 1).error().code, errc::too_large);
   ignores_ranges = true;
   EXPECT_EQ(range(10, 100).error().code, errc::protocol);
   broken_status = 503;
