@@ -26,6 +26,12 @@ from node_bench import MIB, chunks, peak_memory  # noqa: E402
 
 ISOLATED["Addresses"]["Gateway"] = ["/ip4/127.0.0.1/tcp/0"]
 
+# The name, unit, floor and target of each comparison.
+ROWS = {"large": ("{size} over bitswap", "s", 2.5, 4),
+        "tree": ("20,000 files of 4 KiB over bitswap", "s", 1.5, 5),
+        "small": ("gateway, 4 KiB file", "requests/s", 3, 4.5),
+        "first": ("gateway, first read of {size}", "s", 1.5, 2)}
+
 
 @contextlib.contextmanager
 def weir_node(data: pathlib.Path) -> Iterator[tuple[Process, Api]]:
@@ -97,17 +103,19 @@ def write_large(path: pathlib.Path, size: int) -> None:
         file.writelines(chunks(size))
 
 
-def compare(folder: pathlib.Path, runs: int) -> dict[str, list[tuple[float, ...]]]:
+def compare(folder: pathlib.Path, runs: int, rows: list[str], mebibytes: int) -> dict[str, list[tuple[float, ...]]]:
     """Returns the figures of Weir, Kubo and sometimes nginx for each measure and run."""
-    write_large(folder / "large", 1024 * MIB)
+    inputs = dict.fromkeys("large" if row == "first" else row for row in rows)
+    if "large" in inputs:
+        write_large(folder / "large", mebibytes * MIB)
     (folder / "small").write_bytes(os.urandom(4096))
-    for i in range(20_000):
+    for i in range(20_000 if "tree" in inputs else 0):
         (folder / f"tree/{i // 200}").mkdir(parents=True, exist_ok=True)
         (folder / f"tree/{i // 200}/{i}").write_bytes(os.urandom(4096))
-    figures: dict[str, list[tuple[float, ...]]] = {"large": [], "tree": [], "small": [], "first": []}
+    figures: dict[str, list[tuple[float, ...]]] = {row: [] for row in rows}
     with kubo(folder / "kubo") as ipfs, nginx(folder) as plain:
         with weir_node(folder / "weir") as (node, api):
-            cids = {name: weir(api, "add", folder / name, "--public")[-1]["cid"] for name in ("large", "tree", "small")}
+            cids = {name: weir(api, "add", folder / name, "--public")[-1]["cid"] for name in inputs}
             for cid in cids.values():
                 url = f"{node.addresses['gateway']}/ipfs/{cid}?format=car"
                 with subprocess.Popen(["curl", "-sf", url], stdout=subprocess.PIPE) as car:
@@ -119,9 +127,11 @@ def compare(folder: pathlib.Path, runs: int) -> dict[str, list[tuple[float, ...]
                 def urls(name: str, ours: str = node.addresses["gateway"]) -> tuple[str, str, str]:
                     return f"{ours}/ipfs/{cids[name]}", f"{theirs}/ipfs/{cids[name]}", f"{plain}/{name}"
 
-                figures["first"].append(tuple(map(read_seconds, urls("large"))))
-                figures["small"].append(tuple(map(requests_per_second, urls("small"))))
-                for name in ("large", "tree"):
+                if "first" in rows:
+                    figures["first"].append(tuple(map(read_seconds, urls("large"))))
+                if "small" in rows:
+                    figures["small"].append(tuple(map(requests_per_second, urls("small"))))
+                for name in (row for row in rows if row in ("large", "tree")):
                     figures[name].append((fetch_with_weir(folder / "sink", node.addresses["swarm"][0], cids[name])[0],
                                           fetch_with_kubo(folder / "kubo-sink", ipfs, cids[name])))
     return figures
@@ -139,21 +149,25 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--size", type=int, default=8, help="GiB to fetch for the memory figure")
+    parser.add_argument("--large", type=int, default=1024, help="MiB of the large file")
+    parser.add_argument("--only", nargs="+", choices=[*ROWS, "memory"], default=[*ROWS, "memory"], help="the rows to measure")
     parser.add_argument("--json", action="store_true")
     given = parser.parse_args()
+    rows = [row for row in ROWS if row in given.only]
     with scratch(keep_on_failure=False) as folder:
-        figures = compare(folder, given.runs)
+        figures = compare(folder, given.runs, rows, given.large) if rows else {}
     missed = False
-    for key, name, unit, floor, target in [("large", "1 GiB over bitswap", "s", 2.5, 4),
-                                           ("tree", "20,000 files of 4 KiB over bitswap", "s", 1.5, 5),
-                                           ("small", "gateway, 4 KiB file", "requests/s", 3, 4.5),
-                                           ("first", "gateway, first read of 1 GiB", "s", 1.4, 2)]:
+    for key in rows:
+        title, unit, floor, target = ROWS[key]
+        name = title.format(size=f"{given.large / 1024:g} GiB")
         ratio = statistics.median(run[1] / run[0] if unit == "s" else run[0] / run[1] for run in figures[key])
         medians = dict(zip(("weir", "kubo", "nginx"), map(statistics.median, zip(*figures[key], strict=True)), strict=False))
         missed |= ratio < floor
         details = ", ".join(f"{program} {value:,.2f} {unit}" for program, value in medians.items())
         print(json.dumps({"name": name, "ratio": ratio, "floor": floor, "target": target, "unit": unit, **medians}) if given.json
               else f"{name}: {ratio:.2f} times Kubo's speed (floor {floor}, target {target}); {details}", flush=True)
+    if "memory" not in given.only:
+        return int(missed)
     with scratch(keep_on_failure=False) as folder:
         memory = fetch_memory(folder, given.size, given.runs)
     name = f"memory while fetching {given.size} GiB"
