@@ -4,7 +4,7 @@
 #include "adapters/libp2p/routing/record_cache.hpp"
 #include "adapters/libp2p/routing/routing_table.hpp"
 #include "storage/hash/block_cid.hpp"
-#include "tests/libp2p/support.hpp"
+#include "tests/libp2p/transport_support.hpp"
 
 #include <atomic>
 #include <map>
@@ -100,6 +100,19 @@ TEST(dht_lookup, passes_a_provider_on_while_another_peer_is_silent_and_can_be_st
   stop.request_stop();
   EXPECT_TRUE(ended.take());
   EXPECT_EQ(network.dht->routing_peers().size(), 2U); // The silent one has not timed out.
+}
+
+TEST(dht_lookup, a_moved_peer_is_found_only_at_addresses_that_have_not_failed) {
+  scripted_dht network{2, 20, never};
+  const std::array<plain_udp, 40> sockets;
+  peer_info moved{identity_of(2).id(), {}};
+  for (const auto& socket : sockets)
+    moved.add_candidate(socket.address());
+  network.everyone.push_back(moved);
+  const auto current = moved.addresses.back();
+  moved.addresses.pop_back();
+  const auto found = must(await<peer_info>([&](auto done) { network.dht->find_moved_peer(moved, done); }));
+  EXPECT_EQ(found.addresses, std::vector{current});
 }
 
 TEST(dht_lookup, ends_before_its_silent_peers_time_out) {

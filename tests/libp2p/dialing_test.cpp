@@ -126,6 +126,45 @@ TEST(libp2p_dialing, a_full_host_closes_idle_connections_down_to_the_low_water_m
   EXPECT_EQ(own->peers().size(), 6U);
 }
 
+TEST(libp2p_dialing, idle_connections_close_below_the_limit_except_protected_and_awaited_ones) {
+  auto options = loopback_options();
+  options.limits.high_water = 4;
+  options.limits.low_water = 1;
+  options.limits.idle_after = milliseconds{0};
+  const auto own = start_host(1, options), member = start_host(2), slow = start_host(3);
+  const auto gone = watch(*own, peer_event::disconnected);
+  own->protect(member->info().id);
+  must(dial(*own, member->info()));
+  const auto keep_open = [](const stream_ptr& held) { held->read_some(1, never, [held](const auto&) {}); };
+  must(slow->add_protocol("/slow", keep_open));
+  must(dial(*own, slow->info()));
+  must(await<void>([&](auto done) {
+    own->open_stream(slow->info().id, {"/slow"}, [=](const result<stream_ptr>& opened) {
+      keep_open(*opened);
+      done(status{});
+    });
+  }));
+  const auto first = start_host(4), second = start_host(5), third = start_host(6);
+  must(dial_as(*own, first->info(), {.value = peer_value::none}));
+  must(dial_as(*own, second->info(), {.value = peer_value::routing}));
+  EXPECT_EQ(own->peers().size(), 4U); // The member does not count.
+  own->dial(third->info(), {.value = peer_value::none}, [](const status&) {});
+  EXPECT_EQ((std::set{gone.take(), gone.take(), gone.take()}),
+            (std::set{first->info().id, second->info().id, third->info().id}));
+  EXPECT_EQ(own->peers().size(), 2U);
+}
+
+TEST(libp2p_dialing, connections_with_recent_traffic_stay_above_the_high_water_mark) {
+  auto options = loopback_options();
+  options.limits.high_water = 1;
+  options.limits.low_water = 0;
+  options.limits.idle_after = never;
+  const auto own = start_host(1, options), first = start_host(2), second = start_host(3);
+  must(dial_as(*own, first->info(), {.value = peer_value::none}));
+  must(dial_as(*own, second->info(), {.value = peer_value::none}));
+  EXPECT_EQ(own->peers().size(), 2U);
+}
+
 TEST(libp2p_dialing, one_outside_address_has_few_inbound_connections_and_a_private_one_has_more) {
   auto options = loopback_options();
   options.limits.max_connections_per_subscriber = 1;
@@ -160,6 +199,62 @@ TEST(libp2p_dialing, a_peer_without_addresses_is_looked_up_once_and_then_remembe
   peering kept{*own, {milliseconds{2}, milliseconds{20}}};
   kept.add({listed->info().id, other->info().addresses}); // It has moved from there.
   EXPECT_EQ(connected.take(), listed->info().id);
+}
+
+constexpr dial_options as_provider{.value = peer_value::transfer, .background = true, .find_addresses = true};
+
+TEST(libp2p_dialing, a_moved_provider_is_found_behind_an_outdated_answer_and_then_remembered) {
+  const auto own = start_host(1), moved = start_host(2), first = start_host(3), second = start_host(4);
+  own->set_address_finder([old = second->info(), current = moved->info()](const peer_info& failed, auto found) {
+    found(failed.addresses.size() == 1 ? old.addresses : current.addresses);
+  });
+  const peer_info record{moved->info().id, first->info().addresses};
+  EXPECT_TRUE(dial_as(*own, record, as_provider));
+  own->set_address_finder({});
+  own->disconnect(record.id);
+  EXPECT_TRUE(dial_as(*own, record, as_provider));
+}
+
+TEST(libp2p_dialing, a_provider_is_looked_up_while_its_address_is_silent) {
+  auto options = loopback_options();
+  options.limits.connect_timeout = milliseconds{2};
+  options.limits.dial_timeout = options.limits.handshake_timeout = never;
+  const auto own = start_host(1, options), moved = start_host(2);
+  own->set_peer_finder([current = moved->info()](const peer_id&, auto found) { found(current.addresses); });
+  const plain_udp silent;
+  EXPECT_TRUE(
+      dial_as(*own, {moved->info().id, {silent.address()}}, {.value = peer_value::transfer, .find_addresses = true}));
+}
+
+TEST(libp2p_dialing, lookups_of_a_provider_that_has_gone_back_off_and_keep_to_the_scope) {
+  auto options = loopback_options();
+  options.limits.min_dial_backoff = options.limits.max_dial_backoff = never;
+  const auto own = start_host(1, options), other = start_host(2), hidden = start_host(3);
+  const auto lookups = std::make_shared<std::atomic<int>>(0);
+  own->set_peer_finder([lookups, current = hidden->info()](const peer_id& peer, auto found) {
+    ++*lookups;
+    found(peer == current.id ? current.addresses : std::vector<multiaddr>{});
+  });
+  const peer_info gone{identity_of(9).id(), other->info().addresses};
+  EXPECT_EQ(code_of(dial_as(*own, gone, as_provider)), errc::unauthenticated);
+  EXPECT_EQ(code_of(dial_as(*own, gone, as_provider)), errc::overloaded);
+  EXPECT_EQ(*lookups, 1);
+  auto restricted = as_provider;
+  restricted.scope = address_scope::public_only;
+  EXPECT_EQ(code_of(dial_as(*own, {hidden->info().id, gone.addresses}, restricted)), errc::forbidden);
+  EXPECT_EQ(*lookups, 2);
+}
+
+TEST(libp2p_dialing, the_last_address_of_a_long_list_does_not_wait_for_the_silent_ones) {
+  auto options = loopback_options();
+  options.limits.connect_timeout = options.limits.dial_timeout = options.limits.handshake_timeout = never;
+  const auto own = start_host(1, options), other = start_host(2, listening_on(quic_loopback));
+  const std::array<plain_udp, 40> silent;
+  peer_info peer{other->info().id, {}};
+  for (const auto& socket : silent)
+    peer.add_candidate(socket.address());
+  peer.add_candidate(other->info().addresses.front());
+  EXPECT_TRUE(dial(*own, peer));
 }
 
 TEST(libp2p_bootstrapper, redials_a_bootstrap_peer_that_was_down_or_has_gone) {
