@@ -68,6 +68,36 @@ TEST_F(bucket_batches, assigning_writes_no_member_and_packing_merges_the_batches
   EXPECT_EQ(get<content>(first[4].id).state, content_state::packed);
 }
 
+TEST_F(bucket_batches, interleaved_batches_are_placed_one_after_the_other) {
+  std::array batches{new_files(1100), new_files(1100)};
+  for (auto& files : batches) {
+    for (std::int64_t time = 0; auto& c : files)
+      c.created = unix_ms{++time};
+    commit(batch_of(files));
+  }
+  ASSERT_TRUE(close_global());
+  EXPECT_EQ(set_sizes(bucket_of(batches[0][0]).id), (sizes{152, 2048}));
+  EXPECT_EQ(all<placement>().size(), 2200U);
+  for (const auto& c : batches[0])
+    ASSERT_EQ(get<content>(c.id).group, get<content>(batches[0][0].id).group);
+}
+
+TEST_F(bucket_batches, only_the_members_with_a_packed_twin_join_its_piece) {
+  const auto first = new_files(20);
+  commit(batch_of(first));
+  ASSERT_TRUE(close_global());
+  auto second = new_files(20);
+  for (std::size_t i = 0; i < second.size(); i += 2)
+    second[i].cid = first[i].cid;
+  commit(batch_of(second));
+  ASSERT_TRUE(close_global());
+  const auto piece_of = [this](const content& c) {
+    return records->snapshot()->get<placement>({c.id, 0})->value.piece;
+  };
+  for (std::size_t i = 0; i < second.size(); ++i)
+    EXPECT_EQ(piece_of(second[i]) == piece_of(first[i]), i % 2 == 0) << i;
+}
+
 TEST_F(bucket_batches, a_batch_is_split_at_the_count_and_at_the_size) {
   for (const auto& spec : {create_bucket{operator_owner, "count", 0, 4}, create_bucket{operator_owner, "size", 350}}) {
     ASSERT_TRUE(ask_creator(*this, spec));

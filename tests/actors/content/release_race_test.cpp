@@ -35,5 +35,27 @@ TEST_F(release_race, a_pack_that_is_released_during_a_compaction_is_deleted_by_t
   }
 }
 
+TEST_F(release_race, a_release_in_several_rounds_keeps_the_blocks_of_other_holders) {
+  constexpr std::size_t count = 12'000, blocks_each = 3, kept_every = 100;
+  block_ledger ledger{records, blocks};
+  const auto block = [](std::size_t i) { return *cid_of({}, as_bytes(std::to_string(i % count))); };
+  std::vector<block_holding> held;
+  std::vector<content_id> released;
+  for (std::size_t i = 0; i < count; ++i) {
+    const content_id holder{std::to_string(i)};
+    for (std::size_t next = 0; next < blocks_each; ++next) // neighbours share blocks
+      held.push_back({holder, block(i + next)});
+    if (i % kept_every != 0)
+      released.push_back(holder);
+  }
+  ASSERT_TRUE(ledger.hold_all(held));
+  released.push_back(released.front());
+  EXPECT_EQ(*ledger.release_all(released), count - count / kept_every * blocks_each);
+  for (std::size_t i = 0; i < count; ++i) {
+    ASSERT_EQ(*ledger.held(block(i).multihash()), i % kept_every < blocks_each) << i;
+    ASSERT_EQ(ledger.holds_anything(content_id{std::to_string(i)}), i % kept_every == 0) << i;
+  }
+}
+
 } // namespace
 } // namespace weir::test
