@@ -133,7 +133,10 @@ result<gc_findings> find_gc_work(const records::reader& state, epoch now, const 
     if (is_collectable(b.value, now, policy))
       found.buckets.push_back(b.value.id);
   }));
-  WEIR_CHECK(records::each_set(state, [&](const records::content_set& set) -> result<bool> {
+  const auto may_be_due = [&](const content& c) {
+    return c.state == content_state::failed || older(c.failing_since, now, policy);
+  };
+  WEIR_CHECK(records::each_set_if(state, may_be_due, [&](const records::content_set& set) -> result<bool> {
     WEIR_TRY(const bool fails, is_hopeless(state, set.sample, now, policy));
     WEIR_TRY(const bool revives, can_revive(state, set.sample));
     if (fails || revives)

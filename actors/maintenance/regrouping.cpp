@@ -3,6 +3,7 @@
 #include "actors/catalog/placed_sets.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/set_counts.hpp"
 
 #include <algorithm>
 
@@ -57,7 +58,10 @@ result<transaction_builder> group_loose_contents(const records::reader& state, c
 
 result<transaction_builder> merge_small_group(const records::reader& state, const cid& piece_id) {
   std::vector<content_set> groups;
-  WEIR_CHECK(records::each_set_of_piece(state, piece_id, [&groups](content_set set) {
+  const auto has_room = [&state](const content& shared) {
+    return records::totals_of_group(state, shared.group).value_or({}).count < records::max_group_members;
+  };
+  WEIR_CHECK(records::each_set_of_piece_if(state, piece_id, has_room, [&groups](content_set set) {
     if (!set.is_group())
       return false;
     groups.push_back(std::move(set));
@@ -83,6 +87,8 @@ result<transaction_builder> remove_empty_groups(const records::reader& state) {
   std::vector<group_id> empty;
   WEIR_CHECK(state.scan_raw(table_id::content_groups, {}, [&](std::string_view key, std::string_view, revision) {
     group_id id{std::string{key}};
+    if (const auto edits = state.find_raw(table_id::group_edits, key); edits && !*edits) // no member has left it
+      return true;
     bool has_member = false;
     const auto scanned =
         state.scan_raw(table_id::group_members, {records::encode_prefix(id), {}},
@@ -95,9 +101,7 @@ result<transaction_builder> remove_empty_groups(const records::reader& state) {
   for (const auto& id : empty) {
     WEIR_TRY(const auto group, state.get<records::content_group>(id));
     WEIR_TRY(const auto edits, state.find_raw(table_id::group_edits, id.value));
-    if (!edits) // no member has left it, so it is the index that lacks them
-      continue;
-    t.must(table_id::group_edits, id.value, precondition::rule::unchanged, edits->rev);
+    t.must(table_id::group_edits, id.value, precondition::rule::unchanged, edits ? edits->rev : revision{});
     t.remove(group).mutate(table_id::group_edits, id.value, std::nullopt);
   }
   return t;

@@ -24,9 +24,10 @@ void maker_state::start() {
       if (awaits_bytes(x.value)) // its piece must be here, and an intent goes on
         promises.mark({x.value.piece, x.value.content});
     });
+  const auto has_open_terms = [](const content& c) { return c.terms.open; };
   if (seen)
-    seen = records::each_set(*state, [&](const records::content_set& set) -> result<bool> {
-      if (set.sample.terms.open)
+    seen = records::each_set_if(*state, has_open_terms, [&](const records::content_set& set) -> result<bool> {
+      if (has_open_terms(set.sample))
         mark_content(set.sample.id);
       return true;
     });

@@ -23,7 +23,7 @@ bool is_staged(const content& x) {
 /// In the order of their ids. A staged content is never in a group.
 result<std::vector<content>> staged_contents(const records::reader& r) {
   std::vector<content> found;
-  WEIR_CHECK(records::each_set(r, [&found](records::content_set set) -> result<bool> {
+  WEIR_CHECK(records::each_loose_set(r, [&found](records::content_set set) -> result<bool> {
     if (is_staged(set.sample))
       found.push_back(std::move(set.sample));
     return true;

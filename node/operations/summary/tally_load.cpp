@@ -3,6 +3,8 @@
 #include "messages/support/log.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "storage/records/content_groups.hpp"
+#include "storage/records/group_tables.hpp"
+#include "storage/records/set_counts.hpp"
 
 #include <algorithm>
 
@@ -42,6 +44,22 @@ void restore_sums(const checkpoint_row& row, std::map<std::string, Sums>& by_own
   auto& sums = by_owner[row.owner.value];
   for (std::size_t i = 0; i < sums.size() && 2 * i + 1 < row.numbers.size(); ++i)
     sums[i] = {row.numbers[2 * i], row.numbers[2 * i + 1]};
+}
+
+/// What the totals need of a group. It reads a member only as the example of a problem.
+result<std::optional<records::content_set>> summarized_set(const records::reader& state, records::content_group group) {
+  if (group.shared.problem.any())
+    return records::find_set(state, group.id);
+  WEIR_TRY(const auto sums, records::totals_of_group(state, group.id));
+  group.shared.group = group.id;
+  return std::optional{records::content_set{std::move(group.shared),
+                                            {},
+                                            sums.count,
+                                            sums.size,
+                                            sums.dag_size,
+                                            sums.blocks,
+                                            sums.files,
+                                            std::move(group.piece)}};
 }
 
 } // namespace
@@ -121,7 +139,10 @@ status tally::load_checkpoint() {
   WEIR_TRY(const auto entry, store_->read_log(revision{saved.at.value - 1}, {.count = 1}));
   if (entry.empty() || entry[0]->time != saved.time)
     return fail(errc::not_found);
-  WEIR_TRY(const auto then, store_->view_at(saved.at));
+  auto then = store_->snapshot();
+  if (then->at() != saved.at) { // a scan of the past also reads the whole history of its table
+    WEIR_TRY(then, store_->view_at(saved.at));
+  }
   reset(saved.at);
   local_blocks_ = saved.local_blocks;
   for (const auto& row : saved.sums)
@@ -145,11 +166,17 @@ status tally::load_checkpoint() {
     WEIR_TRY(const auto kept, then->get<content>(id));
     put(kept.value, false, true);
   }
-  WEIR_CHECK(records::each_set(*then, [this](const records::content_set& set) -> result<bool> {
-    if (set.is_group())
-      load_group(set);
-    return set.is_group();
-  }));
+  const auto add_group = [&](records::content_group group) -> status {
+    WEIR_TRY(const auto set, summarized_set(*then, std::move(group)));
+    if (set && set->count != 0)
+      load_group(*set);
+    return {};
+  };
+  status added;
+  WEIR_CHECK(
+      then->each<records::content_group>([&](auto row) { return (added = add_group(std::move(row.value))).ok(); }));
+  if (!added)
+    return added;
   has_checkpoint_ = true;
   changes_since_checkpoint_ = 0;
   return load_others(*then);
