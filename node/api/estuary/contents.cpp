@@ -168,9 +168,7 @@ task<json::value> zone_contents(const request& r) {
 
 task<json::value> read(const request& r, const content_with_deals& c) {
   const open_read wanted{c.owner, c.id, {}, read_from::local_or_provider, {}};
-  WEIR_AWAIT(const auto ticket, r.ask(slow_ask_time, r.node->actors.retriever, wanted));
-  ticket.entry.type == directory_entry::kind::directory ? send_tar(r, wanted, ticket, c.name)
-                                                        : send_bytes(r, wanted, ticket, c.name, true);
+  WEIR_AWAIT_CHECK(send_file_or_tar(r, wanted, c.name));
   co_return already_sent();
 }
 

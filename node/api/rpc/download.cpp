@@ -3,7 +3,6 @@
 #include "node/api/rpc/http_thread.hpp"
 #include "node/api/rpc/sink_writer.hpp"
 #include "node/api/streams/file_read.hpp"
-#include "node/operations/contents/files.hpp"
 
 namespace weir::rpc {
 
@@ -34,14 +33,14 @@ result<std::uint64_t> end_of(const read_ticket& t, const std::string& path, std:
 
 /// Opens the file and starts to send it to `call`, on the HTTP thread.
 task<read_ticket> start_download(api::context c, std::shared_ptr<local_call> call, open_read wanted, byte_range range) {
-  WEIR_AWAIT(auto ticket, ask_actor(c.self, api::slow_ask_time, c.node->actors.retriever, wanted));
-  const api::open_ticket closes{*c.node, ticket};
+  WEIR_AWAIT(const auto opened, api::open_download(c, wanted));
+  read_ticket ticket{0, opened.entry, opened.local};
   WEIR_CO_TRY(const auto end, end_of(ticket, wanted.path, range.offset, range.length));
   WEIR_CO_TRY(const auto x, call->open_exchange());
   http::content_plan plan;
   plan.first.length = end - range.offset;
-  auto file = std::make_shared<api::file_read>(*c.node, x, api::reader_for(c, wanted), ticket.entry.cid, range.offset,
-                                               end - range.offset);
+  auto file =
+      std::make_shared<api::file_read>(*c.node, x, opened.blocks, ticket.entry.cid, range.offset, end - range.offset);
   http::send_download(
       x, std::move(plan),
       {.read = api::parts_from(std::move(file)), .on_error = [call](const error& why) { call->cancel(why); }});

@@ -34,17 +34,17 @@ struct data_request : file_request {
 task<nothing> data(const http_call& c, const data_request& q) {
   auto trimmed = q;
   trimmed.path.erase(trimmed.path.find_last_not_of('/') + 1);
-  WEIR_AWAIT(const auto at, open_path(c, trimmed));
-  const auto& path = at.dag.read.path;
-  const auto name = path.empty() ? at.dag.name : path.substr(path.rfind('/') + 1);
-  if (at.ticket.entry.type != directory_entry::kind::directory) { // the bytes of a link are its target
-    send_bytes(c, at.dag.read, at.ticket, name, true);
-  } else if (q.folder == "tar") {
-    send_tar(c, at.dag.read, at.ticket, name);
-  } else {
-    const open_ticket closes{*c.node, at.ticket};
-    co_return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or add folder=tar.", path);
+  WEIR_AWAIT(const auto dag, find_dag(c, trimmed));
+  const auto& path = dag.read.path;
+  const auto name = path.empty() ? dag.name : path.substr(path.rfind('/') + 1);
+  if (q.folder == "tar") {
+    WEIR_AWAIT_CHECK(send_file_or_tar(c, dag.read, name));
+    co_return nothing{};
   }
+  WEIR_AWAIT(const auto file, open_download(c, dag.read));
+  if (file.entry.type == directory_entry::kind::directory)
+    co_return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or add folder=tar.", path);
+  send_bytes(c, file, name);
   co_return nothing{};
 }
 
@@ -78,16 +78,15 @@ struct car_request : file_request {
 };
 
 task<nothing> car(const http_call& c, const car_request& q) {
-  WEIR_AWAIT(const auto at, open_path(c, q));
+  WEIR_AWAIT(const auto dag, find_dag(c, q));
+  WEIR_AWAIT(const auto at, open_download(c, dag.read));
   const bool only_root = q.scope == "block";
-  const auto file = at.ticket.entry.cid.text() + ".car";
+  const auto file = at.entry.cid.text() + ".car";
   http::head head{.fields = {{"X-Content-Type-Options", "nosniff"},
                              {"Content-Disposition", "attachment; filename=\"" + file + "\""},
                              {"Content-Type", "application/vnd.ipld.car; version=1; order=dfs; dups=n"},
                              {"ETag", http::entity_tag((only_root ? "block." : "all.") + file)}}};
-  const open_ticket closes{*c.node, at.ticket};
-  auto reader = std::make_shared<car_reader>(reader_for(c, at.dag.read), at.ticket.entry.cid,
-                                             only_root ? dag_scope::block : dag_scope::all);
+  auto reader = std::make_shared<car_reader>(at.blocks, at.entry.cid, only_root ? dag_scope::block : dag_scope::all);
   http::send_download(c.x, {std::move(head), 0, 0, {}},
                       {.read = parts_from(std::move(reader)), .on_error = errors_to(c)});
   co_return nothing{};
@@ -103,13 +102,12 @@ struct ffs_data_request : cid_request {
 
 task<nothing> send_ffs_file(const http_call& c, const ffs_data_request& q, open_read read) {
   read.path = q.path;
-  WEIR_AWAIT(const auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, read));
-  if (ticket.entry.type == directory_entry::kind::directory) {
-    const open_ticket closes{*c.node, ticket};
+  WEIR_AWAIT(const auto file, open_download(c, read));
+  if (file.entry.type == directory_entry::kind::directory) {
     co_return fail(errc::invalid_path, "The path is a folder. Name a file inside it, or use `weir get CID -o FOLDER`.",
                    read.path);
   }
-  send_bytes(c, read, ticket, ticket.entry.name.empty() ? q.cid.text() : ticket.entry.name, true);
+  send_bytes(c, file, file.entry.name.empty() ? q.cid.text() : file.entry.name);
   co_return nothing{};
 }
 

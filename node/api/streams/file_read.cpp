@@ -1,7 +1,11 @@
 #include "node/api/streams/file_read.hpp"
 
+#include "actors/retrieval/readable_content.hpp"
 #include "adapters/gateway/body.hpp"
 #include "storage/unixfs/any_node.hpp"
+#include "storage/unixfs/folder_cache.hpp"
+
+#include <mutex>
 
 namespace weir::api {
 
@@ -22,6 +26,28 @@ result<gateway::sized_content> open_any_file(block_source& blocks, const cid& id
   }
   WEIR_TRY(auto block, blocks.get(id));
   return gateway::memory_content(std::move(block));
+}
+
+/// The last block that resolving reads is the first one that the download needs.
+class source_with_folders : public unixfs::folder_caching_source {
+public:
+  source_with_folders(step_reader& blocks, unixfs::folder_cache* folders)
+      : folder_caching_source{folders}, blocks_{blocks} {}
+
+private:
+  status read(const cid& id, bytes& out) override { return blocks_.peek(id, out); }
+
+  step_reader& blocks_;
+};
+
+/// Goes without the folder cache while another thread uses it, and when the read names its source.
+result<unixfs::node_info> resolve_download(step_reader& blocks, const cid& root, const open_read& wanted) {
+  static std::mutex mutex;
+  static unixfs::folder_cache folders;
+  std::unique_lock lock{mutex, std::defer_lock};
+  const bool has_cache = !wanted.path.empty() && wanted.from == read_from::local_or_provider && lock.try_lock();
+  source_with_folders source{blocks, has_cache ? &folders : nullptr};
+  return unixfs::resolve_any(source, root, wanted.path);
 }
 
 } // namespace
@@ -85,6 +111,20 @@ task<http::owned_bytes> file_read::next() {
 std::shared_ptr<step_reader> reader_for(const context& c, const open_read& wanted) {
   const auto root = wanted.root.empty() ? c.newest()->get<content>(wanted.content).value_or({}).value.cid : wanted.root;
   return std::make_shared<step_reader>(*c.node, c.node->self, c.who.owner, wanted.from, root);
+}
+
+task<opened_download> open_download(context c, open_read wanted) {
+  auto blocks = reader_for(c, wanted); // first, because a removal before its lease may be deleting the blocks
+  WEIR_CO_TRY(const auto stored, find_readable_content(*c.newest(), wanted));
+  const auto found = std::make_shared<unixfs::node_info>();
+  auto resolve = [blocks, found, root = stored.cid, wanted](block_source&) -> status {
+    WEIR_TRY(*found, resolve_download(*blocks, root, wanted));
+    return {};
+  };
+  WEIR_AWAIT_CHECK(blocks->run(std::move(resolve)));
+  const auto name = wanted.path.substr(wanted.path.rfind('/') + 1);
+  co_return opened_download{entry_of(name.empty() ? stored.name : name, *found),
+                            stored.local && wanted.from != read_from::provider, std::move(blocks)};
 }
 
 std::function<void(const error&)> errors_to(const http_call& c) {

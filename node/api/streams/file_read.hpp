@@ -12,6 +12,15 @@ namespace weir::api {
 /// Returns a reader for the DAG that `wanted` opens. Call it before the ticket is closed.
 std::shared_ptr<step_reader> reader_for(const context& c, const open_read& wanted);
 
+struct opened_download {
+  directory_entry entry;
+  bool local = true; ///< whether the bytes come from the local copy
+  std::shared_ptr<step_reader> blocks;
+};
+
+/// Resolves the path like the retriever's `open_read`, but does not wait for other reads and leaves nothing to close.
+task<opened_download> open_download(context c, open_read wanted);
+
 class file_read {
 public:
   /// Each read holds up to two leaves. Beyond this many, a new one cuts the connection that has stalled longest.

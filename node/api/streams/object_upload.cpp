@@ -141,13 +141,10 @@ status download(const http_call& c, const collections::version_selector& q) {
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto found, collections::select_version(*r, parent.id, q.path, q.version, q.as_of));
   const open_read read{parent.owner, found.entry.content, {}, read_from::local_or_provider, {}};
-  auto send = [c, read, name = q.path.substr(q.path.rfind('/') + 1)](const result<read_ticket>& ticket) {
-    if (!ticket)
-      return c.fail(ticket.error());
-    ticket->entry.type == directory_entry::kind::directory ? send_tar(c, read, *ticket, name)
-                                                           : send_bytes(c, read, *ticket, name, true);
-  };
-  c.ask(slow_ask_time, c.node->actors.retriever, read).then(send);
+  send_file_or_tar(c, read, q.path.substr(q.path.rfind('/') + 1)).then([c](const result<nothing>& started) {
+    if (!started)
+      c.fail(started.error());
+  });
   return {};
 }
 

@@ -40,16 +40,13 @@ status download(const http_call& c, const download_request& q) {
   requests_of(*c.node).add(c.x);
   requests_of(*c.node).set_caller(c.x->request(), credentials::visitor_of(link));
   const open_read read{link.owner, link.content, {}, read_from::local_or_provider, {}};
-  c.ask(slow_ask_time, c.node->actors.retriever, read).then([c, read, link](result<read_ticket> opened) {
+  open_download(c, read).then([c, link](const result<opened_download>& opened) {
     if (!opened) // its message or value could name the CID
       return refuse(c, fail(opened.error().code, "The shared file is no longer available, or cannot be read now."));
-    auto& ticket = *opened;
-    if (ticket.entry.type != directory_entry::kind::file) {
-      const open_ticket closed{*c.node, ticket};
+    if (opened->entry.type != directory_entry::kind::file)
       return c.fail(fail(errc::unsupported, "Only a file can be shared."));
-    }
-    ticket.entry.cid = cid::v1(codec::raw, hash_code::sha2_256, sha2_256(as_bytes(link.hash))); // becomes the ETag
-    send_bytes(c, read, ticket, link.path.substr(link.path.rfind('/') + 1), true);
+    const auto version = cid::v1(codec::raw, hash_code::sha2_256, sha2_256(as_bytes(link.hash)));
+    send_bytes(c, *opened, link.path.substr(link.path.rfind('/') + 1), version);
   });
   return {};
 }

@@ -20,7 +20,18 @@ void step_reader::lease(const cid& block) {
   }
 }
 
+status step_reader::peek(const cid& id, bytes& out) {
+  WEIR_TRY(peeked_, get(id));
+  peeked_id_ = id;
+  out = peeked_;
+  return {};
+}
+
 status step_reader::read(const cid& id, bytes& out) {
+  if (!peeked_id_.empty() && std::exchange(peeked_id_, {}) == id) {
+    out = std::exchange(peeked_, {});
+    return {};
+  }
   if (std::exchange(wants_lease_, false))
     lease(id);
   auto outcome = current_->get(id, out);

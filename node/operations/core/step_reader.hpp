@@ -19,6 +19,8 @@ public:
   task<nothing> run(step work);
 
   void expect(std::span<const cid> ids) override { current_->expect(ids); }
+  /// Like `get`, but keeps the block for the next `get`, which may be in a later step.
+  status peek(const cid& id, bytes& out);
   /// The block store or the retriever's source, during a step.
   block_source& source() const { return *current_; }
 
@@ -35,7 +37,8 @@ private:
   read_ahead_source local_{*store_};
   std::shared_ptr<read_session> session_; ///< null while all blocks were local
   block_source* current_ = nullptr;
-  cid root_;
+  cid root_, peeked_id_;
+  bytes peeked_;
   cid missing_;                                         ///< the block that the last step could not read
   std::shared_ptr<const void> root_lease_, step_lease_; ///< the second is of a step's first block
   bool wants_lease_ = false;

@@ -34,14 +34,13 @@ result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_v
 
 caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop)
     : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
+      reader_{std::make_shared<step_reader>(*c.node, c.self, c.who.owner, read_from::local_or_provider)},
       network_{may_fetch ? std::make_shared<network_read>() : nullptr} {
   if (network_)
     network_->stop = std::move(stop);
 }
 
 task<nothing> caller_blocks::run(context c, step work) {
-  if (!c.node->actors.retriever)
-    co_return not_in_this_role<retriever_actor>();
   const auto with_source = [me = shared_from_this(), work](block_source& source) {
     me->source_ = &source;
     me->step_bytes_ = 0;
@@ -49,9 +48,7 @@ task<nothing> caller_blocks::run(context c, step work) {
     return work(*me);
   };
   for (requested_.clear();;) {
-    WEIR_AWAIT_RESULT(const auto outcome,
-                      ask_actor(c.self, slow_ask_time, caf::actor_cast<block_reader_actor>(c.node->actors.retriever),
-                                run_read_step{with_source, read_from::local_or_provider, session_}));
+    WEIR_AWAIT_RESULT(const auto outcome, reader_->run(with_source));
     if (outcome || outcome.error().code == errc::timeout) // After a timeout the step may still be running.
       co_return outcome;
     if (search_failed_) // Its error would reveal that the block exists.

@@ -3,8 +3,7 @@
 // Any other block is errc::not_found, so a node that links to another owner's data does not expose it.
 #include "actors/retrieval/block_search.hpp"
 #include "actors/retrieval/read_source.hpp"
-#include "messages/actors/block_reads.hpp"
-#include "node/operations/core/context.hpp"
+#include "node/operations/core/step_reader.hpp"
 
 #include <set>
 #include <stop_token>
@@ -29,8 +28,8 @@ public:
   /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests.
   explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {});
 
-  /// Runs `work` on the retriever's thread. If a block has to be retrieved first, `work` runs again, so it must be able
-  /// to continue after an error.
+  /// Runs `work` as a step of a `step_reader`. If a block has to be retrieved first, `work` runs again, so it must be
+  /// able to continue after an error.
   task<nothing> run(context c, step work);
   // The rest may be used only inside a step.
 
@@ -50,7 +49,7 @@ private:
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<ipfs_services> ipfs_;
   search_scope scope_;
-  std::shared_ptr<read_session> session_ = std::make_shared<read_session>();
+  std::shared_ptr<step_reader> reader_;
   block_source* source_ = nullptr;
   bool root_kept_ = false; ///< the caller may read everything below the current root
   std::uint64_t step_bytes_ = 0;
