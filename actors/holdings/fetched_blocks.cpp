@@ -15,12 +15,25 @@ constexpr std::uint64_t first_checkpoint_bytes = 16 << 20, checkpoint_bytes = 25
 
 result<dag_totals> fetched_blocks::fetch(dag_fetcher& network, dag_request request, const std::stop_token& stop,
                                          std::shared_ptr<fetched_blocks> into) {
-  request.local = into;
-  request.sink = into;
-  request.flush = [into] { return into->flush(); };
+  attach(request, into);
   auto fetched = network.fetch(request, stop);
   WEIR_CHECK(into->flush());
   return fetched;
+}
+
+void fetched_blocks::start(dag_fetcher& network, dag_request request, const std::stop_token& stop,
+                           const std::shared_ptr<fetched_blocks>& into, const dag_fetcher::completion& done) {
+  attach(request, into);
+  network.start(request, stop, [into, done](const result<dag_totals>& fetched) {
+    const auto flushed = into->flush();
+    flushed ? done(fetched) : done(flushed.error());
+  });
+}
+
+void fetched_blocks::attach(dag_request& request, const std::shared_ptr<fetched_blocks>& blocks) {
+  request.local = blocks;
+  request.sink = blocks;
+  request.flush = [blocks] { return blocks->flush(); };
 }
 
 status fetched_blocks::flush() {

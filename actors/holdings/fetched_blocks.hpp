@@ -19,6 +19,9 @@ public:
   /// returns, also after an error. It sets `local`, `sink` and `flush` of the request.
   static result<dag_totals> fetch(dag_fetcher& network, dag_request request, const std::stop_token& stop,
                                   std::shared_ptr<fetched_blocks> into);
+  /// The same with `dag_fetcher::start`.
+  static void start(dag_fetcher& network, dag_request request, const std::stop_token& stop,
+                    const std::shared_ptr<fetched_blocks>& into, const dag_fetcher::completion& done);
 
   fetched_blocks(const records::record_store& store, block_ledger& ledger, content_id holder,
                  std::unique_ptr<block_source> local, size_check reserve = {})
@@ -26,6 +29,7 @@ public:
                                                                                                   std::move(reserve)} {}
 
 private:
+  static void attach(dag_request& request, const std::shared_ptr<fetched_blocks>& blocks);
   status flush();
   status checkpoint();
   status append(const cid& id, bytes_view block);

@@ -4,10 +4,11 @@
 #include "actors/holdings/usage.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/unixfs/tree_reader.hpp"
+
+#include <future>
 
 namespace weir {
 
@@ -26,15 +27,38 @@ result<std::uint64_t> credit_of(const records::reader& state, const owner_id& ac
   return credit;
 }
 
+uploaded sizes_of(block_source& blocks, const cid& root, const dag_totals& totals) {
+  uploaded made;
+  made.cid = root;
+  made.size = made.dag_size = totals.bytes;
+  made.blocks = totals.blocks;
+  made.files = 1;
+  if (const auto top = unixfs::tree_reader{blocks}.stat(root); top && top->kind == unixfs::node_kind::file)
+    made.size = top->size;
+  return made;
+}
+
 } // namespace fetch_work
 
 result<uploaded> fetch_worker::fetch(const dag_fetch& request,
                                      const std::function<void(const dag_totals&)>& on_progress,
                                      const std::stop_token& stop, std::shared_ptr<accounts::reservation> room) const {
+  const auto outcome = std::make_shared<std::promise<result<uploaded>>>();
+  auto future = outcome->get_future();
+  WEIR_CHECK(start(request, on_progress, stop, std::move(room),
+                   [outcome](result<uploaded> made) { outcome->set_value(std::move(made)); }));
+  return future.get();
+}
+
+status fetch_worker::start(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
+                           const std::stop_token& stop, std::shared_ptr<accounts::reservation> room,
+                           const std::function<void(result<uploaded>)>& done) const {
   WEIR_TRY(const auto made_before, store->snapshot()->find<content>(content_id{request.id}));
-  if (made_before)
-    return uploaded{made_before->value.cid, made_before->value.size, made_before->value.dag_size,
-                    made_before->value.blocks, made_before->value.files};
+  if (made_before) {
+    const auto& made = made_before->value;
+    done(uploaded{made.cid, made.size, made.dag_size, made.blocks, made.files});
+    return {};
+  }
   const records::local_mutation mark{fetch_work::unreleased_table, request.id, request.owner.value};
   WEIR_CHECK(store->local_write({&mark, 1}, records::durability::lazy));
 
@@ -61,19 +85,16 @@ result<uploaded> fetch_worker::fetch(const dag_fetch& request,
   wanted.local_only = is_private && !request.is_public;
   WEIR_TRY(const auto left, accounts::bytes_left(*store->snapshot(), *store, account));
   wanted.max_bytes = left ? *left + std::min(credit + room->bytes(), UINT64_MAX - *left) : UINT64_MAX;
-  WEIR_TRY(const auto totals, fetched_blocks::fetch(*network, wanted, stop, blocks));
-  room->release(); // the pin or content is charged next
-  crash_point("fetch.stored");
-
-  uploaded made;
-  made.cid = request.cid;
-  made.size = made.dag_size = totals.bytes;
-  made.blocks = totals.blocks;
-  made.files = 1;
-  if (const auto top = unixfs::tree_reader{ledger->blocks()}.stat(request.cid);
-      top && top->kind == unixfs::node_kind::file)
-    made.size = top->size;
-  return made;
+  // The copy of the worker keeps the store and the ledger alive for `blocks`.
+  const auto on_end = [worker = *this, root = request.cid, room, done](const result<dag_totals>& totals) {
+    if (!totals)
+      return done(totals.error());
+    room->release(); // the pin or content is charged next
+    crash_point("fetch.stored");
+    done(fetch_work::sizes_of(worker.ledger->blocks(), root, *totals));
+  };
+  fetched_blocks::start(*network, std::move(wanted), stop, blocks, on_end);
+  return {};
 }
 
 status fetch_worker::release(const std::string& id) const {
@@ -97,37 +118,43 @@ result<std::vector<std::pair<owner_id, std::string>>> fetch_worker::unreleased()
   return found;
 }
 
-result<chunk> fetch_worker::fetch_one(const cid& id, const owner_id& owner, bool by_operator, network_read& read,
-                                      const std::stop_token& stop) const {
-  const std::lock_guard lock{read.mutex};
-  if (!read.network) {
-    read.network = network;
-    if (auto* sessions = dynamic_cast<block_session_source*>(network.get()))
-      read.session = sessions->open_session(by_operator);
-  }
-  readable_blocks local{store, ledger->blocks(), owner, by_operator};
-  auto block = local.get(id);
+result<std::optional<chunk>> fetch_worker::read_one(const cid& id, const owner_id& owner, bool by_operator,
+                                                    network_read& read) const {
+  auto block = readable_blocks{store, ledger->blocks(), owner, by_operator}.get(id);
   if (!block) {
-    const auto received = std::make_shared<memory_blocks>();
-    dag_request wanted{.root = id, .recursive = false, .by_operator = by_operator, .sink = received};
-    WEIR_TRY(wanted.local_only, is_private_content(store, owner, by_operator, id));
-    if (read.session && !wanted.local_only) {
-      block = read.session->get(id, stop);
-    } else {
-      WEIR_TRY([[maybe_unused]] const auto totals, network->fetch(wanted, stop));
-      block = received->get(id);
-    }
+    WEIR_TRY(const bool is_private, is_private_content(store, owner, by_operator, id));
+    if (is_private)
+      return private_block_missing(id);
+    auto* sessions = dynamic_cast<block_session_source*>(network.get());
+    if (sessions == nullptr)
+      return block_not_found(id);
+    const std::lock_guard lock{read.mutex};
+    if (!read.session)
+      read.session = sessions->open_session(by_operator);
+    auto prefetched = read.session->take(id);
+    if (!prefetched)
+      return std::optional<chunk>{};
+    block = *std::move(prefetched);
   }
-  WEIR_TRY(auto data, std::move(block));
-  if (std::vector<cid> links; read.session && links_of(id, data, links)) {
-    auto ahead = read.plan.on_read(id, data.size(), std::move(links));
-    std::erase_if(ahead, [&](const cid& next) {
-      return local.size_of(next).ok() || is_private_content(store, owner, by_operator, next).value_or(true);
-    });
-    if (!ahead.empty())
-      read.session->prefetch(ahead);
-  }
-  return chunk{std::make_shared<const bytes>(std::move(data))};
+  note_read(id, *block, owner, by_operator, read);
+  return std::optional{chunk{std::make_shared<const bytes>(*std::move(block))}};
+}
+
+void fetch_worker::note_read(const cid& id, bytes_view block, const owner_id& owner, bool by_operator,
+                             network_read& read) const {
+  std::vector<cid> links;
+  if (!links_of(id, block, links))
+    return;
+  const std::lock_guard lock{read.mutex};
+  auto ahead = read.plan.on_read(id, block.size(), std::move(links));
+  if (!read.session)
+    return;
+  readable_blocks local{store, ledger->blocks(), owner, by_operator};
+  std::erase_if(ahead, [&](const cid& next) {
+    return local.size_of(next).ok() || is_private_content(store, owner, by_operator, next).value_or(true);
+  });
+  if (!ahead.empty())
+    read.session->prefetch(ahead);
 }
 
 } // namespace weir

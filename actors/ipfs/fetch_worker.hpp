@@ -20,7 +20,6 @@ namespace weir {
 struct network_read {
   std::stop_token stop; ///< ends the wait for a block
   std::mutex mutex{};   ///< guards the rest
-  std::shared_ptr<dag_fetcher> network{};
   std::unique_ptr<block_session> session{};
   read_ahead plan{};
 };
@@ -35,14 +34,21 @@ struct fetch_worker {
   /// Without `room` they are reserved during this call.
   result<uploaded> fetch(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
                          const std::stop_token& stop, std::shared_ptr<accounts::reservation> room = {}) const;
+  /// The same without waiting for the network. Unless it returns an error, it calls `done` once, on any thread.
+  status start(const dag_fetch& request, const std::function<void(const dag_totals&)>& on_progress,
+               const std::stop_token& stop, std::shared_ptr<accounts::reservation> room,
+               const std::function<void(result<uploaded>)>& done) const;
   /// Drops the blocks of a fetch, unless it has become a content.
   status release(const std::string& id) const;
   /// The owners and ids of the fetches that have not been released.
   result<std::vector<std::pair<owner_id, std::string>>> unreleased() const;
 
-  /// Returns one block that the owner may read here, or else from the network. Nothing is stored.
-  result<chunk> fetch_one(const cid& id, const owner_id& owner, bool by_operator, network_read& read,
-                          const std::stop_token& stop) const;
+  /// Returns a block that the owner may read here or that has been read ahead. Returns nothing if the caller must fetch
+  /// it with `read.session`, and pass it to `note_read`. Nothing is stored.
+  result<std::optional<chunk>> read_one(const cid& id, const owner_id& owner, bool by_operator,
+                                        network_read& read) const;
+  /// Reads ahead from this block.
+  void note_read(const cid& id, bytes_view block, const owner_id& owner, bool by_operator, network_read& read) const;
 };
 
 /// Stops the work of a coroutine when that is destroyed, as it is when its service exits.

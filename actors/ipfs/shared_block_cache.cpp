@@ -3,13 +3,17 @@
 namespace weir {
 
 void shared_block_cache::put(const cid& id, bytes_view block) {
-  entry added{std::string{as_text(id.multihash())}, std::make_shared<const bytes>(to_bytes(block))};
+  put(id, std::make_shared<const bytes>(to_bytes(block)));
+}
+
+void shared_block_cache::put(const cid& id, const std::shared_ptr<const bytes>& block) {
+  entry added{std::string{as_text(id.multihash())}, block};
   const std::lock_guard lock{mutex_};
   if (index_.contains(added.multihash))
     return;
   entries_.push_front(std::move(added));
   index_.emplace(entries_.front().multihash, entries_.begin());
-  for (bytes_ += block.size() + entry_overhead; bytes_ > max_bytes_; entries_.pop_back()) {
+  for (bytes_ += block->size() + entry_overhead; bytes_ > max_bytes_; entries_.pop_back()) {
     bytes_ -= entries_.back().block->size() + entry_overhead;
     index_.erase(entries_.back().multihash);
   }

@@ -18,6 +18,7 @@ public:
 
   /// The caller has verified the block.
   void put(const cid& id, bytes_view block);
+  void put(const cid& id, const std::shared_ptr<const bytes>& block);
   bool get(const cid& id, bytes& out);
   bool contains(const cid& id) const;
 

@@ -1,15 +1,11 @@
 #pragma once
-// Fetches DAGs over bitswap and from trustless HTTP gateways.
+// Fetches DAGs and the blocks of reads over bitswap and from trustless HTTP gateways. Each gets a `retrieval_session`.
 //
-// A fetch first asks its origins. When they lack a block, or there are none, it asks all connected peers, and
-// then the providers that routing finds and the operator's gateways.
+// A fetch first asks its origins. When they lack a block, or there are none, connected peers join in, and then the
+// providers that routing finds and the operator's gateways.
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "messages/actors/block_session.hpp"
 #include "messages/actors/dag_fetcher.hpp"
-
-#include <atomic>
-#include <condition_variable>
-#include <mutex>
 
 namespace weir::ipfs {
 
@@ -41,10 +37,16 @@ struct fetcher_options {
   std::function<bool(const libp2p::peer_id&)> is_cluster_member;
 };
 
+class retrieval_context;
+
 class network_fetcher : public dag_fetcher, public block_session_source {
 public:
-  explicit network_fetcher(fetcher_options options) : options_{std::move(options)} {}
+  explicit network_fetcher(fetcher_options options);
+  network_fetcher(const network_fetcher&) = delete;
+  network_fetcher& operator=(const network_fetcher&) = delete;
+  ~network_fetcher() override;
 
+  void start(const dag_request& request, const std::stop_token& stop, const completion& done) override;
   result<dag_totals> fetch(const dag_request& request, const std::stop_token& stop) override;
   void offer_new_blocks() override;
   std::unique_ptr<block_session> open_session(bool by_operator) override;
@@ -55,30 +57,7 @@ public:
   void stop();
 
 private:
-  class attempt;
-  class read_session;
-  /// The peers or the gateway that last sent blocks.
-  struct known_sources {
-    std::vector<libp2p::peer_info> peers;
-    std::string gateway;
-    libp2p::address_scope gateway_scope = libp2p::address_scope::public_only;
-  };
-  /// What all sessions use for reading ahead.
-  struct prefetch_usage {
-    std::atomic<std::size_t> fetches{0}, bytes{0};
-  };
-
-  /// Asks `sources` before all others, and updates them.
-  result<dag_totals> fetch_from(known_sources& sources, const dag_request& request, const std::stop_token& stop);
-  libp2p::address_scope scope_for(bool by_operator) const;
-
-  const fetcher_options options_;
-  std::stop_source stopping_;
-  std::mutex mutex_;
-  std::condition_variable idle_;
-  std::size_t running_ = 0;
-  provider_finder finder_;
-  const std::shared_ptr<prefetch_usage> prefetching_ = std::make_shared<prefetch_usage>();
+  std::shared_ptr<retrieval_context> context_;
 };
 
 } // namespace weir::ipfs

@@ -1,148 +1,183 @@
-// The fetches of one read. A block that is needed now gets an ordinary fetch, which starts with the known sources.
-// Blocks that are needed soon are fetched in batches from those peers alone, without a thread, into a bounded buffer.
-#include "adapters/ipfs/network_fetcher.hpp"
-#include "storage/blocks/memory_blocks.hpp"
+// Connects one read to a retrieval session. Blocks that were requested ahead wait in a bounded buffer.
+#include "adapters/ipfs/retrieval_session.hpp"
+#include "adapters/libp2p/bitswap/dag_walker.hpp"
 
 #include <algorithm>
-#include <list>
-#include <map>
+#include <utility>
 
 namespace weir::ipfs {
 
-namespace prefetch_detail {
+namespace block_reading {
 
-/// Batches take places among the fetches of bitswap, so they must leave most of those to others.
-constexpr std::size_t max_prefetches = 24, max_session_prefetches = 6;
-constexpr std::size_t max_prefetched_bytes = 256 << 20, max_session_prefetched_bytes = 32 << 20;
-constexpr std::size_t max_session_prefetched_blocks = 1024;
+constexpr std::size_t max_total_bytes = 256 << 20, max_read_bytes = 32 << 20, max_read_blocks = 1024;
 
-/// Holds prefetched blocks, and tracks those that are still being fetched. Thread-safe.
-class prefetch_buffer : public block_sink {
+/// `take` is for any thread, and the rest for the loop thread.
+class read_job : public retrieval_job, public std::enable_shared_from_this<read_job> {
 public:
-  /// `total_bytes` counts the buffers of all sessions.
-  explicit prefetch_buffer(std::shared_ptr<std::atomic<std::size_t>> total_bytes) : total_{std::move(total_bytes)} {}
-  prefetch_buffer(const prefetch_buffer&) = delete;
-  prefetch_buffer& operator=(const prefetch_buffer&) = delete;
-  ~prefetch_buffer() override { *total_ -= size_; }
+  read_job(retrieval_context& context, bool by_operator) : context_{context}, by_operator_{by_operator} {}
 
-  /// Returns those of the blocks that are not here or expected yet, and expects them from the batch.
-  std::vector<cid> expect(const std::vector<cid>& ids, std::size_t batch) {
+  std::optional<bytes> take(const cid& id) {
     const std::lock_guard lock{mutex_};
+    const auto found = std::ranges::find(buffer_, id, &buffered_block::id);
+    return found == buffer_.end() ? std::nullopt : std::optional{remove(found)};
+  }
+
+  void fetch(const cid& id, const std::stop_token& token, const block_session::completion& done) {
+    if (auto block = take(id))
+      return done(*std::move(block));
+    if (!libp2p::is_verifiable(id))
+      return done(libp2p::unverifiable_block(id));
+    answer(fail(errc::cancelled, "The read has moved on to another block."));
+    awaited_ = id;
+    done_ = done;
+    on_stop_.emplace(token, [&context = context_, weak = weak_from_this()] {
+      context.post([weak] {
+        if (const auto self = weak.lock())
+          self->stop(fail(errc::cancelled, "The fetch was cancelled."));
+      });
+    });
+    if (!session_) {
+      context_.add(shared_from_this());
+      session_ = std::make_shared<retrieval_session>(
+          context_, dag_request{.root = id, .recursive = false, .by_operator = by_operator_},
+          retrieval_session::consumer{std::bind_front(&read_job::on_block, this),
+                                      std::bind_front(&read_job::on_failure, this)});
+    }
+    session_->want({id}, true);
+  }
+
+  /// Reserves the size of the largest block so far for each.
+  void prefetch(const std::vector<cid>& ids) {
+    if (!session_)
+      return;
     std::vector<cid> added;
-    for (const auto& id : ids)
-      if (std::ranges::find(blocks_, id, &held_block::id) == blocks_.end() && expected_.emplace(id, batch).second)
-        added.push_back(id);
-    return added;
+    for (const auto& id : ids) {
+      if (expected_.size() >= max_read_blocks || context_.read_ahead_bytes + largest_block_ > max_total_bytes)
+        break;
+      if (id.hash_code() == hash_code::identity || !libp2p::is_verifiable(id) || is_buffered(id)
+          || !expected_.emplace(id, largest_block_).second)
+        continue;
+      context_.read_ahead_bytes += largest_block_;
+      added.push_back(id);
+    }
+    session_->want(added);
   }
 
-  /// Stops waiting for the blocks of a batch that has ended, or whose peers lack one.
-  void give_up(std::size_t batch) {
+  void stop(const error& reason) override {
+    const auto self = shared_from_this();
+    session_.reset();
+    answer(reason);
+    for (const auto& [id, size] : std::exchange(expected_, {}))
+      context_.read_ahead_bytes -= size;
+    context_.remove(self);
     const std::lock_guard lock{mutex_};
-    std::erase_if(expected_, [batch](const auto& entry) { return entry.second == batch; });
-    changed_.notify_all();
-  }
-
-  /// Waits for the block if it is expected.
-  std::optional<bytes> take(const cid& id, const std::stop_token& stop) {
-    std::unique_lock lock{mutex_};
-    changed_.wait(lock, stop, [&] { return !expected_.contains(id); });
-    const auto found = std::ranges::find(blocks_, id, &held_block::id);
-    return found == blocks_.end() ? std::nullopt : std::optional{remove(found)};
+    while (!buffer_.empty())
+      remove(buffer_.begin());
   }
 
 private:
-  struct held_block {
+  struct buffered_block {
     cid id;
     bytes data;
   };
 
-  status write(const cid& id, bytes_view block) override {
-    const std::lock_guard lock{mutex_};
-    while (!blocks_.empty()
-           && (size_ + block.size() > max_session_prefetched_bytes || blocks_.size() >= max_session_prefetched_blocks))
-      remove(blocks_.begin());
-    if (*total_ + block.size() <= max_prefetched_bytes) {
-      blocks_.push_back({id, to_bytes(block)});
-      size_ += block.size();
-      *total_ += block.size();
-    }
-    expected_.erase(id);
-    changed_.notify_all();
-    return {};
+  void answer(result<bytes> outcome) {
+    awaited_ = {};
+    on_stop_.reset();
+    if (done_)
+      std::exchange(done_, nullptr)(std::move(outcome));
   }
 
-  bytes remove(std::list<held_block>::iterator block) {
+  void end_reservation(const cid& id) {
+    if (const auto entry = expected_.extract(id))
+      context_.read_ahead_bytes -= entry.mapped();
+  }
+
+  /// Copies the block, because bitswap stops reading from a peer while too many of its messages are held.
+  void on_block(const libp2p::received_block& block) {
+    const auto size = block.data.size();
+    if (const auto limit = std::min<std::uint64_t>(context_.options.limits.max_bytes, max_block_size); size > limit)
+      return on_failure(block.id, fail(errc::too_large, "The block exceeds the limit on its size in bytes.",
+                                       block.id.text(), std::to_string(limit)));
+    end_reservation(block.id);
+    largest_block_ = std::max(largest_block_, size);
+    auto data = to_bytes(block.data);
+    if (block.id == awaited_)
+      return answer(std::move(data));
+    const std::lock_guard lock{mutex_};
+    while (buffered_bytes_ + size > max_read_bytes || buffer_.size() >= max_read_blocks)
+      remove(buffer_.begin());
+    if (context_.read_ahead_bytes + size > max_total_bytes)
+      return;
+    buffer_.push_back({block.id, std::move(data)});
+    buffered_bytes_ += size;
+    context_.read_ahead_bytes += size;
+  }
+
+  void on_failure(const cid& id, const error& reason) {
+    end_reservation(id);
+    if (id == awaited_)
+      answer(reason);
+  }
+
+  bool is_buffered(const cid& id) {
+    const std::lock_guard lock{mutex_};
+    return std::ranges::find(buffer_, id, &buffered_block::id) != buffer_.end();
+  }
+
+  bytes remove(std::list<buffered_block>::iterator block) {
     auto data = std::move(block->data);
-    blocks_.erase(block);
-    size_ -= data.size();
-    *total_ -= data.size();
+    buffer_.erase(block);
+    buffered_bytes_ -= data.size();
+    context_.read_ahead_bytes -= data.size();
     return data;
   }
 
-  std::shared_ptr<std::atomic<std::size_t>> total_;
-  std::mutex mutex_;
-  std::condition_variable_any changed_;
-  std::list<held_block> blocks_; ///< oldest first
-  std::map<cid, std::size_t> expected_;
-  std::size_t size_ = 0;
+  retrieval_context& context_;
+  const bool by_operator_;
+  std::shared_ptr<retrieval_session> session_;
+  std::unordered_map<cid, std::size_t> expected_; ///< the bytes reserved for each block that was requested ahead
+  std::size_t largest_block_ = 0;
+  cid awaited_;
+  block_session::completion done_;
+  std::optional<std::stop_callback<loop::task>> on_stop_;
+
+  std::mutex mutex_;                 ///< guards the members that follow
+  std::list<buffered_block> buffer_; ///< oldest first
+  std::size_t buffered_bytes_ = 0;
 };
 
-} // namespace prefetch_detail
-
-class network_fetcher::read_session : public block_session {
+/// Passes the reader's calls to the loop.
+class read_handle : public block_session {
 public:
-  read_session(network_fetcher& owner, bool by_operator) : owner_{owner}, by_operator_{by_operator} {}
-
-  result<bytes> get(const cid& id, const std::stop_token& stop) override {
-    if (auto prefetched = buffer_->take(id, stop))
-      return *std::move(prefetched);
-    const auto received = std::make_shared<memory_blocks>();
-    const dag_request wanted{.root = id, .recursive = false, .by_operator = by_operator_, .sink = received};
-    WEIR_TRY([[maybe_unused]] const auto totals, owner_.fetch_from(sources_, wanted, stop));
-    return received->get(id);
+  read_handle(std::shared_ptr<retrieval_context> context, bool by_operator)
+      : context_{std::move(context)}, job_{std::make_shared<read_job>(*context_, by_operator)} {}
+  read_handle(const read_handle&) = delete;
+  read_handle& operator=(const read_handle&) = delete;
+  ~read_handle() override {
+    context_->post([job = job_] { job->stop(fail(errc::cancelled, "The fetch was cancelled.")); });
   }
 
-  /// A batch ends by itself, so the session may be destroyed before it.
+  std::optional<bytes> take(const cid& id) override { return job_->take(id); }
+
+  void fetch(const cid& id, const std::stop_token& stop, const completion& done) override {
+    if (!context_->post([job = job_, id, stop, done] { job->fetch(id, stop, done); }))
+      done(libp2p::shutdown_error());
+  }
+
   void prefetch(const std::vector<cid>& ids) override {
-    using namespace prefetch_detail;
-    const auto& options = owner_.options_;
-    const std::lock_guard lock{owner_.mutex_};
-    if (sources_.peers.empty() || owner_.stopping_.stop_requested() || *running_ >= max_session_prefetches
-        || owner_.prefetching_->fetches >= max_prefetches || owner_.prefetching_->bytes > max_prefetched_bytes / 2)
-      return;
-    const auto batch = ++batches_;
-    const auto wanted = buffer_->expect(ids, batch);
-    if (wanted.empty())
-      return;
-    libp2p::fetch_request request{wanted.front(), false, sources_.peers, owner_.scope_for(by_operator_), buffer_};
-    request.more_roots.assign(wanted.begin() + 1, wanted.end());
-    request.scratch_folder = options.scratch_folder;
-    request.limits = options.limits;
-    request.limits.max_bytes = std::min<std::uint64_t>(options.limits.max_bytes, max_session_prefetched_bytes);
-    request.limits.progress_timeout = std::min(options.limits.progress_timeout, 2 * options.limits.want_timeout);
-    request.on_missing = [buffer = buffer_, batch](const cid&) { buffer->give_up(batch); };
-    ++*running_;
-    ++owner_.prefetching_->fetches;
-    options.bitswap->fetch(std::move(request), [buffer = buffer_, batch, running = running_,
-                                                usage = owner_.prefetching_](const result<libp2p::fetch_progress>&) {
-      --*running;
-      --usage->fetches;
-      buffer->give_up(batch);
-    });
+    context_->post([job = job_, ids] { job->prefetch(ids); });
   }
 
 private:
-  network_fetcher& owner_;
-  bool by_operator_;
-  known_sources sources_;
-  std::shared_ptr<prefetch_detail::prefetch_buffer> buffer_ = std::make_shared<prefetch_detail::prefetch_buffer>(
-      std::shared_ptr<std::atomic<std::size_t>>{owner_.prefetching_, &owner_.prefetching_->bytes});
-  std::shared_ptr<std::atomic<std::size_t>> running_ = std::make_shared<std::atomic<std::size_t>>(0);
-  std::size_t batches_ = 0;
+  std::shared_ptr<retrieval_context> context_;
+  std::shared_ptr<read_job> job_;
 };
 
+} // namespace block_reading
+
 std::unique_ptr<block_session> network_fetcher::open_session(bool by_operator) {
-  return std::make_unique<read_session>(*this, by_operator);
+  return std::make_unique<block_reading::read_handle>(context_, by_operator);
 }
 
 } // namespace weir::ipfs

@@ -249,7 +249,7 @@ void runtime::stop() {
     i.programs->stop();
   if (i.doors)
     i.doors->close_doors();
-  if (i.ipfs && i.ipfs->gateway_fetcher) // Its fetches hold threads of the pool.
+  if (i.ipfs && i.ipfs->gateway_fetcher) // Its reads continue on the pool.
     i.ipfs->gateway_fetcher->stop();
   if (i.domain.supervisor) {
     weir::stop(i.domain);
@@ -257,6 +257,8 @@ void runtime::stop() {
     if (!end_and_wait(*i.system, i.domain.supervisor, domain_end))
       spdlog::warn("some actors did not stop in time; their work resumes at the next start");
     i.domain.pool->stop();
+    if (i.ipfs) // Cancelled fetches still make their blocks durable.
+      i.ipfs->fetcher->stop();
   }
   if (i.doors)
     i.say(event_kind::node_stopped);

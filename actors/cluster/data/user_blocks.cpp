@@ -97,13 +97,20 @@ public:
       : d_{std::move(d)}, owner_{std::move(owner)}, network_{std::move(network)} {}
 
   result<dag_totals> fetch(const dag_request& request, const std::stop_token& stop) override {
-    if (request.local && request.flush)
-      WEIR_CHECK(member_walk(d_, owner_, request).run(stop));
+    WEIR_CHECK(copy_from_members(request, stop));
     return network_->fetch(request, stop);
+  }
+  void start(const dag_request& request, const std::stop_token& stop, const completion& done) override {
+    const auto copied = copy_from_members(request, stop);
+    copied ? network_->start(request, stop, done) : done(copied.error());
   }
   void offer_new_blocks() override { network_->offer_new_blocks(); }
 
 private:
+  status copy_from_members(const dag_request& request, const std::stop_token& stop) const {
+    return request.local && request.flush ? member_walk(d_, owner_, request).run(stop) : status{};
+  }
+
   domain d_;
   owner_id owner_;
   std::shared_ptr<dag_fetcher> network_;

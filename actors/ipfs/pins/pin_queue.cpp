@@ -2,6 +2,7 @@
 
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/usage.hpp"
+#include "actors/ipfs/callback_task.hpp"
 #include "actors/ipfs/fetch_scheduler.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_indexer.hpp"
@@ -193,16 +194,23 @@ private:
     const stall_detector detector{self(), env().commits.timer, stall_timeout,
                                   [&](bool stalled) { on_stall_change(fetch, stalled, is_transferring); }};
     auto on_progress = [meter = fetch.meter, report = detector.reporter()](const dag_totals& totals) {
-      if (totals.blocks <= meter->blocks) // The totals start again when the fetch changes its source.
+      if (totals.blocks <= meter->blocks) // The totals start again after a copy from cluster members.
         return;
       meter->bytes = std::max(meter->bytes.load(), totals.bytes);
       meter->blocks = totals.blocks;
       report();
     };
-    auto work = [worker = parts_.with_member_blocks(parts_.worker, env(), fetch.request), request = fetch.request, room,
-                 on_progress,
-                 stop = fetch.stop.source.get_token()] { return worker.fetch(request, on_progress, stop, room); };
-    WEIR_AWAIT_RESULT(auto fetched, run_blocking(pool_lane::transfer, std::move(work)));
+    const auto begin = [&](const std::function<void(result<uploaded>)>& done) {
+      auto work = [worker = parts_.with_member_blocks(parts_.worker, env(), fetch.request), request = fetch.request,
+                   room, on_progress, done, stop = fetch.stop.source.get_token()] {
+        return worker.start(request, on_progress, stop, room, done);
+      };
+      run_blocking(pool_lane::transfer, std::move(work)).then([done](const result<nothing>& started) {
+        if (!started)
+          done(started.error());
+      });
+    };
+    WEIR_AWAIT_RESULT(auto fetched, callback_task<uploaded>(self(), begin));
     co_return fetched;
   }
 

@@ -5,7 +5,7 @@
 // in:  fetch.queued and fetch.removed (fetches.hpp); pinning.removed
 // out: fetch.started, fetch.progress (at most once a second for each), fetch.done, fetch.failed; pins, contents and
 //      public roots
-// A running fetch takes a thread of the pool (fetch_worker.hpp). fetch_scheduler.hpp decides which ones run.
+// A fetch holds no thread while it waits for the network. fetch_scheduler.hpp decides which ones run.
 // Survives a restart: the fetches, and their blocks up to the last checkpoint. Every step can be repeated.
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/support/service/service.hpp"

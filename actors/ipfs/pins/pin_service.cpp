@@ -4,6 +4,7 @@
 #include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/holdings/pins.hpp"
+#include "actors/ipfs/callback_task.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/public_indexer.hpp"
@@ -17,7 +18,9 @@ namespace weir::ipfs {
 
 namespace {
 
-constexpr std::size_t max_pin_name = 1024, max_single_blocks = 32;
+constexpr std::size_t max_pin_name = 1024;
+/// Half of the calls that Kubo's RPC admits, so that reads of local data always have room.
+constexpr std::size_t max_waiting_reads = 256, max_waiting_reads_per_owner = 128;
 
 /// The owner's unfinished and failed fetches that would pin this CID.
 result<transaction_builder> remove_pin_fetches(const records::reader& state, const owner_id& owner, const cid& root) {
@@ -186,18 +189,26 @@ void pin_service::on_event(const event& e) {
 
 task<chunk> pin_service::fetch_block(const request_context& c, const fetch_block_request& q) {
   WEIR_CO_CHECK(require_fetching());
-  if (single_blocks_ >= max_single_blocks)
-    co_return fail(errc::overloaded, "Too many single blocks are being fetched. Try again later.", {},
-                   std::to_string(max_single_blocks));
-  const scoped_stop stop;
   const auto read = q.read ? q.read : std::make_shared<network_read>();
-  auto work = [worker = parts_.worker, who = c.who, id = q.cid, read, source = stop.source] {
-    const std::stop_callback by_caller{read->stop, [either = source]() mutable { either.request_stop(); }};
-    return worker.fetch_one(id, who.owner, who.admin, *read, source.get_token());
+  auto read_here = [worker = parts_.worker, who = c.who, id = q.cid, read] {
+    return worker.read_one(id, who.owner, who.admin, *read);
   };
-  ++single_blocks_;
-  WEIR_AWAIT_RESULT(auto block, c.run_blocking(pool_lane::transfer, work));
-  --single_blocks_;
+  WEIR_AWAIT(const auto at_hand, c.run_blocking(pool_lane::transfer, read_here));
+  if (at_hand)
+    co_return *at_hand;
+  if (waiting_reads_.size() >= max_waiting_reads || waiting_reads_.count(c.who.owner) >= max_waiting_reads_per_owner)
+    co_return fail(errc::overloaded, "Too many reads are waiting for the network. Try again later.");
+  const auto place = waiting_reads_.insert(c.who.owner);
+  const auto request = [&](const auto& done) { read->session->fetch(q.cid, read->stop, done); };
+  WEIR_AWAIT_RESULT(auto fetched, callback_task<bytes>(self(), request));
+  waiting_reads_.erase(place);
+  WEIR_CO_CHECK(fetched);
+  chunk block{std::make_shared<const bytes>(*std::move(fetched))};
+  auto read_on = [worker = parts_.worker, who = c.who, id = q.cid, read, block] {
+    worker.note_read(id, *block, who.owner, who.admin, *read);
+    return status{};
+  };
+  WEIR_AWAIT_CHECK(c.run_blocking(pool_lane::transfer, read_on));
   co_return block;
 }
 

@@ -5,6 +5,8 @@
 #include "actors/ipfs/pins/requests.hpp"
 #include "actors/support/service/service.hpp"
 
+#include <set>
+
 namespace weir::ipfs {
 
 class swarm_host;
@@ -51,8 +53,8 @@ private:
 
   pin_service_parts parts_;
   std::map<owner_id, std::vector<fetch_waiter>> waiters_;
-  std::size_t single_blocks_ = 0; ///< that are being fetched
-  unix_ms last_created_;          ///< of a pin object
+  std::multiset<owner_id> waiting_reads_; ///< for a block from the network
+  unix_ms last_created_;                  ///< of a pin object
 };
 
 } // namespace weir::ipfs

@@ -114,6 +114,20 @@ void bitswap::cancel(fetch_id fetch) {
   });
 }
 
+void bitswap::add_wants(fetch_id fetch, const std::vector<cid>& ids) {
+  host_.event_loop().run([&] {
+    if (auto session = state_->client->find(fetch))
+      session->add_wants(ids);
+  });
+}
+
+void bitswap::remove_want(fetch_id fetch, const cid& id) {
+  host_.event_loop().run([&] {
+    if (auto session = state_->client->find(fetch))
+      session->remove_want(id);
+  });
+}
+
 void bitswap::recheck_wants() {
   host_.event_loop().run([this] { state_->server.recheck(); });
 }

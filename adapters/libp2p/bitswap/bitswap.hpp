@@ -37,6 +37,13 @@ struct fetch_limits {
   milliseconds want_timeout{5'000};             ///< after which a block is requested again, if possible elsewhere
 };
 
+/// A verified block. `data` points into `buffer`.
+struct received_block {
+  cid id;
+  std::shared_ptr<const bytes> buffer;
+  bytes_view data;
+};
+
 struct fetch_request {
   static constexpr std::size_t max_peers = 32;
 
@@ -70,6 +77,14 @@ struct fetch_request {
   std::function<bool(const peer_id&)> may_ask{};
   std::vector<cid> more_roots{}; ///< fetched after `root`, in the same way
   bool find_addresses = false;   ///< of peers that are named without any; see `dial_options`
+
+  /// If set, the fetch walks no DAG and needs no sink. It requests the blocks given to `add_wants`, has no timeout, and
+  /// runs until it is cancelled. Reading from a peer pauses while 24 MiB of its buffers are held.
+  /// These three are called on the loop thread, and must not call the service.
+  std::function<void(received_block)> on_block{};
+  /// With `on_block`: whether received blocks wait for the caller. Peers do not count as slow meanwhile.
+  std::function<bool()> is_sink_behind{};
+  std::function<void(const error&)> on_dial_failure{};
 };
 
 using fetch_id = std::uint64_t;
@@ -98,6 +113,9 @@ public:
   /// The same, but the provider is dialed only in `scope`, which should be no wider than that of the fetch.
   void add_provider(fetch_id fetch, const peer_info& provider, address_scope scope);
   void cancel(fetch_id fetch);
+  /// These two are for a fetch with `on_block`.
+  void add_wants(fetch_id fetch, const std::vector<cid>& ids);
+  void remove_want(fetch_id fetch, const cid& id);
 
   /// Makes the server look again at the wants that it could not answer with a block. Call it after the source has
   /// gained blocks or the policy allows more. It does not wait for the reads.

@@ -23,7 +23,7 @@ fetch_id bitswap_client::start(fetch_request request, handler<fetch_progress> do
   std::optional<error> refusal;
   if (closed_)
     refusal = shutdown_error();
-  else if (request.root.empty() || !request.sink)
+  else if (!request.on_block && (request.root.empty() || !request.sink))
     refusal = fail(errc::invalid_argument, "A fetch needs a root CID and a sink.");
   else if (sessions_.size() >= options_.max_fetches)
     refusal = fail(errc::overloaded, "Too many fetches are running.", {}, std::to_string(options_.max_fetches));
@@ -60,7 +60,7 @@ void bitswap_client::close() {
 }
 
 std::size_t bitswap_client::wants_per_fetch() const {
-  return std::max<std::size_t>(1, max_wants_at_peer / std::max<std::size_t>(1, sessions_.size()));
+  return std::max<std::size_t>(1, max_wants_at_peer / std::max<std::size_t>(1, sessions_with_sources_));
 }
 
 void bitswap_client::send(const peer_id& peer, std::vector<bitswap_wire::want> wants) {

@@ -69,6 +69,7 @@ private:
   std::map<fetch_id, std::shared_ptr<fetch_session>> sessions_;
   std::set<peer_id> connected_; ///< the peers that speak bitswap
   std::set<peer_id> silent_;    ///< those of them that have ignored a search and sent nothing since
+  std::size_t sessions_with_sources_ = 0;
   fetch_id last_id_ = 0;
   bool closed_ = false;
 };

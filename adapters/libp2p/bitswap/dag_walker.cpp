@@ -22,13 +22,6 @@ std::filesystem::path scratch_file(const std::filesystem::path& folder) {
          / ("weir-fetch-" + std::to_string(random()) + "-" + std::to_string(random()));
 }
 
-bool is_verifiable(const cid& id) {
-  if (id.hash_code() == hash_code::sha2_256)
-    return id.digest().size() == sizeof(sha256_digest);
-  auto sample = digest_of(id.hash_code(), {});
-  return sample && sample->view().size() == id.digest().size();
-}
-
 /// A block that the local source cannot give is requested, unless the source forbids that.
 result<bool> local_miss(const error& reason) {
   if (reason.code == errc::forbidden)
@@ -42,6 +35,17 @@ error over_limit(const char* what, const cid& at, std::uint64_t limit) {
 }
 
 } // namespace
+
+bool is_verifiable(const cid& id) {
+  if (id.hash_code() == hash_code::sha2_256)
+    return id.digest().size() == sizeof(sha256_digest);
+  auto sample = digest_of(id.hash_code(), {});
+  return sample && sample->view().size() == id.digest().size();
+}
+
+error unverifiable_block(const cid& id) {
+  return fail(errc::unsupported, "Weir cannot verify blocks with this hash function.", id.text());
+}
 
 dag_walker::dag_walker(const fetch_request& request)
     : sink_{request.sink}, local_{request.local}, limits_{request.limits}, recursive_{request.recursive},
@@ -130,7 +134,7 @@ result<std::vector<dag_link>> dag_walker::next(std::size_t max_count, std::size_
     if (local)
       continue;
     if (!is_verifiable(link.id))
-      return fail(errc::unsupported, "Weir cannot verify blocks with this hash function.", link.id.text());
+      return unverifiable_block(link.id);
     expected += link.expected_size;
     out.push_back(std::move(link));
   }

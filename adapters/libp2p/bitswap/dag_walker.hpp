@@ -12,6 +12,10 @@ struct dag_link {
   std::size_t expected_size = 0; ///< an estimate from the parent; it only sizes the request window
 };
 
+/// Whether Weir has the CID's hash function, at its full length. No other block may be requested.
+bool is_verifiable(const cid& id);
+error unverifiable_block(const cid& id);
+
 class dag_walker {
 public:
   explicit dag_walker(const fetch_request& request);

@@ -18,7 +18,7 @@ void provider_queue::add(const peer_info& provider, std::optional<address_scope>
     known = entries_.insert(known, entry{{provider.id, {}}});
   const auto before = known->info.addresses.size();
   for (const auto& address : provider.addresses)
-    known->info.add(address);
+    known->info.add_candidate(address);
   if (std::exchange(known->scope, scope) != scope || known->info.addresses.size() > before)
     known->dials = 0;
 }

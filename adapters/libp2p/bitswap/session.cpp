@@ -6,10 +6,7 @@ namespace weir::libp2p {
 
 namespace {
 
-/// Blocks that are requested or wait for the sink, by number and by size.
-constexpr std::size_t max_open_blocks = 1024, max_open_bytes = 16 << 20;
-/// Of one worker job. Small jobs keep the network busy while the sink writes.
-constexpr std::size_t max_step_blocks = 256, max_step_bytes = 2 << 20;
+constexpr std::size_t max_peer_window = 1024;
 
 std::size_t remaining(std::size_t limit, std::size_t used) {
   return used < limit ? limit - used : 0;
@@ -19,9 +16,20 @@ std::size_t remaining(std::size_t limit, std::size_t used) {
 
 fetch_session::fetch_session(bitswap_client& client, fetch_id id, fetch_request request, handler<fetch_progress> done)
     : client_{client}, loop_{client.host_.event_loop()}, id_{id}, request_{std::move(request)}, done_{std::move(done)},
-      walker_{std::make_shared<dag_walker>(request_)}, last_progress_{loop_.now()}, ticker_{loop_} {}
+      last_progress_{loop_.now()}, ticker_{loop_} {}
 
 void fetch_session::start() {
+  if (!request_.on_block) {
+    dag_transfer::events events;
+    events.on_step = [this](const dag_transfer::step& step) {
+      const auto self = shared_from_this();
+      if (step.has_progressed)
+        last_progress_ = loop_.now();
+      add_wants(step.wanted);
+    };
+    events.on_end = std::bind_front(&fetch_session::finish, this);
+    transfer_ = std::make_shared<dag_transfer>(client_.workers_, request_, std::move(events));
+  }
   auto interval = std::max(std::min(search_delay(), request_.limits.progress_timeout) / 10, milliseconds{1});
   ticker_.start(
       interval, [this] { on_tick(); }, interval);
@@ -41,6 +49,7 @@ std::optional<std::size_t> fetch_session::place_of(const peer_id& peer) {
   if (const auto known = index_of(peer))
     return known;
   if (sources_.size() < fetch_request::max_peers) {
+    client_.sessions_with_sources_ += sources_.empty() && done_ ? 1 : 0;
     sources_.push_back({{peer, {}}});
     return sources_.size() - 1;
   }
@@ -61,7 +70,7 @@ void fetch_session::add_peer(const peer_info& peer) {
   if (!index)
     return;
   for (const auto& address : peer.addresses)
-    sources_[*index].info.add(address);
+    sources_[*index].info.add_candidate(address);
   if (sources_[*index].state == link_state::down)
     dial(*index);
 }
@@ -78,7 +87,7 @@ void fetch_session::dial(std::size_t index) {
     self->sources_[index].state = outcome ? link_state::up : link_state::down;
     self->sources_[index].down_since = self->loop_.now();
     if (!outcome)
-      self->dial_failure_ = outcome.error();
+      self->note_dial_failure(outcome.error());
     self->advance();
     if (outcome)
       for (auto& running : self->searches_)
@@ -111,7 +120,7 @@ void fetch_session::on_peer_lost(const peer_id& peer, bool banned) {
 void fetch_session::unassign(want& wanted) {
   --sources_[*std::exchange(wanted.assigned, std::nullopt)].outstanding;
   wanted.since = loop_.now();
-  unassigned_.push_front(wanted.link.id);
+  unassigned_.push_front(wanted.id);
 }
 
 void fetch_session::on_dont_have(const peer_id& peer, const cid& id) {
@@ -150,9 +159,19 @@ bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shar
     wanted.asked.reset(*sender);
     if (wanted.assigned == sender) {
       bool quick = loop_.now() - wanted.since < request_.limits.want_timeout / 2;
-      from.window = std::clamp<std::size_t>(quick ? from.window + 2 : from.window - 1, 2, max_open_blocks);
+      from.window = std::clamp<std::size_t>(quick ? from.window + 2 : from.window - 1, 2, max_peer_window);
     }
   }
+  end_want(id, peer);
+  transfer_ ? transfer_->add({id, message, data}) : request_.on_block({id, message, data});
+  return true;
+}
+
+void fetch_session::end_want(const cid& id, const peer_id& sender) {
+  const auto entry = wants_.extract(id);
+  if (!entry)
+    return;
+  const auto& wanted = entry.mapped();
   if (wanted.assigned)
     --sources_[*wanted.assigned].outstanding;
   else
@@ -160,12 +179,29 @@ bool fetch_session::on_block(const peer_id& peer, const cid& id, const std::shar
   for (std::size_t i = 0; i < sources_.size(); ++i)
     if (wanted.asked[i])
       sources_[i].cancels.push_back(id);
-  wanted_bytes_ -= wanted.link.expected_size;
-  received_bytes_ += data.size();
-  received_.push_back({std::move(wanted.link), message, data});
-  wants_.erase(found);
-  end_search(id, peer);
-  return true;
+  end_search(id, sender);
+}
+
+void fetch_session::add_wants(const std::vector<cid>& ids) {
+  for (const auto& id : ids)
+    if (wants_.emplace(id, want{id, std::nullopt, loop_.now()}).second)
+      unassigned_.push_back(id);
+  advance();
+}
+
+void fetch_session::remove_want(const cid& id) {
+  end_want(id, {});
+  advance();
+}
+
+bool fetch_session::is_sink_behind() const {
+  return transfer_ ? transfer_->has_backlog() : request_.is_sink_behind && request_.is_sink_behind();
+}
+
+void fetch_session::note_dial_failure(const error& reason) {
+  dial_failure_ = reason;
+  if (done_ && request_.on_dial_failure)
+    request_.on_dial_failure(reason);
 }
 
 fetch_session::peer_set fetch_session::candidates(const want& wanted) const {
@@ -221,69 +257,22 @@ void fetch_session::send_cancels() {
 }
 
 void fetch_session::advance() {
-  if (!done_ || stop_reason_)
+  if (!done_ || is_stopping_)
     return;
   assign_wants();
   if (!unassigned_.empty())
     search_if_stuck(wants_.at(unassigned_.front()));
   find_more_peers();
   send_cancels();
-  if (!stepping_)
-    start_step();
-}
-
-void fetch_session::start_step() {
-  std::vector<received_block> blocks;
-  for (std::size_t size = 0; !received_.empty() && blocks.size() < max_step_blocks && size < max_step_bytes;
-       received_.pop_front()) {
-    size += received_.front().data.size();
-    received_bytes_ -= received_.front().data.size();
-    blocks.push_back(std::move(received_.front()));
-  }
-  auto count = remaining(max_open_blocks, wants_.size() + received_.size());
-  auto size = remaining(max_open_bytes, wanted_bytes_ + received_bytes_);
-  if (blocks.empty() && exhausted_ && wants_.empty())
-    return finish(progress_);
-  if (blocks.empty() && (exhausted_ || count == 0 || size == 0))
-    return;
-  stepping_ = true;
-  client_.workers_.submit([weak = weak_from_this(), walker = walker_, blocks = std::move(blocks), count, size] {
-    auto links = [&]() -> result<std::vector<dag_link>> {
-      for (const auto& block : blocks)
-        WEIR_CHECK(walker->store(block.link, block.data));
-      return walker->next(count, size);
-    }();
-    return loop::task{[weak, step = step_result{std::move(links), walker->progress(), walker->exhausted()}] {
-      if (auto self = weak.lock())
-        self->end_step(step);
-    }};
-  });
-}
-
-void fetch_session::end_step(const step_result& step) {
-  stepping_ = false;
-  if (stop_reason_ || !step.links)
-    return finish(stop_reason_ ? *stop_reason_ : step.links.error());
-  for (const auto& link : *step.links) {
-    wants_.emplace(link.id, want{link, std::nullopt, loop_.now()});
-    wanted_bytes_ += link.expected_size;
-    unassigned_.push_back(link.id);
-  }
-  exhausted_ = step.exhausted;
-  if (step.progress.blocks > progress_.blocks) {
-    progress_ = step.progress;
-    last_progress_ = loop_.now();
-    if (request_.on_progress)
-      request_.on_progress(progress_);
-  }
-  advance();
+  if (transfer_)
+    transfer_->advance();
 }
 
 void fetch_session::on_tick() {
   auto self = shared_from_this();
   auto now = loop_.now();
   const auto& limits = request_.limits;
-  if (!stepping_ && !wants_.empty() && now - last_progress_ >= limits.progress_timeout) {
+  if (transfer_ && !transfer_->is_busy() && !wants_.empty() && now - last_progress_ >= limits.progress_timeout) {
     std::string message = "No peer sent this block in time.";
     if (dial_failure_ && std::ranges::none_of(sources_, [](const auto& peer) { return peer.state == link_state::up; }))
       message += " " + dial_failure_->message;
@@ -292,7 +281,7 @@ void fetch_session::on_tick() {
   }
   for (auto& [id, wanted] : wants_) {
     bool overdue = now - wanted.since >= limits.want_timeout;
-    if (wanted.assigned && overdue && received_.empty()) { // while the sink is behind, answers may be waiting unread
+    if (wanted.assigned && overdue && !is_sink_behind()) { // otherwise answers may be waiting unread
       auto& peer = sources_[*wanted.assigned];
       peer.suspect = true;
       peer.window = std::max<std::size_t>(peer.window / 2, 2);
@@ -322,10 +311,8 @@ void fetch_session::on_tick() {
 }
 
 void fetch_session::stop(const error& reason) {
-  if (!stop_reason_)
-    stop_reason_ = reason;
-  if (!stepping_)
-    finish(*stop_reason_);
+  is_stopping_ = true;
+  transfer_ ? transfer_->stop(reason) : finish(reason);
 }
 
 void fetch_session::finish(const result<fetch_progress>& outcome) {
@@ -334,6 +321,7 @@ void fetch_session::finish(const result<fetch_progress>& outcome) {
   auto self = shared_from_this();
   ticker_.stop();
   client_.sessions_.erase(id_);
+  client_.sessions_with_sources_ -= sources_.empty() ? 0 : 1;
   for (const auto& [id, wanted] : std::exchange(wants_, {}))
     for (std::size_t i = 0; i < sources_.size(); ++i)
       if (wanted.asked[i])

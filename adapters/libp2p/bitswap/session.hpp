@@ -7,7 +7,7 @@
 // A block that does not arrive starts a search (session_search.cpp), which sends WANT_HAVE to many peers at once: to
 // the fetch's own sources, and when those lack the block, to all connected peers. A peer that has it becomes a source.
 #include "adapters/libp2p/bitswap/client.hpp"
-#include "adapters/libp2p/bitswap/dag_walker.hpp"
+#include "adapters/libp2p/bitswap/dag_transfer.hpp"
 #include "adapters/libp2p/bitswap/provider_queue.hpp"
 
 #include <bitset>
@@ -28,6 +28,8 @@ public:
   /// Ends the fetch at once.
   void finish(const result<fetch_progress>& outcome);
 
+  void add_wants(const std::vector<cid>& ids);
+  void remove_want(const cid& id);
   bool wants(const cid& id) const { return wants_.contains(id); }
   /// Returns whether the fetch wanted the block. `data` points into `message`. Call `advance` afterwards.
   bool on_block(const peer_id& peer, const cid& id, const std::shared_ptr<const bytes>& message, bytes_view data);
@@ -51,7 +53,7 @@ private:
     std::optional<milliseconds> last_block{};
   };
   struct want {
-    dag_link link;
+    cid id;
     std::optional<std::size_t> assigned; ///< the peer that is expected to answer
     milliseconds since{};                ///< when it was assigned, or when the last peer declined
     peer_set asked, lacking;
@@ -64,16 +66,7 @@ private:
     milliseconds repeat_at{};
     unsigned rounds = 0;
     std::set<peer_id> asked{}, unanswered{};
-  };
-  struct received_block {
-    dag_link link;
-    std::shared_ptr<const bytes> message;
-    bytes_view data;
-  };
-  struct step_result {
-    result<std::vector<dag_link>> links;
-    fetch_progress progress;
-    bool exhausted = false;
+    std::size_t strangers_left = 0; ///< unfamiliar peers that this round may still ask
   };
 
   std::optional<std::size_t> index_of(const peer_id& peer) const;
@@ -87,8 +80,10 @@ private:
   void assign_wants();
   void unassign(want& wanted);
   void send_cancels();
-  void start_step();
-  void end_step(const step_result& step);
+  /// Cancels the want at the peers that were asked. `sender` is as in `end_search`.
+  void end_want(const cid& id, const peer_id& sender);
+  bool is_sink_behind() const;
+  void note_dial_failure(const error& reason);
   void on_tick();
 
   /// How long the fetch waits for an answer before it asks further peers.
@@ -109,17 +104,14 @@ private:
   loop::uv_loop& loop_;
   fetch_id id_;
   fetch_request request_;
-  handler<fetch_progress> done_; ///< null once the fetch has ended
-  std::shared_ptr<dag_walker> walker_;
+  handler<fetch_progress> done_;           ///< null once the fetch has ended
+  std::shared_ptr<dag_transfer> transfer_; ///< null if the caller names the blocks
   std::vector<source> sources_;
   std::unordered_map<cid, want> wants_;
   std::deque<cid> unassigned_;
-  std::deque<received_block> received_;
-  std::size_t wanted_bytes_ = 0, received_bytes_ = 0;
   std::int32_t priority_ = INT32_MAX;
-  fetch_progress progress_;
-  bool stepping_ = false, exhausted_ = false;
-  std::optional<error> stop_reason_, dial_failure_;
+  bool is_stopping_ = false;
+  std::optional<error> dial_failure_;
   milliseconds last_progress_;
   std::vector<search> searches_; ///< oldest first
   provider_queue providers_{search_delay(), request_.limits.want_timeout};

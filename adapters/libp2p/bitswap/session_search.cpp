@@ -9,6 +9,8 @@ namespace {
 
 /// Blocks of one fetch that are searched at once. A peer that has one of them is asked for the others too.
 constexpr std::size_t max_block_searches = 8;
+/// Of the peers that `host::is_familiar` does not know, such as those met in the DHT.
+constexpr std::size_t max_strangers_per_round = 16;
 
 } // namespace
 
@@ -18,13 +20,13 @@ fetch_session::search* fetch_session::search_for(const cid& id) {
 }
 
 void fetch_session::search_if_stuck(const want& wanted) {
-  auto* running = search_for(wanted.link.id);
+  auto* running = search_for(wanted.id);
   if (running ? running->is_wide : searches_.size() >= max_block_searches)
     return;
   const auto now = loop_.now();
   if (wanted.assigned) {
     const auto last_activity = std::max(wanted.since, sources_[*wanted.assigned].last_block.value_or(wanted.since));
-    if (running || !received_.empty() || now - last_activity < search_delay())
+    if (running || is_sink_behind() || now - last_activity < search_delay())
       return;
   } else {
     const auto is_dialing = [](const source& peer) { return peer.state == link_state::dialing; };
@@ -32,7 +34,7 @@ void fetch_session::search_if_stuck(const want& wanted) {
       return;
   }
   if (!running)
-    running = &searches_.emplace_back(search{wanted.link.id});
+    running = &searches_.emplace_back(search{wanted.id});
   running->is_wide = !wanted.assigned;
   running->since = now;
   running->rounds = 0;
@@ -41,6 +43,7 @@ void fetch_session::search_if_stuck(const want& wanted) {
 
 /// Peers remember a want, so the rounds only make up for those that have lost it, and become rare.
 void fetch_session::start_round(search& running) {
+  running.strangers_left = max_strangers_per_round;
   running.repeat_at = loop_.now() + request_.limits.want_timeout * (1 << std::min(running.rounds, 3U));
   if (running.rounds++ > 0) {
     std::erase_if(running.asked, [this](const peer_id& peer) { return !client_.peers_.contains(peer); });
@@ -60,9 +63,14 @@ void fetch_session::ask(search& running, const peer_id& peer) {
   const auto index = index_of(peer);
   if (index && (sources_[*index].state == link_state::banned || wants_.at(running.id).asked[*index]))
     return;
-  if ((!index && !(running.is_wide && request_.may_ask && request_.may_ask(peer)))
-      || !running.asked.insert(peer).second)
+  if ((!index && !(running.is_wide && request_.may_ask && request_.may_ask(peer))) || running.asked.contains(peer))
     return;
+  if (!index && !client_.host_.is_familiar(peer)) {
+    if (running.strangers_left == 0)
+      return;
+    --running.strangers_left;
+  }
+  running.asked.insert(peer);
   running.unanswered.insert(peer);
   client_.send(peer, {{running.id, 1, false, true, true}});
 }
@@ -159,7 +167,10 @@ void fetch_session::find_more_peers() {
         return;
       self->providers_.on_dialed(id, self->loop_.now());
       if (!outcome && !self->dial_failure_)
-        self->dial_failure_ = outcome.error();
+        self->note_dial_failure(outcome.error());
+      if (outcome) // It may have been connected without being asked.
+        for (auto& running : self->searches_)
+          self->ask(running, id);
       self->advance();
     });
   }

@@ -174,7 +174,7 @@ status ipfs_services::start_host(const node_options& options) {
   libp2p::bitswap_options serving;
   serving.source = blocks.get();
   serving.may_serve = std::bind_front(&ipfs_services::may_serve, this);
-  serving.max_fetches = 256; // for the pin queue, single blocks, the gateway and reading ahead together
+  serving.max_fetches = 4096; // above the limits of the pin queue, Kubo's RPC and the gateway together
   if (options.auto_retrieve_rate > 0)
     set_up_retrievals(options, serving);
   WEIR_TRY(bitswap, libp2p::bitswap::start(*host, std::move(serving)));
