@@ -264,7 +264,7 @@ void respond_to_connect(http::exchange& x, bool is_proxy) {
 subdomain_handler add_routes(http::router& routes, backend node, std::size_t max_transfers) {
   const auto pool = [clock = node.clock](std::size_t places) { return std::make_shared<transfer_pool>(places, clock); };
   const auto state = std::make_shared<gateway_state>(
-      gateway_state{std::move(node), pool(max_transfers), pool(max_transfers), pool(4 * max_transfers)});
+      gateway_state{std::move(node), pool(max_transfers), pool(max_transfers), pool(2 * max_transfers)});
   const auto serve = [state](const http::exchange_ptr& x) { std::make_shared<admission>(state, x, site{})->start(); };
   routes.add("GET", "/ipfs/{cid}", serve);
   routes.add("GET", "/ipfs/{cid}/{path*}", serve);
