@@ -2,7 +2,7 @@
 // Says of nearly all records that are not there that it is so, without LevelDB (internal to storage/records).
 //
 // A new record is looked for twice, to decide and for its precondition. LevelDB's own filters leave out its write
-// buffer, and it folds a table that was looked into in vain too often. Nothing is read at the start: who does not find
+// buffer. Nothing is read at the start: who does not find
 // a record has the filter learn some more keys of that table, until it has all.
 #include "messages/types/transaction.hpp"
 #include "storage/support/bloom_filter.hpp"
