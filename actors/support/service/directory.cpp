@@ -2,6 +2,8 @@
 
 #include "actors/support/service/ask.hpp"
 
+#include <caf/send.hpp>
+
 #include <algorithm>
 
 namespace weir {
@@ -20,6 +22,16 @@ std::vector<service_id> service_directory::ids() const {
 std::size_t service_directory::index_of(const service_id& id) const {
   const auto found = std::ranges::find(services_, id.name, [](const auto& entry) { return entry.first.name; });
   return static_cast<std::size_t>(found - services_.begin());
+}
+
+service_actor service_directory::handle_of(const service_id& id) const {
+  const auto index = index_of(id);
+  return index < services_.size() ? services_[index].second : service_actor{};
+}
+
+void service_directory::post(const service_id& to, std::any&& request) const {
+  if (const auto handle = handle_of(to))
+    caf::anon_send(handle, service_request{{}, std::move(request)});
 }
 
 detail::erased_task service_directory::send(caf::scheduled_actor* self, const service_id& to,

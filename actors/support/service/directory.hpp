@@ -45,7 +45,7 @@ namespace weir {
 
 using service_actor = caf::typed_actor<caf::replies_to<service_request>::with<service_response>>;
 
-/// A request can set another one with a static member `timeout`.
+/// A request can set another one with a member `timeout`, static or not.
 inline constexpr std::chrono::minutes service_timeout{15};
 
 // Every service answers these two requests.
@@ -87,10 +87,18 @@ public:
                                        Request request) const {
     using response = typename Request::response;
     std::chrono::milliseconds timeout = service_timeout;
-    if constexpr (requires { Request::timeout; })
-      timeout = Request::timeout;
+    if constexpr (requires { request.timeout; })
+      timeout = request.timeout;
     return task<response>{send(self, to, timeout, std::move(origin), std::move(request))};
   }
+
+  /// Sends a request whose answer is not needed. It is dropped while the service does not run on this node.
+  template <class Request>
+  void notify(Request request) const {
+    post(Request::service, std::move(request));
+  }
+  /// Null when this node's role does not run the service. It stays valid across the service's restarts.
+  service_actor handle_of(const service_id& id) const;
 
   /// A service reports here, so that it can be listed while it is stuck.
   void update_status(const service_id& id, const std::function<void(service_status&)>& change);
@@ -99,6 +107,7 @@ public:
 private:
   detail::erased_task send(caf::scheduled_actor* self, const service_id& to, std::chrono::milliseconds timeout,
                            request_origin&& origin, std::any&& request) const;
+  void post(const service_id& to, std::any&& request) const;
   std::size_t index_of(const service_id& id) const;
 
   std::vector<std::pair<service_id, service_actor>> services_;

@@ -186,6 +186,10 @@ struct service::frame {
 
   void report(const std::string& key, const error& e) {
     spdlog::warn("{}: {}: {}", id.name, key, to_string(e));
+    set_last_error(key, e);
+  }
+
+  void set_last_error(const std::string& key, const error& e) {
     d.directory->update_status(id, [&](service_status& row) {
       row.last_error = key + ": " + to_string(e);
       row.last_error_time = d.world.wall();
@@ -198,7 +202,7 @@ struct service::frame {
       row.open_requests = open.size();
       row.answered_requests = received - open.size();
       row.queued = ended ? 0 : queue.size();
-      row.failing = ended ? 0 : failing.size();
+      row.failing = ended ? 0 : failing.size() + reported.size();
       row.scheduled = ended ? 0 : due_times.size() + due_epochs.size();
     });
   }
@@ -222,6 +226,8 @@ struct service::frame {
   std::optional<unix_ms> timer_due;
   std::map<std::string, retry_schedule> failing;
   std::set<std::string> retrying;
+  std::set<std::string> reported; ///< failing by `report_outcome`
+  std::string logged_error;       ///< the newest error of those
   std::map<std::string, std::vector<task_promise<nothing>>> next_pass, this_pass;
 };
 
@@ -272,6 +278,32 @@ void service::mark_at(const std::string& key, epoch due) {
 task<nothing> service::await_pass(const std::string& key) {
   mark(key);
   return frame_->next_pass[key].emplace_back().get_task();
+}
+
+std::size_t service::queued_items() const {
+  return frame_->queue.size();
+}
+
+void service::report_outcome(const std::string& what, const status& outcome) {
+  auto& f = *frame_;
+  if (*f.d.stopping || (outcome && f.reported.erase(what) == 0))
+    return;
+  if (!outcome) {
+    const auto text = to_string(outcome.error());
+    const bool is_news = std::exchange(f.logged_error, text) != text || f.reported.empty();
+    if (f.reported.insert(what).second && is_news)
+      f.report(what, outcome.error());
+    else
+      f.set_last_error(what, outcome.error());
+  }
+  f.publish();
+}
+
+void service::run_detached(std::string what, task<nothing> work) {
+  std::move(work).then([this, what = std::move(what)](const result<nothing>& outcome) {
+    if (!outcome && !*env().stopping)
+      frame_->report(what, outcome.error());
+  });
 }
 
 task<nothing> service::commit(build_transaction build, commit_options options) const {

@@ -72,6 +72,14 @@ public:
   void mark_at(const std::string& key, epoch due);
   /// Marks the item, and ends after a pass that began later and has settled it or failed.
   task<nothing> await_pass(const std::string& key);
+  /// The number of items that wait for a pass or are in one.
+  std::size_t queued_items() const;
+
+  /// For work that the service retries by its own schedule, such as with the next head. After an error, `what` counts
+  /// as failing until a success is reported for it. An error that repeats is logged once.
+  void report_outcome(const std::string& what, const status& outcome);
+  /// Lets a task run outside any pass. Its error is logged and becomes the service's last error.
+  void run_detached(std::string what, task<nothing> work);
 
   /// Commits the service's own work, as the committer does: it retries until the outcome is known.
   task<nothing> commit(build_transaction build, commit_options options = {}) const;
