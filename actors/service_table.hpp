@@ -21,6 +21,9 @@
 #include "actors/users/account_service.hpp"
 #include "actors/users/deletion_service.hpp"
 
+// Deals
+#include "actors/providers/selector.hpp"
+
 // Buckets
 #include "actors/buckets/checker.hpp"
 #include "actors/buckets/creator.hpp"
@@ -89,6 +92,9 @@
 #else
 // clang-format off
 
+// Deals
+WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
+
 // Stored contents
 WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
 WEIR_SERVICE(rollup,       options.core, make_rollup())
@@ -99,15 +105,14 @@ WEIR_SERVICE(local_copies, options.api,
 // Buckets
 WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker(actors.deal_maker))
 WEIR_SERVICE(bucket_processor, options.core,
-             make_bucket_processor(actors.piece_builder,
-                                   options.pieces.follow_asks ? actors.miner_selector : miner_selector_actor{}))
+             make_bucket_processor(actors.piece_builder, options.pieces.follow_asks && makes_deals()))
 WEIR_SERVICE(bucket_creator,   options.core,  make_bucket_creator(options.buckets))
 WEIR_SERVICE(bucket_gc,        options.core,  make_bucket_gc(options.buckets))
 
 // Accounts and credentials
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))
 WEIR_SERVICE(accounts,    true, std::make_shared<accounts::account_service>(
-                                    accounts::account_parts{options.accounts, parts.chain, actors.miner_selector}))
+                                    accounts::account_parts{options.accounts, parts.chain}))
 WEIR_SERVICE(deletions,   true, std::make_shared<accounts::deletion_service>())
 
 // Collections

@@ -41,7 +41,6 @@
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
 #include "actors/pieces/restorer.hpp"
-#include "actors/providers/selector.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -59,8 +58,6 @@ WEIR_ACTOR(alert_log,        alert_log_actor,        every_node,  true,
            spawn_alert_log(system, env()))
 WEIR_ACTOR(wallet,           wallet_actor,           leader_only, true,
            spawn_wallet(system, env(), parts.keys, parts.chain, options.wallet))
-WEIR_ACTOR(miner_selector,   miner_selector_actor,   leader_only, makes_deals(),
-           spawn_miner_selector(system, env(), parts.chain, parts.carrier, {.limits = options.limits}))
 
 // Pieces and local storage
 WEIR_ACTOR(warm_fetcher,     fetcher_actor,          every_node,  parts.fetcher,
@@ -87,7 +84,7 @@ WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain &&
            spawn_copy_checker(system, env(), parts.chain, actors.piece_fetcher, check_options()))
 WEIR_ACTOR(deal_maker,       deal_maker_actor,       leader_only, makes_deals(),
            spawn_deal_maker(system, env(),
-                            {parts.chain, parts.carrier, actors.wallet, actors.miner_selector, actors.restorer,
+                            {parts.chain, parts.carrier, actors.wallet, actors.restorer,
                              parts.piece_url, shelf, options.pieces, options.limits, meter, actors.car_supplier},
                             options.deals))
 WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),

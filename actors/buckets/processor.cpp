@@ -1,5 +1,6 @@
 #include "actors/buckets/processor.hpp"
 
+#include "actors/deals/records/requests.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/freed_pages.hpp"
@@ -51,12 +52,12 @@ result<bucket_survey> survey_bucket(const records::reader& state, const archive_
 /// An item is a bucket's id. One bucket is packed while another waits for providers.
 class bucket_processor final : public service {
 public:
-  bucket_processor(piece_builder_actor builder, miner_selector_actor selector)
+  bucket_processor(piece_builder_actor builder, bool awaits_asks)
       : service{{.events = {event_kind::bucket_ready},
                  .parallel = 2,
                  .retries = {std::chrono::seconds{5}, std::chrono::minutes{10}},
                  .contents = content_events::per_set}},
-        builder_{std::move(builder)}, selector_{std::move(selector)} {}
+        builder_{std::move(builder)}, awaits_asks_{awaits_asks} {}
 
 private:
   static constexpr std::chrono::hours packing_timeout{24};
@@ -85,7 +86,7 @@ private:
 
   /// Waits for the previous bucket, so that only one bucket's plan and placements are in memory.
   task<nothing> pack_in_turn(const bucket_id& id) {
-    if (selector_)
+    if (awaits_asks_)
       WEIR_AWAIT_CHECK(await_asks(id));
     const task_promise<nothing> done;
     WEIR_AWAIT_CHECK(std::exchange(last_turn_, done.get_task()));
@@ -120,7 +121,7 @@ private:
       if (group.terms.warm)
         continue;
       const selection_request request{{}, 0, group.copies, {}, group.terms.verified, group.terms};
-      WEIR_AWAIT(const auto answer, ask(packing_timeout, selector_, request));
+      WEIR_AWAIT(const auto answer, ask(select_providers{request, packing_timeout}));
       if (answer.chosen.empty() && answer.rejections.empty())
         co_return fail(errc::no_providers, "No provider is known yet, so the piece size cannot be chosen. Check the "
                                            "connection to the chain.");
@@ -193,14 +194,14 @@ private:
   }
 
   piece_builder_actor builder_;
-  miner_selector_actor selector_; ///< null: do not wait for asks
+  bool awaits_asks_;
   task<nothing> last_turn_{nothing{}};
 };
 
 } // namespace
 
-std::shared_ptr<service> make_bucket_processor(piece_builder_actor builder, miner_selector_actor selector) {
-  return std::make_shared<bucket_processor>(std::move(builder), std::move(selector));
+std::shared_ptr<service> make_bucket_processor(piece_builder_actor builder, bool awaits_asks) {
+  return std::make_shared<bucket_processor>(std::move(builder), awaits_asks);
 }
 
 } // namespace weir

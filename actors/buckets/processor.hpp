@@ -13,7 +13,7 @@ namespace weir {
 
 class service;
 
-/// With a `selector`, a bucket is packed only after the providers were asked for their size limits.
-std::shared_ptr<service> make_bucket_processor(piece_builder_actor builder, miner_selector_actor selector);
+/// With `awaits_asks`, a bucket is packed only after the providers were asked for their size limits.
+std::shared_ptr<service> make_bucket_processor(piece_builder_actor builder, bool awaits_asks);
 
 } // namespace weir

@@ -4,341 +4,276 @@
 #include "actors/providers/newcomers.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/providers/selection/endpoint.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
-#include "actors/support/work_queue.hpp"
-#include "messages/support/log.hpp"
+#include "actors/support/service/service.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <set>
-
-#include <caf/actor_cast.hpp>
 
 namespace weir {
 
 namespace {
 
-using selector_impl = miner_selector_actor::extend<caf::reacts_to<tick>>;
+/// An item is a provider's address, and its pass queries the chain and the provider. A provider that does not answer
+/// is recorded as such, which is no failure of the pass.
+class miner_selector final : public service {
+public:
+  miner_selector(chain_actor chain, deal_carrier_actor carrier, selector_options options)
+      : service{{.parallel = options.at_once}}, chain_{std::move(chain)}, carrier_{std::move(carrier)},
+        options_{std::move(options)}, times_{options_.pauses} {
+    serve(&miner_selector::select);
+  }
 
-constexpr std::chrono::seconds look_time{60};
+private:
+  static constexpr std::chrono::seconds query_timeout{60};
 
-bool speaks_no_http(const provider& p) {
-  return !p.reachable && p.problem.code == errc::unsupported;
-}
-
-struct selector_state {
-  explicit selector_state(selector_impl::pointer self) : self{self} {}
-
-  using promise = caf::typed_response_promise<selection_answer>;
-  struct waiting_selection {
-    selection_request wanted;
-    promise answer;
-    bool looked_again = false; ///< once only: the list may take longer than it stays fresh
-    epoch since = no_epoch;
+  /// How far the first queries of the listed providers have come.
+  enum class discovery : std::uint8_t {
+    running,
+    complete,
+    outdated, ///< complete, but the chain may list more providers by now
   };
 
-  void start() {
-    self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
-        .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
-  }
+  static bool speaks_no_http(const provider& p) { return !p.reachable && p.problem.code == errc::unsupported; }
 
-  void hear(const tick& t) {
-    if (t.now == no_epoch)
-      return;
-    if (listed_at == no_epoch || t.now >= listed_at + options.list_every)
-      list(t.now);
-    chain_is_silent = false;
-    mark_stale(t.now);
-    work();
-    answer_early(t.now);
-  }
-
-  void list(epoch now) {
-    listed_at = now;
-    if (!options.limits.only.empty()) {
-      learn(options.limits.only);
-      return;
+  /// Discovery takes hours on a large network, so after a few epochs a selection takes the providers found so far if
+  /// they are enough. It requests a new list at most once, because a list can take longer than it stays fresh.
+  task<selection_answer> select(const request_context&, const select_providers& q) {
+    const auto deadline = current_epoch() + options_.patience;
+    if (options_.limits.only.empty()) {
+      add_providers(q.selection.terms.only);
+      add_providers(q.selection.terms.trusted);
     }
-    self->request(chain, look_time, chain::list_miners{})
-        .then([this](const std::vector<address>& all) { learn(all); },
-              [this](const caf::error& e) {
-                spdlog::warn("miner_selector: cannot list the providers: {}", to_string(from_caf(e)));
-                listed_at = no_epoch; // with the next tick
-                look_around_done();
-              });
-  }
-
-  void learn(const std::vector<address>& all) {
-    auto recorded = providers();
-    if (!recorded) {
-      spdlog::error("miner_selector: cannot read the provider records: {}", to_string(recorded.error()));
-      listed_at = no_epoch;
-      return;
-    }
-    listed = true;
-    if (options.limits.only.empty())
-      meet(ours(*recorded));
-    std::set<address> met;
-    for (auto& p : *recorded) {
-      met.insert(p.id);
-      // One with a peer id may be a Boost provider that a version without libp2p recorded.
-      if (options.limits.only.empty() && speaks_no_http(p) && p.peer_id.empty() && known.insert(p.id).second)
-        times.unusable(p.id, d.clock->now()); // a restart is no reason to ask about it again
-    }
-    std::vector<address> again, others;
-    for (auto& id : all)
-      (met.contains(id) ? again : others).push_back(id);
-    meet(again);
-    strangers.take(std::move(others), d.clock->now(), d.records());
-    work();
-  }
-
-  /// Who could be chosen, or has deals of ours.
-  std::vector<address> ours(const std::vector<provider>& recorded) const {
-    std::vector<address> found;
-    for (auto& p : recorded)
-      if (p.reachable && !p.is_warm())
-        found.push_back(p.id);
-    auto seen = d.look()->each<deal>([&](const stored<deal>& x) {
-      if (is_good(x.value.state))
-        found.push_back(x.value.provider);
-    });
-    if (!seen)
-      spdlog::error("miner_selector: cannot read the deal records: {}", to_string(seen.error()));
-    return found;
-  }
-
-  /// The chain's list has those with power in its consensus; who is named, or has our deals, may be too small for that.
-  void meet(const std::vector<address>& named) {
-    for (auto& id : named)
-      if (!id.empty() && id.kind() == address::protocol::id && known.insert(id).second) {
-        unheard.insert(id);
-        asking.mark(id);
+    auto next = next_progress();
+    advance();
+    for (bool has_relisted = false;; next = next_progress()) {
+      WEIR_AWAIT(const auto progress, std::move(next));
+      if (progress == discovery::running && current_epoch() < deadline)
+        continue;
+      WEIR_CO_TRY(const auto all, recorded_providers());
+      auto found = accounts::choose_unsuspended(*newest(), q.selection, all, options_.limits, current_epoch());
+      if (found.chosen.size() >= q.selection.wanted)
+        co_return found;
+      if (progress == discovery::running)
+        continue;
+      if (progress == discovery::complete || std::exchange(has_relisted, true))
+        co_return found;
+      if (is_list_outdated()) { // another selection may have just requested it
+        has_list_ = false;
+        refresh_list(current_epoch());
       }
+    }
   }
 
-  void mark_stale(epoch now) {
-    auto seen = d.look()->each<provider>([&](const stored<provider>& p) {
-      if (known.contains(p.value.id) && times.due(p.value, now))
-        asking.mark(p.value.id);
-    });
-    if (!seen)
-      spdlog::error("miner_selector: cannot read the provider records: {}", to_string(seen.error()));
+  /// Ends with the next tick, or when discovery is complete.
+  task<discovery> next_progress() { return selections_.emplace_back().get_task(); }
+
+  void wake_selections(discovery progress) {
+    for (const auto& wake : std::exchange(selections_, {}))
+      wake(progress);
   }
 
-  void work() {
-    if (std::exchange(in_work, true))
-      return;
-    while (auto next = next_one())
-      ask_chain(*next);
-    in_work = false;
-    look_around_done();
+  void on_tick(epoch head) override {
+    has_ticked_ = true;
+    if (listed_at_ == no_epoch || head >= listed_at_ + options_.list_every)
+      refresh_list(head);
+    is_chain_silent_ = false;
+    report_outcome("provider records", newest()->each<provider>([&](const stored<provider>& p) {
+      if (known_.contains(p.value.id) && times_.due(p.value, head))
+        mark(filecoin::to_text(p.value.id));
+    }));
+    advance();
+    wake_selections(discovery::running);
   }
-  /// Strangers come when nobody else is to be asked.
-  std::optional<address> next_one() {
-    while (asking.size() < options.at_once && !chain_is_silent) {
-      auto id = strangers.next(d.records());
+
+  /// Gives the free passes to providers without a record, and answers the selections once none is left.
+  void advance(std::size_t ending_passes = 0) {
+    while (queued_items() < options_.at_once + ending_passes && !is_chain_silent_) {
+      const auto id = unrecorded_.next(env().records());
       if (!id)
         break;
-      unheard.insert(*id);
-      asking.mark(*id);
+      mark_first_query(*id);
     }
-    return asking.take();
+    if (is_discovery_complete())
+      wake_selections(is_list_outdated() ? discovery::outdated : discovery::complete);
   }
 
-  void ask_chain(const address& id) {
-    auto found = d.look()->find<provider>(id);
-    auto p = found && *found ? (*found)->value : provider{};
-    p.id = id;
-    bool met = found && *found;
-    if (!times.needs_entry(p, d.clock->now()))
-      return ask_provider(p);
-    self->request(chain, look_time, chain::get_miner{id})
-        .then([this, p, met](const miner_info& info) { heard_chain(with_chain_entry(p, info), met); },
-              [this, p, met](const caf::error& e) { chain_failed(p, met, from_caf(e)); });
+  /// Only first queries count, so a provider that has become silent delays no selection. Neither does a failed list.
+  bool is_discovery_complete() const {
+    if (!has_ticked_) // without a head, named providers are judged by their records
+      return !known_.empty() && current_epoch() == no_epoch;
+    return listed_at_ == no_epoch || (has_list_ && first_queries_.empty() && unrecorded_.empty());
   }
 
-  /// Of the many that have no address nothing is kept.
-  void heard_chain(const provider& p, bool met) {
-    if (!p.multiaddrs.empty())
-      times.read_entry(p.id, d.clock->now());
-    if (met || !p.multiaddrs.empty() || !strangers.many())
-      return ask_provider(p);
-    forget(p.id);
-    done_with(p.id);
+  bool is_list_outdated() const {
+    return options_.limits.only.empty() && listed_at_ != no_epoch
+           && listed_at_ + options_.list_again <= current_epoch();
   }
-  /// Whoever names it again has it asked again.
+
+  /// It is no pass, so that it does not wait behind silent providers. The next tick retries a failure.
+  void refresh_list(epoch head) {
+    listed_at_ = head;
+    read_list().then([this](const result<nothing>& outcome) {
+      report_outcome("list of providers", to_status(outcome));
+      if (!outcome)
+        listed_at_ = no_epoch;
+      advance();
+    });
+  }
+
+  task<nothing> read_list() {
+    auto listed = options_.limits.only;
+    const bool is_open = listed.empty();
+    if (is_open) {
+      WEIR_AWAIT(listed, ask(query_timeout, chain_, chain::list_miners{}));
+    }
+    WEIR_CO_TRY(const auto recorded, recorded_providers());
+    has_list_ = true;
+    if (is_open)
+      report_outcome("deal records", add_providers_in_use(recorded));
+    std::set<address> recorded_ids;
+    for (const auto& p : recorded) {
+      recorded_ids.insert(p.id);
+      // One with a peer id may be a Boost provider that a version without libp2p recorded.
+      if (is_open && speaks_no_http(p) && p.peer_id.empty() && known_.insert(p.id).second)
+        times_.unusable(p.id, current_epoch()); // a restart is no reason to query it again
+    }
+    std::vector<address> unrecorded;
+    for (const auto& id : listed)
+      recorded_ids.contains(id) ? add_provider(id) : unrecorded.push_back(id);
+    unrecorded_.take(std::move(unrecorded), current_epoch(), env().records());
+    co_return nothing{};
+  }
+
+  /// The chain lists only providers with consensus power. One that is reachable or has our deals may be too small.
+  status add_providers_in_use(const std::vector<provider>& recorded) {
+    for (const auto& p : recorded)
+      if (p.reachable && !p.is_warm())
+        add_provider(p.id);
+    return newest()->each<deal>([this](const stored<deal>& x) {
+      if (is_good(x.value.state))
+        add_provider(x.value.provider);
+    });
+  }
+
+  void add_providers(const std::vector<address>& ids) {
+    for (const auto& id : ids)
+      add_provider(id);
+  }
+
+  void add_provider(const address& id) {
+    if (!id.empty() && id.kind() == address::protocol::id && known_.insert(id).second)
+      mark_first_query(id);
+  }
+
+  void mark_first_query(const address& id) {
+    first_queries_.insert(id);
+    mark(filecoin::to_text(id));
+  }
+
+  /// The provider is queried again when a list or a selection names it.
   void forget(const address& id) {
-    unheard.erase(id);
-    known.erase(id);
+    first_queries_.erase(id);
+    known_.erase(id);
   }
 
-  /// A chain node that is silent says nothing of a provider that is known, nor of one of many: the first stays as it
-  /// was, the second waits for the next tick.
-  void chain_failed(const provider& p, bool met, const error& why) {
-    bool silent = why.code == errc::unreachable || why.code == errc::timeout || why.code == errc::overloaded;
-    bool is_none = !met && why.code == errc::not_found; // somebody named what is no provider
-    if (!is_none && ((met && !silent) || (!met && !strangers.many())))
-      return learned(without_answer(p, why));
-    if (met)
-      times.failed(p.id, d.clock->now());
-    else
-      forget(p.id);
-    if (!met && silent)
-      strangers.put_back(p.id);
-    chain_is_silent = silent;
-    done_with(p.id);
-  }
-  void done_with(const address& id) {
-    asking.done(id);
-    work();
+  task<nothing> reconcile(const std::string& key) override {
+    WEIR_CO_TRY(const auto id, filecoin::parse_address(key));
+    WEIR_AWAIT_RESULT(auto outcome, refresh(id));
+    advance(1);
+    co_return outcome;
   }
 
-  /// Only for providers that answered. Not every chain node tells these two; what was known stays then.
-  void ask_power(const provider& p) {
-    self->request(chain, look_time, chain::get_power{p.id})
-        .then([this, p](const miner_power& power) { ask_sectors(with_power(p, power)); },
-              [this, p](const caf::error&) { ask_sectors(p); });
-  }
-  void ask_sectors(const provider& p) {
-    self->request(chain, look_time, chain::get_sectors{p.id})
-        .then([this, p](const sector_counts& counts) { learned(with_sectors(p, counts)); },
-              [this, p](const caf::error&) { learned(p); });
-  }
-
-  void ask_provider(const provider& p) {
-    if (p.multiaddrs.empty()) {
-      learned(without_answer(p, fail(errc::unreachable, "The provider has no network address on chain.")));
-      times.unusable(p.id, d.clock->now());
-      return;
+  task<nothing> refresh(const address& id) {
+    const auto found = newest()->get<provider>(id);
+    auto p = found ? found->value : provider{};
+    p.id = id;
+    if (times_.needs_entry(p, current_epoch())) {
+      WEIR_AWAIT_RESULT(const auto entry, ask(query_timeout, chain_, chain::get_miner{id}));
+      if (!entry) {
+        WEIR_AWAIT_CHECK(on_entry_error(p, found.ok(), entry.error()));
+        co_return nothing{};
+      }
+      p = with_chain_entry(p, *entry);
+      if (!p.multiaddrs.empty())
+        times_.read_entry(id, current_epoch());
     }
-    self->request(carrier, look_time, get_ask{endpoint_for(p)})
-        .then([this, p](const storage_ask& ask) { ask_power(with_ask(p, ask, d.clock->now())); },
-              [this, p](const caf::error& e) { learned(without_answer(p, from_caf(e))); });
-  }
-
-  void learned(const provider& p) {
-    p.reachable ? times.answered(p.id, d.clock->now()) : times.failed(p.id, d.clock->now());
-    known.insert(p.id);
-    if (speaks_no_http(p))
-      times.unusable(p.id, d.clock->now());
-    auto build = [this, p](const records::reader& newest) { return note_provider(newest, p, d.clock->now()); };
-    d.commits.commit(self, build, [this, id = p.id](const status& s) {
-      if (!s)
-        spdlog::error("provider {}: cannot update its record: {}", filecoin::to_text(id), to_string(s.error()));
-      unheard.erase(id);
-      done_with(id);
-    });
-  }
-
-  promise select(const selection_request& wanted) {
-    auto answer = self->make_response_promise<selection_answer>();
-    waiting.push_back({wanted, answer, false, d.clock->now()});
-    if (options.limits.only.empty()) {
-      meet(wanted.terms.only);
-      meet(wanted.terms.trusted);
+    if (!p.multiaddrs.empty()) {
+      WEIR_AWAIT(p, query_provider(p));
+      WEIR_AWAIT_CHECK(record(p, speaks_no_http(p)));
+    } else if (found || !unrecorded_.many()) {
+      p = without_answer(p, fail(errc::unreachable, "The provider has no network address on chain."));
+      WEIR_AWAIT_CHECK(record(p, true));
+    } else {
+      forget(id); // a large network has too many of these to record them
     }
-    work();
-    return answer;
+    co_return nothing{};
   }
 
-  /// A selection must not miss a provider that was not asked yet; one that is asked
-  /// again, and may be silent this time, holds up nobody.
-  void look_around_done() {
-    if (listed_at != no_epoch && (!listed || !unheard.empty() || !strangers.empty()))
-      return;
-    if (listed_at == no_epoch && known.empty() && d.clock->now() == no_epoch)
-      return;
-    for (auto& w : std::exchange(waiting, {}))
-      answer(w);
-    if (!waiting.empty())
-      list_again();
-  }
-
-  /// On a large network that takes hours: whoever has waited long enough takes the best of those that were found.
-  void answer_early(epoch now) {
-    if (std::none_of(waiting.begin(), waiting.end(), [&](auto& w) { return w.since + options.patience <= now; }))
-      return;
-    auto all = providers();
-    std::erase_if(waiting, [&](waiting_selection& w) {
-      if (!all || w.since + options.patience > now)
-        return false;
-      auto found = accounts::choose_unsuspended(*d.look(), w.wanted, *all, options.limits, now);
-      bool enough = found.chosen.size() >= w.wanted.wanted;
-      if (enough)
-        w.answer.deliver(std::move(found));
-      return enough;
-    });
-  }
-
-  void answer(waiting_selection& w) {
-    auto all = providers();
-    if (!all) {
-      w.answer.deliver(to_caf(all.error()));
-      return;
+  /// A silent chain node says nothing about the provider. A recorded one stays as it is, and one of many unrecorded
+  /// ones waits for the next tick.
+  task<nothing> on_entry_error(const provider& p, bool is_recorded, const error& why) {
+    const bool is_silent = why.code == errc::unreachable || why.code == errc::timeout || why.code == errc::overloaded;
+    if (is_recorded ? !is_silent : why.code != errc::not_found && !unrecorded_.many()) {
+      const auto unanswered = without_answer(p, why);
+      return record(unanswered, speaks_no_http(unanswered));
     }
-    auto found = accounts::choose_unsuspended(*d.look(), w.wanted, *all, options.limits, d.clock->now());
-    if (found.chosen.size() < w.wanted.wanted && !w.looked_again && may_list_again())
-      waiting.push_back({w.wanted, w.answer, true, w.since});
-    else
-      w.answer.deliver(std::move(found));
+    is_recorded ? times_.failed(p.id, current_epoch()) : forget(p.id);
+    if (!is_recorded && is_silent)
+      unrecorded_.put_back(p.id);
+    is_chain_silent_ = is_silent;
+    return nothing{};
   }
 
-  /// Who came since the last list may be what is missing.
-  bool may_list_again() const {
-    return options.limits.only.empty() && listed_at != no_epoch && listed_at + options.list_again <= d.clock->now();
-  }
-  void list_again() {
-    listed = false;
-    list(d.clock->now());
+  /// Not every chain node reports power and sectors. The recorded figures stay then.
+  task<provider> query_provider(provider p) {
+    WEIR_AWAIT_RESULT(const auto offer, ask(query_timeout, carrier_, get_ask{endpoint_for(p)}));
+    if (!offer)
+      co_return without_answer(p, offer.error());
+    p = with_ask(p, *offer, current_epoch());
+    WEIR_AWAIT_RESULT(const auto power, ask(query_timeout, chain_, chain::get_power{p.id}));
+    if (power)
+      p = with_power(p, *power);
+    WEIR_AWAIT_RESULT(const auto sectors, ask(query_timeout, chain_, chain::get_sectors{p.id}));
+    if (sectors)
+      p = with_sectors(p, *sectors);
+    co_return p;
   }
 
-  result<std::vector<provider>> providers() const {
+  /// Schedules the provider's next query, and commits its record.
+  task<nothing> record(provider p, bool is_unusable) {
+    p.reachable ? times_.answered(p.id, current_epoch()) : times_.failed(p.id, current_epoch());
+    if (is_unusable)
+      times_.unusable(p.id, current_epoch());
+    known_.insert(p.id);
+    const auto build = [&](const records::reader& state) { return note_provider(state, p, current_epoch()); };
+    WEIR_AWAIT_RESULT(auto outcome, commit(build));
+    first_queries_.erase(p.id);
+    co_return outcome;
+  }
+
+  result<std::vector<provider>> recorded_providers() const {
     std::vector<provider> all;
-    WEIR_CHECK(d.look()->each<provider>([&](const stored<provider>& p) { all.push_back(p.value); }));
+    WEIR_CHECK(newest()->each<provider>([&](const stored<provider>& p) { all.push_back(p.value); }));
     return all;
   }
 
-  static constexpr const char* name = "miner_selector";
-  selector_impl::pointer self;
-  domain d;
-  chain_actor chain;
-  deal_carrier_actor carrier;
-  selector_options options;
-  work_queue<address> asking{8};
-  bool in_work = false;         ///< what is done at once comes back here: no recursion
-  std::set<address> known;      ///< the chain lists them, and they have records
-  newcomers strangers;          ///< the others
-  std::set<address> unheard;    ///< of both: they are asked for the first time since the start
-  bool chain_is_silent = false; ///< until the next tick
-  ask_times times;
-  epoch listed_at = no_epoch;
-  bool listed = false;
-  std::vector<waiting_selection> waiting;
+  chain_actor chain_;
+  deal_carrier_actor carrier_;
+  selector_options options_;
+  ask_times times_;
+  std::set<address> known_;         ///< queried again when their records are stale
+  newcomers unrecorded_;            ///< listed, and not marked yet
+  std::set<address> first_queries_; ///< marked for the first time since the start
+  epoch listed_at_ = no_epoch;
+  bool has_ticked_ = false, has_list_ = false;
+  bool is_chain_silent_ = false; ///< until the next tick
+  std::vector<task_promise<discovery>> selections_;
 };
-
-selector_impl::behavior_type miner_selector(self_of<selector_impl, selector_state> self, domain d, chain_actor chain,
-                                            deal_carrier_actor carrier, selector_options options) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = std::move(d);
-  state.chain = std::move(chain);
-  state.carrier = std::move(carrier);
-  state.asking = work_queue<address>{options.at_once};
-  state.times = ask_times{options.pauses};
-  state.options = std::move(options);
-  state.start();
-  return {
-      [self](const selection_request& wanted) { return self->state.select(wanted); },
-      [self](const tick& t) { self->state.hear(t); },
-  };
-}
 
 } // namespace
 
-miner_selector_actor spawn_miner_selector(caf::actor_system& system, domain d, chain_actor chain,
-                                          deal_carrier_actor carrier, selector_options options) {
-  return system.spawn(miner_selector, std::move(d), std::move(chain), std::move(carrier), std::move(options));
+std::shared_ptr<service> make_miner_selector(chain_actor chain, deal_carrier_actor carrier, selector_options options) {
+  return std::make_shared<miner_selector>(std::move(chain), std::move(carrier), std::move(options));
 }
 
 } // namespace weir

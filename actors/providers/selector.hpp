@@ -1,18 +1,20 @@
 #pragma once
 // Keeps what is known of the storage providers, and chooses among them.
 //
-// in:  selections (deal_maker), ticks
+// in:  select_providers, ticks
 // out: chain and carrier requests; provider.seen, provider.changed, provider.lost
 // An entry is asked again when it is stale, a provider that does not answer
 // with back-off; nothing is asked while the chain is quiet.
 // Survives a restart: the provider records. A selection waits until the
 // providers were looked at once, or for some epochs if enough were found.
 #include "actors/deals/records/provider_rules.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/providers/ask_times.hpp"
 #include "actors/providers/selection/select.hpp"
-#include "actors/support/domain.hpp"
 
 namespace weir {
+
+class service;
 
 struct selector_options {
   selection_limits limits;
@@ -23,7 +25,6 @@ struct selector_options {
   std::size_t at_once = 8;
 };
 
-miner_selector_actor spawn_miner_selector(caf::actor_system& system, domain d, chain_actor chain,
-                                          deal_carrier_actor carrier, selector_options options);
+std::shared_ptr<service> make_miner_selector(chain_actor chain, deal_carrier_actor carrier, selector_options options);
 
 } // namespace weir

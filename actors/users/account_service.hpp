@@ -11,11 +11,10 @@
 
 namespace weir::accounts {
 
-/// The handles are null on a node without a network.
+/// `chain` is null on a node without a network.
 struct account_parts {
   account_options options;
   chain_actor chain;
-  miner_selector_actor selector;
 };
 
 class account_service : public service {

@@ -2,6 +2,7 @@
 #include "actors/accounts/tables.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/providers/provider_choices.hpp"
 #include "actors/users/account_service.hpp"
 #include "messages/actors/signing.hpp"
@@ -143,7 +144,7 @@ result<copy_plan> plan_copy(const records::reader& state, const caller& who, con
 
 task<content> add_named_copy(const request_context& c, const add_provider_copy& q) {
   WEIR_CO_TRY(const auto plan, plan_copy(*c.newest(), c.who, q));
-  WEIR_AWAIT(const auto answer, c.ask(provider_timeout, account_service::of(c).parts.selector, plan.selection));
+  WEIR_AWAIT(const auto answer, c.ask(select_providers{plan.selection, provider_timeout}));
   if (answer.chosen.empty()) {
     const auto why = std::ranges::find(answer.rejections, q.provider, &rejection::provider);
     co_return fail(errc::precondition, why == answer.rejections.end() ? "The provider is not eligible." : why->reason);

@@ -111,8 +111,6 @@ WEIR_MESSAGE(weir_deals, (weir::storage_ask))
 WEIR_MESSAGE(weir_deals, (weir::proposal_parcel))
 WEIR_MESSAGE(weir_deals, (weir::proposal_answer))
 WEIR_MESSAGE(weir_deals, (weir::provider_deal_status))
-WEIR_MESSAGE(weir_deals, (weir::selection_request))
-WEIR_MESSAGE(weir_deals, (weir::selection_answer))
 WEIR_MESSAGE(weir_deals, (weir::wallet_balance))
 WEIR_MESSAGE(weir_deals, (std::vector<weir::wallet_balance>))
 WEIR_MESSAGE(weir_deals, (weir::wallet_address))
@@ -133,9 +131,6 @@ namespace weir {
 using deal_carrier_actor = caf::typed_actor<caf::replies_to<get_ask>::with<storage_ask>,
                                             caf::replies_to<proposal_parcel>::with<proposal_answer>,
                                             caf::replies_to<get_deal_status>::with<provider_deal_status>>;
-
-/// Chooses providers; every provider that is not chosen is listed with its reason.
-using miner_selector_actor = caf::typed_actor<caf::replies_to<selection_request>::with<selection_answer>>;
 
 /// Holds keys, signs, knows balances, and sends chain messages (intent first).
 using wallet_actor = caf::typed_actor<

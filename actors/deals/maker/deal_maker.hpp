@@ -11,12 +11,12 @@
 // bytes are sent again only if it does not know them.
 #include "actors/checks/transfer_meter.hpp"
 #include "actors/deals/records/plan.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/options.hpp"
 #include "actors/providers/selection/select.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
-#include "messages/actors/deals.hpp"
 #include "messages/actors/replication.hpp"
 
 namespace weir {
@@ -25,7 +25,6 @@ struct deal_maker_parts {
   chain_actor chain;
   deal_carrier_actor carrier;
   wallet_actor wallet;
-  miner_selector_actor selector;
   restorer_actor restorer;                          ///< brings a piece back that has to be hosted again
   std::function<std::string(const cid&)> piece_url; ///< empty if providers cannot reach this node
   std::shared_ptr<piece_shelf> shelf;

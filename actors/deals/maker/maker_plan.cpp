@@ -3,6 +3,7 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/providers/selection/select.hpp"
+#include "actors/support/service/directory.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "messages/actors/wallets.hpp"
 #include "messages/support/log.hpp"
@@ -120,14 +121,14 @@ void maker_state::ask_selector(plan_ptr p) {
     return give_up(p->key, room.error());
   selection_request wanted{p->what.cid, p->what.padded_size, p->plan.wanted, p->plan.exclude, p->terms.verified,
                            p->terms,    p->plan.holders};
-  self->request(parts.selector, escrow_time, wanted)
-      .then(
-          [this, p](const selection_answer& answer) {
-            p->answer = answer;
-            add_own_words(p->answer, deals_for(p->key.own, p->present));
-            consider_repacking(p);
-          },
-          [this, p](const caf::error& e) { give_up(p->key, from_caf(e)); });
+  d.directory->ask(self, select_providers::service, {}, select_providers{wanted})
+      .then([this, p](const result<selection_answer>& answer) {
+        if (!answer)
+          return give_up(p->key, answer.error());
+        p->answer = *answer;
+        add_own_words(p->answer, deals_for(p->key.own, p->present));
+        consider_repacking(p);
+      });
 }
 
 void maker_state::use_selection(const plan_ptr& p) {

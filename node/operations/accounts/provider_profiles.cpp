@@ -1,4 +1,5 @@
 // The operations on provider profiles and on deal making.
+#include "actors/deals/records/requests.hpp"
 #include "node/operations/accounts/requests.hpp"
 
 namespace weir::api::provider_profile_ops {
@@ -31,7 +32,7 @@ operations table() {
           "contents.copy", "POST /contents/{id}/copies", allow::admin,
           "Add one copy of a content, with a named provider.",
           {.status = 202, .description = "Another provider gets the copy if this one rejects the deal."})
-          .owned_by(placement_of::miner_selector),
+          .owned_by(service_ids::miner_selector),
   };
 }
 

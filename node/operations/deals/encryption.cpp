@@ -1,4 +1,5 @@
 // Encryption: the node's setting, the identities that open its pieces, and encrypting data that is stored already.
+#include "actors/deals/records/requests.hpp"
 #include "actors/encryption/archive_keys.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/encryption/service/encryption_service.hpp"
@@ -231,7 +232,7 @@ operations table() {
                         "Move contents from plain into encrypted pieces, or show what that would cost.",
                         {.description = "One request packs one batch of up to 16,384 contents and about one piece. "
                                         "Repeat it until `done` equals `contents`."})
-          .owned_by(placement_of::miner_selector),
+          .owned_by(service_ids::miner_selector),
   };
 }
 

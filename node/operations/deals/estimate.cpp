@@ -3,6 +3,7 @@
 
 #include "actors/buckets/processor.hpp"
 #include "actors/deals/budget/budget.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "actors/warm/budget_usage.hpp"
@@ -161,7 +162,7 @@ task<estimate_view> estimate_packing(const context& c,
     WEIR_AWAIT_CHECK(c.ask(warm::read_account{.from_chain = true, .with_providers = true}));
   }
   if (!warm::is_warm(first)) {
-    WEIR_AWAIT_RESULT(std::ignore, c.ask(first_ask_timeout, c.node->actors.miner_selector, request));
+    WEIR_AWAIT_RESULT(std::ignore, c.ask(select_providers{request, first_ask_timeout}));
   }
   const auto options = tree_settings(c.node->options, c.node->figures().network);
   const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
@@ -181,7 +182,7 @@ operations table() {
   return {define<estimate>("estimate", "GET /estimate", allow::reader,
                            "Estimate the cost, padding and upload volume at today's asks.",
                            {.description = "Give exactly one of `size`, `cid` and `bucket`."})
-              .owned_by(placement_of::miner_selector)};
+              .owned_by(service_ids::miner_selector)};
 }
 
 } // namespace weir::api::estimate_ops

@@ -1,5 +1,6 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
 #include "actors/cluster/context.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/queue/backups.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
@@ -57,7 +58,7 @@ public:
     }
     if (node.has_network() && (!node.cluster || node.cluster->leading)) {
       request(node.actors.wallet, atom::list_v, facts_.wallets);
-      request(node.actors.miner_selector, selection_request{.wanted = default_copies}, facts_.providers);
+      request(select_providers{{.wanted = default_copies}, probe_timeout}, facts_.providers);
     }
     check_recovery();
     check_warm();
@@ -118,6 +119,19 @@ private:
     ++pending_;
     ask_actor(call_.self, probe_timeout, actor, std::move(message))
         .then([self = shared_from_this(), &into](result<Answer> answer) {
+          into = std::move(answer);
+          self->finish_one();
+        });
+  }
+
+  template <class Request>
+  void request(Request message, std::optional<result<typename Request::response>>& into) {
+    const auto& directory = *call_.node->actors.directory;
+    if (!directory.handle_of(Request::service))
+      return;
+    ++pending_;
+    directory.ask(call_.self, Request::service, {}, std::move(message))
+        .then([self = shared_from_this(), &into](auto answer) {
           into = std::move(answer);
           self->finish_one();
         });

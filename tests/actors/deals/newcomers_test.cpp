@@ -1,6 +1,8 @@
 // A network as large as the real one, most of whose miners have long been abandoned, and years in which nothing
 // changes.
+#include "actors/deals/records/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 #include <caf/make_actor.hpp>
 #include <caf/monitorable_actor.hpp>
@@ -75,10 +77,10 @@ TEST_F(large_network, who_was_named_while_the_chain_was_busy_can_be_named_again)
   selection_request wanted{{}, 1024, 1, {}, false};
   wanted.terms.only = {chain->miners.back().miner};
   chain->syncing = true;
-  EXPECT_EQ(ask<selection_answer>(domain_tree.miner_selector, wanted)->chosen.size(), 0u);
+  EXPECT_EQ(ask_service(*this, select_providers{wanted})->chosen.size(), 0u);
   chain->syncing = false;
   live(1);
-  EXPECT_EQ(ask<selection_answer>(domain_tree.miner_selector, wanted)->chosen.size(), 1u);
+  EXPECT_EQ(ask_service(*this, select_providers{wanted})->chosen.size(), 1u);
 }
 
 TEST_F(large_network, each_is_looked_at_once_a_month_and_who_is_new_at_once) {

@@ -1,4 +1,5 @@
 // The deal maker while something else happens: what it plans for is gone, or whom it asks dies.
+#include "actors/deals/records/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 
@@ -136,7 +137,7 @@ TEST_F(dying_sibling, the_wallet) {
   lives_through(domain_tree.wallet);
 }
 TEST_F(dying_sibling, the_selector) {
-  lives_through(domain_tree.miner_selector);
+  lives_through(domain_tree.directory->handle_of(service_ids::miner_selector));
 }
 
 } // namespace

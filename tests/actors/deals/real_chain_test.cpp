@@ -1,5 +1,7 @@
 // What is otherwise on the main network than on a devnet.
+#include "actors/deals/records/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -62,7 +64,7 @@ TEST_F(promise, a_provider_that_is_named_is_asked_though_the_list_lacks_it) {
   selection_request wanted{{}, 1024, 2, {}, false};
   wanted.terms.only = {address::from_id(1000)};
   wanted.terms.trusted = {address::from_id(1001), address::from_id(99)};
-  auto found = ask<selection_answer>(domain_tree.miner_selector, wanted);
+  auto found = ask_service(*this, select_providers{wanted});
   ASSERT_TRUE(found) << to_string(found.error());
   ASSERT_EQ(found->chosen.size(), 1u);
   EXPECT_EQ(found->chosen[0].id, address::from_id(1000));

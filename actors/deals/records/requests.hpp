@@ -1,0 +1,22 @@
+#pragma once
+// The services that make deals, and their requests.
+#include "actors/support/service/service_id.hpp"
+#include "messages/actors/deals.hpp"
+
+#include <chrono>
+
+namespace weir {
+
+namespace service_ids {
+inline constexpr service_id miner_selector{"miner_selector", actor_placement::leader_only};
+} // namespace service_ids
+
+/// Chooses providers, and lists the others with the reason. It waits for providers that were not queried yet.
+struct select_providers {
+  static constexpr auto service = service_ids::miner_selector;
+  using response = selection_answer;
+  selection_request selection;
+  std::chrono::milliseconds timeout = std::chrono::hours{1};
+};
+
+} // namespace weir
