@@ -22,6 +22,7 @@
 #include "actors/users/deletion_service.hpp"
 
 // Deals
+#include "actors/deals/maker/deal_maker.hpp"
 #include "actors/providers/selector.hpp"
 
 // Buckets
@@ -94,6 +95,10 @@
 
 // Deals
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
+WEIR_SERVICE(deal_maker,     makes_deals(),
+             make_deal_maker({parts.chain, parts.carrier, actors.wallet, actors.restorer, parts.piece_url, shelf,
+                              options.pieces, options.limits, meter, actors.car_supplier},
+                             options.deals))
 
 // Stored contents
 WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
@@ -103,7 +108,7 @@ WEIR_SERVICE(local_copies, options.api,
              make_local_copy_service(shelf, actors.copy_checker, actors.restorer, {require_credential}))
 
 // Buckets
-WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker(actors.deal_maker))
+WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker())
 WEIR_SERVICE(bucket_processor, options.core,
              make_bucket_processor(actors.piece_builder, options.pieces.follow_asks && makes_deals()))
 WEIR_SERVICE(bucket_creator,   options.core,  make_bucket_creator(options.buckets))

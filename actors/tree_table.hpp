@@ -24,7 +24,6 @@
 #include "actors/content/mender.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_reader.hpp"
-#include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/encryption/reading/decrypting_fetcher.hpp"
@@ -82,11 +81,6 @@ WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
            spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
 WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,
            spawn_copy_checker(system, env(), parts.chain, actors.piece_fetcher, check_options()))
-WEIR_ACTOR(deal_maker,       deal_maker_actor,       leader_only, makes_deals(),
-           spawn_deal_maker(system, env(),
-                            {parts.chain, parts.carrier, actors.wallet, actors.restorer,
-                             parts.piece_url, shelf, options.pieces, options.limits, meter, actors.car_supplier},
-                            options.deals))
 WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),
            spawn_deal_tracker(system, env(), {parts.chain, parts.carrier, actors.wallet}, options.deals))
 WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,

@@ -2,11 +2,10 @@
 
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"
-
-#include <caf/send.hpp>
 
 namespace weir {
 
@@ -28,9 +27,7 @@ result<bool> lacks_deals(const records::reader& state, const cid& piece_id) {
 /// An item is a piece's CID, a set's key after `set_prefix`, or `all_pieces`.
 class bucket_checker final : public service {
 public:
-  explicit bucket_checker(deal_maker_actor maker)
-      : service{{.events = watched_events(), .parallel = 64, .contents = content_events::per_set}}, maker_{std::move(
-                                                                                                        maker)} {}
+  bucket_checker() : service{{.events = watched_events(), .parallel = 64, .contents = content_events::per_set}} {}
 
 private:
   static constexpr const char* all_pieces = "all";
@@ -68,7 +65,7 @@ private:
     const auto id = cid_of(key);
     WEIR_TRY(const bool lacks, lacks_deals(*state, id));
     if (lacks)
-      caf::anon_send(maker_, atom::wake_v, id);
+      env().directory->notify(plan_piece{id});
     return nothing{};
   }
 
@@ -80,14 +77,13 @@ private:
                                  {records::encode_prefix(set->sample.id), {}});
   }
 
-  deal_maker_actor maker_;
   epoch next_round_ = no_epoch;
 };
 
 } // namespace
 
-std::shared_ptr<service> make_bucket_checker(deal_maker_actor maker) {
-  return std::make_shared<bucket_checker>(std::move(maker));
+std::shared_ptr<service> make_bucket_checker() {
+  return std::make_shared<bucket_checker>();
 }
 
 } // namespace weir

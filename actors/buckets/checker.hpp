@@ -4,12 +4,11 @@
 //
 // in:  deals that failed or ended, changed contents, new and degraded pieces; all pieces at the start and once a day
 #include "actors/buckets/requests.hpp"
-#include "messages/actors/deals.hpp"
 
 namespace weir {
 
 class service;
 
-std::shared_ptr<service> make_bucket_checker(deal_maker_actor maker);
+std::shared_ptr<service> make_bucket_checker();
 
 } // namespace weir

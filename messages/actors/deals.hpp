@@ -144,11 +144,6 @@ using wallet_actor = caf::typed_actor<
     // Answers when enough is available; errc::insufficient_funds says by how much it is not.
     caf::replies_to<escrow_need>::with<nothing>, caf::reacts_to<tick>>;
 
-/// Brings every piece to its promised number of good deals, and keeps it there.
-using deal_maker_actor = caf::typed_actor<
-    // Look at this piece (and at all, without one).
-    caf::reacts_to<atom::wake, cid>, caf::reacts_to<atom::wake>, caf::reacts_to<tick>>;
-
 /// Follows deals on the chain and commits what became of them.
 using deal_tracker_actor =
     caf::typed_actor<caf::reacts_to<head_changes>, caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;

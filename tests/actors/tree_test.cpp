@@ -66,7 +66,7 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
 TEST_F(actor_table, the_core_role_makes_deals_but_takes_no_uploads) {
   options.api = false;
   start();
-  EXPECT_TRUE(domain_tree.deal_maker);
+  EXPECT_TRUE(runs("deal_maker"));
   EXPECT_TRUE(domain_tree.piece_host);
   EXPECT_FALSE(domain_tree.content);
   EXPECT_FALSE(domain_tree.retriever);
@@ -76,7 +76,7 @@ TEST_F(actor_table, the_core_role_makes_deals_but_takes_no_uploads) {
 TEST_F(actor_table, a_node_without_a_network_stores_and_packs) {
   offline = true;
   start();
-  EXPECT_FALSE(domain_tree.deal_maker);
+  EXPECT_FALSE(runs("deal_maker"));
   EXPECT_FALSE(domain_tree.chain_watcher);
   EXPECT_FALSE(domain_tree.restorer);
   caf::anon_send(domain_tree.ticker, tick{epoch{100}, epoch{100}}); // without a chain, the node sends the ticks

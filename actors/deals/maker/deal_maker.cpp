@@ -2,43 +2,62 @@
 
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/content_groups.hpp"
 
 namespace weir {
 
+namespace {
+
+constexpr std::size_t max_parallel_plans = 256; ///< so many addresses may wait for their money
+
+/// Whether the error only delays deals by design, or is a matter for the content's owner and not for the operator.
+bool is_ordinary_delay(const promise_key& key, errc code) {
+  using enum errc;
+  return code == overloaded || code == cancelled || code == shutting_down || code == not_leader || code == precondition
+         || code == no_providers || code == over_budget || (code == insufficient_funds && !key.own.value.empty());
+}
+
+} // namespace
+
+deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
+    : service{{.events = kinds(), .parallel = max_parallel_plans, .contents = content_events::per_set}},
+      parts{std::move(parts)}, policy{policy} {
+  serve(&deal_maker::on_plan_piece);
+}
+
 /// Placed pieces are looked at when a renewal comes; all others now. So are
 /// contents whose terms are open, however well placed their piece is.
-void maker_state::start() {
-  auto state = d.look();
-  auto seen = state->each<piece>([&](const stored<piece>& p) {
+status deal_maker::start(const records::reader& state) {
+  if (!leaver) {
+    auto& system = self()->system();
+    self()->link_to(leaver = spawn_leaver(system, env(), parts.shelf));
+    self()->link_to(repacker = spawn_repacker(system, env(), parts.shelf, parts.pieces, parts.limits));
+    self()->link_to(splitter = budgets::spawn_piece_splitter(system, env(), parts.shelf, parts.pieces, parts.limits));
+    self()->link_to(padder = datasets::spawn_car_padder(system, env(), parts.shelf));
+  }
+  auto seen = state.each<piece>([&](const stored<piece>& p) {
     if (p.value.state != piece_state::retired && p.value.state != piece_state::placed)
-      for (auto& key : promises_of(*state, p.value))
-        promises.mark(key);
+      for (auto& key : promises_of(state, p.value))
+        mark_target(key);
   });
   if (seen)
-    seen = state->each<deal>([&](const stored<deal>& x) {
+    seen = state.each<deal>([&](const stored<deal>& x) {
       note_renewal(x.value);
       if (awaits_bytes(x.value)) // its piece must be here, and an intent goes on
-        promises.mark({x.value.piece, x.value.content});
+        mark_target({x.value.piece, x.value.content});
     });
   const auto has_open_terms = [](const content& c) { return c.terms.open; };
   if (seen)
-    seen = records::each_set_if(*state, has_open_terms, [&](const records::content_set& set) -> result<bool> {
+    seen = records::each_set_if(state, has_open_terms, [&](const records::content_set& set) -> result<bool> {
       if (has_open_terms(set.sample))
         mark_content(set.sample.id);
       return true;
     });
-  if (!seen)
-    spdlog::error("deal_maker: cannot read the records: {}", to_string(seen.error()));
-  follow_log(self, d, state->at(), kinds(), content_events::per_set);
-  self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
-      .then([this](const tick& t) { hear(t); }, [](const caf::error&) {});
+  return seen;
 }
 
-std::vector<promise_key> maker_state::promises_of(const records::reader& state, const piece& p) const {
+std::vector<promise_key> deal_maker::promises_of(const records::reader& state, const piece& p) const {
   std::vector<promise_key> found{{p.cid, {}}};
   auto own = contents_on_own_terms(state, p);
   if (!own)
@@ -48,7 +67,7 @@ std::vector<promise_key> maker_state::promises_of(const records::reader& state, 
   return found;
 }
 
-std::vector<event_kind> maker_state::kinds() {
+std::vector<event_kind> deal_maker::kinds() {
   using enum event_kind;
   return {piece_built,     piece_approved, content_wanted,   provider_seen,        provider_changed,
           chain_back,      message_landed, wallet_created,   replication_changed,  deal_activated,
@@ -56,102 +75,174 @@ std::vector<event_kind> maker_state::kinds() {
           deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed, deal_expired};
 }
 
-void maker_state::hear(const event& e) {
-  if (e.kind == event_kind::piece_built || e.kind == event_kind::piece_approved)
-    mark(cid_of(e.subject));
-  else if (e.kind == event_kind::content_wanted)
-    mark_content(content_id{e.subject});
-  else if (e.kind == event_kind::replication_changed || e.kind == event_kind::metrics_updated)
-    mark_replicas();
-  else if (e.kind == event_kind::user_changed)
-    note_budget_event(e);
-  else if (!to_string(e.kind).starts_with("deal."))
-    mark_waiting(e.kind == event_kind::provider_seen || e.kind == event_kind::provider_changed);
-  else {
+void deal_maker::on_event(const event& e) {
+  using enum event_kind;
+  switch (e.kind) {
+  case piece_built:
+  case piece_approved:
+    return mark_piece(cid_of(e.subject));
+  case content_wanted:
+    return mark_content(content_id{e.subject});
+  case replication_changed:
+  case metrics_updated:
+    return mark_replicas();
+  case user_changed:
+    return note_budget_event(e);
+  case provider_seen:
+  case provider_changed:
+    return mark_waiting(true);
+  case chain_back:
+  case message_landed:
+  case wallet_created:
+  case payments_resumed:
+  case warm_account_changed:
+    return mark_waiting(false);
+  default: // the events of deals
     note_budget_event(e);
     wake_for_room();
   }
 }
 
-void maker_state::hear(const tick& t) {
-  while (!renewals.empty() && renewals.begin()->first <= t.now) {
-    promises.mark(renewals.begin()->second);
+void deal_maker::on_tick(epoch head) {
+  for (const auto& resume : std::exchange(awaiting_head, {}))
+    resume(nothing{});
+  while (!renewals.empty() && renewals.begin()->first <= head) {
+    mark_target(renewals.begin()->second);
     renewals.erase(renewals.begin());
   }
   for (auto& [key, at] : waiting)
-    if (at <= t.now) {
-      at = t.now + 10; // until its next look says otherwise
-      promises.mark(key);
+    if (at <= head) {
+      at = head + retry_soon; // until its next plan says otherwise
+      mark_target(key);
     }
   wake_for_room();
 }
 
-void maker_state::mark(const cid& id) {
-  auto state = d.look();
+void deal_maker::mark_piece(const cid& id) {
+  auto state = newest();
   if (auto p = state->find<piece>(id); p && *p)
     for (auto& key : promises_of(*state, (*p)->value))
-      promises.mark(key);
-  work();
+      mark_target(key);
 }
 
-void maker_state::mark_content(const content_id& id) {
-  auto seen = d.look()->each<placement>(
+void deal_maker::mark_content(const content_id& id) {
+  auto seen = newest()->each<placement>(
       [&](const stored<placement>& p) {
-        promises.mark({p.value.piece, id});
+        mark_target({p.value.piece, id});
       },
       {records::encode_prefix(id), {}});
   if (!seen)
     spdlog::error("deal_maker: cannot read the placements of content {}: {}", id.value, to_string(seen.error()));
-  work();
 }
 
-void maker_state::mark_waiting(bool providers_changed) {
+void deal_maker::mark_waiting(bool providers_changed) {
   for (auto& [key, at] : waiting)
     if (providers_changed || !blocked_replicas.contains(key))
-      promises.mark(key);
-  work();
+      mark_target(key);
 }
 
-/// Nothing is planned before the chain said what time it is.
-void maker_state::work() {
-  if (d.clock->now() == no_epoch || std::exchange(in_work, true))
+task<nothing> deal_maker::on_plan_piece(const request_context&, const plan_piece& q) {
+  mark_piece(q.piece);
+  return nothing{};
+}
+
+std::string deal_maker::item_of(const promise_key& key) {
+  return key.own.value.empty() ? key.piece.text() : key.piece.text() + "/" + key.own.value;
+}
+
+/// A plan that fails is retried by epochs and after news, so the pass itself succeeds.
+task<nothing> deal_maker::reconcile(const std::string& item) {
+  if (current_epoch() == no_epoch)
+    WEIR_AWAIT_CHECK(awaiting_head.emplace_back().get_task());
+  const auto slash = item.find('/');
+  target_plan p;
+  p.key = {cid_of(item.substr(0, slash)), content_id{slash == std::string::npos ? "" : item.substr(slash + 1)}};
+
+  WEIR_AWAIT_RESULT(const auto outcome, make_plan(p));
+  WEIR_AWAIT_RESULT(const auto recorded, outcome ? record_outcome(p, *outcome) : task<nothing>{outcome.error()});
+  const bool is_in_line = outcome && outcome->what == plan_outcome::kind::in_line;
+  const bool is_retry_open = waiting.contains(p.key) && (is_in_line || restoring.contains(p.key.piece));
+  if (!recorded)
+    postpone(p.key, recorded.error());
+  else if (!is_retry_open)
+    report_outcome(item, {});
+
+  if (!is_in_line)
+    release_turn(p.key);
+  while (const auto next = payers.called())
+    mark_target(*next);
+  co_return nothing{};
+}
+
+/// The pass waits for this, so that it cannot overwrite the outcome of a later plan.
+task<nothing> deal_maker::record_outcome(const target_plan& p, const plan_outcome& outcome) {
+  const auto& key = p.key;
+  const auto& why = outcome.why;
+  if (outcome.what == plan_outcome::kind::satisfied) {
+    waiting.erase(key);
+    unrestorable_since.erase(key.piece);
+    upkeep.clear_obstacle(key);
+    if (key.own.value.empty() && p.what.problem.any())
+      WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return show_piece_problem(state, key.piece, {}); }));
+  } else if (outcome.what == plan_outcome::kind::waiting) {
+    waiting[key] = outcome.retry_at != no_epoch ? outcome.retry_at : current_epoch() + retry_late;
+    const auto show_on_piece = [&](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(const auto found, state.find<piece>(key.piece));
+      if (!found || !found->value.awaits_approval || found->value.problem.any())
+        return transaction_builder{};
+      return show_piece_problem(state, key.piece, {why.code, why.message});
+    };
+    if (why.code == errc::needs_approval && !key.own.value.empty()) // the operator approves pieces, not contents
+      WEIR_AWAIT_CHECK(commit(show_on_piece));
+    WEIR_AWAIT_CHECK(show_problem(key, why));
+  }
+  co_return nothing{};
+}
+
+/// Releases the plan's share of the budgets, its place in the payer's line and its claim on providers.
+void deal_maker::release_turn(const promise_key& key) {
+  reserved.erase(key);
+  payers.leave(key);
+  if (!restoring.contains(key.piece))
+    release_room(key);
+  // A CAR that found no room after all ends the round, which the next event or tick starts again.
+  if (const auto turn = woken.extract(key); turn && !awaiting_room[turn.mapped()].contains(key))
+    wake_for_room(turn.mapped());
+}
+
+/// Schedules a retry, and shows the error on the piece or the content. The restart of another actor is not shown.
+void deal_maker::postpone(const promise_key& key, const error& e) {
+  if (*env().stopping)
     return;
-  while (auto next = promises.take())
-    look(*next);
-  in_work = false;
+  spdlog::warn("piece {}: deal making is postponed: {}", key.piece.text(), to_string(e));
+  report_outcome(item_of(key), is_ordinary_delay(key, e.code) ? status{} : status{e});
+  waiting[key] = current_epoch() + retry_soon;
+  release_room(key);
+  if (e.code == errc::shutting_down || (e.code == errc::cancelled && waiting_replicas.contains(key)))
+    return;
+  auto why = e;
+  if (why.message.empty())
+    why.message = to_string(e.code);
+  run_detached(item_of(key), show_problem(key, why));
 }
 
-namespace {
-
-deal_maker_impl::behavior_type deal_maker(self_of<deal_maker_impl, maker_state> self, domain d, deal_maker_parts parts,
-                                          deal_policy policy) {
-  prepare(self);
-  auto& state = self->state;
-  state.d = std::move(d);
-  state.parts = std::move(parts);
-  state.policy = policy;
-  state.leaver = spawn_leaver(self->system(), state.d, state.parts.shelf);
-  self->link_to(state.leaver);
-  state.repacker = spawn_repacker(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
-  self->link_to(state.repacker);
-  state.splitter =
-      budgets::spawn_piece_splitter(self->system(), state.d, state.parts.shelf, state.parts.pieces, state.parts.limits);
-  self->link_to(state.splitter);
-  state.padder = datasets::spawn_car_padder(self->system(), state.d, state.parts.shelf);
-  self->link_to(state.padder);
-  state.start();
-  return {
-      log_handler(self, state.d, maker_state::kinds(), [self](const event& e) { self->state.hear(e); }),
-      [self](atom::wake, const cid& piece_id) { self->state.mark(piece_id); },
-      [self](atom::wake) { self->state.mark_waiting(); },
-      [self](const tick& t) { self->state.hear(t); },
-  };
+/// Does nothing if the target was removed, or the approval given, meanwhile.
+task<nothing> deal_maker::show_problem(const promise_key& key, const error& why) {
+  return commit([key, why](const records::reader& state) -> result<transaction_builder> {
+    WEIR_TRY(const auto p, state.find<piece>(key.piece));
+    if (!p || (why.code == errc::needs_approval && !p->value.awaits_approval))
+      return transaction_builder{};
+    if (key.own.value.empty())
+      return show_piece_problem(state, key.piece, {why.code, why.message});
+    WEIR_TRY(const auto c, state.find<content>(key.own));
+    if (!c)
+      return transaction_builder{};
+    return show_content_problem(state, key.own, why);
+  });
 }
 
-} // namespace
-
-deal_maker_actor spawn_deal_maker(caf::actor_system& system, domain d, deal_maker_parts parts, deal_policy policy) {
-  return system.spawn(deal_maker, std::move(d), std::move(parts), policy);
+std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy) {
+  return std::make_shared<deal_maker>(std::move(parts), policy);
 }
 
 } // namespace weir

@@ -2,7 +2,7 @@
 // Brings every piece to its promised number of good deals on distinct
 // providers, and renews them before they end.
 //
-// in:  piece.built, provider and chain events (log watch), wakes of the bucket
+// in:  piece.built, provider and chain events (log watch), plan_piece of the bucket
 //      checker, ticks
 // out: selections, intents (committed before anything leaves the process),
 //      proposals through the carrier, deal.proposed, deal.rejected, deal.failed
@@ -21,6 +21,8 @@
 
 namespace weir {
 
+class service;
+
 struct deal_maker_parts {
   chain_actor chain;
   deal_carrier_actor carrier;
@@ -34,6 +36,6 @@ struct deal_maker_parts {
   car_supplier_actor supplier{};           ///< generates the CARs that the node does not keep; may be null
 };
 
-deal_maker_actor spawn_deal_maker(caf::actor_system& system, domain d, deal_maker_parts parts, deal_policy policy = {});
+std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy);
 
 } // namespace weir

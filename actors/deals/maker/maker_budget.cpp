@@ -5,8 +5,6 @@
 #include "actors/holdings/quota.hpp"
 #include "messages/support/log.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 #include <algorithm>
 
 namespace weir {
@@ -23,7 +21,7 @@ using budget_kind = budgets::budget_scope::kind;
 const owner_id node_account{};
 
 /// Drops the least preferred intents, so that `count` are left. Returns their price.
-token_amount keep_first_intents(maker_state::plan_in_hand& p, std::size_t count, const char* whose) {
+token_amount keep_first_intents(target_plan& p, std::size_t count, const char* whose) {
   token_amount dropped;
   for (; p.intents.size() > count; p.intents.pop_back(), p.answer.chosen.pop_back()) {
     dropped = dropped + funds_of(p.intents.back());
@@ -36,7 +34,7 @@ token_amount keep_first_intents(maker_state::plan_in_hand& p, std::size_t count,
   return dropped;
 }
 
-token_amount price_of_intents(const maker_state::plan_in_hand& p) {
+token_amount price_of_intents(const target_plan& p) {
   token_amount sum;
   for (const auto& intent : p.intents)
     sum = sum + funds_of(intent);
@@ -44,7 +42,7 @@ token_amount price_of_intents(const maker_state::plan_in_hand& p) {
 }
 
 /// The first deals of a piece count as renewals if it takes over from a piece whose deals end.
-status count_continued_copies(const records::reader& state, maker_state::plan_in_hand& p) {
+status count_continued_copies(const records::reader& state, target_plan& p) {
   if (p.upkeep == 0) {
     WEIR_TRY(const bool continues, budgets::continues_old_piece(state, p.key.piece));
     p.upkeep = continues ? p.plan.wanted : 0;
@@ -54,7 +52,7 @@ status count_continued_copies(const records::reader& state, maker_state::plan_in
 
 } // namespace
 
-token_amount maker_state::reserved_for(const owner_id& account) const {
+token_amount deal_maker::reserved_for(const owner_id& account) const {
   token_amount sum;
   for (const auto& [key, amounts] : reserved)
     if (const auto found = amounts.find(account); found != amounts.end())
@@ -62,22 +60,22 @@ token_amount maker_state::reserved_for(const owner_id& account) const {
   return sum;
 }
 
-result<token_amount> maker_state::kept_free(const plan_in_hand& p, const budgets::budget_scope& scope) {
-  return upkeep.kept_free(*d.look(), policy, d.clock->now(), scope, p.key);
+result<token_amount> deal_maker::kept_free(const target_plan& p, const budgets::budget_scope& scope) {
+  return upkeep.kept_free(*newest(), policy, current_epoch(), scope, p.key);
 }
 
-void maker_state::note_obstacle(const plan_in_hand& p, budgets::upkeep_reserve::obstacle why) {
+void deal_maker::note_obstacle(const target_plan& p, budgets::upkeep_reserve::obstacle why) {
   if (budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present)) > 0)
     upkeep.set_obstacle(p.key, why);
   else
     upkeep.clear_obstacle(p.key);
 }
 
-status maker_state::keep_to_node_budget(plan_in_hand& p) {
+status deal_maker::keep_to_node_budget(target_plan& p) {
   if (policy.budget.period == 0)
     return {};
-  const auto state = d.look();
-  const auto now = d.clock->now();
+  const auto state = newest();
+  const auto now = current_epoch();
   WEIR_CHECK(count_continued_copies(*state, p));
   token_amount for_upkeep;
   if (p.upkeep < p.intents.size()) {
@@ -105,9 +103,9 @@ status maker_state::keep_to_node_budget(plan_in_hand& p) {
 }
 
 /// Sets `p.charges`. Returns the owners who must be set apart so that the others of the piece get their deals.
-result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
-  const auto state = d.look();
-  const auto now = d.clock->now();
+result<budgets::owner_set> deal_maker::keep_to_user_budgets(target_plan& p) {
+  const auto state = newest();
+  const auto now = current_epoch();
   p.charges.clear();
   WEIR_TRY(const auto limits, budgets::all_user_budgets(*state));
   if (limits.empty() || p.intents.empty())
@@ -176,8 +174,8 @@ result<budgets::owner_set> maker_state::keep_to_user_budgets(plan_in_hand& p) {
 }
 
 /// The quota of an FFS instance covers all deals of a plan, or none.
-status maker_state::keep_to_spending_quota(const plan_in_hand& p, const token_amount& funds) {
-  const auto state = d.look();
+status deal_maker::keep_to_spending_quota(const target_plan& p, const token_amount& funds) {
+  const auto state = newest();
   const auto check = [&](const token_amount& amount) {
     transaction_builder unused;
     return quotas::take_spend(*state, p.key.own, amount, unused);
@@ -202,47 +200,42 @@ status maker_state::keep_to_spending_quota(const plan_in_hand& p, const token_am
 }
 
 /// Drops the intents that a budget does not cover, and reserves the price of the others.
-void maker_state::keep_to_budgets(const plan_ptr& p) {
-  if (p->terms.warm) // its piece could not be split
-    return plan_warm(p);
-  upkeep.clear_obstacle(p->key);
-  p->upkeep = budgets::upkeep_deals(p->plan, deals_for(p->key.own, p->present));
-  if (auto kept = keep_to_node_budget(*p); !kept)
-    return give_up(p->key, kept.error());
-  const auto exhausted = keep_to_user_budgets(*p);
-  if (!exhausted)
-    return give_up(p->key, exhausted.error());
-  if (!exhausted->empty())
-    return split_piece(p, *exhausted);
-  if (p->intents.empty())
-    return wait_with(p->key, p->over_budget);
-  auto& amounts = reserved[p->key] = {{node_account, price_of_intents(*p)}};
-  for (const auto& charge : p->charges)
+task<deal_maker::early_outcome> deal_maker::keep_to_budgets(target_plan& p) {
+  for (;;) { // at most twice, because a plan tries only one split
+    upkeep.clear_obstacle(p.key);
+    p.upkeep = budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present));
+    WEIR_CO_CHECK(keep_to_node_budget(p));
+    WEIR_CO_TRY(const auto exhausted, keep_to_user_budgets(p));
+    if (exhausted.empty())
+      break;
+    WEIR_AWAIT(const bool has_moved, split_piece(p, exhausted));
+    if (has_moved)
+      co_return early_outcome{plan_again(p)}; // contents may have stayed
+  }
+  if (p.intents.empty())
+    co_return early_outcome{plan_outcome::wait(p.over_budget)};
+  budgets::owner_amounts amounts;
+  amounts[node_account] = price_of_intents(p);
+  for (const auto& charge : p.charges)
     amounts[charge.owner] = amounts[charge.owner] + charge.amount;
-  fund_intents(p);
+  reserved[p.key] = std::move(amounts);
+  co_return early_outcome{};
 }
 
-void maker_state::split_piece(const plan_ptr& p, const budgets::owner_set& exhausted) {
+/// Returns whether contents have moved to other pieces.
+task<bool> deal_maker::split_piece(target_plan& p, const budgets::owner_set& exhausted) {
   std::set<std::string> names;
   for (const auto& owner : exhausted)
     names.insert(owner.value);
-  p->split_tried = true;
-  self->request(splitter, split_timeout, atom::start_v, p->key.piece, std::move(names))
-      .then(
-          [this, p](bool moved) {
-            if (!moved)
-              return keep_to_budgets(p);
-            promises.mark(p->key); // contents may have stayed
-            planned(p->key);
-          },
-          [this, p](const caf::error& e) {
-            spdlog::warn("piece {} cannot be split by owners: {}", p->key.piece.text(), to_string(from_caf(e)));
-            keep_to_budgets(p);
-          });
+  p.split_tried = true;
+  WEIR_AWAIT_RESULT(const auto moved, ask(split_timeout, splitter, atom::start_v, p.key.piece, std::move(names)));
+  if (!moved)
+    spdlog::warn("piece {} cannot be split by owners: {}", p.key.piece.text(), to_string(moved.error()));
+  co_return moved.value_or(false);
 }
 
 /// Moves the plan's reservation into the running totals, whether or not its commit is known to have succeeded.
-void maker_state::count_spending(const plan_in_hand& p) {
+void deal_maker::count_spending(const target_plan& p) {
   if (const auto amounts = reserved.extract(p.key))
     for (const auto& [account, amount] : amounts.mapped())
       totals.add(account.value, amount);
@@ -252,11 +245,11 @@ void maker_state::count_spending(const plan_in_hand& p) {
     upkeep.invalidate();
 }
 
-void maker_state::note_budget_event(const event& e) {
+void deal_maker::note_budget_event(const event& e) {
   if (e.kind == event_kind::deal_activated)
     return;
   if (e.kind == event_kind::deal_published) {
-    const auto published = d.look()->get<deal>(deal_uuid{e.subject});
+    const auto published = newest()->get<deal>(deal_uuid{e.subject});
     const auto ended = [](const moment& m) { return !is_good(static_cast<deal_state>(m.state)); };
     if (!published || std::ranges::any_of(published->value.life, ended)) // it was given up, and counts again
       totals.clear();

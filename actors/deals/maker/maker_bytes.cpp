@@ -1,5 +1,6 @@
 // Planning of the deal maker where it is about the bytes of the piece: whether they are here, good, and worth new
 // deals.
+#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/deals/records/other_bytes.hpp"
@@ -15,7 +16,7 @@ constexpr std::chrono::minutes restore_time{48 * 60};
 
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
 /// before the next provider is sent to it.
-void maker_state::doubt_file(const deal& x) {
+void deal_maker::doubt_file(const deal& x) {
   bool told = x.state == deal_state::failed && finds_other_bytes(x.problem.message);
   if (!told || !doubted.insert(x.uuid).second)
     return;
@@ -24,71 +25,69 @@ void maker_state::doubt_file(const deal& x) {
     return;
   }
   auto build = [this, id = x.piece](const records::reader& newest) {
-    return forgive_providers(newest, id, d.clock->now());
+    return forgive_providers(newest, id, current_epoch());
   };
-  d.commits.commit(self, build, [](const status&) {});
+  run_detached(x.piece.text(), commit(build));
 }
 
-void maker_state::nothing_wanted(plan_ptr p) {
-  waiting.erase(p->key);
-  unrestorable_since.erase(p->key.piece);
-  upkeep.clear_obstacle(p->key);
-  if (!p->key.own.value.empty() || !p->what.problem.any()) {
-    planned(p->key);
-    return;
+/// Ends the plan if providers cannot download the piece yet, or if its contents move to another piece. No pass waits
+/// for a restore or for other members, so another plan of the target may be running when those fail.
+task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
+  const auto& id = p.key.piece;
+  const bool is_ready = p.what.local && parts.shelf->has_whole(p.what) && parts.shelf->known_good(id) == true;
+  if (p.replicated) {
+    WEIR_AWAIT(auto outcome, prepare_replica(p, is_ready));
+    if (outcome || !is_hosted_here(p))
+      co_return outcome;
   }
-  auto build = [id = p->what.cid](const records::reader& newest) { return show_piece_problem(newest, id, {}); };
-  d.commits.commit(self, build, [this, p](const status&) { planned(p->key); });
+  if (!is_ready && (p.plan.wanted > 0 || std::ranges::any_of(p.present, awaits_bytes))) {
+    if (restoring.insert(id).second)
+      run_detached(id.text(), restore(p.key, p.what));
+    co_return early_outcome{plan_outcome::done()};
+  }
+  if (p.plan.wanted == 0)
+    co_return early_outcome{};
+  if (!cluster::has_acknowledged_copies(env(), id)) {
+    if (restoring.insert(id).second)
+      run_detached(id.text(), await_member_copies(p.key));
+    co_return early_outcome{plan_outcome::done()};
+  }
+  WEIR_AWAIT(const bool has_moved, repack_sparse_piece(p));
+  if (!has_moved)
+    co_return early_outcome{};
+  waiting.erase(p.key);
+  co_return early_outcome{plan_again(p)}; // the contents that stay may still lack deals
 }
 
-/// A piece whose file is gone, or may be damaged, must be here before a provider can download it.
-/// The queue does not wait for it: another plan may be under way when it fails.
-void maker_state::bring_back(plan_ptr p) {
-  auto id = p->what.cid;
-  auto restore = [this, id, key = p->key](const error& from_source) {
-    self->request(parts.restorer, restore_time, atom::start_v, id)
-        .then(
-            [this, id](nothing) {
-              restoring.erase(id);
-              unrestorable_since.erase(id);
-              mark(id);
-              wake_for_room();
-            },
-            [this, id, key, from_source](const caf::error& e) {
-              restoring.erase(id);
-              if (d.stopping->load())
-                return;
-              put_off(key, from_source.code != errc::none ? from_source : from_caf(e));
-              // Each try can download the whole piece, so the delay grows with the time for which it has failed.
-              const auto now = d.clock->now();
-              const auto failing_for = now - unrestorable_since.try_emplace(id, now).first->second;
-              try_again_at(key, std::max(waiting[key], now + std::min(failing_for / 4, epochs_per_day / 4)));
-            });
-  };
-  if (restoring.insert(id).second)
-    supply_piece(p, restore);
-  planned(p->key);
+/// Restores a file that is missing or may be damaged. If its source no longer gives it, a provider still can.
+task<nothing> deal_maker::restore(promise_key key, piece what) {
+  WEIR_AWAIT_RESULT(const auto supplied, supply_piece(what));
+  WEIR_AWAIT_RESULT(const auto restored, ask(restore_time, parts.restorer, atom::start_v, key.piece));
+  restoring.erase(key.piece);
+  if (restored) {
+    unrestorable_since.erase(key.piece);
+    mark_piece(key.piece);
+    wake_for_room();
+    co_return nothing{};
+  }
+  postpone(key, supplied ? restored.error() : supplied.error());
+  // Each try can download the whole piece, so the delay grows with the time for which it has failed.
+  const auto head = current_epoch();
+  const auto failing_for = head - unrestorable_since.try_emplace(key.piece, head).first->second;
+  waiting[key] = std::max(waiting[key], head + std::min(failing_for / 4, epochs_per_day / 4));
+  co_return nothing{};
 }
 
-/// Before a piece that has deals gets more. Whoever cannot say keeps no promise from being kept.
-void maker_state::look_at_leftovers(plan_ptr p) {
-  bool has_deals = std::any_of(p->present.begin(), p->present.end(), [](const deal& x) { return is_good(x.state); });
-  if (!p->key.own.value.empty() || !has_deals || std::any_of(p->present.begin(), p->present.end(), awaits_bytes))
-    return ask_wallet(p);
-  self->request(leaver, restore_time, atom::start_v, p->key.piece, !p->plan.renew.empty())
-      .then(
-          [this, p](bool left) {
-            if (!left)
-              return ask_wallet(p);
-            waiting.erase(p->key);
-            promises.mark(p->key); // the others may still lack deals
-            planned(p->key);
-          },
-          [this, p](const caf::error& e) {
-            spdlog::warn("piece {} cannot be repacked, so deals are made for it unchanged: {}", p->key.piece.text(),
-                         to_string(from_caf(e)));
-            ask_wallet(p);
-          });
+/// Runs before a piece that has deals gets more. Returns whether contents have left it. A failure delays no deal.
+task<bool> deal_maker::repack_sparse_piece(const target_plan& p) {
+  const bool has_deals = std::ranges::any_of(p.present, [](const deal& x) { return is_good(x.state); });
+  if (!p.key.own.value.empty() || !has_deals || std::ranges::any_of(p.present, awaits_bytes))
+    co_return false;
+  WEIR_AWAIT_RESULT(const auto moved, ask(restore_time, leaver, atom::start_v, p.key.piece, !p.plan.renew.empty()));
+  if (!moved)
+    spdlog::warn("piece {} cannot be repacked, so deals are made for it unchanged: {}", p.key.piece.text(),
+                 to_string(moved.error()));
+  co_return moved.value_or(false);
 }
 
 } // namespace weir

@@ -4,41 +4,26 @@
 
 namespace weir {
 
-/// Returns whether the plan waits for other members to copy its piece. The queue goes on meanwhile.
-bool maker_state::waits_for_copies(const plan_ptr& p) {
-  const auto id = p->what.cid;
-  if (p->plan.wanted == 0 || cluster::has_acknowledged_copies(d, id))
-    return false;
-  if (restoring.insert(id).second)
-    cluster::await_piece_copies(self, d, id, [this, id, key = p->key](const status& copied) {
-      restoring.erase(id);
-      if (d.stopping->load())
-        return;
-      if (copied)
-        return mark(id);
-      const auto why = fail(copied.error().code,
-                            "The deals wait until --ack-replicas members hold the piece. " + copied.error().message);
-      const auto waiting_piece = d.look()->get<piece>(id);
-      for (const auto& each : waiting_piece ? promises_of(*d.look(), waiting_piece->value) : std::vector{key})
-        put_off(each, why);
-    });
-  planned(p->key);
-  return true;
-}
-
-/// Returns whether the proposal is held back, because it would send the provider to a member that lacks the file. The
-/// intent of a piece that no member has is cancelled, so that its contents can be packed again.
-bool maker_state::holds_back(const delivery_ptr& x) {
-  const auto& id = x->record.piece;
-  if (!d.cluster || x->record.transfer_token.empty() || parts.shelf->has_file(id))
-    return false;
-  if (cluster::is_held_elsewhere(d, id)) {
-    leave_slot();
-    later(x);
-  } else {
-    ended(x, deal_state::failed, errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
+/// Marks the piece's targets when enough members hold it. The caller has put the piece into `restoring`.
+task<nothing> deal_maker::await_member_copies(promise_key key) {
+  const auto request_copies = [this, &key] {
+    const task_promise<nothing> done;
+    cluster::await_piece_copies(self(), env(), key.piece, [done](const status& s) { done(to_result(s)); });
+    return done.get_task();
+  };
+  WEIR_AWAIT_RESULT(const auto copied, request_copies());
+  restoring.erase(key.piece);
+  if (copied) {
+    mark_piece(key.piece);
+    co_return nothing{};
   }
-  return true;
+  const auto why = fail(copied.error().code,
+                        "The deals wait until --ack-replicas members hold the piece. " + copied.error().message);
+  const auto found = newest()->get<piece>(key.piece);
+  const auto targets = found ? promises_of(*newest(), found->value) : std::vector<promise_key>(1, key);
+  for (const auto& target : targets)
+    postpone(target, why);
+  co_return nothing{};
 }
 
 } // namespace weir

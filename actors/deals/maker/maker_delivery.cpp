@@ -1,5 +1,6 @@
 // Deliveries of the deal maker: from a committed intent to the provider's
 // answer. What may have arrived is asked for by its UUID before it is sent.
+#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/deals/records/needs.hpp"
 #include "actors/deals/uuid_bytes.hpp"
@@ -14,206 +15,192 @@ namespace {
 
 constexpr std::size_t deliveries_at_once = 16;
 constexpr std::chrono::seconds sign_time{30};
-constexpr std::chrono::seconds carrier_time{120};
+constexpr retry_policy delivery_retries{std::chrono::milliseconds{500}, std::chrono::seconds{60}};
 
 } // namespace
 
-/// What was intended before a restart may have arrived, whether or not anybody wants it by now.
-void maker_state::resume(const promise_key& key) {
-  auto deals = deals_of_piece(*d.look(), key.piece);
-  if (!deals)
-    return spdlog::error("cannot read the deals of piece {}: {}", key.piece.text(), to_string(deals.error()));
-  for (auto& x : deals_for(key.own, *deals))
-    if (x.state == deal_state::intended)
-      deliver(x, true);
-}
+struct deal_maker::delivery {
+  deal record;
+  bool may_have_arrived = false;                               ///< query the provider before sending
+  std::optional<caf::actor_clock::time_point> unknown_since{}; ///< the provider's first silence
+};
 
-void maker_state::deliver(const deal& x, bool may_have_arrived) {
-  if (x.is_warm())
-    return;
-  auto [at, fresh] = deliveries.try_emplace(x.uuid);
-  if (!fresh)
-    return;
-  at->second = std::make_shared<delivery>();
-  at->second->record = x;
-  at->second->may_have_arrived = may_have_arrived;
-  to_deliver.push_back(at->second);
-  next_delivery();
-}
+/// The state that an attempt leads to. A deal that stays `intended` is attempted again.
+struct deal_maker::delivery_outcome {
+  deal_state state = deal_state::intended;
+  problem why{};
 
-void maker_state::next_delivery() {
-  while (delivering < deliveries_at_once && !to_deliver.empty()) {
-    auto x = to_deliver.front();
-    to_deliver.pop_front();
-    ++delivering;
-    begin(x);
+  static delivery_outcome retry() { return {}; }
+  static delivery_outcome accepted() { return {deal_state::proposed}; }
+  static delivery_outcome rejected(std::string text) {
+    return {deal_state::rejected, {errc::deal_rejected, std::move(text)}};
   }
+  static delivery_outcome failed(errc code, std::string text) { return {deal_state::failed, {code, std::move(text)}}; }
+};
+
+void deal_maker::begin_delivery(const deal& x, bool may_have_arrived) {
+  if (!x.is_warm() && deliveries.insert(x.uuid).second)
+    run_detached("deal " + x.uuid.value, deliver({x, may_have_arrived}));
 }
 
-void maker_state::begin(delivery_ptr x) {
-  if (x->may_have_arrived)
-    ask_status(x);
-  else
-    sign(x);
+/// Attempts the delivery until its outcome is committed. It holds no slot between attempts.
+task<nothing> deal_maker::deliver(delivery x) {
+  for (unsigned failures = 1;; ++failures) {
+    WEIR_AWAIT_CHECK(acquire_delivery_slot());
+    WEIR_AWAIT_RESULT(const auto is_over, attempt_delivery(x));
+    if (*env().stopping)
+      co_return nothing{};
+    --used_slots;
+    grant_delivery_slots();
+    report_outcome("deal " + x.record.uuid.value, to_status(is_over));
+    if (is_over.value_or(false))
+      break;
+    WEIR_AWAIT_CHECK(delay(delivery_retries.delay_after(failures)));
+  }
+  deliveries.erase(x.record.uuid);
+  totals.mark_inexact(); // the next plan can come before the event of a rejection
+  mark_target({x.record.piece, x.record.content});
+  co_return nothing{};
 }
 
-provider_endpoint maker_state::endpoint_of(const address& id) const {
-  auto found = d.look()->find<provider>(id);
+/// Returns whether the delivery is over. An error is this node's: it cannot sign or commit.
+task<bool> deal_maker::attempt_delivery(delivery& x) {
+  WEIR_AWAIT(const auto outcome, propose(x));
+  if (outcome.state == deal_state::intended)
+    co_return false;
+  const auto& id = x.record.uuid;
+  x.may_have_arrived = true; // for the next attempt, if the commit fails
+  const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+    const deal_moment at{current_epoch(), now()};
+    WEIR_TRY(const auto current, state.find<deal>(id));
+    if (current && outcome.state == deal_state::proposed)
+      return accept_deal(state, id, x.record.proposal, at);
+    if (!current || current->value.state != deal_state::intended) // a provider that has downloaded has accepted
+      return transaction_builder{};
+    return end_deal(state, id, outcome.state, outcome.why, policy, at);
+  };
+  WEIR_AWAIT_CHECK(commit(build));
+  if (const auto after = newest()->get<deal>(id); outcome.why.any() && after && after->value.state == outcome.state)
+    spdlog::info("deal {} ended as {}: {}", id.value, to_string(outcome.state), outcome.why.message);
+  crash_point("deal.committed");
+  co_return true;
+}
+
+task<deal_maker::delivery_outcome> deal_maker::propose(delivery& x) {
+  auto& r = x.record;
+  if (x.may_have_arrived) {
+    WEIR_AWAIT_RESULT(const auto proof, ask(sign_time, parts.wallet, signature_request{r.client, uuid_bytes(r.uuid)}));
+    if (!proof)
+      co_return after_signing_error(x, proof.error());
+    const get_deal_status query{endpoint_of(r.provider), r, *proof};
+    WEIR_AWAIT_RESULT(const auto theirs, ask(request_timeout, parts.carrier, query));
+    if (!theirs)
+      co_return after_silence(x);
+    if (theirs->known && theirs->failed)
+      co_return delivery_outcome::failed(errc::deal_rejected,
+                                         theirs->message.empty() ? theirs->status : theirs->message);
+    if (theirs->known)
+      co_return delivery_outcome::accepted();
+  }
+  if (const auto withheld = reason_not_to_send(x))
+    co_return *withheld;
+
+  const signature_request unsigned_proposal{r.client, filecoin::encode(proposal_of(r))};
+  WEIR_AWAIT_RESULT(const auto signature, ask(sign_time, parts.wallet, unsigned_proposal));
+  if (!signature)
+    co_return after_signing_error(x, signature.error());
+  crash_point("deal.signed");
+
+  auto sent = ask(request_timeout, parts.carrier, parcel_of(r, *signature));
+  crash_point("deal.sent");
+  if (const auto parsed = filecoin::signature_from_bytes(*signature))
+    r.proposal = filecoin::signed_proposal_cid({proposal_of(r), *parsed});
+  WEIR_AWAIT_RESULT(const auto answer, std::move(sent));
+  if (answer) {
+    crash_point("deal.answered");
+    co_return answer->accepted ? delivery_outcome::accepted() : delivery_outcome::rejected(answer->message);
+  }
+  const auto& e = answer.error();
+  if (*env().stopping)
+    co_return e;
+  if (e.code == errc::unreachable || e.code == errc::unsupported) // only these prove that it has not arrived
+    co_return delivery_outcome::failed(e.code, e.message);
+  co_return after_silence(x);
+}
+
+/// For a proposal that the provider does not have. Its job may have been cancelled, or its content removed.
+std::optional<deal_maker::delivery_outcome> deal_maker::reason_not_to_send(const delivery& x) const {
+  const auto& r = x.record;
+  const bool is_downloaded_here = !r.transfer_token.empty();
+  if (const auto wanted = is_wanted(*newest(), r, policy, current_epoch()); wanted && !*wanted)
+    return delivery_outcome::failed(errc::cancelled,
+                                    "The deal was no longer needed when its proposal was due to be sent.");
+  if (is_downloaded_here && parts.piece_url(r.piece).empty())
+    return delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.");
+  if (x.may_have_arrived && current_epoch() + policy.resend_margin >= r.start)
+    return delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.");
+  if (!env().cluster || !is_downloaded_here || parts.shelf->has_file(r.piece))
+    return std::nullopt;
+  if (cluster::is_held_elsewhere(env(), r.piece))
+    return delivery_outcome::retry();
+  // Cancelling the intent lets the piece's contents be packed again.
+  return delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
+}
+
+/// The wallet may be restarting, or lack the key. Another provider would not help, so the deal waits for it.
+result<deal_maker::delivery_outcome> deal_maker::after_signing_error(const delivery& x, const error& e) const {
+  auto text = "The proposal could not be signed: " + e.message;
+  if (*env().stopping || current_epoch() + policy.resend_margin < x.record.start)
+    return fail(e.code, std::move(text), e.value);
+  return delivery_outcome::failed(errc::signature, std::move(text));
+}
+
+/// The provider is queried for a bounded time. If it has accepted a deal that is given up, it gets no bytes, because
+/// the token of an ended deal opens no download.
+deal_maker::delivery_outcome deal_maker::after_silence(delivery& x) const {
+  if (env().clock->finalized() >= x.record.start)
+    return delivery_outcome::failed(errc::timeout, "The provider never confirmed whether it accepted the proposal.");
+  // The time that silent requests took counts as much as the pauses between them.
+  const auto time = self()->clock().now();
+  x.unknown_since = x.unknown_since.value_or(time);
+  if (time - *x.unknown_since >= policy.patience)
+    return delivery_outcome::failed(errc::timeout,
+                                    "The provider did not confirm within " + std::to_string(policy.patience.count())
+                                        + " s whether it accepted the proposal. Another provider will be asked.");
+  x.may_have_arrived = true;
+  return delivery_outcome::retry();
+}
+
+proposal_parcel deal_maker::parcel_of(const deal& x, const bytes& signature) const {
+  proposal_parcel parcel{
+      endpoint_of(x.provider),  x, signature, cid_of(x.label), parts.piece_url(x.piece), x.transfer_token,
+      x.padded_size / 128 * 127};
+  address_parcel(parcel);
+  return parcel;
+}
+
+provider_endpoint deal_maker::endpoint_of(const address& id) const {
+  auto found = newest()->find<provider>(id);
   return found && *found ? endpoint_for((*found)->value) : provider_endpoint{id, {}};
 }
 
-void maker_state::ask_status(delivery_ptr x) {
-  self->request(parts.wallet, sign_time, signature_request{x->record.client, uuid_bytes(x->record.uuid)})
-      .then(
-          [this, x](const bytes& signature) {
-            get_deal_status question{endpoint_of(x->record.provider), x->record, signature};
-            self->request(parts.carrier, carrier_time, question)
-                .then([this, x](const provider_deal_status& s) { heard_status(x, s); },
-                      [this, x](const caf::error&) { ask_later(x); });
-          },
-          [this, x](const caf::error& e) { not_signed(x, from_caf(e)); });
+task<nothing> deal_maker::acquire_delivery_slot() {
+  auto slot = awaiting_slot.emplace_back().get_task();
+  grant_delivery_slots();
+  return slot;
 }
 
-void maker_state::heard_status(delivery_ptr x, const provider_deal_status& s) {
-  if (s.known && s.failed)
-    ended(x, deal_state::failed, errc::deal_rejected, s.message.empty() ? s.status : s.message);
-  else if (s.known)
-    accepted(x);
-  else
-    sign(x);
-}
-
-/// The provider does not have it. Until now a job may have been cancelled, or a content removed.
-void maker_state::sign(delivery_ptr x) {
-  if (auto wanted = is_wanted(*d.look(), x->record, policy, d.clock->now()); wanted && !*wanted)
-    return ended(x, deal_state::failed, errc::cancelled,
-                 "The deal was no longer needed when its proposal was due to be sent.");
-  if (!x->record.transfer_token.empty() && parts.piece_url(x->record.piece).empty())
-    return ended(x, deal_state::failed, errc::cancelled, "The node has no --public-url that the provider can reach.");
-  if (x->may_have_arrived && d.clock->now() + policy.resend_margin >= x->record.start)
-    return ended(x, deal_state::failed, errc::timeout,
-                 "The proposal could not be resent before the deal's start epoch.");
-  if (holds_back(x))
+/// An attempt can end without waiting and call this again, which must not recurse.
+void deal_maker::grant_delivery_slots() {
+  if (std::exchange(is_granting_slots, true))
     return;
-  auto proposal = filecoin::encode(proposal_of(x->record));
-  self->request(parts.wallet, sign_time, signature_request{x->record.client, proposal})
-      .then(
-          [this, x](const bytes& signature) {
-            crash_point("deal.signed");
-            send(x, signature);
-          },
-          [this, x](const caf::error& e) { not_signed(x, from_caf(e)); });
-}
-
-/// The wallet may be started anew, or lack the key: no provider can help that, so the deal waits for it.
-void maker_state::not_signed(delivery_ptr x, const error& e) {
-  if (d.stopping->load())
-    return;
-  if (d.clock->now() + policy.resend_margin >= x->record.start)
-    return ended(x, deal_state::failed, errc::signature, "The proposal could not be signed: " + e.message);
-  spdlog::warn("deal {} cannot be signed, will retry: {}", x->record.uuid.value, to_string(e));
-  leave_slot();
-  later(x);
-}
-
-void maker_state::send(delivery_ptr x, const bytes& signature) {
-  auto& r = x->record;
-  proposal_parcel parcel{endpoint_of(r.provider),  r, signature, {}, parts.piece_url(r.piece), r.transfer_token,
-                         r.padded_size / 128 * 127};
-  if (auto root = cid::parse(r.label))
-    parcel.payload_root = *root;
-  address_parcel(parcel);
-  if (auto sig = filecoin::signature_from_bytes(signature))
-    x->record.proposal = filecoin::signed_proposal_cid({proposal_of(r), *sig});
-  self->request(parts.carrier, carrier_time, std::move(parcel))
-      .then(
-          [this, x](const proposal_answer& answer) {
-            crash_point("deal.answered");
-            if (answer.accepted)
-              accepted(x);
-            else
-              ended(x, deal_state::rejected, errc::deal_rejected, answer.message);
-          },
-          [this, x](const caf::error& e) { send_failed(x, from_caf(e)); });
-  crash_point("deal.sent");
-}
-
-/// Only what surely did not arrive is over at once; of the rest the provider is
-/// asked, for a bounded time. One that took it and is given up on gets no bytes:
-/// the token of an ended deal opens no download. Whoever has them has accepted.
-void maker_state::send_failed(delivery_ptr x, const error& e) {
-  if (d.stopping->load())
-    return;
-  if (e.code == errc::unreachable || e.code == errc::unsupported)
-    ended(x, deal_state::failed, e.code, e.message);
-  else
-    ask_later(x);
-}
-
-void maker_state::ask_later(delivery_ptr x) {
-  leave_slot();
-  if (d.clock->finalized() >= x->record.start) {
-    ++delivering;
-    ended(x, deal_state::failed, errc::timeout, "The provider never confirmed whether it accepted the proposal.");
-    return;
+  while (used_slots < deliveries_at_once && !awaiting_slot.empty()) {
+    const auto resume = std::move(awaiting_slot.front());
+    awaiting_slot.pop_front();
+    ++used_slots;
+    resume(nothing{});
   }
-  // The time that silent requests took counts as much as the pauses between them.
-  auto now = self->clock().now();
-  if (now - x->unknown_since.value_or(now) >= policy.patience) {
-    ++delivering;
-    ended(x, deal_state::failed, errc::timeout,
-          "The provider did not confirm within " + std::to_string(policy.patience.count())
-              + " s whether it accepted the proposal. Another provider will be asked.");
-    return;
-  }
-  x->may_have_arrived = true;
-  if (!x->unknown_since)
-    x->unknown_since = now;
-  later(x);
-}
-
-void maker_state::later(delivery_ptr x) {
-  constexpr retry_policy retries{std::chrono::milliseconds{500}, std::chrono::seconds{60}};
-  run_after(self, d.commits.timer, retries.delay_after(++x->failures), [this, x] {
-    to_deliver.push_back(x);
-    next_delivery();
-  });
-}
-
-void maker_state::accepted(delivery_ptr x) {
-  auto build = [this, x](const records::reader& newest) {
-    return accept_deal(newest, x->record.uuid, x->record.proposal, moment_now());
-  };
-  d.commits.commit(self, build, [this, x](const status&) { finished(x); });
-}
-
-/// Not when the provider came for the bytes meanwhile: the tracker follows it.
-void maker_state::ended(delivery_ptr x, deal_state how, errc code, const std::string& words) {
-  auto build = [this, x, how, code, words](const records::reader& newest) -> result<transaction_builder> {
-    WEIR_TRY(auto now, newest.get<deal>(x->record.uuid));
-    if (now.value.state != deal_state::intended)
-      return transaction_builder{};
-    return end_deal(newest, x->record.uuid, how, {code, words}, policy, moment_now());
-  };
-  d.commits.commit(self, build, [this, x, how, words](const status&) {
-    if (auto now = d.look()->get<deal>(x->record.uuid); now && now->value.state == how)
-      spdlog::info("deal {} ended as {}: {}", x->record.uuid.value, to_string(how), words);
-    finished(x);
-  });
-}
-
-void maker_state::finished(delivery_ptr x) {
-  crash_point("deal.committed");
-  deliveries.erase(x->record.uuid);
-  totals.mark_inexact(); // the next plan can come before the event of a rejection
-  leave_slot();
-  promises.mark({x->record.piece, x->record.content});
-  work();
-}
-
-void maker_state::leave_slot() {
-  --delivering;
-  next_delivery();
+  is_granting_slots = false;
 }
 
 } // namespace weir

@@ -1,12 +1,16 @@
-// Planning of the deal maker where it is about money: one plan at a time of each address that pays.
+// Planning of the deal maker where it is about money: the payer, DataCap and escrow.
 #include "actors/deals/maker/maker_state.hpp"
+#include "messages/actors/wallets.hpp"
 #include "storage/filecoin/address_text.hpp"
+
+#include <caf/actor_cast.hpp>
 
 namespace weir {
 
 namespace {
 
 constexpr std::chrono::minutes money_is_slow{3};
+constexpr std::chrono::minutes escrow_time{60};
 
 /// The message that its address is waiting for.
 std::optional<chain_message> message_under_way(const records::reader& state, const address& from) {
@@ -21,58 +25,44 @@ std::optional<chain_message> message_under_way(const records::reader& state, con
 
 } // namespace
 
-/// Whoever has to wait is looked at anew when it is called.
-void maker_state::take_turn(plan_ptr p) {
-  if (!payers.enter(p->client, p->key)) {
-    leave_work(p->key);
-    return;
+task<address> deal_maker::payer_of(const target_plan& p) {
+  if (p.terms.warm) // one account pays for all warm copies, so they share one line
+    return address::from_id(0);
+  if (!p.terms.client.empty())
+    return p.terms.client;
+  return ask(request_timeout, parts.wallet, atom::get_v);
+}
+
+/// Escrow comes last, so that no FIL is locked for deals that a quota refuses or whose DataCap is missing.
+task<nothing> deal_maker::fund_intents(const target_plan& p) {
+  token_amount funds;
+  std::vector<deal_uuid> ids;
+  for (const auto& intent : p.intents) {
+    funds = funds + funds_of(intent);
+    ids.push_back(intent.uuid);
   }
-  // What the same address paid for until now may be of the same piece.
-  if (auto deals = deals_of_piece(*d.look(), p->key.piece))
-    p->present = *std::move(deals);
-  if (auto applied = apply_replication(*p); !applied)
-    return give_up(p->key, applied.error());
-  if (p->blocked.code != errc::none)
-    return wait_for_room(p);
-  p->plan.wanted == 0 ? nothing_wanted(p) : ask_selector(p);
+  WEIR_CO_CHECK(keep_to_spending_quota(p, funds));
+  if (p.terms.verified)
+    WEIR_AWAIT_CHECK(ask(request_timeout, caf::actor_cast<datacap_wallet_actor>(parts.wallet),
+                         datacap_need{p.client, p.what.padded_size, ids}));
+  const auto waiting_payer = std::make_shared<const address>(p.client);
+  run_detached(item_of(p.key), explain_slow_deposit(p.key, waiting_payer));
+  WEIR_AWAIT_CHECK(ask(escrow_time, parts.wallet, escrow_need{p.client, funds, ids}));
+  co_return nothing{};
 }
 
-void maker_state::planned(const promise_key& key) {
-  reserved.erase(key);
-  payers.leave(key);
-  if (!restoring.contains(key.piece))
-    release_room(key);
-  // A CAR that found no room after all ends the round, which the next event or tick starts again.
-  if (const auto turn = woken.extract(key); turn && !awaiting_room[turn.mapped()].contains(key))
-    wake_for_room(turn.mapped());
-  leave_work(key);
-}
-
-void maker_state::leave_work(const promise_key& key) {
-  promises.done(key);
-  while (auto next = payers.called())
-    promises.mark(*next);
-  work();
-}
-
-/// A message can be under way for an hour: whoever asks why there are no deals is told.
-void maker_state::watch_money(plan_ptr p) {
-  p->awaits_money = true;
-  run_after(self, d.commits.timer, money_is_slow, [this, p] {
-    auto m = p->awaits_money ? message_under_way(*d.look(), p->client) : std::nullopt;
-    if (m)
-      show_problem(p->key, fail(errc::overloaded, "The deals are waiting for a deposit into the market escrow: message "
-                                                      + m->cid.text() + " from " + filecoin::to_text(p->client)
-                                                      + " has not been executed yet."));
-  });
-}
-
-void maker_state::show_problem(const promise_key& key, const error& why) {
-  auto build = [key, why](const records::reader& newest) {
-    return key.own.value.empty() ? show_piece_problem(newest, key.piece, {why.code, why.message})
-                                 : show_content_problem(newest, key.own, why);
-  };
-  d.commits.commit(self, build, [](const status&) {});
+/// Shows which message the plan waits for, which can take an hour. `waiting_payer` expires when the wait ends.
+task<nothing> deal_maker::explain_slow_deposit(promise_key key, std::weak_ptr<const address> waiting_payer) {
+  WEIR_AWAIT_CHECK(delay(money_is_slow));
+  const auto payer = waiting_payer.lock();
+  const auto m = payer ? message_under_way(*newest(), *payer) : std::nullopt;
+  if (!m)
+    co_return nothing{};
+  const auto why =
+      fail(errc::overloaded, "The deals are waiting for a deposit into the market escrow: message " + m->cid.text()
+                                 + " from " + filecoin::to_text(*payer) + " has not been executed yet.");
+  WEIR_AWAIT_CHECK(show_problem(key, why));
+  co_return nothing{};
 }
 
 } // namespace weir

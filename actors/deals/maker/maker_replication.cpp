@@ -8,8 +8,6 @@
 #include "actors/providers/selection/select.hpp"
 #include "messages/support/log.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 #include <algorithm>
 
 namespace weir {
@@ -23,22 +21,22 @@ constexpr epoch_delta blocked_retry = 120;
 } // namespace
 
 /// The pool is reused while nothing is committed, because thousands of CARs can be waiting for the same providers.
-status maker_state::load_pool(const records::reader& state, const replication& r) {
-  const std::tuple key{r.id, state.at(), d.clock->now()};
+status deal_maker::load_pool(const records::reader& state, const replication& r) {
+  const std::tuple key{r.id, state.at(), current_epoch()};
   if (key != pool_key) {
-    WEIR_TRY(pool, datasets::load_provider_pool(state, r, policy, d.clock->now()));
+    WEIR_TRY(pool, datasets::load_provider_pool(state, r, policy, current_epoch()));
     pool_key = key;
   }
   return {};
 }
 
 /// Narrows the plan to the providers that the replication may ask now. If there is none, sets `blocked`.
-status maker_state::apply_replication(plan_in_hand& p) {
+status deal_maker::apply_replication(target_plan& p) {
   const auto id = datasets::replication_of(p.terms.round);
   if (id.empty())
     return {};
-  const auto state = d.look();
-  const auto now = d.clock->now();
+  const auto state = newest();
+  const auto now = current_epoch();
   WEIR_TRY(p.replicated, state->find<replication>(id));
   WEIR_TRY(auto c, state->get<content>(p.key.own));
   const auto own = deals_for(p.key.own, p.present);
@@ -99,7 +97,7 @@ status maker_state::apply_replication(plan_in_hand& p) {
 }
 
 /// Renewals are always allowed, because they replace deals. New copies leave room for the repairs of other CARs.
-status maker_state::keep_to_deal_limit(const records::reader& state, plan_in_hand& p) {
+status deal_maker::keep_to_deal_limit(const records::reader& state, target_plan& p) {
   if (pool.limits.max_deals == 0)
     return {};
   const token_amount limit{pool.limits.max_deals};
@@ -115,7 +113,7 @@ status maker_state::keep_to_deal_limit(const records::reader& state, plan_in_han
   };
   WEIR_TRY(auto for_repairs, repairs());
   WEIR_TRY(const auto live,
-           totals.get(p.terms.round, limit - for_repairs - token_amount{p.plan.wanted}, d.clock->now(), count));
+           totals.get(p.terms.round, limit - for_repairs - token_amount{p.plan.wanted}, current_epoch(), count));
   WEIR_TRY(for_repairs, repairs());
   const auto fits = [&](std::uint32_t deals) {
     return live + token_amount{deals - p.plan.renew.size()} + (deals > p.upkeep ? for_repairs : token_amount{})
@@ -133,8 +131,8 @@ status maker_state::keep_to_deal_limit(const records::reader& state, plan_in_han
 }
 
 /// The smallest larger piece that reaches the most providers; 0 if none reaches more, or the CAR must keep its piece.
-result<std::uint64_t> maker_state::better_piece_size(const records::reader& state, const plan_in_hand& p,
-                                                     selection_request request) const {
+result<std::uint64_t> deal_maker::better_piece_size(const records::reader& state, const target_plan& p,
+                                                    selection_request request) const {
   const auto& r = p.replicated->value;
   const auto takes_it = [&p](const provider& match) { return match.min_piece <= p.what.padded_size; };
   const auto is_live = [&p](const deal& x) { return x.content == p.key.own && is_good(x.state); };
@@ -150,7 +148,7 @@ result<std::uint64_t> maker_state::better_piece_size(const records::reader& stat
   std::size_t reached = 0;
   for (; request.padded_size <= largest && reached < request.wanted; request.padded_size *= 2)
     if (const auto found =
-            operators_taking(request, pool.matching, operator_groups{pool.matching}, parts.limits, d.clock->now());
+            operators_taking(request, pool.matching, operator_groups{pool.matching}, parts.limits, current_epoch());
         found > reached) {
       reached = found;
       best = request.padded_size;
@@ -158,64 +156,59 @@ result<std::uint64_t> maker_state::better_piece_size(const records::reader& stat
   return best > p.what.padded_size ? best : 0;
 }
 
-void maker_state::pad_car(const plan_ptr& p) {
-  const auto done = [this, key = p->key](bool moved) {
-    if (!moved)
-      unpadded.insert(key);
-    promises.mark(key);
-    planned(key);
-  };
-  self->request(padder, supply_timeout, atom::start_v, p->key.piece, p->key.own.value, p->pad_to)
-      .then(done, [p, done](const caf::error& e) {
-        spdlog::warn("piece {} cannot be padded: {}", p->key.piece.text(), to_string(from_caf(e)));
-        done(false);
-      });
+task<deal_maker::early_outcome> deal_maker::pad_car(const target_plan& p) {
+  WEIR_AWAIT_RESULT(const auto moved,
+                    ask(supply_timeout, padder, atom::start_v, p.key.piece, p.key.own.value, p.pad_to));
+  if (!moved)
+    spdlog::warn("piece {} cannot be padded: {}", p.key.piece.text(), to_string(moved.error()));
+  if (!moved.value_or(false))
+    unpadded.insert(p.key);
+  co_return early_outcome{plan_again(p)};
 }
 
-void maker_state::wait_for_room(const plan_ptr& p) {
-  blocked_replicas.insert(p->key);
-  if (!p->full.empty())
-    awaiting_room[p->replicated->value.id].add(p->key, p->what.padded_size, p->full, p->upkeep > 0);
-  else if (p->blocked.code == errc::precondition) // the limit on deals
-    note_obstacle(*p, budgets::upkeep_reserve::obstacle::own_limit);
+plan_outcome deal_maker::wait_for_room(target_plan& p) {
+  blocked_replicas.insert(p.key);
+  if (!p.full.empty())
+    awaiting_room[p.replicated->value.id].add(p.key, p.what.padded_size, p.full, p.upkeep > 0);
+  else if (p.blocked.code == errc::precondition) // the limit on deals
+    note_obstacle(p, budgets::upkeep_reserve::obstacle::own_limit);
   else
-    note_obstacle(*p, budgets::upkeep_reserve::obstacle::providers);
-  wait_with(p->key, p->blocked, p->retry_at);
+    note_obstacle(p, budgets::upkeep_reserve::obstacle::providers);
+  return plan_outcome::wait(p.blocked, p.retry_at);
 }
 
-void maker_state::wake_for_room(const std::string& replication_id) {
+void deal_maker::wake_for_room(const std::string& replication_id) {
   auto& queues = awaiting_room[replication_id];
   if (queues.empty() || std::ranges::any_of(woken, [&](const auto& turn) { return turn.second == replication_id; }))
     return;
-  const auto state = d.look();
+  const auto state = newest();
   const auto r = state->get<replication>(replication_id);
   if (!r || !load_pool(*state, r->value))
     return;
   const auto key = queues.take([&](const address& id, std::uint64_t size) {
     if (id.empty())
       return restoring.size() < max_restored_at_once;
-    const auto limited = pool.limited(r->value, size, d.clock->now());
+    const auto limited = pool.limited(r->value, size, current_epoch());
     return std::ranges::find(limited, id) == limited.end();
   });
   if (!key)
     return;
   woken[*key] = replication_id;
-  promises.mark(*key);
+  mark_target(*key);
 }
 
-void maker_state::wake_for_room() {
+void deal_maker::wake_for_room() {
   std::erase_if(awaiting_room, [](const auto& entry) { return entry.second.empty(); });
   for (const auto& [id, queues] : awaiting_room)
     wake_for_room(id);
-  work();
 }
 
-void maker_state::release_room(const promise_key& key) {
+void deal_maker::release_room(const promise_key& key) {
   for (auto& [id, queues] : awaiting_room)
     queues.release(key);
 }
 
-error maker_state::why_blocked(const plan_in_hand& p, const selection_answer& without_limits) const {
+error deal_maker::why_blocked(const target_plan& p, const selection_answer& without_limits) const {
   if (!without_limits.chosen.empty())
     return fail(errc::overloaded,
                 "The providers that match are at their limit of pending deals or of bytes per day, or "
@@ -228,64 +221,49 @@ error maker_state::why_blocked(const plan_in_hand& p, const selection_answer& wi
   return lack_of_providers(without_limits, p.plan.wanted, p.copies);
 }
 
-/// Returns whether the plan was dealt with: it waits, or the provider gets the bytes from somewhere else.
-bool maker_state::plan_replica(const plan_ptr& p, bool ready) {
-  if (!p->replicated)
-    return false;
-  const auto& r = p->replicated->value;
-  if (p->plan.wanted > 0)
-    waiting_replicas.insert(p->key);
+/// Ends the plan if the CAR is padded first, or waits for room.
+task<deal_maker::early_outcome> deal_maker::prepare_replica(target_plan& p, bool ready) {
+  const auto& r = p.replicated->value;
+  if (p.plan.wanted > 0)
+    waiting_replicas.insert(p.key);
   else
-    waiting_replicas.erase(p->key);
-  unpadded.erase(p->key);
-  if (p->pad_to != 0) {
-    pad_car(p);
-    return true;
-  }
-  if (p->blocked.code != errc::none) {
-    wait_for_room(p);
-    return true;
-  }
-  if (!is_hosted_here(*p)) {
-    p->plan.wanted == 0 ? nothing_wanted(p) : ask_wallet(p);
-    return true;
-  }
-  if (p->plan.wanted == 0 || r.single_deal)
-    return false;
-  const auto room = p->terms.warm ? status{}
-                                  : parts.meter->admit(p->what.unpadded_size() * p->plan.wanted,
-                                                       policy_for(p->terms, policy).start_delay);
-  if (room && (ready || restoring.size() < max_restored_at_once || restoring.contains(p->key.piece)))
-    return false;
-  p->blocked =
-      room ? fail(errc::overloaded, "The CAR waits while others are being generated or copied.") : room.error();
-  p->full = {address{}};
-  wait_for_room(p);
-  return true;
+    waiting_replicas.erase(p.key);
+  unpadded.erase(p.key);
+  if (p.pad_to != 0)
+    return pad_car(p);
+  if (p.blocked.code != errc::none)
+    return early_outcome{wait_for_room(p)};
+  if (!is_hosted_here(p) || p.plan.wanted == 0 || r.single_deal)
+    return early_outcome{};
+  const auto room = p.terms.warm ? status{}
+                                 : parts.meter->admit(p.what.unpadded_size() * p.plan.wanted,
+                                                      policy_for(p.terms, policy).start_delay);
+  if (room && (ready || restoring.size() < max_restored_at_once || restoring.contains(p.key.piece)))
+    return early_outcome{};
+  p.blocked = room ? fail(errc::overloaded, "The CAR waits while others are being generated or copied.") : room.error();
+  p.full = {address{}};
+  return early_outcome{wait_for_room(p)};
 }
 
-bool maker_state::is_hosted_here(const plan_in_hand& p) {
+bool deal_maker::is_hosted_here(const target_plan& p) {
   return !p.replicated || (!p.replicated->value.offline && !datasets::is_hosted_elsewhere(p.replicated->value));
 }
 
-void maker_state::mark_replicas() {
+void deal_maker::mark_replicas() {
   for (const auto& key : waiting_replicas)
-    promises.mark(key);
-  work();
+    mark_target(key);
 }
 
-/// If the source no longer gives the piece, the restorer can still get it from a provider.
-void maker_state::supply_piece(const plan_ptr& p, const std::function<void(const error&)>& then) {
-  if (!parts.supplier || parts.shelf->has_whole(p->what) || !datasets::has_car_source(*d.look(), p->what.cid))
-    return then(fail(errc::none));
-  self->request(parts.supplier, supply_timeout, supply_car{p->what.cid, true})
-      .then([then](const supplied_car&) { then(fail(errc::none)); },
-            [then](const caf::error& e) { then(from_caf(e)); });
+/// Generates a missing CAR from its source, if it has one.
+task<nothing> deal_maker::supply_piece(const piece& what) {
+  if (parts.supplier && !parts.shelf->has_whole(what) && datasets::has_car_source(*newest(), what.cid))
+    WEIR_AWAIT_CHECK(ask(supply_timeout, parts.supplier, supply_car{what.cid, true}));
+  co_return nothing{};
 }
 
 /// The CARs of a private data set are not announced to IPNI.
-void maker_state::address_parcel(proposal_parcel& parcel) const {
-  const auto state = d.look();
+void deal_maker::address_parcel(proposal_parcel& parcel) const {
+  const auto state = newest();
   const auto r = state->get<replication>(datasets::replication_of(parcel.record.round));
   if (!r)
     return;

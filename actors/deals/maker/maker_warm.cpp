@@ -2,15 +2,14 @@
 // them and follow them.
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/providers/selection/select.hpp"
-#include "actors/support/service/directory.hpp"
 #include "actors/warm/records/requests.hpp"
 
 namespace weir {
 
 /// For the node and for each owner with a rent budget.
-result<budgets::owner_amounts> maker_state::rent_kept_free(const plan_in_hand& p) {
+result<budgets::owner_amounts> deal_maker::rent_kept_free(const target_plan& p) {
   budgets::owner_amounts amounts;
-  WEIR_CHECK(d.look()->each<warm::rent_budget>([&amounts](const stored<warm::rent_budget>& budget) {
+  WEIR_CHECK(newest()->each<warm::rent_budget>([&amounts](const stored<warm::rent_budget>& budget) {
     amounts[budget.value.owner] = amounts[owner_id{}] = token_amount{};
   }));
   for (auto& entry : amounts) {
@@ -19,36 +18,40 @@ result<budgets::owner_amounts> maker_state::rent_kept_free(const plan_in_hand& p
   return amounts;
 }
 
-void maker_state::plan_warm(const plan_ptr& p) {
+task<warm::copy_plan> deal_maker::request_warm_plan(target_plan& p) {
+  p.upkeep = budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present));
   warm::plan_copies request{
-      p->what,
-      p->key.own,
-      {p->what.cid, p->what.padded_size, p->plan.wanted, p->plan.exclude, false, p->terms, p->plan.holders},
-      p->plan.lasting,
-      budgets::upkeep_deals(p->plan, deals_for(p->key.own, p->present))};
-  if (request.repairs < p->plan.wanted) {
-    auto for_repairs = rent_kept_free(*p);
-    if (!for_repairs)
-      return give_up(p->key, for_repairs.error());
-    request.kept_free = *std::move(for_repairs);
+      p.what,
+      p.key.own,
+      {p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, false, p.terms, p.plan.holders},
+      p.plan.lasting,
+      p.upkeep};
+  if (request.repairs < p.plan.wanted) {
+    WEIR_TRY(request.kept_free, rent_kept_free(p));
   }
-  d.directory->ask(self, warm::plan_copies::service, {}, request)
-      .then([this, p, repairs = request.repairs](const result<warm::copy_plan>& made) {
-        if (!made)
-          return give_up(p->key, made.error());
-        if (!made->over_budget.empty() && !p->split_tried)
-          return split_piece(p, made->over_budget);
-        p->answer = made->answer;
-        p->intents = made->intents;
-        p->new_sets = made->new_sets;
-        auto why = made->shortage;
-        if (why.code == errc::none && p->intents.size() < p->plan.wanted)
-          why = lack_of_providers(p->answer, p->plan.wanted, p->copies);
-        if (p->intents.empty() && (p->replicated || made->shortage.code != errc::none))
-          return wait_with(p->key, why);
-        p->upkeep = p->intents.empty() ? 0 : repairs;
-        commit_plan(p, why);
-      });
+  return ask(std::move(request));
+}
+
+task<plan_outcome> deal_maker::plan_warm(target_plan& p) {
+  WEIR_AWAIT(auto made, request_warm_plan(p));
+  if (!made.over_budget.empty()) {
+    WEIR_AWAIT(const bool has_moved, split_piece(p, made.over_budget));
+    if (has_moved)
+      co_return plan_again(p); // contents may have stayed
+    WEIR_AWAIT(made, request_warm_plan(p));
+  }
+  p.answer = std::move(made.answer);
+  p.intents = std::move(made.intents);
+  p.new_sets = std::move(made.new_sets);
+  auto why = made.shortage;
+  if (why.code == errc::none && p.intents.size() < p.plan.wanted)
+    why = lack_of_providers(p.answer, p.plan.wanted, p.copies);
+  if (p.intents.empty() && (p.replicated || made.shortage.code != errc::none))
+    co_return plan_outcome::wait(why);
+  if (p.intents.empty())
+    p.upkeep = 0;
+  WEIR_AWAIT(auto outcome, commit_plan(p, why));
+  co_return outcome;
 }
 
 } // namespace weir

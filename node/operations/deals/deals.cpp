@@ -1,4 +1,5 @@
 // Deals, by piece, provider and state.
+#include "actors/deals/records/requests.hpp"
 #include "messages/actors/deal_resolution.hpp"
 #include "node/operations/contents/views.hpp"
 
@@ -88,7 +89,7 @@ operations table() {
       define<get>("deals.get", "GET /deals/{uuid}", allow::reader, "Show a deal and its history."),
       define<resolve>("deals.resolve", "POST /deals/{uuid}/resolve", allow::admin,
                       "Settle a deal whose fate is unknown.")
-          .owned_by(placement_of::deal_maker),
+          .owned_by(service_ids::deal_maker),
   };
 }
 
