@@ -7,7 +7,6 @@
 #include "messages/actors/cluster_components.hpp"
 #include "messages/actors/consensus.hpp"
 #include "messages/actors/datasets.hpp"
-#include "messages/actors/deal_resolution.hpp"
 #include "messages/actors/ipfs.hpp"
 #include "messages/actors/payments.hpp"
 #include "messages/actors/replication.hpp"
@@ -37,7 +36,6 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_wallets>();
   config.add_message_types<caf::id_block::weir_webhooks>();
   config.add_message_types<caf::id_block::weir_payments>();
-  config.add_message_types<caf::id_block::weir_deal_resolution>();
   config.add_message_types<caf::id_block::weir_attributes>();
   config.add_message_types<caf::id_block::weir_routing>();
   config.add_message_types<caf::id_block::weir_signing>();

@@ -23,6 +23,7 @@
 
 // Deals
 #include "actors/deals/maker/deal_maker.hpp"
+#include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/providers/selector.hpp"
 
 // Buckets
@@ -99,6 +100,8 @@ WEIR_SERVICE(deal_maker,     makes_deals(),
              make_deal_maker({parts.chain, parts.carrier, actors.wallet, actors.restorer, parts.piece_url, shelf,
                               options.pieces, options.limits, meter, actors.car_supplier},
                              options.deals))
+WEIR_SERVICE(deal_tracker,   makes_deals(),
+             make_deal_tracker({parts.chain, parts.carrier, actors.wallet}, options.deals))
 
 // Stored contents
 WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))

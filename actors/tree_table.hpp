@@ -25,7 +25,6 @@
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_reader.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
-#include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/encryption/reading/decrypting_fetcher.hpp"
 #include "actors/ffs/cold/cold_fil.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
@@ -81,10 +80,8 @@ WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
            spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
 WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,
            spawn_copy_checker(system, env(), parts.chain, actors.piece_fetcher, check_options()))
-WEIR_ACTOR(deal_tracker,     deal_tracker_actor,     leader_only, makes_deals(),
-           spawn_deal_tracker(system, env(), {parts.chain, parts.carrier, actors.wallet}, options.deals))
 WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,
-           spawn_chain_watcher(system, env(), parts.chain, actors.deal_tracker))
+           spawn_chain_watcher(system, env(), parts.chain))
 
 // Uploads and downloads
 WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,

@@ -144,10 +144,6 @@ using wallet_actor = caf::typed_actor<
     // Answers when enough is available; errc::insufficient_funds says by how much it is not.
     caf::replies_to<escrow_need>::with<nothing>, caf::reacts_to<tick>>;
 
-/// Follows deals on the chain and commits what became of them.
-using deal_tracker_actor =
-    caf::typed_actor<caf::reacts_to<head_changes>, caf::reacts_to<tick>, caf::reacts_to<atom::wake>>;
-
 /// Hears chain heads; feeds the ticker and whoever tracks deals.
 using chain_watcher_actor = caf::typed_actor<caf::reacts_to<head_changes>, caf::reacts_to<chain_health>,
                                              caf::replies_to<atom::status>::with<error>>;

@@ -56,7 +56,7 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
   for (const char* name : {"replicator", "auctions"})
     EXPECT_FALSE(runs(name)) << name;
   EXPECT_FALSE(runs("bucket_creator"));
-  EXPECT_FALSE(domain_tree.deal_tracker);
+  EXPECT_FALSE(runs("deal_tracker"));
   EXPECT_FALSE(domain_tree.ffs);
   EXPECT_TRUE(domain_tree.cold.empty());
   pass(3);

@@ -1,9 +1,11 @@
 #include "actors/deals/tracker/chain_watcher.hpp"
 
 #include "actors/cluster/context.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
@@ -42,7 +44,7 @@ struct chain_watcher_state {
     if (reverted > 0)
       say(event_kind::chain_reorg, {fact("reverted", reverted), fact("head", head.height)});
     self->send(d.ticker, tick{head.height, finalized});
-    self->send(tracker, heads);
+    d.directory->notify(apply_heads{heads});
   }
 
   /// It is back with its next head, which comes at once: before that nobody knows where it is.
@@ -68,26 +70,27 @@ struct chain_watcher_state {
         t.say(kind, "chain", {}, fields);
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit(self, build, [this, kind](const status& s) {
+      if (!s && !*d.stopping)
+        spdlog::warn("chain_watcher: cannot commit the event {}: {}", to_string(kind), to_string(s.error()));
+    });
   }
 
   static constexpr const char* name = "chain_watcher";
   chain_watcher_actor::pointer self;
   domain d;
   chain_actor chain;
-  deal_tracker_actor tracker;
   tipset head;
   epoch finalized = no_epoch;
   error problem{errc::none, {}, {}, {}};
 };
 
 chain_watcher_actor::behavior_type chain_watcher(self_of<chain_watcher_actor, chain_watcher_state> self, domain d,
-                                                 chain_actor chain, deal_tracker_actor tracker) {
+                                                 chain_actor chain) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
   state.chain = std::move(chain);
-  state.tracker = std::move(tracker);
   state.subscribe();
   return {
       [self](const head_changes& heads) { self->state.hear(heads); },
@@ -98,9 +101,8 @@ chain_watcher_actor::behavior_type chain_watcher(self_of<chain_watcher_actor, ch
 
 } // namespace
 
-chain_watcher_actor spawn_chain_watcher(caf::actor_system& system, domain d, chain_actor chain,
-                                        deal_tracker_actor tracker) {
-  return system.spawn(chain_watcher, std::move(d), std::move(chain), std::move(tracker));
+chain_watcher_actor spawn_chain_watcher(caf::actor_system& system, domain d, chain_actor chain) {
+  return system.spawn(chain_watcher, std::move(d), std::move(chain));
 }
 
 } // namespace weir

@@ -10,7 +10,6 @@
 
 namespace weir {
 
-chain_watcher_actor spawn_chain_watcher(caf::actor_system& system, domain d, chain_actor chain,
-                                        deal_tracker_actor tracker);
+chain_watcher_actor spawn_chain_watcher(caf::actor_system& system, domain d, chain_actor chain);
 
 } // namespace weir

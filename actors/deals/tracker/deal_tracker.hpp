@@ -10,10 +10,11 @@
 // time. A deal without an id whose time could not be read gets `fate_unknown` (deal.unresolved) and is not replaced.
 // Survives a restart: the deals, and how far the market's events were read.
 #include "actors/deals/records/plan.hpp"
-#include "actors/support/domain.hpp"
-#include "messages/actors/deals.hpp"
+#include "actors/deals/records/requests.hpp"
 
 namespace weir {
+
+class service;
 
 struct tracker_parts {
   chain_actor chain;
@@ -21,7 +22,6 @@ struct tracker_parts {
   wallet_actor wallet;
 };
 
-deal_tracker_actor spawn_deal_tracker(caf::actor_system& system, domain d, tracker_parts parts,
-                                      deal_policy policy = {});
+std::shared_ptr<service> make_deal_tracker(tracker_parts parts, deal_policy policy);
 
 } // namespace weir

@@ -4,8 +4,6 @@
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 namespace weir {
 
 namespace {
@@ -40,12 +38,12 @@ status read_events_after(records::record_store& store, epoch from) {
 }
 
 /// Goes on where the last run ended. For a deal of unknown fate the past is read again: this chain node may have more.
-void tracker_state::start_cursor() {
-  auto saved = read_epochs(d, cursor_key, 1);
+void deal_tracker::start_cursor() {
+  auto saved = read_epochs(env(), cursor_key, 1);
   bool complete = saved.size() == 2;
   if (saved.empty())
-    saved = read_epochs(d, gapless_cursor_key, 0);
-  auto from = saved.empty() ? now - 1 : std::min(now - 1, saved[0]);
+    saved = read_epochs(env(), gapless_cursor_key, 0);
+  auto from = saved.empty() ? head - 1 : std::min(head - 1, saved[0]);
   forget_late(from);
   begin_adoption(from);
   if (complete && std::none_of(deals.begin(), deals.end(), [](auto& x) { return x.second.fate_unknown; })) {
@@ -59,8 +57,8 @@ void tracker_state::start_cursor() {
 }
 
 /// Only when everything that the events led to is committed.
-void tracker_state::save_cursor() {
-  if (!cursor || cursor->read_until() == saved_until || !candidates.empty() || !due.idle())
+void deal_tracker::save_cursor() {
+  if (!cursor || cursor->read_until() == saved_until || !candidates.empty() || queued_items() > 0)
     return;
   if (std::any_of(deals.begin(), deals.end(), [](auto& x) { return x.second.missing_since != no_epoch; }))
     return; // which is not final yet
@@ -68,81 +66,106 @@ void tracker_state::save_cursor() {
   for (auto at : {cursor->read_until(), cursor->gap_until()})
     put_varint(value, static_cast<std::uint64_t>(at.value + 1));
   records::local_mutation row{cursor_table, cursor_key, std::move(value)};
-  if (auto written = d.records().local_write({&row, 1}, records::durability::lazy); written)
+  if (auto written = env().records().local_write({&row, 1}, records::durability::lazy); written)
     saved_until = cursor->read_until();
 }
 
-std::uint64_t tracker_state::actor_id_of(const address& client) const {
+std::uint64_t deal_tracker::actor_id_of(const address& client) const {
   if (!client.empty() && client.kind() == address::protocol::id)
     return client.id();
   auto known = client_ids.find(client);
   return known == client_ids.end() ? 0 : known->second.id();
 }
 
-void tracker_state::read_events() {
-  if (!cursor || resolving_client)
-    return;
-  std::set<address> clients, awaiting_ids;
-  for (auto& [id, x] : deals) {
-    clients.insert(x.client);
-    if (x.id == deal_id{})
-      awaiting_ids.insert(x.client);
+/// Reads up to the head, which may move meanwhile, or until a range must wait for the next head.
+task<nothing> deal_tracker::read_events() {
+  is_reading_events = true;
+  for (bool reads_on = true; reads_on;) {
+    skip_unneeded_events();
+    if (!cursor->can_request(head))
+      break;
+    const auto client = client_to_resolve();
+    if (client) {
+      WEIR_AWAIT_RESULT(const auto id, ask(tracker_timeout, parts.chain, chain::lookup_id{*client}));
+      if (id)
+        client_ids[*client] = *id;
+      unresolved_clients.insert(*client); // also an answer that is no id must not be requested in a loop
+      continue;
+    }
+    WEIR_AWAIT_RESULT(const auto more, read_next_range());
+    reads_on = more.value_or(false);
+    if (!reads_on || cursor->read_until() >= head - 1)
+      mark_undecided();
   }
+  is_reading_events = false;
+  co_return nothing{};
+}
+
+void deal_tracker::skip_unneeded_events() {
   if (deals.empty()) {
-    cursor->skip(now - 1);
-  } else if (awaiting_ids.empty() && cursor->read_until() >= adopt_until && cursor->can_request(now)
-             && now - cursor->read_until() > epochs_per_day) {
-    cursor->skip(now - noticeable_gap); // the deals themselves say what became of them
+    cursor->skip(head - 1);
+    report_outcome("market events", {});
+  } else if (cursor->read_until() >= adopt_until && head - cursor->read_until() > epochs_per_day
+             && clients(true).empty()) {
+    cursor->skip(head - noticeable_gap); // the deals themselves say what became of them
     mark_due(true, false);
   }
-  if (!cursor->can_request(now))
-    return;
-  bool filtered = clients.size() <= max_filtered_clients;
+}
+
+std::set<address> deal_tracker::clients(bool only_without_id) const {
+  std::set<address> found;
+  for (const auto& [uuid, x] : deals)
+    if (!only_without_id || x.id == deal_id{})
+      found.insert(x.client);
+  return found;
+}
+
+/// A client whose actor id is needed for the filter or to recognize a publication, and was not requested at this head.
+std::optional<address> deal_tracker::client_to_resolve() const {
+  auto needed = clients(false);
+  if (needed.size() > max_filtered_clients)
+    needed = clients(true);
+  for (const auto& client : needed)
+    if (!client.empty() && actor_id_of(client) == 0 && !unresolved_clients.contains(client))
+      return client;
+  return std::nullopt;
+}
+
+/// Empty for the whole market.
+std::vector<std::uint64_t> deal_tracker::client_filter() const {
   std::vector<std::uint64_t> ids;
-  for (const auto& client : filtered ? clients : awaiting_ids) {
-    if (auto id = actor_id_of(client); id != 0)
-      ids.push_back(id);
-    else if (!client.empty() && !unresolved_clients.contains(client))
-      return resolve_client(client);
+  for (const auto& client : clients(false))
+    if (ids.emplace_back(actor_id_of(client)) == 0 || ids.size() > max_filtered_clients)
+      return {};
+  return ids;
+}
+
+/// Returns whether the next range can be requested at once.
+task<bool> deal_tracker::read_next_range() {
+  const auto range = cursor->request(head);
+  const chain::get_market_events query{range.from, range.to, client_filter()};
+  WEIR_AWAIT_RESULT(const auto events, ask(events_timeout, parts.chain, query));
+  const auto gap_before = cursor->gap_until(), read_before = cursor->read_until();
+  bool reads_on = true;
+  if (events) {
+    on_market_events(*events);
+    cursor->succeeded(head);
+    check_candidates();
+  } else {
+    reads_on = cursor->failed(events.error().code, head);
   }
-  if (ids.size() < clients.size() || !filtered)
-    ids.clear();
-  auto range = cursor->request(now);
-  self->request(parts.chain, events_timeout, chain::get_market_events{range.from, range.to, std::move(ids)})
-      .then([this](const std::vector<market_event>& events) { on_events(events); },
-            [this](const caf::error& e) { on_events_error(from_caf(e)); });
+  // A healthy chain node lacks the newest and the oldest events too.
+  if (events || (events.error().code != errc::out_of_sync && events.error().code != errc::compacted))
+    report_outcome("market events", to_status(events));
+  if (cursor->gap_until() > gap_before && cursor->gap_until() - read_before > noticeable_gap) {
+    spdlog::warn("deal_tracker: the chain node does not have the market events of epochs {} to {}",
+                 read_before.value + 1, cursor->gap_until().value);
+    mark_due(true, false);
+  }
+  co_return reads_on;
 }
 
-void tracker_state::resolve_client(const address& client) {
-  resolving_client = true;
-  auto go_on = [this] {
-    resolving_client = false;
-    read_events();
-    work();
-  };
-  self->request(parts.chain, tracker_timeout, chain::lookup_id{client})
-      .then(
-          [this, client, go_on](const address& id) {
-            client_ids[client] = id;
-            unresolved_clients.insert(client); // an answer that is no id must not be requested in a loop
-            go_on();
-          },
-          [this, client, go_on](const caf::error&) {
-            unresolved_clients.insert(client);
-            go_on();
-          });
-}
-
-void tracker_state::on_events_error(const error& why) {
-  auto& c = cursor.value();
-  auto gap_before = c.gap_until(), read_before = c.read_until();
-  bool at_once = c.failed(why.code, now);
-  if (why.code != errc::out_of_sync && why.code != errc::compacted && !std::exchange(events_failing, true))
-    spdlog::warn("deal_tracker: cannot read market events: {}", to_string(why));
-  after_events(read_before, gap_before, at_once);
-}
-
-void tracker_state::on_events(const std::vector<market_event>& events) {
+void deal_tracker::on_market_events(const std::vector<market_event>& events) {
   std::set<std::pair<address, std::uint64_t>> awaited; // provider and client; client 0: its id is not known
   for (auto& [id, x] : deals)
     if (x.id == deal_id{})
@@ -161,33 +184,13 @@ void tracker_state::on_events(const std::vector<market_event>& events) {
           x->second.missing_since = e.height; // it may be final already
         if (x != deals.end() && x->second.last_event < std::pair{e.height, e.what}) {
           x->second.last_event = {e.height, e.what};
-          due.mark(uuid);
+          mark(uuid.value);
         }
       }
     } else if (e.what == market_event::kind::published && (may_be_ours(e) || may_be_unrecorded(e))) {
       candidates.try_emplace(e.id, candidate{address::from_id(e.provider), e.message, e.height});
     }
   }
-  auto& c = cursor.value();
-  auto gap_before = c.gap_until(), read_before = c.read_until();
-  c.succeeded(now);
-  events_failing = false;
-  check_candidates();
-  after_events(read_before, gap_before, true);
-}
-
-void tracker_state::after_events(epoch read_before, epoch gap_before, bool read_on) {
-  const auto& c = cursor.value();
-  if (c.gap_until() > gap_before && c.gap_until() - read_before > noticeable_gap) {
-    spdlog::warn("deal_tracker: the chain node does not have the market events of epochs {} to {}",
-                 read_before.value + 1, c.gap_until().value);
-    mark_due(true, false);
-  }
-  if (read_on)
-    read_events();
-  if (!read_on || c.read_until() >= now - 1)
-    mark_undecided();
-  work();
 }
 
 } // namespace weir

@@ -4,8 +4,6 @@
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 namespace weir {
 
 namespace {
@@ -21,91 +19,76 @@ problem unknown_fate(const deal& x) {
 } // namespace
 
 /// Those that waited for events or candidates.
-void tracker_state::mark_undecided() {
+void deal_tracker::mark_undecided() {
   for (auto& [id, f] : deals)
     if (f.id == deal_id{} && is_good(f.state) && (finalized >= f.start || f.failure_reported_at != no_epoch))
-      due.mark(id);
+      mark(id.value);
 }
 
-void tracker_state::decide_without_id(const deal& x) {
-  ask_provider(x);
+task<nothing> deal_tracker::decide_without_id(const deal& x) {
+  if (head >= deals[x.uuid].next_hint)
+    run_detached(x.uuid.value, query_provider(x));
   const auto& f = deals[x.uuid];
   const auto& history = cursor.value();
   if (has_candidates(x.provider))
-    return looked(x.uuid);
+    return nothing{};
   // The chain outranks the provider: whatever it published before it reported the failure is found first.
   if (f.failure_reported_at != no_epoch && history.read_until() >= f.failure_reported_at)
     return commit_end(x, {deal_state::failed, {errc::deal_rejected, f.failure}});
   if (finalized < x.start)
-    return looked(x.uuid);
+    return nothing{};
   bool passed = history.read_until() >= x.start;
   bool has_gap = history.gap_until() != no_epoch && history.gap_until() >= x.created_at;
   if (passed && !has_gap)
-    return commit_end(x, judge(x, {std::nullopt, now, finalized}));
+    return commit_end(x, judge(x, {std::nullopt, head, finalized}));
   if (passed && finalized >= x.end)
     return commit_end(
         x, {deal_state::failed, {errc::cancelled, "The deal reached its end epoch while its fate was unknown."}});
   if (x.fate_unknown || (!passed && !history.stuck()))
-    return looked(x.uuid);
-  commit_unknown(x);
+    return nothing{};
+  return commit_unknown(x);
 }
 
-void tracker_state::commit_unknown(const deal& x) {
-  auto why = unknown_fate(x);
-  auto build = [uuid = x.uuid, why](const records::reader& newest) { return mark_fate_unknown(newest, uuid, why); };
-  d.commits.commit(self, build, [this, uuid = x.uuid, why](const status& s) {
-    reload(uuid);
-    if (auto f = deals.find(uuid); s && f != deals.end() && f->second.fate_unknown) {
-      spdlog::warn("deal {}: {}", uuid.value, why.message);
-      f->second.next_hint = no_epoch;
-    }
-    looked(uuid);
-  });
+task<nothing> deal_tracker::commit_unknown(const deal& x) {
+  const auto why = unknown_fate(x);
+  WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return mark_fate_unknown(state, x.uuid, why); }));
+  reload(x.uuid);
+  if (const auto f = deals.find(x.uuid); f != deals.end() && f->second.fate_unknown) {
+    spdlog::warn("deal {}: {}", x.uuid.value, why.message);
+    f->second.next_hint = no_epoch;
+  }
+  co_return nothing{};
 }
 
-caf::typed_response_promise<nothing> tracker_state::resolve(const resolve_deal& request) {
-  auto promise = self->make_response_promise<nothing>();
-  auto done = [promise](const status& s) mutable {
-    s ? promise.deliver(nothing{}) : promise.deliver(to_caf(s.error()));
-  };
-  auto require_unknown = [uuid = request.uuid](const records::reader& state) -> result<deal> {
-    WEIR_TRY(auto found, state.find<deal>(uuid));
+task<nothing> deal_tracker::resolve(const request_context&, const resolve_deal& q) {
+  const auto require_unknown = [&q](const records::reader& state) -> result<deal> {
+    WEIR_TRY(auto found, state.find<deal>(q.uuid));
     if (!found)
-      return fail(errc::not_found, "There is no such deal.", uuid.value);
+      return fail(errc::not_found, "There is no such deal.", q.uuid.value);
     if (!found->value.fate_unknown)
       return fail(errc::precondition, "Only a deal whose fate is unknown can be resolved.",
                   std::string{to_string(found->value.state)});
     return found->value;
   };
-  if (auto x = require_unknown(*d.look()); !x) {
-    done(x.error());
-  } else if (request.id != deal_id{}) {
-    resolve_as_published(*x, request.id, done);
-  } else {
-    auto build = [this, require_unknown](const records::reader& newest) -> result<transaction_builder> {
-      WEIR_TRY(auto unknown, require_unknown(newest));
+  if (q.id == deal_id{}) {
+    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(auto unknown, require_unknown(state));
       problem why{errc::cancelled, "The operator abandoned the deal while its fate was unknown."};
-      return end_deal(newest, unknown.uuid, deal_state::failed, why, policy, moment_now());
+      return end_deal(state, unknown.uuid, deal_state::failed, why, policy, moment_now());
     };
-    d.commits.commit(self, build, done, {.patient = false});
+    WEIR_AWAIT_CHECK(commit(build, {.patient = false}));
+    co_return nothing{};
   }
-  return promise;
-}
-
-void tracker_state::resolve_as_published(const deal& x, deal_id id, const std::function<void(const status&)>& done) {
-  auto other = fail(errc::invalid_argument,
-                    "The on-chain deal with this id has a different client, provider, piece, start, end or price.",
-                    std::to_string(id.value));
-  self->request(parts.chain, tracker_timeout, chain::get_deal{id})
-      .then(
-          [this, x, done, other](const chain_deal& theirs) {
-            if (!same_deal(x, theirs, {}))
-              return done(other);
-            match(theirs, {}, [done, other](const result<bool>& ours) {
-              done(!ours ? status{ours.error()} : *ours ? status{} : status{other});
-            });
-          },
-          [done](const caf::error& e) { done(from_caf(e)); });
+  WEIR_CO_TRY(const auto x, require_unknown(*newest()));
+  WEIR_AWAIT(const auto theirs, ask(tracker_timeout, parts.chain, chain::get_deal{q.id}));
+  if (same_deal(x, theirs, {})) {
+    WEIR_AWAIT(const bool is_ours, match(theirs, {}));
+    if (is_ours)
+      co_return nothing{};
+  }
+  co_return fail(errc::invalid_argument,
+                 "The on-chain deal with this id has a different client, provider, piece, start, end or price.",
+                 std::to_string(q.id.value));
 }
 
 } // namespace weir

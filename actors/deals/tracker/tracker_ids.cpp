@@ -16,24 +16,24 @@ constexpr epoch_delta queued_after = 20, delay_interval = 60;
 
 /// Why a deal that is still open stands still, as far as its provider says. "Accepted" is Boost's checkpoint before the
 /// end of the download. Boost queues downloads, and reports a download that it gives up.
-problem delay_of(const deal& x, const provider_deal_status& s, epoch now) {
+problem delay_of(const deal& x, const provider_deal_status& s, epoch head) {
   if (!s.known || s.failed)
     return {};
   if (!s.message.empty())
     return {errc::overloaded, "The provider has paused the deal and can resume it until its start epoch: " + s.message};
-  if (s.status == "Accepted" && x.bytes_served == 0 && !x.transfer_token.empty() && now - x.created_at >= queued_after)
+  if (s.status == "Accepted" && x.bytes_served == 0 && !x.transfer_token.empty() && head - x.created_at >= queued_after)
     return {errc::overloaded, "The download is waiting in the provider's queue."};
   return {};
 }
 
 } // namespace
 
-bool tracker_state::has_candidates(const address& provider) const {
+bool deal_tracker::has_candidates(const address& provider) const {
   return std::any_of(candidates.begin(), candidates.end(), [&](auto& c) { return c.second.provider == provider; });
 }
 
 /// Each is requested once per head until the chain has answered.
-void tracker_state::check_candidates() {
+void deal_tracker::check_candidates() {
   for (auto& [id, c] : candidates) {
     if (open_candidates == candidates_at_once)
       return;
@@ -41,129 +41,117 @@ void tracker_state::check_candidates() {
       continue;
     c.open = true;
     ++open_candidates;
-    self->request(parts.chain, tracker_timeout, chain::get_deal{id})
-        .then(
-            [this, id = id, message = c.message](const chain_deal& theirs) {
-              const auto done = [this, id](const result<bool>& ours) { checked(id, ours.ok()); };
-              match(theirs, message, [this, id, theirs, done](const result<bool>& ours) {
-                if (ours && !*ours && candidates.at(id).seen_at <= adopt_until)
-                  adopt_unrecorded(theirs, done);
-                else
-                  done(ours);
-              });
-            },
-            [this, id = id](const caf::error& e) {
-              // The node that answers may be behind the one that had the event.
-              const auto& asked = candidates.at(id);
-              bool final = !asked.named_for.value.empty() || finalized >= asked.seen_at;
-              checked(id, from_caf(e).code == errc::not_found && final);
-            });
+    run_detached("deal ids", check_candidate(id));
   }
 }
 
-void tracker_state::checked(deal_id id, bool answered) {
+task<nothing> deal_tracker::check_candidate(deal_id id) {
+  WEIR_AWAIT_RESULT(const auto is_decided, identify(id, candidates.at(id)));
+  report_outcome("deal id " + std::to_string(id.value), to_status(is_decided));
   --open_candidates;
   auto& c = candidates.at(id);
   c.open = false;
-  if (answered) {
+  if (is_decided.value_or(false)) {
     auto named = deals.find(c.named_for);
     if (named != deals.end() && named->second.fate_unknown && named->second.id == deal_id{})
-      named->second.note_failure(now, "The provider reports deal id " + std::to_string(id.value)
-                                          + ", but the chain does not have this deal under that id.");
+      named->second.note_failure(head, "The provider reports deal id " + std::to_string(id.value)
+                                           + ", but the chain does not have this deal under that id.");
     candidates.erase(id);
     mark_undecided();
   }
   check_candidates();
-  work();
+  co_return nothing{};
 }
 
-/// One of ours? Its client must be ours, too: the f0 address of the key is asked once.
-void tracker_state::match(const chain_deal& theirs, const cid& message, const match_done& done) {
-  auto state = d.look();
-  std::optional<deal_uuid> found;
-  for (auto& [uuid, x] : deals) {
+/// Commits the id if the deal is ours. Returns false if the chain node may only be behind the one that had the event.
+task<bool> deal_tracker::identify(deal_id id, candidate c) {
+  WEIR_AWAIT_RESULT(const auto theirs, ask(tracker_timeout, parts.chain, chain::get_deal{id}));
+  if (!theirs && theirs.error().code == errc::not_found)
+    co_return !c.named_for.value.empty() || finalized >= c.seen_at;
+  WEIR_CO_CHECK(theirs);
+  WEIR_AWAIT(const bool is_recorded, match(*theirs, c.message));
+  if (!is_recorded && c.seen_at <= adopt_until)
+    WEIR_AWAIT_CHECK(adopt_unrecorded(*theirs));
+  co_return true;
+}
+
+/// The followed deals without an id that have these terms, whatever their client.
+result<std::vector<deal>> deal_tracker::proposals_like(const chain_deal& theirs) const {
+  const auto state = newest();
+  std::vector<deal> found;
+  for (const auto& [uuid, x] : deals) {
     if (x.id != deal_id{} || x.provider != theirs.provider)
       continue;
-    auto ours = state->find<deal>(uuid);
-    if (!ours)
-      return done(ours.error());
-    if (!*ours || !same_deal((*ours)->value, theirs, {}))
-      continue;
-    auto known = client_ids.find(x.client);
-    if (known == client_ids.end()) {
-      self->request(parts.chain, tracker_timeout, chain::lookup_id{x.client})
-          .then(
-              [this, client = x.client, theirs, message, done](const address& id) {
-                client_ids[client] = id;
-                match(theirs, message, done);
-              },
-              [done](const caf::error& e) { done(from_caf(e)); });
-      return;
-    }
-    // A refused proposal can have the same terms as one that the provider accepted.
-    if (known->second == theirs.client && (!found || (is_good(x.state) && !is_good(deals.at(*found).state))))
-      found = uuid;
+    WEIR_TRY(auto ours, state->find<deal>(uuid));
+    if (ours && same_deal(ours->value, theirs, {}))
+      found.push_back(std::move(ours->value));
   }
-  found ? adopt(*found, {theirs.id, message, 0, no_epoch}, done) : done(false);
+  return found;
 }
 
-void tracker_state::adopt(const deal_uuid& uuid, const chain_facts& facts, const match_done& done) {
-  auto build = [this, uuid, facts](const records::reader& newest) {
-    return move_deal(newest, uuid, deal_state::published, false, facts, moment_now());
-  };
-  d.commits.commit(self, build, [this, uuid, done](const status& s) {
-    if (!s)
-      return done(s.error());
-    crash_point("tracker.published");
-    reload(uuid);
-    due.mark(uuid); // it may be further already
-    done(true);
-    work();
-  });
+/// Returns true if the deal is one of our proposals, after committing its id.
+task<bool> deal_tracker::match(const chain_deal& theirs, cid message) {
+  std::vector<deal> proposals;
+  for (;;) { // the proposals can change during a lookup
+    WEIR_CO_TRY(proposals, proposals_like(theirs));
+    const auto unresolved =
+        std::ranges::find_if(proposals, [this](const deal& x) { return !client_ids.contains(x.client); });
+    if (unresolved == proposals.end())
+      break;
+    WEIR_AWAIT(client_ids[unresolved->client], ask(tracker_timeout, parts.chain, chain::lookup_id{unresolved->client}));
+  }
+  const deal* ours = nullptr;
+  for (const auto& x : proposals) // a refused proposal can have the same terms as one that the provider accepted
+    if (client_ids.at(x.client) == theirs.client && (ours == nullptr || (is_good(x.state) && !is_good(ours->state))))
+      ours = &x;
+  if (ours == nullptr)
+    co_return false;
+  const chain_facts facts{theirs.id, message, 0, no_epoch};
+  WEIR_AWAIT_CHECK(commit([&](const records::reader& state) {
+    return move_deal(state, ours->uuid, deal_state::published, false, facts, moment_now());
+  }));
+  crash_point("tracker.published");
+  reload(ours->uuid);
+  mark(ours->uuid.value); // it may be further already
+  co_return true;
 }
 
 /// A provider may name the id before its event is seen, or when the event cannot be read any more.
-void tracker_state::ask_provider(const deal& x) {
+task<nothing> deal_tracker::query_provider(deal x) {
   auto& f = deals[x.uuid];
-  if (now < f.next_hint)
-    return;
   f.hint_wait = f.hint_wait == 0 ? hint_first : std::min(f.hint_wait * 2, hint_most);
-  f.next_hint = now + f.hint_wait;
-  self->request(parts.wallet, tracker_timeout, signature_request{x.client, uuid_bytes(x.uuid)})
-      .then(
-          [this, x](const bytes& signature) {
-            auto found = d.look()->find<provider>(x.provider);
-            auto at = found && *found ? endpoint_for((*found)->value) : provider_endpoint{x.provider, {}};
-            self->request(parts.carrier, tracker_timeout, get_deal_status{at, x, signature})
-                .then([this, uuid = x.uuid](const provider_deal_status& s) { on_provider_status(uuid, s); },
-                      [this, uuid = x.uuid](const caf::error&) { note_delay(uuid, {}); });
-          },
-          [](const caf::error&) {});
+  f.next_hint = head + f.hint_wait;
+  WEIR_AWAIT(const auto signature, ask(tracker_timeout, parts.wallet, signature_request{x.client, uuid_bytes(x.uuid)}));
+  const auto found = newest()->get<provider>(x.provider);
+  const auto at = found ? endpoint_for(found->value) : provider_endpoint{x.provider, {}};
+  WEIR_AWAIT_RESULT(const auto answer, ask(tracker_timeout, parts.carrier, get_deal_status{at, x, signature}));
+  const auto reported = answer.value_or({});
+  on_provider_status(x.uuid, reported);
+  WEIR_AWAIT_CHECK(note_delay(x.uuid, reported));
+  co_return nothing{};
 }
 
 /// The deal's problem shows the delay, and keeps the transfer monitor from giving the deal up.
-void tracker_state::note_delay(const deal_uuid& uuid, const provider_deal_status& s) {
-  const auto x = d.look()->get<deal>(uuid);
+task<nothing> deal_tracker::note_delay(const deal_uuid& uuid, const provider_deal_status& s) {
+  const auto x = newest()->get<deal>(uuid);
   if (!x || !deals.contains(uuid))
-    return;
-  const auto delay = delay_of(x->value, s, now);
+    return nothing{};
+  const auto delay = delay_of(x->value, s, head);
   if (delay.any())
-    deals[uuid].next_hint = std::min(deals[uuid].next_hint, now + delay_interval);
-  if (delay.any() || is_delayed(x->value))
-    d.commits.commit(
-        self, [uuid, delay](const records::reader& newest) { return show_delay(newest, uuid, delay); },
-        [](const status&) {});
+    deals[uuid].next_hint = std::min(deals[uuid].next_hint, head + delay_interval);
+  if (!delay.any() && !is_delayed(x->value))
+    return nothing{};
+  return commit([uuid, delay](const records::reader& state) { return show_delay(state, uuid, delay); });
 }
 
-void tracker_state::on_provider_status(const deal_uuid& uuid, const provider_deal_status& s) {
-  note_delay(uuid, s);
+void deal_tracker::on_provider_status(const deal_uuid& uuid, const provider_deal_status& s) {
   auto f = deals.find(uuid);
   if (!s.known || f == deals.end())
     return;
   if (s.failed)
-    f->second.note_failure(now, s.message.empty() ? s.status : s.message);
+    f->second.note_failure(head, s.message.empty() ? s.status : s.message);
   if (s.id != deal_id{} && !by_id.contains(s.id)) {
-    candidates.try_emplace(s.id, candidate{f->second.provider, s.publish_message, now, uuid});
+    candidates.try_emplace(s.id, candidate{f->second.provider, s.publish_message, head, uuid});
     check_candidates();
   }
 }

@@ -1,25 +1,25 @@
 #pragma once
-// The deal tracker's logic (internal to actors/deals; see deal_tracker.hpp).
+// The deal tracker's class (internal to this folder; see deal_tracker.hpp).
+//
+// An item is a deal's UUID, and its pass compares the record with the chain. Events, candidate ids and providers are
+// read outside the passes. Whatever fails is retried with the next head.
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/deals/tracker/event_cursor.hpp"
 #include "actors/deals/tracker/judge.hpp"
+#include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
-#include "actors/support/work_queue.hpp"
-#include "messages/actors/deal_resolution.hpp"
-
-#include <caf/typed_response_promise.hpp>
 
 namespace weir {
-
-using deal_tracker_impl = deal_tracker_actor::extend<follows_log>::extend_with<deal_resolver_actor>;
 
 /// How long the tracker waits for the chain, the wallet or a provider.
 inline constexpr std::chrono::seconds tracker_timeout{60};
 
-struct tracker_state {
-  explicit tracker_state(deal_tracker_impl::pointer self) : self{self} {}
+class deal_tracker final : public service {
+public:
+  deal_tracker(tracker_parts parts, deal_policy policy);
 
+private:
   struct followed {
     deal_state state = deal_state::proposed;
     deal_id id;
@@ -50,35 +50,48 @@ struct tracker_state {
     bool open = false, tried = false; ///< a request is open; one was made at this head
   };
 
-  void start();
+  status start(const records::reader& state) override;
+  void on_event(const event& e) override { reload(deal_uuid{e.subject}); }
+  void on_tick(epoch height) override;
+  task<nothing> on_heads(const request_context& c, const apply_heads& q);
   static std::vector<event_kind> kinds();
-  void hear(const head_changes& heads);
+  void advance(const head_changes& heads);
   void reload(const deal_uuid& id);
   void follow(const deal& x);
+  void forget_id(deal_id id, const deal_uuid& of);
   void forget_late(epoch read_until);
   void mark_due(bool all, bool reorganised);
-  void work();
+
+  // the pass over one deal
+  task<nothing> reconcile(const std::string& key) override;
+  task<nothing> check_deal(const deal_uuid& id);
+  task<std::optional<chain_deal>> read_chain_deal(const deal& x);
+  task<nothing> commit_end(const deal& x, verdict v);
+  task<nothing> commit_move(const deal& x, const verdict& v, const std::optional<chain_deal>& theirs);
+  deal_moment moment_now() const { return {current_epoch(), now()}; }
 
   // reading events: tracker_events.cpp
   void start_cursor();
   void save_cursor();
   /// 0 if it is not known.
   std::uint64_t actor_id_of(const address& client) const;
-  void resolve_client(const address& client);
-  void read_events();
-  void on_events(const std::vector<market_event>& events);
-  void on_events_error(const error& why);
-  void after_events(epoch read_before, epoch gap_before, bool read_on);
+  task<nothing> read_events();
+  void skip_unneeded_events();
+  std::optional<address> client_to_resolve() const;
+  std::vector<std::uint64_t> client_filter() const;
+  std::set<address> clients(bool only_without_id) const;
+  task<bool> read_next_range();
+  void on_market_events(const std::vector<market_event>& events);
 
   // finding ids: tracker_ids.cpp
-  using match_done = std::function<void(const result<bool>&)>; ///< true: it is ours, and that is committed
   bool has_candidates(const address& provider) const;
   void check_candidates();
-  void checked(deal_id id, bool answered);
-  void match(const chain_deal& theirs, const cid& message, const match_done& done);
-  void adopt(const deal_uuid& uuid, const chain_facts& facts, const match_done& done);
-  void ask_provider(const deal& x);
-  void note_delay(const deal_uuid& uuid, const provider_deal_status& s);
+  task<nothing> check_candidate(deal_id id);
+  task<bool> identify(deal_id id, candidate c);
+  task<bool> match(const chain_deal& theirs, cid message);
+  result<std::vector<deal>> proposals_like(const chain_deal& theirs) const;
+  task<nothing> query_provider(deal x);
+  task<nothing> note_delay(const deal_uuid& uuid, const provider_deal_status& s);
   void on_provider_status(const deal_uuid& uuid, const provider_deal_status& s);
 
   // deals that a lost node has signed: tracker_adoption.cpp
@@ -86,41 +99,24 @@ struct tracker_state {
   bool may_be_unrecorded(const market_event& e) const;
   /// The wallet address with this f0 address, if it has paid for a followed deal; otherwise empty.
   address payer_of(const address& client_id) const;
-  void adopt_unrecorded(const chain_deal& theirs, const match_done& done);
+  task<nothing> adopt_unrecorded(const chain_deal& theirs);
 
   // deals without an id: tracker_fate.cpp
   void mark_undecided();
-  void decide_without_id(const deal& x);
-  void commit_unknown(const deal& x);
-  caf::typed_response_promise<nothing> resolve(const resolve_deal& request);
-  void resolve_as_published(const deal& x, deal_id id, const std::function<void(const status&)>& done);
+  task<nothing> decide_without_id(const deal& x);
+  task<nothing> commit_unknown(const deal& x);
+  task<nothing> resolve(const request_context& c, const resolve_deal& q);
 
-  // looking at one deal
-  void look(const deal_uuid& id);
-  void missed(const deal& x);
-  void look_again(const deal_uuid& id);
-  void judge_now(const deal& x, const std::optional<chain_deal>& found);
-  void commit_end(const deal& x, const verdict& v);
-  void commit_move(const deal& x, const verdict& v, const chain_facts& facts);
-  void looked(const deal_uuid& id);
-  void forget_id(deal_id id, const deal_uuid& of);
-  deal_moment moment_now() const { return {d.clock->now(), d.world.wall()}; }
-
-  static constexpr const char* name = "deal_tracker";
-  deal_tracker_impl::pointer self;
-  domain d;
   tracker_parts parts;
   deal_policy policy;
 
-  epoch now = no_epoch, finalized = no_epoch;
+  epoch head = no_epoch, finalized = no_epoch;
   std::map<deal_uuid, followed> deals;
   std::map<deal_id, std::set<deal_uuid>> by_id; ///< several where others imported it
-  work_queue<deal_uuid> due{8};
-  bool in_work = false;
-  std::optional<event_cursor> cursor; ///< from the first head on
-  epoch saved_until = no_epoch;       ///< where a restart goes on
-  epoch adopt_until = no_epoch;       ///< deals without a record that are published until then are adopted
-  bool resolving_client = false, events_failing = false;
+  std::optional<event_cursor> cursor;           ///< from the first head on
+  epoch saved_until = no_epoch;                 ///< where a restart goes on
+  epoch adopt_until = no_epoch;                 ///< deals without a record that are published until then are adopted
+  bool is_reading_events = false;
   std::map<deal_id, candidate> candidates;
   std::size_t open_candidates = 0;
   std::set<address> unresolved_clients;  ///< were looked up at this head

@@ -1,6 +1,5 @@
 // Deals, by piece, provider and state.
 #include "actors/deals/records/requests.hpp"
-#include "messages/actors/deal_resolution.hpp"
 #include "node/operations/contents/views.hpp"
 
 namespace weir::api::deal_ops {
@@ -77,8 +76,7 @@ task<deal> resolve(const context& c, const resolve_request& q) {
   if (q.replace ? q.id.has_value() : id.value == 0)
     co_return fail(errc::invalid_argument,
                    "Give either `dealId`, the deal's id on chain, or `replace`: true if it is not on chain.");
-  WEIR_AWAIT_CHECK(
-      c.ask(ask_time, caf::actor_cast<deal_resolver_actor>(c.node->actors.deal_tracker), resolve_deal{q.uuid, id}));
+  WEIR_AWAIT_CHECK(c.ask(resolve_deal{q.uuid, id}));
   co_return get(c, {q.uuid});
 }
 
@@ -89,7 +87,7 @@ operations table() {
       define<get>("deals.get", "GET /deals/{uuid}", allow::reader, "Show a deal and its history."),
       define<resolve>("deals.resolve", "POST /deals/{uuid}/resolve", allow::admin,
                       "Settle a deal whose fate is unknown.")
-          .owned_by(service_ids::deal_maker),
+          .owned_by(service_ids::deal_tracker),
   };
 }
 

@@ -1,9 +1,8 @@
 // A deal is replaced only when it is known not to be on chain.
-#include "messages/actors/deal_resolution.hpp"
+#include "actors/deals/records/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 #include "tests/support/log_lines.hpp"
-
-#include <caf/actor_cast.hpp>
 
 namespace weir::test {
 namespace {
@@ -36,9 +35,7 @@ struct deal_fate : promise {
     stay_away(4000);
     return id;
   }
-  result<nothing> resolve(deal_id id) {
-    return ask<nothing>(caf::actor_cast<deal_resolver_actor>(domain_tree.deal_tracker), resolve_deal{ours.uuid, id});
-  }
+  result<nothing> resolve(deal_id id) { return ask_service(*this, resolve_deal{ours.uuid, id}); }
   void provider_reports_failure() {
     auto& p = providers->all.at(ours.provider);
     p.checks = true;
