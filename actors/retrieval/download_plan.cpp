@@ -3,6 +3,7 @@
 #include "actors/cluster/objects/replicas.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/unixfs/directory_node.hpp"
 #include "storage/unixfs/folder_node.hpp"
 
 #include <algorithm>
@@ -36,8 +37,7 @@ std::vector<wanted_block> followed_links(const wanted_block& parent, bytes_view 
     const auto message = unixfs::decode(node.data.value_or(bytes{}));
     if (!message || message->type != unixfs::data_type::hamt_shard)
       return found;
-    for (auto rest = unixfs::fanout_of(parent.id, *message).value_or(1) - 1; rest > 0; rest /= 16)
-      ++index_digits;
+    index_digits = unixfs::hamt_prefix_size(unixfs::fanout_of(parent.id, *message).value_or(256));
   }
   for (auto& link : node.links)
     if (wants_all || unixfs::name_in(link).size() == index_digits)

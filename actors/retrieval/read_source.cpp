@@ -45,8 +45,11 @@ void read_source::expect(std::span<const cid> ids) {
 }
 
 void read_source::expect_dag(const cid& root) {
-  if (std::exchange(expected_dag_, root) != root)
-    announce_blocks(*this, {{root, wanted_block::links::all}});
+  if (plan_ == nullptr || std::exchange(expected_dag_, root) == root)
+    return;
+  announce_blocks(*this, {{root, wanted_block::links::all}});
+  if (root == last_node_id_) // the reader may have kept it, and would not read it again
+    plan_->supply(root, last_node_, false);
 }
 
 bool plans_downloads(block_source& source) {
@@ -67,11 +70,6 @@ void begin_content(block_source& source, const cid& root) {
     own->set_current_root(root);
 }
 
-void expect_dag(block_source& source, const cid& root) {
-  if (auto* own = dynamic_cast<read_source*>(&source))
-    own->expect_dag(root);
-}
-
 void read_source::lease(const cid& block) {
   if (!first_lease_)
     first_block_ = block;
@@ -87,6 +85,15 @@ std::function<status(block_source&)> lease_step(const cid& root) {
 }
 
 status read_source::read(const cid& id, bytes& out) {
+  WEIR_CHECK(find(id, out));
+  if (plan_ != nullptr && !plan_->has_started() && id.codec() != codec::raw) {
+    last_node_id_ = id;
+    last_node_ = out;
+  }
+  return {};
+}
+
+status read_source::find(const cid& id, bytes& out) {
   if (std::exchange(wants_lease_, false))
     lease(id);
   if (cache_.get(id, out)) {

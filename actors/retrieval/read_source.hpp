@@ -5,6 +5,7 @@
 #include "actors/pieces/piece_source.hpp"
 #include "messages/actors/content.hpp"
 #include "storage/blocks/block_store.hpp"
+#include "storage/export/dag_expectation.hpp"
 #include "storage/unixfs/folder_cache.hpp"
 
 #include <list>
@@ -31,7 +32,7 @@ private:
   std::unordered_map<std::string, std::list<entry>::iterator> index_;
 };
 
-class read_source : public unixfs::folder_caching_source {
+class read_source : public unixfs::folder_caching_source, public dag_expectation {
 public:
   /// `folders` is shared by all reads, so a read that names its source does not use it.
   read_source(block_cache& cache, unixfs::folder_cache& folders, block_store& loose, piece_source& pieces,
@@ -61,17 +62,19 @@ public:
   /// The root that a reader of many contents is reading now. A piece without an index is found through it.
   const cid& current_root() const { return current_root_; }
   void set_current_root(const cid& root) { current_root_ = root; }
-  void expect_dag(const cid& root);
+  void expect_dag(const cid& root) override;
 
 private:
   status read(const cid& id, bytes& out) override;
+  status find(const cid& id, bytes& out);
 
   block_cache& cache_;
   block_store& loose_;
   piece_source& pieces_;
   read_from from_;
   download_plan* plan_;
-  cid expected_dag_, current_root_;
+  cid expected_dag_, current_root_, last_node_id_;
+  bytes last_node_;
   cid missing_;
   bool damaged_ = false;
   bool wants_lease_ = true;

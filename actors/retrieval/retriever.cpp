@@ -86,48 +86,19 @@ retriever_state::read_ptr retriever_state::make_read(const content& c, read_from
   return r;
 }
 
-retriever_state::ticket_promise retriever_state::open(const open_read& wanted, bool may_wait) {
+caf::typed_response_promise<read_ticket> retriever_state::open(const open_read& wanted) {
   auto answer = self->make_response_promise<read_ticket>();
-  if (!open(wanted, answer, may_wait && waiting_reads.size() < max_waiting_reads)) {
-    waiting_reads.emplace_back(wanted, answer);
-    await_idle_read();
-  }
-  return answer;
-}
-
-void retriever_state::open_waiting() {
-  std::erase_if(waiting_reads, [this](const auto& each) { return open(each.first, each.second, true); });
-  await_idle_read();
-}
-
-void retriever_state::await_idle_read() {
-  if (waiting_reads.empty() || std::exchange(awaits_idle_read, true))
-    return;
-  const auto now = self->clock().now();
-  auto due = now + patience_with_read;
-  for (const auto& [number, r] : reads)
-    if (const auto idle = r->touched + patience_with_read; idle > now)
-      due = std::min(due, idle);
-  run_after(self, d.commits.timer, std::chrono::ceil<std::chrono::milliseconds>(due - now), [this] {
-    awaits_idle_read = false;
-    open_waiting();
-  });
-}
-
-bool retriever_state::open(const open_read& wanted, ticket_promise answer, bool may_wait) {
   auto c = find_readable_content(*d.look(), wanted);
   if (auto room = c ? make_room(c->owner) : status{c.error()}; !room) {
-    if (c && may_wait)
-      return false;
     answer.deliver(to_caf(room.error()));
-    return true;
+    return answer;
   }
   auto r = make_read(*c, wanted.from);
   r->source->lease(c->cid);
   // A removal before the lease may be deleting the blocks.
   if (auto still = find_readable_content(*d.look(), wanted); !still) {
     answer.deliver(to_caf(still.error()));
-    return true;
+    return answer;
   }
   auto resolve = [r, path = wanted.path]() -> status {
     WEIR_TRY(auto info, unixfs::resolve_any(*r->source, r->what.cid, path));
@@ -142,7 +113,7 @@ bool retriever_state::open(const open_read& wanted, ticket_promise answer, bool 
     reads.emplace(++last, r);
     answer.deliver(read_ticket{last, r->entry, r->what.local && r->from != read_from::provider});
   });
-  return true;
+  return answer;
 }
 
 result<retriever_state::read_ptr> retriever_state::find(std::uint64_t number) const {
@@ -210,14 +181,11 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
   state.options = options;
   state.plans = state.make_plan_context();
   return {
-      [self](const open_read& wanted) { return self->state.open(wanted, false); },
+      [self](const open_read& wanted) { return self->state.open(wanted); },
       [self](const read_bytes& wanted) { return self->state.read(wanted); },
       [self](const list_folder& wanted) { return self->state.list(wanted); },
       [self](const read_dag& wanted) { return self->state.read(wanted); },
-      [self](const close_read& which) {
-        self->state.close(which);
-        self->state.open_waiting();
-      },
+      [self](const close_read& which) { self->state.close(which); },
       [self](atom::wake) {
         auto next = std::move(self->state.later.front());
         self->state.later.pop_front();
@@ -225,7 +193,6 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
       },
       [self](const read_attributes& wanted) { return self->state.read(wanted); },
       [self](const run_read_step& request) { return self->state.run(request); },
-      [self](atom::open, const open_read& wanted) { return self->state.open(wanted, true); },
   };
 }
 

@@ -31,7 +31,7 @@ status dag_reading::step(const read_dag& wanted, block_source& source) {
       return {};
     }
     if (!begun && !wanted.only_root)
-      expect_dag(source, *id);
+      announce_dag(source, *id);
     if (wanted.data && !begun)
       *car = car_header({*id});
     begun = true;

@@ -106,6 +106,8 @@ plan_context retriever_state::make_plan_context() {
 }
 
 void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
+  if (const auto& root = r->source->current_root(); std::exchange(r->avoided_for, root) != root)
+    r->avoid.clear();
   auto ranges = ranges_of(*d.look(), *index, block, r->avoid, &plans.traffic.sources);
   if (!ranges) {
     done(ranges.error());

@@ -1,6 +1,7 @@
 // How the retriever lists a folder: a page of it, in parts, so that no other read
 // waits for all of a long one. Blocks that are not here are fetched on the way, and
 // what was found stays found, however much more than its cache the folder takes.
+#include "actors/retrieval/readable_content.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "storage/unixfs/any_node.hpp"
 

@@ -37,8 +37,6 @@ struct dag_reading {
   bool begun = false, done = false;
 };
 
-directory_entry entry_of(std::string name, const unixfs::node_info& info);
-
 /// A page of a folder while it is being listed.
 struct folder_page {
   folder_page(const list_folder& wanted, const cid& folder)
@@ -76,14 +74,12 @@ struct attributes_page {
 
 /// It says `wake` to itself between the parts of what takes long, and others are heard in between.
 using retriever_impl =
-    retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor, block_reader_actor,
-                                                                     read_resumer_actor>;
+    retriever_actor::extend<caf::reacts_to<atom::wake>>::extend_with<attributes_actor, block_reader_actor>;
 
 struct retriever_state {
   explicit retriever_state(retriever_impl::pointer self) : self{self} {}
 
   static constexpr std::size_t read_cache_bytes = 16 << 20;
-  static constexpr std::size_t max_waiting_reads = 4096;
 
   struct open_one {
     content what;
@@ -93,6 +89,7 @@ struct retriever_state {
     std::shared_ptr<download_plan> plan; ///< null if the read may not use providers
     std::unique_ptr<read_source> source;
     std::set<address> avoid; ///< lied or vanished during this read
+    cid avoided_for;         ///< a read of many contents tries them again for the next one
     std::set<address> used;
     std::string member;                        ///< of the cluster, which gave the last block
     std::unique_ptr<unixfs::file_reader> file; ///< stays where the last part ended
@@ -104,15 +101,7 @@ struct retriever_state {
   using attempt = std::function<status()>;
   using finish = std::function<void(const status&)>;
 
-  using ticket_promise = caf::typed_response_promise<read_ticket>;
-
-  /// Returns false, and leaves the answer open, if `may_wait` and the read has no place.
-  bool open(const open_read& wanted, ticket_promise answer, bool may_wait);
-  ticket_promise open(const open_read& wanted, bool may_wait);
-  /// Opens the waiting reads that have a place now.
-  void open_waiting();
-  /// Calls `open_waiting` when the next open read has been idle long enough to lose its place.
-  void await_idle_read();
+  caf::typed_response_promise<read_ticket> open(const open_read& wanted);
   caf::typed_response_promise<chunk> read(const read_bytes& wanted);
   /// What takes long is read in parts: a page of a folder, attributes.
   template <class Page, class Answer>
@@ -165,8 +154,6 @@ struct retriever_state {
   block_cache fetched_folders{16 << 20};
   plan_context plans;
   std::map<std::uint64_t, read_ptr> reads;
-  std::vector<std::pair<open_read, ticket_promise>> waiting_reads;
-  bool awaits_idle_read = false;
   retrieval_queue retrievals;
   range_read_ahead read_ahead{read_ahead_ports()};
   segment_scans scans;

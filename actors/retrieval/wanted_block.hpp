@@ -25,7 +25,4 @@ void announce_blocks(block_source& source, std::vector<wanted_block> blocks);
 /// Names the content that is read next. After a recovery, its record tells where to search for blocks.
 void begin_content(block_source& source, const cid& root);
 
-/// Announces a walk over a whole DAG. A repeated call does nothing.
-void expect_dag(block_source& source, const cid& root);
-
 } // namespace weir

@@ -67,6 +67,11 @@ void responder::step_source::expect(std::span<const cid> ids) {
     current->expect(ids);
 }
 
+void responder::step_source::expect_dag(const cid& root) {
+  if (current != nullptr && !filter)
+    announce_dag(*current, root);
+}
+
 status responder::step_source::check_not_denied(const cid& id, std::string_view path) {
   if (!is_denied || !is_denied(id, path))
     return {};

@@ -4,6 +4,7 @@
 #include "adapters/gateway/backend.hpp"
 #include "adapters/gateway/body.hpp"
 #include "adapters/gateway/request.hpp"
+#include "storage/export/dag_expectation.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 namespace weir::gateway {
@@ -48,9 +49,10 @@ public:
 
 private:
   /// A source that outlives the steps, as file readers need. It forwards to the source of the current step.
-  class step_source : public block_source {
+  class step_source : public block_source, public dag_expectation {
   public:
     void expect(std::span<const cid> ids) override;
+    void expect_dag(const cid& root) override;
     /// Fails, and sets `denied`, if the denylist has the block or the path below it.
     status check_not_denied(const cid& id, std::string_view path);
 

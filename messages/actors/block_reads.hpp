@@ -36,8 +36,4 @@ namespace weir {
 /// errc::overloaded if the retrieval queue is full.
 using block_reader_actor = caf::typed_actor<caf::replies_to<run_read_step>::with<nothing>>;
 
-/// Implemented by the retriever. Opens a read like `open_read`, but waits for a place when too many reads are open. It
-/// is for a download that has lost its place halfway.
-using read_resumer_actor = caf::typed_actor<caf::replies_to<atom::open, open_read>::with<read_ticket>>;
-
 } // namespace weir

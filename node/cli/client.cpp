@@ -164,6 +164,19 @@ status client::download(const std::string& path, const byte_sink& sink) {
   return download_from(path, 0, sink);
 }
 
+status client::download(const std::string& path, bytes body, const byte_sink& sink) {
+  if (!impl_->token)
+    return impl_->token.error();
+  auto r = impl_->request("POST", root_ + path);
+  r.fields.add("Content-Type", "application/octet-stream");
+  r.body = std::move(body);
+  r.max_body = UINT64_MAX;
+  split_answer split;
+  const auto how = impl_->http.stream(std::move(r), {[&](const http::client_head& h) { split.status = h.status; },
+                                                     [&](bytes_view data) { return split.data(data, sink); }});
+  return impl::outcome(split, how, base_);
+}
+
 status client::download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink) {
   WEIR_CHECK(impl_->token);
   for (std::uint64_t done = offset;;) {

@@ -53,6 +53,8 @@ public:
   status download(const std::string& path, const byte_sink& sink);
   /// The same from this byte on.
   status download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink);
+  /// Posts bytes once, and streams the response.
+  status download(const std::string& path, bytes body, const byte_sink& sink);
   /// `opened` is called when the stream begins: it may have no event for long.
   /// errc::timeout after `timeout`, unless that is zero.
   status watch(const std::string& path, const event_sink& sink, const std::function<void()>& opened = {},

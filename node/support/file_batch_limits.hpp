@@ -1,5 +1,5 @@
 #pragma once
-// The limits of `GET /file-batch`, which the node enforces and the command line observes.
+// The limits of `GET /file-batch`.
 #include <cstddef>
 
 namespace weir::file_batch_limits {

@@ -2,6 +2,7 @@
 
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
+#include "storage/export/dag_expectation.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_node.hpp"
@@ -50,6 +51,8 @@ car_selector::car_selector(block_source& source, const path_resolver& path, cons
 
 status car_selector::append(bytes& out, std::size_t size) {
   constexpr int max_visits = 4096;
+  if (!header_.empty() && selection_.scope == dag_scope::all)
+    announce_dag(source_, pending_.front().id);
   out.insert(out.end(), header_.begin(), header_.end());
   header_.clear();
   for (int visits = 0; visits < max_visits && !done() && out.size() < size; ++visits)

@@ -1,11 +1,14 @@
 #include "storage/export/tar_stream.hpp"
 
+#include "storage/export/dag_expectation.hpp"
 #include "storage/export/tar.hpp"
 #include "storage/ipld/path.hpp"
 
 namespace weir {
 
 status tar_stream::append(bytes& out, std::size_t size) {
+  if (entries_ == 0)
+    announce_dag(source_, root_);
   while (!done_ && out.size() < size)
     WEIR_CHECK(append_next(out, size));
   return {};

@@ -149,6 +149,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/contents/{id}/dag", "ruo"},
     {"GET /api/v1/contents/{id}/car", "ruo"},
     {"GET /api/v1/file-batch", "ruo"},
+    {"POST /api/v1/file-stream", "ruo"},
     {"GET /api/v1/contents/{id}/explain", "ruo"},
     {"GET /api/v1/contents/{id}/proof", "ruo"},
     {"GET /api/v1/contents/{id}/files", "ruo"},

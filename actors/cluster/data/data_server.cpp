@@ -29,6 +29,10 @@ result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_re
     WEIR_TRY(auto block, serve_user_block(d, shelf.blocks(), call.body));
     return peer_reply{std::move(block)};
   }
+  if (call.method == block_holder_method) {
+    WEIR_TRY(auto owner, serve_block_holder(d, shelf.blocks(), call.body));
+    return peer_reply{std::move(owner)};
+  }
   if (call.method == dags_method) {
     WEIR_TRY(auto blocks, serve_small_dags(shelf.blocks(), call.body));
     return peer_reply{std::move(blocks)};
@@ -49,7 +53,8 @@ result<peer_reply> serve_data(const domain& d, piece_shelf& shelf, const peer_re
 peer_handler::behavior_type data_server(peer_handler::pointer self, const domain& d,
                                         const std::shared_ptr<piece_shelf>& shelf) {
   prepare(self);
-  for (const auto* method : {block_method, dags_method, piece_method, index_method, user_block_method})
+  for (const auto* method :
+       {block_method, dags_method, piece_method, index_method, user_block_method, block_holder_method})
     self->send(d.cluster->peers, register_method{method, call_policy::members, peer_handler{self}});
   return {[d, shelf](const peer_request& call) { return reply(serve_data(d, *shelf, call)); }};
 }

@@ -3,6 +3,8 @@
 #include "actors/cluster/copies/member_reads.hpp"
 #include "actors/cluster/objects/replicas.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
+#include "actors/support/service/ask.hpp"
+#include "storage/blocks/block_store.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
 
@@ -29,6 +31,43 @@ struct block_request {
   }
 };
 
+struct holder_request {
+  static constexpr std::uint32_t version = 1;
+  cid block;
+  search_scope scope;
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("block", s.block);
+    v("owner", s.scope.owner);
+    v("instance", s.scope.instance);
+    v("all", s.scope.all);
+    v("byLink", s.scope.by_link);
+  }
+};
+
+std::vector<member_id> responsive_members(const cluster_context& cluster, const records::reader& state) {
+  std::vector<member_id> ids;
+  (void)state.each<member>([&](const stored<member>& m) {
+    if (m.value.id != cluster.self && is_responsive(cluster, m.value.id))
+      ids.push_back(m.value.id);
+  });
+  return ids;
+}
+
+/// Calls the members in turn, and returns the first answer.
+task<std::string> ask_any_member(caf::scheduled_actor* self, const cluster_context& cluster,
+                                 std::vector<member_id> members, const char* method, std::string body) {
+  constexpr std::chrono::seconds timeout{15};
+  for (const auto& id : members) {
+    const peer_call call{id, method, body, timeout};
+    WEIR_AWAIT_RESULT(auto reply, ask_actor(self, 2 * timeout, cluster.peers, call));
+    if (reply)
+      co_return std::move(reply->body);
+  }
+  co_return fail(errc::not_found, "No reachable member of the cluster has the block.");
+}
+
 /// Walks one DAG, and writes the blocks that other members give to the request's sink.
 class member_walk {
 public:
@@ -37,10 +76,7 @@ public:
 
   /// Only a failed write is an error. The fetch that follows reports the missing blocks and the exceeded limits.
   status run(const std::stop_token& stop) {
-    WEIR_CHECK(d_.look()->each<member>([this](const stored<member>& m) {
-      if (m.value.id != d_.cluster->self && is_responsive(*d_.cluster, m.value.id))
-        members_.push_back(m.value.id);
-    }));
+    members_ = responsive_members(*d_.cluster, *d_.look());
     status written;
     bytes block;
     (void)walk_dag(request_.root, [&](const cid& id, std::vector<cid>& links) -> status {
@@ -125,6 +161,35 @@ result<std::string> serve_user_block(const domain& d, block_store& blocks, const
   readable_blocks readable{d.commits.records, blocks, request.owner, request.by_operator};
   WEIR_TRY(const auto block, readable.get(request.block));
   return std::string{as_text(block)};
+}
+
+result<std::string> serve_block_holder(const domain& d, block_store& blocks, const std::string& body) {
+  WEIR_TRY(const auto request, records::decode<user_block_copying::holder_request>(body));
+  if (request.block.empty())
+    return fail(errc::invalid_argument, "The request names no CID.");
+  block_search search{d.commits.records, request.scope, request.block};
+  if (!blocks.has(request.block) || !search.run(blocks) || !search.found())
+    return block_not_found(request.block);
+  return search.found()->owner.value;
+}
+
+task<bytes> read_user_block(caf::scheduled_actor* self, const cluster_context& cluster, const records::reader& state,
+                            const search_scope& scope, const cid& block) {
+  using namespace user_block_copying;
+  return ask_any_member(self, cluster, responsive_members(cluster, state), user_block_method,
+                        records::encode(user_block_copying::block_request{block, scope.owner, scope.all}))
+      .map([block](const std::string& data) -> result<bytes> {
+        WEIR_CHECK(verify_block(block, as_bytes(data)));
+        return to_bytes(as_bytes(data));
+      });
+}
+
+task<owner_id> find_block_holder(caf::scheduled_actor* self, const cluster_context& cluster,
+                                 const records::reader& state, const search_scope& scope, const cid& block) {
+  using namespace user_block_copying;
+  return ask_any_member(self, cluster, responsive_members(cluster, state), block_holder_method,
+                        records::encode(holder_request{block, scope}))
+      .map([](const std::string& owner) { return owner_id{owner}; });
 }
 
 fetch_worker with_user_blocks(fetch_worker worker, const domain& d, const dag_fetch& fetch) {

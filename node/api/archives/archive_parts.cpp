@@ -1,10 +1,11 @@
 #include "node/api/archives/archive_parts.hpp"
 
 #include "actors/collections/version_reads.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/retrieval/readable_content.hpp"
 #include "messages/actors/datasets.hpp"
 #include "node/api/streams/downloads.hpp"
 #include "node/operations/datasets/index_reads.hpp"
+#include "storage/blocks/read_leases.hpp"
 #include "storage/datasets/part_reader.hpp"
 
 #include <charconv>
@@ -13,7 +14,8 @@ namespace weir::api {
 
 namespace archive_part_writers {
 
-constexpr std::size_t entries_per_page = 200;
+/// The offloaded files of a page are retrieved together.
+constexpr std::size_t entries_per_page = 8192, dataset_entries_per_page = 1024;
 
 // Contents
 
@@ -65,7 +67,13 @@ result<std::optional<collection_entry>> named_file(const http_call& c, const col
 
 struct path_page {
   std::vector<std::string> paths;
+  std::deque<wanted_block> roots; ///< one for each path
   std::string next;
+
+  void add(const collection_entry& entry) {
+    paths.push_back(entry.path);
+    roots.push_back({entry.size == 0 ? cid{} : entry.cid, wanted_block::links::all, entry.size});
+  }
 };
 
 task<path_page> list_paths(const context& c, const collection& parent, const archive_part& part,
@@ -76,13 +84,13 @@ task<path_page> list_paths(const context& c, const collection& parent, const arc
     if (as_of) {
       WEIR_TRY(const auto found, collections::list_as_of(*c.newest(), id, query, *as_of));
       for (const auto& version : found.versions)
-        page.paths.push_back(version.entry.path);
+        page.add(version.entry);
       page.next = found.next;
       return page;
     }
     WEIR_TRY(const auto found, collections::list(*c.newest(), id, query));
     for (const auto& entry : found.entries)
-      page.paths.push_back(entry.path);
+      page.add(entry);
     page.next = found.next;
     return page;
   });
@@ -102,7 +110,8 @@ task<std::string> check_collection(const http_call& c, archive_part part) {
   co_return parent.name;
 }
 
-task<nothing> write_entry(tar_output& out, owner_id owner, collection_entry entry, std::string shown) {
+task<nothing> write_entry(tar_output& out, std::shared_ptr<tar_sources> sources, owner_id owner, collection_entry entry,
+                          std::string shown) {
   const auto mode = collections::mode_of(entry.headers);
   const file_attributes attributes{mode.permissions, time_of(entry)};
   if (entry.path.ends_with('/') && entry.size == 0) {
@@ -111,9 +120,10 @@ task<nothing> write_entry(tar_output& out, owner_id owner, collection_entry entr
   }
   const auto& c = out.call();
   const open_read read{owner, entry.content, {}, read_from::local_or_provider, {}};
-  WEIR_AWAIT(const auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, read));
+  const auto lease = c.node->blocks->leases().acquire(entry.cid); // before the check, so that no removal comes between
+  WEIR_CO_TRY(const auto stored, find_readable_content(*c.newest(), read));
   const tar_name name{shown, attributes, mode.symlink};
-  WEIR_AWAIT_CHECK(add_tree(out, read, ticket, name));
+  WEIR_AWAIT_CHECK(add_tree(out, sources, stored.cid, name));
   co_return nothing{};
 }
 
@@ -122,15 +132,20 @@ task<nothing> write_collection(tar_output& out, archive_part part) {
   const auto& c = out.call();
   WEIR_CO_TRY(const auto parent, collections::find_collection(c.who, *c.newest(), part.id));
   WEIR_CO_TRY(const auto file, named_file(c, parent, part));
+  const auto sources = std::make_shared<tar_sources>();
+  sources->blocks = std::make_shared<step_reader>(*c.node, c.node->self, c.who.owner, read_from::local_or_provider);
   if (file) {
-    WEIR_AWAIT_CHECK(write_entry(out, parent.owner, *file, part.shown));
+    WEIR_AWAIT_CHECK(write_entry(out, sources, parent.owner, *file, part.shown));
     co_return nothing{};
   }
   const auto prefix = collections::as_folder(part.path);
   path_page page;
   do {
     WEIR_AWAIT(page, list_paths(c, parent, part, page.next));
+    sources->upcoming = std::move(page.roots);
     for (const auto& path : page.paths) {
+      if (&path != page.paths.data() && !sources->upcoming.empty())
+        sources->upcoming.pop_front();
       WEIR_AWAIT_CHECK(out.make_room());
       WEIR_CO_TRY(const auto entry, find_file(c, parent, part, path));
       if (!entry)
@@ -139,7 +154,7 @@ task<nothing> write_collection(tar_output& out, archive_part part) {
       if (inside.ends_with('/') && entry->size == 0)
         inside.pop_back();
       const auto shown = safe_tar_path(part.shown + inside);
-      WEIR_AWAIT_CHECK(write_entry(out, parent.owner, *entry, shown));
+      WEIR_AWAIT_CHECK(write_entry(out, sources, parent.owner, *entry, shown));
     }
   } while (!page.next.empty());
   co_return nothing{};
@@ -154,17 +169,7 @@ task<resolved_path> open_dataset(const http_call& c, const archive_part& part) {
   return resolve_dataset_path(c, request);
 }
 
-result<std::shared_ptr<part_read>> open_source(const http_call& c, const resolved_path& file,
-                                               const datasets::index_source& source) {
-  WEIR_TRY(const auto place, datasets::find_car(*c.newest(), file.set.id, source.car));
-  WEIR_TRY(auto reader, datasets::part_reader::open(source));
-  reader.select(0, file.entry.size);
-  return std::make_shared<part_read>(
-      part_read{std::make_shared<datasets::part_reader>(std::move(reader)), place.piece});
-}
-
-task<nothing> write_dataset_entry(tar_output& out, resolved_path at, std::string shown) {
-  const auto& entry = at.entry;
+task<nothing> write_dataset_entry(tar_output& out, datasets::index_entry entry, file_parts parts, std::string shown) {
   file_attributes attributes{entry.attributes.mode, {}};
   if (entry.attributes.mtime)
     attributes.modified = file_time{entry.attributes.mtime->seconds, entry.attributes.mtime->nanoseconds};
@@ -177,8 +182,7 @@ task<nothing> write_dataset_entry(tar_output& out, resolved_path at, std::string
   out.add_header({tar_entry::kind::file, shown, entry.size}, attributes);
   const auto& c = out.call();
   std::uint64_t written = 0;
-  for (std::size_t i = 0; i < at.sources.size() && written < entry.size; ++i) {
-    WEIR_CO_TRY(const auto read, open_source(c, at, at.sources[i]));
+  for (const auto& read : parts) {
     const read_part request{read};
     while (!read->reader->done()) {
       WEIR_AWAIT_CHECK(out.make_room());
@@ -195,18 +199,28 @@ task<nothing> write_dataset_entry(tar_output& out, resolved_path at, std::string
 
 task<nothing> write_dataset(tar_output& out, archive_part part) {
   WEIR_AWAIT(const auto top, open_dataset(out.call(), part));
-  WEIR_AWAIT_CHECK(write_dataset_entry(out, top, part.shown));
+  part_sequence sequence{top.set.id};
+  const auto open_parts = [&](const resolved_path& at) {
+    return at.entry.kind == datasets::entry_kind::file ? sequence.open(*out.call().newest(), at.sources) : file_parts{};
+  };
+  WEIR_CO_TRY(const auto top_parts, open_parts(top));
+  WEIR_AWAIT_CHECK(write_dataset_entry(out, top.entry, top_parts, part.shown));
   if (top.entry.kind != datasets::entry_kind::folder)
     co_return nothing{};
   const auto prefix_size = top.entry.path.empty() ? 0 : top.entry.path.size() + 1;
   for (std::string after;;) {
-    WEIR_AWAIT(const auto page, list_dataset_tree(out.call(), top, after, entries_per_page));
+    WEIR_AWAIT(const auto page, list_dataset_tree(out.call(), top, after, dataset_entries_per_page));
+    std::deque<file_parts> parts;
+    for (const auto& each : page) {
+      WEIR_CO_TRY(parts.emplace_back(), open_parts(each));
+    }
     for (const auto& each : page) {
       WEIR_AWAIT_CHECK(out.make_room());
       const auto shown = part.shown + "/" + safe_tar_path(each.entry.path.substr(prefix_size));
-      WEIR_AWAIT_CHECK(write_dataset_entry(out, each, shown));
+      WEIR_AWAIT_CHECK(write_dataset_entry(out, each.entry, parts.front(), shown));
+      parts.pop_front();
     }
-    if (page.size() < entries_per_page)
+    if (page.size() < dataset_entries_per_page)
       co_return nothing{};
     after = page.back().entry.path;
   }

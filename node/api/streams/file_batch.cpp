@@ -1,6 +1,5 @@
 #include "node/api/streams/file_batch.hpp"
 
-#include "actors/retrieval/readable_content.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "messages/types/varint.hpp"
 #include "node/api/core/routes.hpp"
@@ -82,15 +81,6 @@ private:
   bytes data_;
 };
 
-/// Applies the checks of a single download.
-task<cid> find_root(const context& c, std::string id) {
-  file_request request;
-  request.id = std::move(id);
-  WEIR_AWAIT(const auto dag, find_dag(c, request));
-  WEIR_CO_TRY(const auto found, find_readable_content(*c.newest(), dag.read));
-  co_return found.cid;
-}
-
 task<std::vector<requested_file>> find_files(const context& c, const batch_request& q) {
   std::vector<requested_file> files;
   std::string last_id;
@@ -99,7 +89,7 @@ task<std::vector<requested_file>> find_files(const context& c, const batch_reque
     const auto& name = q.files[i];
     const auto id = name.substr(0, name.find('/'));
     if (std::exchange(last_id, id) != id) {
-      WEIR_AWAIT_RESULT(root, find_root(c, id));
+      WEIR_AWAIT_RESULT(root, find_readable_root(c, id));
     }
     if (root)
       files.push_back({i, *root, name.substr(std::min(id.size() + 1, name.size()))});

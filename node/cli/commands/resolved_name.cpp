@@ -100,7 +100,8 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
 }
 
 status each_collection_entry(context& c, const resolved_name& name, bool recursive,
-                             const std::function<void(const json::value&)>& visit) {
+                             const std::function<void(const json::value&)>& visit,
+                             const std::function<bool()>& should_stop) {
   const auto time = json::parse(name.time).value_or({}).i64().value_or(0);
   std::uint64_t count = 0, outdated = 0;
   const auto take = [&](const json::value& entry) {
@@ -108,7 +109,7 @@ status each_collection_entry(context& c, const resolved_name& name, bool recursi
     outdated += replaced > 0 && replaced <= time ? 1 : 0;
     ++count;
     visit(entry);
-    return true;
+    return !should_stop || !should_stop();
   };
   const query at{{"path", name.path}, {"asOf", name.time}};
   auto listing = at;
@@ -122,7 +123,7 @@ status each_collection_entry(context& c, const resolved_name& name, bool recursi
     else
       found = file.error();
   }
-  if (outdated > 0)
+  if (outdated > 0 && !(should_stop && should_stop()))
     c.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
            + ", so older ones are used.");
   return found;

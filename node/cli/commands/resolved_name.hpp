@@ -38,6 +38,7 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
 /// Visits the entries of a collection at the name's time: those below its path, or else the file at that path. Without
 /// `recursive`, a subfolder is one item. It warns if the collection no longer has all versions of that time.
 status each_collection_entry(context& c, const resolved_name& name, bool recursive,
-                             const std::function<void(const json::value&)>& visit);
+                             const std::function<void(const json::value&)>& visit,
+                             const std::function<bool()>& should_stop = {});
 
 } // namespace weir::cli

@@ -1,4 +1,5 @@
 #include "node/cli/datasets/dataset_files.hpp"
+#include "adapters/http/url.hpp"
 #include "adapters/routing/paths.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/datasets/network_files.hpp"
@@ -38,6 +39,12 @@ public:
                       {"offset", std::to_string(offset)},
                       {"length", std::to_string(length)}};
     return node_.download(route_ + "/data/" + coded(path, true) + query_text(range), sink);
+  }
+
+  std::string batch_dataset() const override {
+    if (!provider_.empty() || !from_.empty())
+      return {};
+    return http::percent_decode(route_.substr(route_.rfind('/') + 1)).value_or("");
   }
 
 private:

@@ -40,11 +40,14 @@ public:
 
   /// The files may come from providers or from CARs, without a node.
   status check_reachable(client&) override { return {}; }
+  std::string batch_dataset() const override { return set_.files->batch_dataset(); }
 
 private:
-  static tree_entry convert(const dataset_file& found, std::string path) {
+  tree_entry convert(const dataset_file& found, std::string path) const {
     tree_entry entry{std::move(path), found.type == "dir" ? entry_type::folder : entry_type::file, found.size,
                      found.attributes, found.path};
+    if (!batch_dataset().empty())
+      entry.batch_name = found.path;
     if (found.type == "symlink") {
       entry.type = entry_type::link;
       entry.target = datasets::unescape_name(found.target);

@@ -1,5 +1,6 @@
 #pragma once
-// Collects small files, and reads them from the node with one request. For one thread.
+// Collects files of up to 4 MiB, and streams them from the node with one request, so that the node can plan the
+// retrieval of those that are offloaded. For one thread.
 //
 // A batch never fails. A file that did not arrive completely is left as it was, so the caller reads it with a request
 // of its own, which has the retries and reports the error. That also covers a node that lacks the route.
@@ -9,18 +10,27 @@ namespace weir::cli {
 
 class file_batch {
 public:
-  /// False for all files after two requests in a row have brought nothing.
+  /// Takes some of the files. Those that arrived have `prefetched`. An error ends the batch.
+  using receiver = std::function<status(std::vector<tree_entry>)>;
+
+  /// `dataset` is empty unless the files are those of a data set.
+  explicit file_batch(const std::string& dataset) : route_{"/file-stream" + query_text({{"dataset", dataset}})} {}
+
+  /// False for all files after two batches in a row have brought nothing.
   bool accepts(const tree_entry& file) const;
   bool has_room_for(const tree_entry& file) const;
   void add(tree_entry file);
-  /// Empties the batch and returns its files. Those that arrived have `prefetched`.
-  std::vector<tree_entry> fetch(client& node);
+  /// Empties the batch.
+  void fetch(client& node, const receiver& receive);
 
 private:
+  /// Makes one request, and removes the files that arrive. Returns the receiver's error.
+  status stream(client& node, const receiver& receive);
+
+  std::string route_;
   std::vector<tree_entry> files_;
-  std::string query_;
-  std::uint64_t bytes_ = 0;
-  unsigned failed_requests_ = 0;
+  std::size_t request_size_ = 0;
+  unsigned failed_batches_ = 0;
 };
 
 } // namespace weir::cli

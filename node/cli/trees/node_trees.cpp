@@ -4,7 +4,6 @@
 #include "node/cli/commands/content_tree.hpp"
 #include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/tree_reads.hpp"
-#include "node/support/file_batch_limits.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/import/extra_attributes.hpp"
 #include "storage/unixfs/tree_reader.hpp"
@@ -19,13 +18,13 @@ namespace weir::cli {
 namespace {
 
 constexpr std::size_t max_tree_depth = 2048;
+/// A collection with more entries is listed while it is walked.
+constexpr std::size_t max_held_entries = 32'768;
 
 class node_tree : public stored_tree {
 public:
   status read(client& node, const tree_entry& file, std::uint64_t offset, std::uint64_t,
               const byte_sink& sink) override {
-    if (file.prefetched)
-      return sink(bytes_view{*file.prefetched}.subspan(offset));
     return node.download_from(file.source, offset, sink);
   }
   status check_reachable(client& node) override {
@@ -142,6 +141,7 @@ public:
       unusable_.push_back(unusable_entry(path, fits.error()));
       return;
     }
+    last_path_ = path;
     for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
       folder_at(path.substr(0, slash));
     if (is_folder) {
@@ -170,37 +170,63 @@ public:
     return entry;
   }
 
+  bool is_full() const { return entries_.size() + unusable_.size() >= max_held_entries; }
+
+  /// Drops all entries but the top. Each walk then lists them again.
+  void list_while_walking(context& c, const resolved_name& name) {
+    entries_.erase(std::next(entries_.begin()), entries_.end());
+    unusable_.clear();
+    entries_[""].entry.size.reset();
+    relisting_.emplace(&c, name);
+  }
+
   status walk(client& node, const visitor& visit) override {
-    std::vector<const tree_entry*> small_files;
-    for (const auto& [path, item] : entries_) {
-      if (!path.empty() && item.entry.type == entry_type::file && item.linked.empty()
-          && item.entry.size <= file_batch_limits::max_file_size) {
-        small_files.push_back(&item.entry);
-        continue;
-      }
-      const auto entry = complete(node, item);
-      if (!entry && !concerns_one_path(entry.error()))
-        return entry.error();
-      if (!path.empty())
-        WEIR_CHECK(visit(entry ? *entry : unusable_entry(path, entry.error())));
-      if (entry && entry->type == entry_type::folder && !item.linked.empty())
-        WEIR_CHECK(walk_linked(node, item, visit));
-    }
-    // A piece has its contents in the order of their ids, which is that of `source`. In that order the node reads
-    // ahead, and does not need a request to a provider for each offloaded file.
-    std::ranges::stable_sort(small_files, {}, &tree_entry::source);
-    for (const auto* file : small_files)
-      WEIR_CHECK(visit(*file));
-    for (const auto& entry : unusable_)
-      WEIR_CHECK(visit(entry));
-    return {};
+    if (!relisting_)
+      return visit_held(node, visit, {});
+    collection_tree part{path_, name_, from_};
+    status visited;
+    const auto take = [&](const json::value& item) {
+      part.add(item);
+      if (part.is_full())
+        visited = part.visit_and_drop(node, visit);
+    };
+    WEIR_CHECK(each_collection_entry(*relisting_->first, relisting_->second, true, take, [&] { return !visited; }));
+    return visited ? part.visit_held(node, visit, {}) : visited;
   }
 
 private:
   struct listed_entry {
     tree_entry entry;
     std::string linked{}; ///< the id of a content that was not uploaded to this path, and so may be a folder
+    bool is_visited = false;
   };
+
+  /// Leaves out the files whose paths are prefixes of `unfinished`, because a folder of the same name may follow.
+  status visit_held(client& node, const visitor& visit, std::string_view unfinished) const {
+    for (const auto& [path, item] : entries_) {
+      if (item.is_visited || (!path.empty() && item.entry.type != entry_type::folder && unfinished.starts_with(path)))
+        continue;
+      const auto entry = complete(node, item);
+      if (!entry && !concerns_one_path(entry.error()))
+        return entry.error();
+      if (!path.empty())
+        WEIR_CHECK(entry ? visit(*entry) : visit(unusable_entry(path, entry.error())));
+      if (entry && entry->type == entry_type::folder && !item.linked.empty())
+        WEIR_CHECK(walk_linked(node, item, visit));
+    }
+    for (const auto& entry : unusable_)
+      WEIR_CHECK(visit(entry));
+    return {};
+  }
+
+  status visit_and_drop(client& node, const visitor& visit) {
+    WEIR_CHECK(visit_held(node, visit, last_path_));
+    unusable_.clear();
+    std::erase_if(entries_, [this](const auto& held) { return !last_path_.starts_with(held.first); });
+    for (auto& [path, item] : entries_)
+      item.is_visited = item.entry.type == entry_type::folder;
+    return {};
+  }
 
   static status check_file_system_limits(const std::string& path, const json::value& item) {
     if (std::ranges::any_of(split_at(path, '/'), [](const std::string& name) { return name.size() > NAME_MAX; }))
@@ -267,7 +293,8 @@ private:
     });
   }
 
-  std::string path_, name_, from_;
+  std::string path_, name_, from_, last_path_;
+  std::optional<std::pair<context*, resolved_name>> relisting_;
   std::map<std::string, listed_entry> entries_;
   std::vector<tree_entry> unusable_;
   bool has_escaped_names_ = false, is_synced_ = false;
@@ -294,11 +321,15 @@ result<std::unique_ptr<stored_tree>> list_collection_tree(context& c, resolved_n
   name.path = stored_path_of(name);
   auto tree = std::make_unique<collection_tree>(name.path, name.name, from);
   std::vector<std::string> folders;
-  WEIR_CHECK(each_collection_entry(c, name, recursive, [&](const json::value& item) {
+  const auto take = [&](const json::value& item) {
     tree->add(item, !recursive);
     if (item["type"].text == "folder")
       folders.push_back(item["path"].text);
-  }));
+  };
+  const auto is_too_large = [&] { return recursive && tree->is_full(); };
+  WEIR_CHECK(each_collection_entry(c, name, recursive, take, is_too_large));
+  if (is_too_large())
+    tree->list_while_walking(c, name);
   for (const auto& path : folders) {
     if (const auto own = c.node().get(name.route() + "/entry" + query_text({{"path", path}, {"asOf", name.time}})))
       tree->add(*own, true);

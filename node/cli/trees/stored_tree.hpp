@@ -21,7 +21,7 @@ struct tree_entry {
   bool has_default_cid = false;        ///< `cid` is the one that an upload of the bytes gets by default
   status problem{};                    ///< why the entry cannot be used; only `path` is then set
   std::string batch_name{};            ///< what `file_batch` asks for; empty if the file needs a request of its own
-  std::optional<bytes> prefetched{};   ///< the whole file, which `read` then does not ask for
+  std::optional<bytes> prefetched{};   ///< the whole file, for which `read` is then not called
   std::string extra{};                 ///< the text of `extra_attributes`
 };
 
@@ -40,6 +40,8 @@ public:
                       const byte_sink& sink) = 0;
   /// Fails if nothing more can be read, because the node is gone.
   virtual status check_reachable(client& node) = 0;
+  /// The data set in which `batch_name` is a path, if there is one.
+  virtual std::string batch_dataset() const { return {}; }
 };
 
 /// Whether the error concerns one path, so that the others may still be read.

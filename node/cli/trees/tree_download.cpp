@@ -239,13 +239,11 @@ void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder)
 }
 
 void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
-  const auto shared = std::make_shared<const std::vector<tree_entry>>(std::move(files));
-  for (std::size_t first = 0; first < std::min(parallel_downloads, shared->size()); ++first)
-    workers.add([this, shared, first, out](client& node) {
-      for (auto i = first; i < shared->size(); i += parallel_downloads)
-        if (const auto& file = (*shared)[i]; record(node, file, {}))
-          (void)record(node, file, save(node, file, out / file.path, false, {}));
-    });
+  workers.add([this, files = std::move(files), out](client& node) {
+    for (const auto& file : files)
+      if (record(node, file, {}))
+        (void)record(node, file, save(node, file, out / file.path, false, {}));
+  });
 }
 
 status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
@@ -266,12 +264,16 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   WEIR_CHECK(make_real_folder(out));
   prepare_folder(out, folders.front());
   crew workers{c_.node(), parallel_downloads};
-  file_batch batch;
+  file_batch batch{tree_.batch_dataset()};
+  const auto receive = [&](std::vector<tree_entry> files) {
+    queue_files(workers, std::move(files), out);
+    return record(c_.node(), top, {});
+  };
   const auto take_file = [&](const tree_entry& file) {
     if (std::error_code missing; !batch.accepts(file) || (continues_ && fs::exists(out / file.path, missing)))
       return queue_files(workers, {file}, out);
     if (!batch.has_room_for(file))
-      queue_files(workers, batch.fetch(c_.node()), out);
+      batch.fetch(c_.node(), receive);
     batch.add(file);
   };
   const auto is_first_name = [&](const tree_entry& file) {
@@ -298,7 +300,7 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     return true;
   });
   if (record(c_.node(), top, {})) // no error has ended the download
-    queue_files(workers, batch.fetch(c_.node()), out);
+    batch.fetch(c_.node(), receive);
   workers.finish();
   if (!listed || !fatal_)
     return listed ? fatal_ : listed;

@@ -46,7 +46,7 @@ private:
   status write_further_name(const tree_entry& entry, const std::filesystem::path& out);
   void note_written(const tree_entry& entry, const std::filesystem::path& out);
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
-  /// Queues files of the folder `out`, spread over the workers.
+  /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
   result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
   /// Returns the error that ends the download, if there is one by now.

@@ -32,6 +32,8 @@ class discarded_blocks : public block_sink {
 class file_checksum {
 public:
   explicit file_checksum(const tree_entry& file) : file_{file} {
+    if (file.has_default_cid)
+      importer_.emplace(blocks_);
     if (!file.md5.empty() || file.has_default_cid || file.size.value_or(UINT64_MAX) > max_block_size)
       return;
     if (const auto id = cid::parse(file.cid); id && id->codec() == codec::raw)
@@ -43,7 +45,7 @@ public:
       md5_.update(data);
     if (raw_cid_)
       raw_block_.insert(raw_block_.end(), data.begin(), data.end());
-    return file_.has_default_cid ? importer_.write(data) : status{};
+    return file_.has_default_cid ? importer_->write(data) : status{};
   }
 
   status finish() {
@@ -51,7 +53,7 @@ public:
     if (raw_cid_)
       matches = verify_block(*raw_cid_, raw_block_).ok();
     if (file_.has_default_cid) {
-      WEIR_TRY(const auto made, importer_.finish());
+      WEIR_TRY(const auto made, importer_->finish());
       matches = made.id.text() == file_.cid;
     }
     if (matches)
@@ -65,7 +67,7 @@ private:
   std::optional<cid> raw_cid_; ///< of a file that is one raw block and has no other checksum
   bytes raw_block_;
   discarded_blocks blocks_;
-  unixfs::file_importer importer_{blocks_};
+  std::optional<unixfs::file_importer> importer_;
 };
 
 /// Fills `buffer` with the next bytes, of which there are fewer only at the end of the file.
@@ -125,7 +127,8 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
   const auto attempt = [&]() -> status {
     if (done == wanted)
       return {};
-    auto outcome = tree_.read(node, file, range.offset + done, wanted - done, take);
+    auto outcome = file.prefetched ? take(bytes_view{*file.prefetched}.subspan(range.offset + done))
+                                   : tree_.read(node, file, range.offset + done, wanted - done, take);
     return !outcome && done == wanted && outcome.error().code == errc::cancelled ? status{} : outcome;
   };
   const auto outcome = retries_.run(attempt, done);

@@ -2,9 +2,8 @@
 #include "node/operations/contents/files.hpp"
 
 #include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/retrieval/read_source.hpp"
+#include "actors/retrieval/readable_content.hpp"
 #include "adapters/http/url.hpp"
-#include "messages/actors/block_reads.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/ipld/utf8.hpp"
 
@@ -27,14 +26,31 @@ open_ticket::~open_ticket() {
     node_.self->send(node_.actors.retriever, close_read{read_});
 }
 
-std::shared_ptr<const void> keep_version(services& node, open_read& wanted) {
-  if (wanted.root.empty())
-    wanted.root = node.newest()->get<content>(wanted.content).value_or({}).value.cid;
-  auto session = std::make_shared<read_session>();
-  if (!wanted.root.empty())
-    caf::anon_send(caf::actor_cast<block_reader_actor>(node.actors.retriever),
-                   run_read_step{lease_step(wanted.root), wanted.from, session});
-  return session;
+namespace {
+
+status check_not_dataset_car(const records::reader& state, const content_id& id) {
+  if (const auto mark = datasets::managed_content(state, id).value_or({}); mark && !mark->is_index)
+    return fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset);
+  return {};
+}
+
+} // namespace
+
+result<content> find_downloadable_content(const caller& who, const records::reader& state, const std::string& id) {
+  WEIR_TRY(auto found, find_readable_content(state, {{}, content_id{id}, {}, read_from::local_or_provider, {}}));
+  if (!who.sees(found.owner))
+    return no_such("content", id);
+  if (found.cid.codec() != codec::raw) // the root of such a CAR is a folder
+    WEIR_CHECK(check_not_dataset_car(state, found.id));
+  return found;
+}
+
+task<cid> find_readable_root(context c, std::string id) {
+  file_request request;
+  request.id = std::move(id);
+  WEIR_AWAIT(const auto dag, find_dag(c, request));
+  WEIR_CO_TRY(const auto found, find_readable_content(*c.newest(), dag.read));
+  co_return found.cid;
 }
 
 void file_request::describe(schema::builder& f) {
@@ -52,9 +68,7 @@ task<kept_dag> find_dag(context c, file_request q) {
     WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
     dag = kept_dag{{found.owner, found.id, {}, {}, {}}, found.name};
   }
-  const auto mark = datasets::managed_content(*c.newest(), dag.read.content).value_or({});
-  if (mark && !mark->is_index)
-    co_return fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset);
+  WEIR_CO_CHECK(check_not_dataset_car(*c.newest(), dag.read.content));
   dag.read.path = q.path;
   dag.read.from = q.from.empty()      ? read_from::local_or_provider
                   : q.from == "local" ? read_from::local

@@ -27,9 +27,10 @@ private:
   bool released_ = false;
 };
 
-/// Keeps the DAG of an open read on this node for as long as the result lives, and changes `wanted` so that it opens
-/// that DAG even after its content is removed. For a download that opens the read more than once.
-std::shared_ptr<const void> keep_version(services& node, open_read& wanted);
+/// Returns the content with this id, if the caller may download it. Any thread may call it.
+result<content> find_downloadable_content(const caller& who, const records::reader& state, const std::string& id);
+/// The same checks for a content id or a CID that the caller keeps.
+task<cid> find_readable_root(context c, std::string id);
 
 /// Names a path inside a content.
 struct file_request {

@@ -1,6 +1,7 @@
 #include "node/operations/contents/kept.hpp"
 
 #include "actors/catalog/same_cid.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/content/unverified.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/retrieval/block_search.hpp"
@@ -57,6 +58,14 @@ task<kept_dag> find_inner_block(const context& c, cid block, read_from from, boo
                               std::move(request)));
   if (!ran && (ran.error().code == errc::overloaded || ran.error().code == errc::shutting_down))
     co_return ran.error();
+  if ((!ran || !search->found()) && c.node->cluster) { // only the members that hold an unpacked block know whose it is
+    auto with_links = scope;
+    with_links.by_link = !links_are_safe;
+    WEIR_AWAIT_RESULT(const auto owner,
+                      cluster::find_block_holder(c.self, *c.node->cluster, *c.newest(), with_links, block));
+    if (owner)
+      co_return kept_dag{{*owner, {}, {}, {}, block}, block.text(), true, true};
+  }
   if (!ran || !search->found())
     co_return fail(errc::not_found, "None of your contents or pins contains this CID.", block.text());
   const auto& holder = *search->found();

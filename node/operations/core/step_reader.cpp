@@ -66,6 +66,7 @@ task<nothing> step_reader::run(step work) {
       WEIR_CHECK(lease_step(root)(source));
     if (const auto announced = me->local_.take_announced(); !announced.empty())
       source.expect(announced);
+    announce_dag(source, me->expected_dag_);
     return me->call(work, source);
   };
   if (!session_)

@@ -4,10 +4,11 @@
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/core/context.hpp"
 #include "storage/blocks/read_ahead_source.hpp"
+#include "storage/export/dag_expectation.hpp"
 
 namespace weir::api {
 
-class step_reader : public block_source, public std::enable_shared_from_this<step_reader> {
+class step_reader : public block_source, public dag_expectation, public std::enable_shared_from_this<step_reader> {
 public:
   using step = std::function<status(block_source&)>;
 
@@ -19,6 +20,7 @@ public:
   task<nothing> run(step work);
 
   void expect(std::span<const cid> ids) override { current_->expect(ids); }
+  void expect_dag(const cid& root) override { announce_dag(*current_, expected_dag_ = root); }
   /// Like `get`, but keeps the block for the next `get`, which may be in a later step.
   status peek(const cid& id, bytes& out);
   /// The block store or the retriever's source, during a step.
@@ -37,7 +39,7 @@ private:
   read_ahead_source local_{*store_};
   std::shared_ptr<read_session> session_; ///< null while all blocks were local
   block_source* current_ = nullptr;
-  cid root_, peeked_id_;
+  cid root_, expected_dag_, peeked_id_;
   bytes peeked_;
   cid missing_;                                         ///< the block that the last step could not read
   std::shared_ptr<const void> root_lease_, step_lease_; ///< the second is of a step's first block

@@ -1,6 +1,7 @@
 #include "node/operations/dag/caller_blocks.hpp"
 
 #include "actors/catalog/same_cid.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
@@ -53,7 +54,16 @@ task<nothing> caller_blocks::run(context c, step work) {
       co_return outcome;
     if (search_failed_) // Its error would reveal that the block exists.
       co_return block_not_found(searched_);
-    if (!network_ || missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
+    if (missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
+      co_return outcome;
+    if (c.node->cluster) { // only the members that hold an unpacked block know whose it is
+      WEIR_AWAIT_RESULT(auto held, cluster::read_user_block(c.self, *c.node->cluster, *c.newest(), scope_, missing_));
+      if (held) {
+        fetched_.put(missing_, *std::move(held));
+        continue;
+      }
+    }
+    if (!network_)
       co_return outcome;
     const ipfs::fetch_block_request request{missing_, network_};
     WEIR_AWAIT(const auto block, c.ask(request));
@@ -96,6 +106,11 @@ bool caller_blocks::should_yield() const {
 void caller_blocks::expect(std::span<const cid> ids) {
   if (root_kept_)
     source_->expect(ids);
+}
+
+void caller_blocks::expect_dag(const cid& root) {
+  if (root_kept_)
+    announce_dag(*source_, root);
 }
 
 /// An inner block does not count, because the bytes of a user's file may also be a node that links to other data.

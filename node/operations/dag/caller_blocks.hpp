@@ -21,7 +21,7 @@ struct dag_position {
 };
 
 /// One object serves one request, and one step of it at a time.
-class caller_blocks : public block_source, public std::enable_shared_from_this<caller_blocks> {
+class caller_blocks : public block_source, public dag_expectation, public std::enable_shared_from_this<caller_blocks> {
 public:
   using step = std::function<status(caller_blocks&)>;
 
@@ -39,6 +39,7 @@ public:
   /// Whether this step has read enough, and should return to let other reads run.
   bool should_yield() const;
   void expect(std::span<const cid> ids) override;
+  void expect_dag(const cid& root) override;
 
 private:
   status read(const cid& id, bytes& out) override;
@@ -59,7 +60,7 @@ private:
 
   std::shared_ptr<network_read> network_; ///< null if nothing may be fetched
   cid missing_;                           ///< the block that the last attempt could not read
-  std::set<cid> requested_;               ///< from the network, for the current step
+  std::set<cid> requested_;               ///< from members or the network, for the current step
   block_cache fetched_{8 << 20};
 };
 

@@ -1,6 +1,8 @@
 #include "node/operations/datasets/index_reads.hpp"
 
+#include "actors/datasets/records/dataset_contents.hpp"
 #include "messages/actors/block_reads.hpp"
+#include "storage/datasets/part_reader.hpp"
 
 namespace weir::api {
 
@@ -175,6 +177,42 @@ task<std::vector<resolved_path>> list_dataset_tree(const context& c, const resol
     return {};
   };
   return dataset_file_ops::read_index<std::vector<resolved_path>>(c, folder.set, read);
+}
+
+task<std::vector<file_sources>> find_dataset_sources(const context& c, const dataset& set,
+                                                     const std::vector<std::string>& paths) {
+  const auto read = [paths](datasets::index_reader& index, std::vector<file_sources>& found) -> status {
+    while (found.size() < paths.size()) {
+      const auto entry = index.find(paths[found.size()]);
+      if (!entry && cid::parse(entry.error().value)) // a block of the index is missing, and not the path
+        return entry.error();
+      WEIR_TRY(auto sources,
+               entry && entry->kind == datasets::entry_kind::file ? index.sources(*entry) : file_sources{});
+      found.push_back(std::move(sources));
+    }
+    return {};
+  };
+  return dataset_file_ops::read_index<std::vector<file_sources>>(c, set, read);
+}
+
+result<file_parts> part_sequence::open(const records::reader& state, const file_sources& sources) {
+  file_parts parts;
+  for (const auto& source : sources) {
+    if (source.length == 0)
+      continue;
+    if (source.car != car_) {
+      WEIR_TRY(const auto place, datasets::find_car(state, set_, source.car));
+      car_ = source.car;
+      piece_ = place.piece;
+    }
+    WEIR_TRY(auto reader, datasets::part_reader::open(source));
+    reader.select(0, UINT64_MAX);
+    parts.push_back(
+        std::make_shared<part_read>(part_read{std::make_shared<datasets::part_reader>(std::move(reader)), piece_}));
+    if (const auto previous = std::exchange(last_, parts.back()).lock())
+      previous->next = last_;
+  }
+  return parts;
 }
 
 } // namespace weir::api

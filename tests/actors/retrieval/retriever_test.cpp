@@ -1,8 +1,6 @@
 // What readers are told when the node is busy, and folders whose blocks only
 // providers have.
 #include "actors/retrieval/read_ahead.hpp"
-#include "actors/support/service/ask.hpp"
-#include "messages/actors/block_reads.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -32,27 +30,6 @@ TEST_F(reading, too_many_at_once_are_told_so_whatever_they_read) {
   caf::anon_send(domain_tree.retriever, close_read{first->read});
   run();
   EXPECT_TRUE(open(by_root));
-}
-
-TEST_F(reading, a_resumed_read_waits_until_another_is_closed_or_idle) {
-  options.contents.reads = 1;
-  start();
-  const open_read wanted{{}, upload("x", random_bytes(1000)).id, {}, read_from::local};
-  const auto first = open(wanted);
-  ASSERT_TRUE(first);
-  std::vector<bool> opened;
-  sys.spawn([&](caf::event_based_actor* self) {
-    for (int i = 0; i < 2; ++i)
-      ask_actor(self, own_timeout, caf::actor_cast<read_resumer_actor>(domain_tree.retriever), atom::open_v, wanted)
-          .then([&](const result<read_ticket>& ticket) { opened.push_back(ticket.ok()); });
-  });
-  run();
-  EXPECT_TRUE(opened.empty());
-  caf::anon_send(domain_tree.retriever, close_read{first->read});
-  run();
-  EXPECT_EQ(opened, std::vector<bool>{true}) << "no time has passed";
-  advance(std::chrono::seconds{2});
-  EXPECT_EQ(opened, (std::vector<bool>{true, true}));
 }
 
 TEST_F(reading, who_lets_reads_stand_still_keeps_nobody_else_from_reading) {
