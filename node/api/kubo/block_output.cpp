@@ -86,7 +86,7 @@ void send_blocks(const command& c, const block_output::producer& produce) {
   const auto stop = [ended] { std::stop_source{ended}.request_stop(); };
   c.http.x->on_close(stop);
   const auto on_timeout = std::make_shared<std::stop_callback<std::function<void()>>>(c.timed_out, stop);
-  const auto blocks = std::make_shared<caller_blocks>(c.http, c.may_fetch, ended.get_token());
+  const auto blocks = std::make_shared<caller_blocks>(c.http, c.may_fetch, ended.get_token(), c.before_fetch);
   const auto state = std::make_shared<block_output::step_state>(block_output::step_state{produce});
   const auto call = std::make_shared<const command>(c);
   auto read = [call, blocks, state, on_timeout](http::part_callback done) {
@@ -122,7 +122,8 @@ task<std::vector<cid>> resolve_arguments(const command& c) {
     }
     return {};
   };
-  WEIR_AWAIT_CHECK(std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out)->run(c.http, step));
+  WEIR_AWAIT_CHECK(
+      std::make_shared<caller_blocks>(c.http, c.may_fetch, c.timed_out, c.before_fetch)->run(c.http, step));
   co_return *ids;
 }
 

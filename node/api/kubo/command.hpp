@@ -27,6 +27,8 @@ struct command {
   bool cluster_errors = false;  ///< errors have the form and the statuses of ipfs-cluster's API
   std::stop_token timed_out{};  ///< by the option `timeout`, after which the call has been answered
   http::headers extra_fields{}; ///< of every response: CORS, and the warning about ignored options
+  /// Counts the call among those that wait for the network, which leaves its slot to calls for local data.
+  std::function<status()> before_fetch = [] { return status{}; };
 
   std::optional<std::string> option(std::string_view name, std::string_view alias = {}) const;
   result<bool> flag(std::string_view name, bool absent = false, std::string_view alias = {}) const;

@@ -43,6 +43,7 @@ task<nothing> fetch_and_pin(const command& c, pin_request request, bool progress
   WEIR_AWAIT_RESULT(const auto pinned, pin_publicly(c.http, request));
   if (pinned || pinned.error().code != errc::not_found || !c.may_fetch)
     co_return pinned;
+  WEIR_CO_CHECK(c.before_fetch());
   WEIR_AWAIT(auto fetch,
              call(c.http, create_fetch_request{request.root, request.name, public_pins::mode_of(request), {}, true}));
   const auto awaited = public_pins::cancel_on_close(c, fetch.id);

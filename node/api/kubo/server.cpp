@@ -27,7 +27,7 @@ const kubo::command_table& kubo::all_commands() {
 namespace kubo::server {
 
 struct listener_state {
-  std::multiset<owner_id> running;                      ///< the owner of each call
+  std::multiset<owner_id> running, fetching;            ///< the owner of each call
   std::set<std::pair<std::string, std::string>> logged; ///< commands with the options that they have ignored
 };
 
@@ -57,14 +57,32 @@ const command_definition* route(const command_overrides& overrides, std::string_
   return parent != nullptr && parent->max_arguments > 0 && cid::parse(arguments.back()) ? parent : nullptr;
 }
 
-/// An owner may run as many calls as are left for all others.
-result<std::shared_ptr<void>> take_slot(const std::shared_ptr<listener_state>& listener, const owner_id& owner) {
-  constexpr std::size_t max_calls = 512;
-  auto& running = listener->running;
-  if (running.count(owner) + running.size() >= max_calls)
-    return fail(errc::overloaded, "Too many commands are running. Retry later.");
-  return std::shared_ptr<void>{nullptr,
-                               [listener, place = running.insert(owner)](void*) { listener->running.erase(place); }};
+/// Counts one call in one of the listener's groups.
+struct call_slot {
+  std::shared_ptr<listener_state> listener;
+  owner_id owner;
+  std::shared_ptr<void> place{}; ///< points to the group
+
+  /// An owner may have as many calls in a group as are left for all others.
+  status join(std::multiset<owner_id>& group) {
+    constexpr std::size_t max_calls = 512;
+    if (place.get() == &group)
+      return {};
+    if (group.count(owner) + group.size() >= max_calls)
+      return fail(errc::overloaded, "Too many commands are running. Retry later.");
+    place = {&group, [at = group.insert(owner)](std::multiset<owner_id>* from) { from->erase(at); }};
+    return {};
+  }
+};
+
+status take_slot(const std::shared_ptr<listener_state>& listener, command& c) {
+  const auto slot = std::make_shared<call_slot>(call_slot{listener, c.http.who.owner});
+  c.slot = slot;
+  c.before_fetch = [weak = std::weak_ptr{slot}] {
+    const auto held = weak.lock();
+    return held ? held->join(held->listener->fetching) : status{};
+  };
+  return slot->join(listener->running);
 }
 
 /// Applies the option `timeout`, or `dht-timeout` of a lookup. The timer does nothing once the last copy of the command
@@ -216,7 +234,7 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
     return {};
   }
   WEIR_TRY(c.http.who, admit(request, *c.http.node, rules, definition->allowed));
-  WEIR_TRY(c.slot, take_slot(listener, c.http.who.owner));
+  WEIR_CHECK(take_slot(listener, c));
   WEIR_TRY(c.encode, encoder_of(c));
   c.sends_bytes = definition->sends_bytes;
   const bool is_replaced = std::ranges::count(overrides.commands, definition->name, &command_definition::name) > 0;

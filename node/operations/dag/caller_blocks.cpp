@@ -33,10 +33,11 @@ result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_v
 
 } // namespace
 
-caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop)
+caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop,
+                             std::function<status()> before_fetch)
     : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
       reader_{std::make_shared<step_reader>(*c.node, c.self, c.who.owner, read_from::local_or_provider)},
-      network_{may_fetch ? std::make_shared<network_read>() : nullptr} {
+      network_{may_fetch ? std::make_shared<network_read>() : nullptr}, before_fetch_{std::move(before_fetch)} {
   if (network_)
     network_->stop = std::move(stop);
 }
@@ -65,6 +66,8 @@ task<nothing> caller_blocks::run(context c, step work) {
     }
     if (!network_)
       co_return outcome;
+    if (before_fetch_)
+      WEIR_CO_CHECK(before_fetch_());
     const ipfs::fetch_block_request request{missing_, network_};
     WEIR_AWAIT(const auto block, c.ask(request));
     fetched_.put(missing_, *block);

@@ -25,8 +25,10 @@ class caller_blocks : public block_source, public dag_expectation, public std::e
 public:
   using step = std::function<status(caller_blocks&)>;
 
-  /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests.
-  explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {});
+  /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests,
+  /// and `before_fetch` can refuse them.
+  explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {},
+                         std::function<status()> before_fetch = {});
 
   /// Runs `work` as a step of a `step_reader`. If a block has to be retrieved first, `work` runs again, so it must be
   /// able to continue after an error.
@@ -59,8 +61,9 @@ private:
   bool search_failed_ = false;
 
   std::shared_ptr<network_read> network_; ///< null if nothing may be fetched
-  cid missing_;                           ///< the block that the last attempt could not read
-  std::set<cid> requested_;               ///< from members or the network, for the current step
+  std::function<status()> before_fetch_;
+  cid missing_;             ///< the block that the last attempt could not read
+  std::set<cid> requested_; ///< from members or the network, for the current step
   block_cache fetched_{8 << 20};
 };
 
