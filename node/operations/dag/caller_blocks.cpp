@@ -1,6 +1,7 @@
 #include "node/operations/dag/caller_blocks.hpp"
 
 #include "actors/catalog/same_cid.hpp"
+#include "actors/cluster/data/user_blocks.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
@@ -32,10 +33,11 @@ result<std::optional<cid>> follow_to_link(const ipld::value& root, std::string_v
 
 } // namespace
 
-caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop)
+caller_blocks::caller_blocks(const context& c, bool may_fetch, std::stop_token stop,
+                             std::function<status()> before_fetch)
     : records_{c.node->commits.records}, ipfs_{c.node->ipfs}, scope_{c.who.owner, c.who.instance, c.who.admin},
       reader_{std::make_shared<step_reader>(*c.node, c.self, c.who.owner, read_from::local_or_provider)},
-      network_{may_fetch ? std::make_shared<network_read>() : nullptr} {
+      network_{may_fetch ? std::make_shared<network_read>() : nullptr}, before_fetch_{std::move(before_fetch)} {
   if (network_)
     network_->stop = std::move(stop);
 }
@@ -53,8 +55,19 @@ task<nothing> caller_blocks::run(context c, step work) {
       co_return outcome;
     if (search_failed_) // Its error would reveal that the block exists.
       co_return block_not_found(searched_);
-    if (!network_ || missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
+    if (missing_.empty() || c.is_cancelled() || !requested_.insert(missing_).second)
       co_return outcome;
+    if (c.node->cluster) { // only the members that hold an unpacked block know whose it is
+      WEIR_AWAIT_RESULT(auto held, cluster::read_user_block(c.self, *c.node->cluster, *c.newest(), scope_, missing_));
+      if (held) {
+        fetched_.put(missing_, *std::move(held));
+        continue;
+      }
+    }
+    if (!network_)
+      co_return outcome;
+    if (before_fetch_)
+      WEIR_CO_CHECK(before_fetch_());
     const ipfs::fetch_block_request request{missing_, network_};
     WEIR_AWAIT(const auto block, c.ask(request));
     fetched_.put(missing_, *block);
@@ -96,6 +109,11 @@ bool caller_blocks::should_yield() const {
 void caller_blocks::expect(std::span<const cid> ids) {
   if (root_kept_)
     source_->expect(ids);
+}
+
+void caller_blocks::expect_dag(const cid& root) {
+  if (root_kept_)
+    announce_dag(*source_, root);
 }
 
 /// An inner block does not count, because the bytes of a user's file may also be a node that links to other data.

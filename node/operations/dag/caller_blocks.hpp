@@ -21,12 +21,14 @@ struct dag_position {
 };
 
 /// One object serves one request, and one step of it at a time.
-class caller_blocks : public block_source, public std::enable_shared_from_this<caller_blocks> {
+class caller_blocks : public block_source, public dag_expectation, public std::enable_shared_from_this<caller_blocks> {
 public:
   using step = std::function<status(caller_blocks&)>;
 
-  /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests.
-  explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {});
+  /// With `may_fetch`, any other block is requested from the network. It is not stored. `stop` ends such requests,
+  /// and `before_fetch` can refuse them.
+  explicit caller_blocks(const context& c, bool may_fetch = false, std::stop_token stop = {},
+                         std::function<status()> before_fetch = {});
 
   /// Runs `work` as a step of a `step_reader`. If a block has to be retrieved first, `work` runs again, so it must be
   /// able to continue after an error.
@@ -39,6 +41,7 @@ public:
   /// Whether this step has read enough, and should return to let other reads run.
   bool should_yield() const;
   void expect(std::span<const cid> ids) override;
+  void expect_dag(const cid& root) override;
 
 private:
   status read(const cid& id, bytes& out) override;
@@ -58,8 +61,9 @@ private:
   bool search_failed_ = false;
 
   std::shared_ptr<network_read> network_; ///< null if nothing may be fetched
-  cid missing_;                           ///< the block that the last attempt could not read
-  std::set<cid> requested_;               ///< from the network, for the current step
+  std::function<status()> before_fetch_;
+  cid missing_;             ///< the block that the last attempt could not read
+  std::set<cid> requested_; ///< from members or the network, for the current step
   block_cache fetched_{8 << 20};
 };
 
