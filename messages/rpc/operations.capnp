@@ -1,6 +1,6 @@
 # Generated from the operation table by `./dev docs`. Do not edit.
 #
-# A method for each operation that weir.capnp has none for. The rules at the top of that file apply here too.
+# A method for each operation. The rules at the top of weir.capnp apply here too.
 # docs/remote-clients.md explains requests, streams and watches.
 @0xc4f1a7d2953e60b8;
 
@@ -99,6 +99,18 @@ interface BucketsApi @0xfe0a9ac2ea884e88 {
   flush @1 (request :BucketsFlushRequest) -> FlushedBuckets;
   # Pack the warm buckets in which your contents wait for more data. A schedule still applies.
   # `buckets.flush`. For any caller. An FFS token needs the scope `store`.
+  list @2 (request :BucketsListRequest) -> BucketsListResult;
+  # List your buckets and the global ones.
+  # `buckets.list`. For any caller. An FFS token needs the scope `read`.
+  create @3 (request :BucketsCreateRequest) -> Bucket;
+  # Create a bucket with its own packing rules.
+  # `buckets.create`. For any caller. An FFS token needs the scope `store`.
+  get @4 (request :BucketsGetRequest) -> Bucket;
+  # Show a bucket.
+  # `buckets.get`. For any caller. An FFS token needs the scope `read`.
+  close @5 (request :BucketsCloseRequest) -> Bucket;
+  # Close a bucket and pack it now.
+  # `buckets.close`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface CatalogApi @0xf1d3c26374f98244 {
@@ -255,6 +267,27 @@ interface ContentsApi @0xa331cbcb2f5953ac {
   check @5 (request :ContentsCheckRequest) -> PieceCheck;
   # Run a retrieval check of one piece of a content with each of its providers. The results are recorded, and the response has the content's new verdict.
   # `contents.check`. For any caller. An FFS token needs the scope `read`.
+  list @6 (request :ContentsListRequest) -> ContentsListResult;
+  # List contents with their deals.
+  # `contents.list`. For any caller. An FFS token needs the scope `read`.
+  get @7 (request :ContentsGetRequest) -> ContentWithPlacements;
+  # Show a content with its deals, pieces and placements.
+  # `contents.get`. For any caller. An FFS token needs the scope `read`.
+  change @8 (request :ContentsChangeRequest) -> Content;
+  # Rename a content or change its number of copies.
+  # `contents.change`. For any caller. An FFS token needs the scope `store`.
+  remove @9 (request :ContentsRemoveRequest) -> Content;
+  # Remove a content. Its deals run to their end and are not renewed.
+  # `contents.remove`. For any caller. An FFS token needs the scope `store`.
+  offload @10 (request :ContentsOffloadRequest) -> Content;
+  # Delete the local copy of a fully replicated content. Two operators, or the only one, must pass a retrieval check first.
+  # `contents.offload`. For any caller. An FFS token needs the scope `store`.
+  restore @11 (request :ContentsRestoreRequest) -> Content;
+  # Retrieve the local copy of a content from a provider.
+  # `contents.restore`. For any caller. An FFS token needs the scope `store`.
+  explain @12 (request :ContentsExplainRequest) -> Explanation;
+  # Explain the state of a content and what happens next.
+  # `contents.explain`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface DagApi @0xb80806352a116615 {
@@ -318,6 +351,12 @@ interface DealsApi @0xb76bb125e516f92b {
   propose @2 (request :DealsProposeRequest) -> Deal;
   # Propose one deal to one provider, and follow it on chain. The deal is neither repeated nor renewed.
   # `deals.propose`. For any caller. An FFS token needs the scope `store`.
+  list @3 (request :DealsListRequest) -> DealsListResult;
+  # List deals. A user sees the deals of pieces that hold one of their contents.
+  # `deals.list`. For any caller. An FFS token needs the scope `read`.
+  get @4 (request :DealsGetRequest) -> Deal;
+  # Show a deal and its history.
+  # `deals.get`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface DebugApi @0x9d2c7d5ed4fa4956 {
@@ -435,6 +474,132 @@ interface FfsApi @0xa96eb3726cbcf11f {
   cidsRetrieve @3 (request :FfsCidsRetrieveRequest, instance :Text, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download a file from a provider without storing it. Only the requested range is retrieved. The config must have hot.allowUnfreeze.
   # `ffs.cids.retrieve`. For the instance and the operator. An FFS token needs the scope `read`.
+  instancesList @4 (request :FfsInstancesListRequest) -> FfsInstancesListResult;
+  # List FFS instances with their number of unfinished jobs.
+  # `ffs.instances.list`. For the operator.
+  instancesCreate @5 (request :FfsInstancesCreateRequest) -> MadeInstance;
+  # Create an FFS instance. Its first token is shown only once.
+  # `ffs.instances.create`. For the operator.
+  instancesGet @6 (request :FfsInstancesGetRequest, instance :Text) -> InstanceWithUsage;
+  # Show an instance.
+  # `ffs.instances.get`. For the instance and the operator. An FFS token needs the scope `read`.
+  instancesChange @7 (request :FfsInstancesChangeRequest) -> Instance;
+  # Change the name, quota or scheduler of an instance. On a move, queued jobs and hot data go to the new scheduler. Running jobs finish on the old one.
+  # `ffs.instances.change`. For the operator.
+  instancesRemove @8 (request :FfsInstancesRemoveRequest);
+  # Delete an instance with its tokens and contents.
+  # `ffs.instances.remove`. For the operator.
+  schedulers @9 () -> FfsSchedulersResult;
+  # List the schedulers that instances can use.
+  # `ffs.schedulers`. For the operator.
+  tokensList @10 (instance :Text) -> FfsTokensListResult;
+  # List the tokens of an instance, without their text.
+  # `ffs.tokens.list`. For the instance and the operator. An FFS token needs the scope `admin`.
+  tokensCreate @11 (request :FfsTokensCreateRequest, instance :Text) -> MadeInstanceToken;
+  # Create a token of an instance. The token is shown only once, and has at most the scopes of the caller.
+  # `ffs.tokens.create`. For the instance and the operator. An FFS token needs the scope `admin`.
+  tokensRevoke @12 (request :FfsTokensRevokeRequest, instance :Text);
+  # Revoke a token and close its open watches.
+  # `ffs.tokens.revoke`. For the instance and the operator. An FFS token needs the scope `admin`.
+  defaultsGet @13 () -> CidConfig;
+  # Show the storage config that new instances start with.
+  # `ffs.defaults.get`. For the operator.
+  defaultsSet @14 (request :FfsDefaultsSetRequest) -> CidConfig;
+  # Change the storage config that new instances start with.
+  # `ffs.defaults.set`. For the operator.
+  configGet @15 (instance :Text) -> CidConfig;
+  # Show the default storage config of an instance.
+  # `ffs.config.get`. For the instance and the operator. An FFS token needs the scope `read`.
+  configSet @16 (request :FfsConfigSetRequest, instance :Text) -> CidConfig;
+  # Change the default storage config of an instance.
+  # `ffs.config.set`. For the instance and the operator. An FFS token needs the scope `admin`.
+  configValidate @17 (request :FfsConfigValidateRequest, instance :Text);
+  # Check whether a push would accept a storage config.
+  # `ffs.config.validate`. For the instance and the operator. An FFS token needs the scope `read`.
+  cidsList @18 (request :FfsCidsListRequest, instance :Text) -> FfsCidsListResult;
+  # List CIDs and their storage status.
+  # `ffs.cids.list`. For the instance and the operator. An FFS token needs the scope `read`.
+  cidsGet @19 (request :FfsCidsGetRequest, instance :Text) -> CidWithProposals;
+  # Show the config, storage status and deals of a CID.
+  # `ffs.cids.get`. For the instance and the operator. An FFS token needs the scope `read`.
+  cidsPush @20 (request :FfsCidsPushRequest, instance :Text) -> FfsCidsPushResult;
+  # Set the storage config of a CID and start a job that applies it.
+  # `ffs.cids.push`. For the instance and the operator. An FFS token needs the scope `store`.
+  cidsRemove @21 (request :FfsCidsRemoveRequest, instance :Text);
+  # Remove a CID whose hot and cold storage are disabled.
+  # `ffs.cids.remove`. For the instance and the operator. An FFS token needs the scope `store`.
+  cidsReplace @22 (request :FfsCidsReplaceRequest, instance :Text) -> FfsCidsReplaceResult;
+  # Replace a CID by another with the same config. The old CID stays until the job succeeds.
+  # `ffs.cids.replace`. For the instance and the operator. An FFS token needs the scope `store`.
+  cidsStage @23 (request :FfsCidsStageRequest, instance :Text) -> Content;
+  # Fetch a CID through the instance's hot layer and stage it. This needs an external hot layer.
+  # `ffs.cids.stage`. For the instance and the operator. An FFS token needs the scope `store`.
+  jobsList @24 (request :FfsJobsListRequest, instance :Text) -> FfsJobsListResult;
+  # List jobs, newest first.
+  # `ffs.jobs.list`. For the instance and the operator. An FFS token needs the scope `read`.
+  jobsGet @25 (request :FfsJobsGetRequest, instance :Text) -> Job;
+  # Show a job with its config, state and error.
+  # `ffs.jobs.get`. For the instance and the operator. An FFS token needs the scope `read`.
+  jobsCancel @26 (request :FfsJobsCancelRequest, instance :Text) -> Job;
+  # Cancel a queued or running job. A job that has begun to release data cannot be cancelled.
+  # `ffs.jobs.cancel`. For the instance and the operator. An FFS token needs the scope `store`.
+  log @27 (request :FfsLogRequest, instance :Text) -> FfsLogResult;
+  # Show the log of a CID.
+  # `ffs.log`. For the instance and the operator. An FFS token needs the scope `read`.
+  dealsList @28 (request :FfsDealsListRequest, instance :Text) -> FfsDealsListResult;
+  # List the deals of an instance, most recently changed first.
+  # `ffs.deals.list`. For the instance and the operator. An FFS token needs the scope `read`.
+  dealsAll @29 (request :FfsDealsAllRequest) -> FfsDealsAllResult;
+  # List the deals of all instances.
+  # `ffs.deals.all`. For the operator.
+  retrievalsList @30 (request :FfsRetrievalsListRequest, instance :Text) -> FfsRetrievalsListResult;
+  # List the retrievals of an instance, most recently changed first.
+  # `ffs.retrievals.list`. For the instance and the operator. An FFS token needs the scope `read`.
+  retrievalsAll @31 (request :FfsRetrievalsAllRequest) -> FfsRetrievalsAllResult;
+  # List the retrievals of all instances.
+  # `ffs.retrievals.all`. For the operator.
+  pinned @32 () -> FfsPinnedResult;
+  # List the CIDs that instances have staged or keep hot.
+  # `ffs.pinned`. For the operator.
+  gc @33 (request :FfsGcRequest) -> FfsGcResult;
+  # Remove staged data that no job needs. The response lists the removed CIDs.
+  # `ffs.gc`. For the operator.
+  walletsList @34 (instance :Text) -> FfsWalletsListResult;
+  # List the addresses of an instance and their balances. The node's default address pays for an instance that has none.
+  # `ffs.wallets.list`. For the instance and the operator. An FFS token needs the scope `wallet`.
+  walletsCreate @35 (request :FfsWalletsCreateRequest, instance :Text) -> InstanceAddress;
+  # Create an address for an instance.
+  # `ffs.wallets.create`. For the instance and the operator. An FFS token needs the scope `wallet`.
+  walletsDefault @36 (request :FfsWalletsDefaultRequest, instance :Text) -> InstanceAddress;
+  # Make an address the instance's default.
+  # `ffs.wallets.default`. For the instance and the operator. An FFS token needs the scope `wallet`.
+  walletsSend @37 (request :FfsWalletsSendRequest, instance :Text) -> Message;
+  # Send FIL from an address of the instance.
+  # `ffs.wallets.send`. For the instance and the operator. An FFS token needs the scope `wallet`.
+  walletsFund @38 (request :FfsWalletsFundRequest) -> Message;
+  # Send FIL from the node's default address to an address of the instance.
+  # `ffs.wallets.fund`. For the operator.
+  walletsSign @39 (request :FfsWalletsSignRequest, instance :Text) -> FfsWalletsSignResult;
+  # Sign a message with an address of the instance.
+  # `ffs.wallets.sign`. For the instance and the operator. An FFS token needs the scope `wallet`.
+  verify @40 (request :FfsVerifyRequest) -> FfsVerifyResult;
+  # Verify a signature.
+  # `ffs.verify`. For any caller. An FFS token needs the scope `read`.
+  webhooksList @41 (instance :Text) -> FfsWebhooksListResult;
+  # List the webhooks of an instance and their delivery state.
+  # `ffs.webhooks.list`. For the instance and the operator. An FFS token needs the scope `admin`.
+  webhooksCreate @42 (request :FfsWebhooksCreateRequest, instance :Text) -> MadeWebhook;
+  # Create a webhook. Deliveries are signed as Standard Webhooks specifies. `signingSecret` is shown only once.
+  # `ffs.webhooks.create`. For the instance and the operator. An FFS token needs the scope `admin`.
+  webhooksChange @43 (request :FfsWebhooksChangeRequest, instance :Text) -> Webhook;
+  # Change the URL or the events of a webhook.
+  # `ffs.webhooks.change`. For the instance and the operator. An FFS token needs the scope `admin`.
+  webhooksRemove @44 (request :FfsWebhooksRemoveRequest, instance :Text);
+  # Remove a webhook and drop its undelivered events.
+  # `ffs.webhooks.remove`. For the instance and the operator. An FFS token needs the scope `admin`.
+  webhooksTest @45 (request :FfsWebhooksTestRequest, instance :Text) -> FfsWebhooksTestResult;
+  # Deliver a `webhook.test` event now and report the result.
+  # `ffs.webhooks.test`. For the instance and the operator. An FFS token needs the scope `admin`.
 }
 
 interface FilesApi @0xf985f6f531a8f8e6 {
@@ -459,6 +624,9 @@ interface FilesApi @0xf985f6f531a8f8e6 {
   batch @6 (request :FilesBatchRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download many small files at once. The response has a record for each file, in any order: its zero-based position in the request and its size as unsigned LEB128 varints, then its bytes. It leaves out what is not a readable file of at most 64 KiB, and the remaining files after 1 MiB or after eight failed reads. Request those with `files.download`, which gives the reason for a failure.
   # `files.batch`. For any caller. An FFS token needs the scope `read`.
+  stream @7 (request :FilesStreamRequest, body :Data, source :ByteSource, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download up to 32,768 files in one response. Both bodies are records: a number and a length as unsigned LEB128 varints, then that many bytes. The request, of at most 4 MiB, has each file's size and its name, which is `ID` or `ID/PATH` as in `files.batch`. The response has each file's zero-based position in the request and its bytes, in any order. It leaves out what is not a readable file of that size and of at most 4 MiB, and maybe other files after eight failed reads. Offloaded neighbours share a request to a provider.
+  # `files.stream`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface InvitationsApi @0xb8bc51d72a1818b2 {
@@ -594,6 +762,12 @@ interface PiecesApi @0xdb04b3cb4a796c93 {
   approve @0 (request :PiecesApproveRequest) -> PieceWithContents;
   # Approve deals for a piece that is mostly padding.
   # `pieces.approve`. For the operator.
+  list @1 (request :PiecesListRequest) -> PiecesListResult;
+  # List pieces with their deals. A user sees the pieces that hold one of their contents.
+  # `pieces.list`. For any caller. An FFS token needs the scope `read`.
+  get @2 (request :PiecesGetRequest) -> PieceWithContents;
+  # Show a piece with its deals, contents and provider selection.
+  # `pieces.get`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface PinsApi @0xf64f532e0626db04 {
@@ -609,6 +783,15 @@ interface PinsApi @0xf64f532e0626db04 {
   objectsRemove @3 (request :PinsObjectsRemoveRequest);
   # Remove a pin object with its content, or cancel its fetch.
   # `pins.objects.remove`. For any caller. An FFS token needs the scope `store`.
+  list @4 (request :PinsListRequest) -> PinsListResult;
+  # List your pins. The operator sees all.
+  # `pins.list`. For any caller. An FFS token needs the scope `read`.
+  add @5 (request :PinsAddRequest) -> Pin;
+  # Pin a block or a DAG that this node holds.
+  # `pins.add`. For any caller. An FFS token needs the scope `store`.
+  remove @6 (request :PinsRemoveRequest);
+  # Remove a pin, or cancel its fetch.
+  # `pins.remove`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface ProvidersApi @0xc21a989743a16c41 {
@@ -636,6 +819,12 @@ interface ProvidersApi @0xc21a989743a16c41 {
   refresh @7 () -> ProvidersRefreshResult;
   # Read all sources of provider metrics now, and update this node's feed.
   # `providers.refresh`. For the operator.
+  list @8 (request :ProvidersListRequest) -> ProvidersListResult;
+  # List providers with their asks, power, faults and deal results.
+  # `providers.list`. For any caller. An FFS token needs the scope `read`.
+  get @9 (request :ProvidersGetRequest) -> ProviderWithSelections;
+  # Show a provider and the last selections that considered it.
+  # `providers.get`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface PublicApi @0xba7e11a971578b0f {
@@ -753,6 +942,15 @@ interface StoreApi @0xb4cdc35940782e0f {
   held @1 () -> StoreHeldResult;
   # List the copies that this node would give up, and why it still keeps them.
   # `store.held`. For the operator.
+  stat @2 () -> StoreStat;
+  # Show statistics of the block store.
+  # `store.stat`. For the operator.
+  check @3 (request :StoreCheckRequest) -> StoreCheck;
+  # Verify every block and record.
+  # `store.check`. For the operator.
+  gc @4 () -> StoreGcResult;
+  # Delete blocks that nothing refers to.
+  # `store.gc`. For the operator.
 }
 
 interface SwarmApi @0xb5630377a9a57841 {
@@ -864,6 +1062,27 @@ interface WalletsApi @0x9deec89d000b78ef {
   export @4 (request :WalletsExportRequest) -> WalletsExportResult;
   # Export the private key of an address.
   # `wallets.export`. For the operator.
+  list @5 (request :WalletsListRequest) -> WalletsListResult;
+  # List the node's addresses and their balances.
+  # `wallets.list`. For the operator.
+  create @6 (request :WalletsCreateRequest) -> Address;
+  # Create the next address of the node's seed.
+  # `wallets.create`. For the operator.
+  import @7 (request :WalletsImportRequest) -> Address;
+  # Import a private key. For an f3 (BLS) address, the Lotus node of --chain must hold the key and signs for it.
+  # `wallets.import`. For the operator.
+  escrow @8 (request :WalletsEscrowRequest) -> Message;
+  # Move FIL into the market escrow.
+  # `wallets.escrow`. For the operator.
+  withdraw @9 (request :WalletsWithdrawRequest) -> Message;
+  # Withdraw FIL that no deal needs from the market escrow.
+  # `wallets.withdraw`. For the operator.
+  default @10 (request :WalletsDefaultRequest) -> Address;
+  # Make an address the one that pays by default.
+  # `wallets.default`. For the operator.
+  send @11 (request :WalletsSendRequest) -> Message;
+  # Send FIL from an address.
+  # `wallets.send`. For the operator.
 }
 
 interface WarmApi @0xfbed2fb42eb92be2 {
@@ -964,8 +1183,44 @@ struct Bucket @0xbf4aeb5d744471be {
   storage @21 :Text; # One of: inherit, market, warm.
 }
 
+struct BucketsCloseRequest @0xe31240056459e3f0 {
+  id @0 :Text; # Bucket id.
+  allowPadding @1 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+}
+
+struct BucketsCreateRequest @0xae3b12e27ed17102 {
+  name @0 :Text; # Required. The name that uploads refer to.
+  threshold @1 :UInt64; # Pack the bucket when it holds this much. In bytes.
+  maxCount @2 :UInt64; # Pack the bucket when it holds this many contents.
+  every @3 :Int64; # Pack the bucket at this interval. In epochs.
+  providers @4 :List(Text); # Use only these providers.
+  excludeProviders @5 :List(Text); # Never use these providers.
+  allowPadding @6 :Bool; # Make deals even for a piece that is over 90% padding. Operator only.
+  encryption @7 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
+  storage @8 :Text; # The kind of the copies. The default is the bucket's or node's setting. One of: inherit, market, warm.
+}
+
 struct BucketsFlushRequest @0x81234d03f53ec013 {
   content @0 :Text; # Only the bucket of the content with this id.
+}
+
+struct BucketsGetRequest @0x99cb0d15e2ce4ed8 {
+  id @0 :Text; # Bucket id.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct BucketsListRequest @0xa0b58bc3830394fd {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+  state @3 :Text; # Only buckets in this state. Open buckets still take contents. One of: open, init, complete.
+  name @4 :Text; # Only buckets with this name.
+}
+
+struct BucketsListResult @0x8f39d3e3087ccbf2 {
+  items @0 :List(Bucket);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct BucketsRemoveRequest @0x96a7886ffc3fec3f {
@@ -1018,6 +1273,82 @@ struct CidConfig @0xa8c54e31900d4695 {
   hot @0 :HotConfig;
   cold @1 :ColdConfig;
   repairable @2 :Bool;
+}
+
+struct CidWithDeals @0xa9f3190dc6b226ca {
+  instance @0 :Text;
+  cid @1 :Text;
+  config @2 :CidConfig;
+  pushed @3 :Int64;
+  stored @4 :Bool;
+  hot @5 :CidWithDealsHot;
+  cold @6 :CidWithDealsCold;
+  infoJob @7 :Text;
+  infoTime @8 :Int64;
+  queued @9 :Text;
+  running @10 :Text;
+  latest @11 :Text;
+  renewAt @12 :Int64 = -1;
+  repairAt @13 :Int64 = -1;
+  scheduler @14 :Text;
+  hotLeft @15 :List(Text);
+  deals @16 :List(DealBrief);
+  verdict @17 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @18 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @19 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  problem @20 :Problem; # Why the data cannot become safe.
+}
+
+struct CidWithDealsCold @0xdcc1cf74df43b6a1 {
+  enabled @0 :Bool;
+  content @1 :Text;
+  pieceSize @2 :UInt64;
+}
+
+struct CidWithDealsHot @0xbc4dcc7aa370df28 {
+  enabled @0 :Bool;
+  size @1 :UInt64;
+  layer @2 :Text;
+  since @3 :Int64;
+}
+
+struct CidWithProposals @0x88906949497bfa65 {
+  instance @0 :Text;
+  cid @1 :Text;
+  config @2 :CidConfig;
+  pushed @3 :Int64;
+  stored @4 :Bool;
+  hot @5 :CidWithProposalsHot;
+  cold @6 :CidWithProposalsCold;
+  infoJob @7 :Text;
+  infoTime @8 :Int64;
+  queued @9 :Text;
+  running @10 :Text;
+  latest @11 :Text;
+  renewAt @12 :Int64 = -1;
+  repairAt @13 :Int64 = -1;
+  scheduler @14 :Text;
+  hotLeft @15 :List(Text);
+  proposals @16 :List(Deal);
+  selections @17 :List(Selection); # Which providers were selected, and why the others were not.
+  unverified @18 :Bool; # The CID was imported by a deal's label, and the piece has not been read.
+  verdict @19 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @20 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @21 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  problem @22 :Problem; # Why the data cannot become safe.
+}
+
+struct CidWithProposalsCold @0xd4a413d9e1e414fd {
+  enabled @0 :Bool;
+  content @1 :Text;
+  pieceSize @2 :UInt64;
+}
+
+struct CidWithProposalsHot @0xb1db4198f2c36a8d {
+  enabled @0 :Bool;
+  size @1 :UInt64;
+  layer @2 :Text;
+  since @3 :Int64;
 }
 
 struct ClientsDealsRequest @0xbfec82ec0af3d093 {
@@ -1726,6 +2057,58 @@ struct ContentWithDealsLife @0xc4c54a3bf4847292 {
   time @2 :Int64;
 }
 
+struct ContentWithPlacements @0xf2bdd7be2d3ea875 {
+  id @0 :Text;
+  owner @1 :Text;
+  name @2 :Text;
+  cid @3 :Text;
+  size @4 :UInt64;
+  dagSize @5 :UInt64;
+  blocks @6 :UInt64;
+  files @7 :UInt64;
+  state @8 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  copies @9 :UInt64 = 6;
+  local @10 :Bool = true;
+  bucket @11 :Text;
+  bucketName @12 :Text;
+  createdAt @13 :Int64 = -1;
+  created @14 :Int64;
+  problem @15 :Problem;
+  failingSince @16 :Int64 = -1;
+  mayBeDropped @17 :Bool;
+  life @18 :List(ContentWithPlacementsLife);
+  use @19 :Text; # One of: promise, stage.
+  unverified @20 :Bool;
+  lost @21 :Bool;
+  atRisk @22 :Bool;
+  providers @23 :List(Text);
+  excludeProviders @24 :List(Text);
+  allowPadding @25 :Bool;
+  encryption @26 :Text; # One of: inherit, on, off.
+  storage @27 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @28 :Bool;
+  deals @29 :List(DealBrief);
+  pieces @30 :List(Text);
+  verdict @31 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @32 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  paths @34 :List(CollectionPath); # Its current paths in collections.
+  placements @35 :List(Placement);
+  oldVersions @36 :List(OldVersionPath); # The old versions in collections that have it.
+}
+
+struct ContentWithPlacementsLife @0xbaa33dbd9084115f {
+  state @0 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  at @1 :Int64;
+  time @2 :Int64;
+}
+
+struct ContentsChangeRequest @0x93890d493d4334d1 {
+  id @0 :Text; # Content id.
+  name @1 :Text; # The new name.
+  copies @2 :OptionalUInt64; # The number of copies to keep with providers.
+}
+
 struct ContentsCheckRequest @0xc77dc6b4d9b12674 {
   id @0 :Text; # Content id.
   piece @1 :Text; # The CID of one of its pieces.
@@ -1738,6 +2121,41 @@ struct ContentsCopyRequest @0xecfad768b85aa783 {
 
 struct ContentsEncryptionRequest @0xd49782859c3c175a {
   id @0 :Text; # Content id.
+}
+
+struct ContentsExplainRequest @0xcb9bd7032609ef86 {
+  id @0 :Text; # Content id.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ContentsGetRequest @0xfdd6964de50671ad {
+  id @0 :Text; # Content id.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ContentsListRequest @0xc56ac2ee9bebad03 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+  state @3 :Text; # Only contents in this state. One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  bucket @4 :Text; # Only contents of the bucket with this id.
+  cid @5 :Text; # Only contents with this root CID.
+  id @6 :List(Text); # Only the contents with these ids.
+  q @7 :Text; # Only contents whose name contains this text or whose CID starts with it.
+  removed @8 :Bool; # Include removed contents.
+  standalone @9 :Bool; # Leave out the contents that are part of a collection or a data set.
+  sort @10 :Text; # Newest first, largest first, or by name. The default is by id. One of: created, size, name.
+}
+
+struct ContentsListResult @0xe74fe3ab19cda1d3 {
+  items @0 :List(ContentWithDeals);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct ContentsOffloadRequest @0x933833c1014b907b {
+  id @0 :Text; # Content id.
+  force @1 :Bool; # Skip the retrieval check.
 }
 
 struct ContentsProveRequest @0xd66f1bcefe7882e4 {
@@ -1766,6 +2184,14 @@ struct ContentsReencryptRequest @0x831b0c27bc15a524 {
   names @0 :List(Text); # Ids or CIDs of contents, and ids of collections.
   all @1 :Bool; # Select all your contents, except those that were added without encryption on purpose.
   yes @2 :Bool; # Encrypt the next batch. Without this, nothing changes.
+}
+
+struct ContentsRemoveRequest @0xd0e202cb4956b142 {
+  id @0 :Text; # Content id.
+}
+
+struct ContentsRestoreRequest @0xc42a31d89f9aa106 {
+  id @0 :Text; # Content id.
 }
 
 struct Copy @0xd5ca4071a2d71a9e {
@@ -2234,6 +2660,81 @@ struct DealLife @0x98b5f52a8e21efbf {
   time @2 :Int64;
 }
 
+struct DealRecord @0x913fc193e8addae4 {
+  uuid @0 :Text;
+  piece @1 :Text;
+  paddedSize @2 :UInt64;
+  client @3 :Text;
+  provider @4 :Text;
+  label @5 :Text;
+  verified @6 :Bool;
+  start @7 :Int64 = -1;
+  end @8 :Int64 = -1;
+  pricePerEpoch @9 :Text;
+  providerCollateral @10 :Text;
+  clientCollateral @11 :Text;
+  state @12 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  proposal @13 :Text;
+  id @14 :UInt64;
+  publishMessage @15 :Text;
+  sector @16 :UInt64;
+  sectorStart @17 :Int64 = -1;
+  createdAt @18 :Int64 = -1;
+  created @19 :Int64;
+  problem @20 :Problem;
+  replaces @21 :Text;
+  attempts @22 :UInt64;
+  life @23 :List(DealRecordLife);
+  content @24 :Text;
+  round @25 :Text;
+  keepUnsealed @26 :Bool = true;
+  imported @27 :Bool;
+  replaceable @28 :Bool;
+  checkedAt @29 :Int64 = -1;
+  checkProblem @30 :Problem;
+  checkFailingSince @31 :Int64 = -1;
+  checkFailedFor @32 :Int64;
+  faultySince @33 :Int64 = -1;
+  sameOperatorAs @34 :Text;
+  alert @35 :Problem;
+  writtenOff @36 :Bool;
+  writtenOffAt @37 :Int64 = -1;
+  bytesServed @38 :UInt64;
+  transferStalled @39 :Bool;
+  fateUnknown @40 :Bool;
+  kind @41 :Text; # One of: market, warm.
+  warm @42 :WarmCopy;
+  instance @43 :Text;
+  cid @44 :Text;
+  updated @45 :Int64; # When the record last changed.
+}
+
+struct DealRecordLife @0xd81f901d673fed52 {
+  state @0 :Text; # One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  at @1 :Int64;
+  time @2 :Int64;
+}
+
+struct DealsGetRequest @0xb02a09cd11e9d8a4 {
+  uuid @0 :Text; # Deal UUID.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct DealsListRequest @0x912edc066670f047 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+  state @3 :Text; # Only deals in this state. One of: intended, proposed, published, activated, active, rejected, failed, slashed, expired.
+  provider @4 :Text; # Only deals with this provider.
+  piece @5 :Text; # Only deals of this piece, all on one page.
+}
+
+struct DealsListResult @0xd431e886a2c5b4f2 {
+  items @0 :List(Deal);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
 struct DealsMakingRequest @0xcdbf59aeb100c79b {
   enabled @0 :Bool = true; # Required. Whether new deals are made.
 }
@@ -2634,6 +3135,26 @@ struct EventsListResult @0x8f6914cc519a1acc {
   revision @3 :UInt64;
 }
 
+struct Explanation @0xc2b90622755379cf {
+  id @0 :Text;
+  state @1 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
+  safe @2 :Bool; # Every copy is active, final and sound.
+  verdict @3 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @4 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  keptUntil @5 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  sentences @6 :List(Text);
+  next @7 :ExplanationNext;
+  rejections @8 :List(Rejection); # Why providers were not selected.
+  deals @9 :List(DealBrief);
+  waitReason @10 :Text; # Why the content waits for more data before it is packed; empty if it does not.
+}
+
+struct ExplanationNext @0xe59ce6a460706aa4 {
+  what @0 :Text;
+  when @1 :Text; # The latest time, in RFC 3339; empty when it is not known.
+  atEpoch @2 :Int64 = -1;
+}
+
 struct ExportedIdentities @0x826dfa6082b4d4b4 {
   identities @0 :List(ExportedIdentitiesIdentities); # That of the present seed, and then those of the seeds that it has replaced.
 }
@@ -2732,6 +3253,34 @@ struct FfsCidsDownloadRequest @0xd453461137a1db74 {
   path @1 :Text; # The path of a file inside the CID. Empty if the CID is a file.
 }
 
+struct FfsCidsGetRequest @0x9db5ad14412287e5 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+}
+
+struct FfsCidsListRequest @0xd703d0a7aa35e0ba {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  q @2 :Text; # Only CIDs that start with this text.
+}
+
+struct FfsCidsListResult @0xefe2f6e64fe50c31 {
+  items @0 :List(CidWithDeals);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsCidsPushRequest @0xa694862b2784b284 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+  config @1 :Text; # The settings that differ from the instance's default. A JSON object with the members that change.
+  override @2 :Bool; # Replace a different config that the CID already has.
+  noExec @3 :Bool; # Store the config without starting a job.
+  importDeals @4 :List(UInt64); # Adopt these active on-chain deals, which hold the CID.
+}
+
+struct FfsCidsPushResult @0xcbdef714e90f36c8 {
+  job @0 :Text; # The id of the job; null when none was created.
+}
+
 struct FfsCidsRecord @0xadcaddc7f4b590ba {
   instance @0 :Text;
   cid @1 :Text;
@@ -2764,13 +3313,113 @@ struct FfsCidsRecordHot @0x9e70896562bf389a {
   since @3 :Int64;
 }
 
+struct FfsCidsRemoveRequest @0x910f3d3820f4ebbb {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+}
+
+struct FfsCidsReplaceRequest @0xefae5401568a7a55 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+  by @1 :Text; # Required. The CID that takes over the config.
+}
+
+struct FfsCidsReplaceResult @0xbf9f13c124af3c71 {
+  job @0 :Text; # The id of the job; null when none was created.
+}
+
 struct FfsCidsRetrieveRequest @0x94bee69c1e439fa6 {
   cid @0 :Text; # Required. A CID of the instance, in either version.
   path @1 :Text; # The path of a file inside the CID. Empty if the CID is a file.
 }
 
+struct FfsCidsStageRequest @0xe00779f98000984a {
+  cid @0 :Text; # Required. The CID to fetch.
+  timeout @1 :UInt64; # How long to wait for the first bytes. In seconds.
+}
+
+struct FfsConfigSetRequest @0xc5248f9a60c4a195 {
+  config @0 :Text; # Required. The settings to change. The others keep their value. A JSON object with the members that change.
+}
+
+struct FfsConfigValidateRequest @0xc0efddda219f1451 {
+  config @0 :Text; # Required. The settings to change. The others keep their value. A JSON object with the members that change.
+}
+
+struct FfsDealsAllRequest @0xa2ed0d8f122b3489 {
+  address @0 :List(Text); # Only deals that these addresses pay for.
+  cid @1 :List(Text); # Only records of these CIDs.
+  state @2 :Text; # Only records in this state. One of: all, pending, active, failed.
+  since @3 :OptionalInt64; # Only records that changed at or after this time, oldest first. In milliseconds since 1970.
+  ascending @4 :Bool; # List the oldest change first.
+  limit @5 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @6 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsDealsAllResult @0xb6beb85bca50961c {
+  items @0 :List(DealRecord);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsDealsListRequest @0xd89e1f296798c0b6 {
+  address @0 :List(Text); # Only deals that these addresses pay for.
+  cid @1 :List(Text); # Only records of these CIDs.
+  state @2 :Text; # Only records in this state. One of: all, pending, active, failed.
+  since @3 :OptionalInt64; # Only records that changed at or after this time, oldest first. In milliseconds since 1970.
+  ascending @4 :Bool; # List the oldest change first.
+  limit @5 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @6 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsDealsListResult @0xf4abf7cb22f581d7 {
+  items @0 :List(DealRecord);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
 struct FfsDefaultsRecord @0x87cdcd1eef0ff9f1 {
   defaults @0 :CidConfig;
+}
+
+struct FfsDefaultsSetRequest @0xc31b2ad3567c88c7 {
+  config @0 :Text; # Required. The settings to change. The others keep their value. A JSON object with the members that change.
+}
+
+struct FfsGcRequest @0xc69177089caac867 {
+  olderThan @0 :Int64 = 3600000; # Keep what was staged within this time. The default is 1h. In milliseconds.
+}
+
+struct FfsGcResult @0xa1ca8c7f6b185511 {
+  items @0 :List(Text);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsInstancesChangeRequest @0x8b717b2ed4eedd2e {
+  instance @0 :Text; # Instance id.
+  name @1 :Text; # The new name.
+  limits @2 :Text; # Bytes kept, jobs waiting at a time, and attoFIL spent in all. 0 means no limit. A JSON object with the members that change.
+  scheduler @3 :Text; # Move the instance to this scheduler.
+}
+
+struct FfsInstancesCreateRequest @0xf5ea3f24e5c43151 {
+  name @0 :Text; # A unique name. The default is the instance's id.
+  scheduler @1 :Text; # The name of a scheduler. The default is `default`.
+}
+
+struct FfsInstancesGetRequest @0xadee5fd8dbe762e6 {
+  usage @0 :Bool; # Also count what the instance uses of its quota.
+}
+
+struct FfsInstancesListRequest @0xad350c5b0e5daaa0 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  q @2 :Text; # Only instances whose name contains this text or whose id starts with it.
+}
+
+struct FfsInstancesListResult @0xc51df8bac38fafaf {
+  items @0 :List(InstanceWithJobs);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct FfsInstancesRecord @0xfedc495af21a9052 {
@@ -2786,6 +3435,111 @@ struct FfsInstancesRecord @0xfedc495af21a9052 {
   movedFrom @9 :Text;
 }
 
+struct FfsInstancesRemoveRequest @0xc8e4df76c28da24f {
+  instance @0 :Text; # Instance id.
+}
+
+struct FfsJobsCancelRequest @0xe325feeb425255d3 {
+  job @0 :Text; # Job id.
+}
+
+struct FfsJobsGetRequest @0x835d88cf867b19ef {
+  job @0 :Text; # Job id.
+}
+
+struct FfsJobsListRequest @0xd74fc448ee5230e6 {
+  job @0 :List(Text); # Only the jobs with these ids.
+  cid @1 :List(Text); # Only jobs of these CIDs.
+  state @2 :Text; # Only jobs in this state. `final` is failed, cancelled or done. One of: all, queued, in_progress, final, failed, cancelled, done.
+  ascending @3 :Bool; # List the oldest first.
+  limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @5 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsJobsListResult @0xe6aa6c598cd2be83 {
+  items @0 :List(Job);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsLogRequest @0xecaed9bedb77a830 {
+  cid @0 :Text; # Required. A CID of the instance, in either version.
+  job @1 :Text; # Only the lines of this job.
+  limit @2 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @3 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsLogResult @0xa9269cbdf4afb5b0 {
+  items @0 :List(LogLine);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsPinnedResult @0xb3aa8f3d7e4724ef {
+  items @0 :List(FfsPinnedResultItems);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsPinnedResultItems @0x952f9d8669f34265 {
+  cid @0 :Text;
+  instance @1 :Text;
+  staged @2 :Bool; # Otherwise a config keeps it hot.
+  since @3 :Int64;
+}
+
+struct FfsRetrievalsAllRequest @0xdce3ee42601ab437 {
+  cid @0 :List(Text); # Only records of these CIDs.
+  state @1 :Text; # Only records in this state. One of: all, pending, done, failed.
+  since @2 :OptionalInt64; # Only records that changed at or after this time, oldest first. In milliseconds since 1970.
+  ascending @3 :Bool; # List the oldest change first.
+  limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @5 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsRetrievalsAllResult @0xf6e9ce83a16d47b1 {
+  items @0 :List(Retrieval);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsRetrievalsListRequest @0xd870b0023b0e8f21 {
+  cid @0 :List(Text); # Only records of these CIDs.
+  state @1 :Text; # Only records in this state. One of: all, pending, done, failed.
+  since @2 :OptionalInt64; # Only records that changed at or after this time, oldest first. In milliseconds since 1970.
+  ascending @3 :Bool; # List the oldest change first.
+  limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @5 :Text; # The value of `next` from the previous page.
+}
+
+struct FfsRetrievalsListResult @0xa69b55c3073c5997 {
+  items @0 :List(Retrieval);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsSchedulersResult @0xda5d1933c6521e0c {
+  items @0 :List(Scheduler);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsTokensCreateRequest @0xc4173923e15a7a89 {
+  name @0 :Text; # Required. A name that is unique in the instance.
+  scopes @1 :List(Text); # Any of read, store, wallet and admin. The default is all that the caller has.
+  expires @2 :OptionalInt64; # How long the token is valid. The default is forever, or as long as the token that creates it. In milliseconds.
+}
+
+struct FfsTokensListResult @0xcdb6d2de54492898 {
+  items @0 :List(InstanceToken);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsTokensRevokeRequest @0xb14e0d86afd6c31d {
+  name @0 :Text; # The name of the token.
+}
+
 struct FfsUsageRequest @0x98ac8aa91f9b3899 {
   limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @1 :Text; # The value of `next` from the previous page.
@@ -2797,8 +3551,71 @@ struct FfsUsageResult @0xaef429b64446e822 {
   revision @2 :UInt64;
 }
 
+struct FfsVerifyRequest @0xcd74acade3b04e12 {
+  address @0 :Text; # Required. Any address.
+  message @1 :Data; # Required. The signed bytes, in hexadecimal.
+  signature @2 :Data; # The type byte and the data, in hexadecimal.
+}
+
+struct FfsVerifyResult @0xf68095677ab8a655 {
+  valid @0 :Bool;
+}
+
+struct FfsWalletsCreateRequest @0xb49a1d5c99a59a25 {
+  name @0 :Text; # Required. A label for the address.
+  default @1 :Bool; # Make it the instance's default. Its first address always is.
+}
+
+struct FfsWalletsDefaultRequest @0xc51b488f2013a6f3 {
+  addr @0 :Text; # Required. An address whose key the node holds.
+}
+
+struct FfsWalletsFundRequest @0xa353678554eb8ae3 {
+  instance @0 :Text; # Instance id.
+  addr @1 :Text; # Required. An address whose key the node holds.
+  amount @2 :Text; # Required. In attoFIL, or with a unit such as 0.5FIL.
+}
+
+struct FfsWalletsListResult @0xee3c137d2fd03653 {
+  items @0 :List(InstanceWallet);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct FfsWalletsSendRequest @0xc931805ae7f4b007 {
+  addr @0 :Text; # Required. An address whose key the node holds.
+  amount @1 :Text; # Required. In attoFIL, or with a unit such as 0.5FIL.
+  to @2 :Text; # Required. The recipient's address.
+}
+
+struct FfsWalletsSignRequest @0xbdd4f8aa202d3c2b {
+  addr @0 :Text; # Required. An address whose key the node holds.
+  message @1 :Data; # Required. The bytes to sign, in hexadecimal.
+}
+
+struct FfsWalletsSignResult @0x9f574b77a1033b99 {
+  signature @0 :Data; # The type byte and the data, in hexadecimal.
+}
+
+struct FfsWebhooksChangeRequest @0xb12856480387ba89 {
+  hook @0 :Text; # Webhook id.
+  events @1 :List(Text); # Event names (job.done), groups (job) or `alerts`. An empty list means all.
+  url @2 :Text; # An http or https URL.
+}
+
+struct FfsWebhooksCreateRequest @0xb44e2fcf856a33e6 {
+  events @0 :List(Text); # Event names (job.done), groups (job) or `alerts`. An empty list means all.
+  url @1 :Text; # Required. An http or https URL.
+}
+
 struct FfsWebhooksGetRequest @0xdaf170e86aa6d311 {
   hook @0 :Text; # Webhook id.
+}
+
+struct FfsWebhooksListResult @0x826b2f10379040fb {
+  items @0 :List(Webhook);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct FfsWebhooksRecord @0xb6fa513707864598 {
@@ -2814,6 +3631,19 @@ struct FfsWebhooksRecord @0xb6fa513707864598 {
   err @9 :ErrCause;
   failingSince @10 :Int64;
   nextTry @11 :Int64;
+}
+
+struct FfsWebhooksRemoveRequest @0xf2276e11a649b83a {
+  hook @0 :Text; # Webhook id.
+}
+
+struct FfsWebhooksTestRequest @0xefc1e48006e43730 {
+  hook @0 :Text; # Webhook id.
+}
+
+struct FfsWebhooksTestResult @0x89a37cec6c8ed81d {
+  delivered @0 :Bool = true;
+  err @1 :ErrCause;
 }
 
 struct File @0xbde8bd7a550de601 {
@@ -2888,6 +3718,10 @@ struct FilesSearchResult @0x9cf40224bfbd0073 {
   names @1 :UInt64; # The number of names examined.
   whole @2 :Bool = true; # Every name was examined.
   why @3 :Text; # Why the result is incomplete.
+}
+
+struct FilesStreamRequest @0xe076b256fda016b3 {
+  dataset @0 :Text; # The names are paths in this data set.
 }
 
 struct Flow @0x866379c049bbe1f4 {
@@ -2974,6 +3808,77 @@ struct HotConfig @0xca09065442835238 {
   addTimeout @3 :UInt64 = 900; # In seconds.
 }
 
+struct Instance @0xd8873be933201227 {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text; # The owner of its contents.
+  scheduler @3 :Text;
+  movedFrom @4 :Text; # A scheduler that is still handing its CIDs over.
+  deleting @5 :Bool;
+  created @6 :Int64;
+  wallet @7 :Text; # Its default address.
+  limits @8 :Quota; # 0 means no limit.
+}
+
+struct InstanceAddress @0xcd80c015d2f8e7d0 {
+  addr @0 :Text;
+  name @1 :Text;
+  isDefault @2 :Bool;
+  created @3 :Int64;
+  instance @4 :Text;
+  default @5 :Bool; # This address pays for the instance's deals.
+}
+
+struct InstanceToken @0xf111742c0a1f13e9 {
+  name @0 :Text;
+  instance @1 :Text;
+  scopes @2 :List(Text); # One of: read, store, wallet, admin.
+  created @3 :Int64;
+  expires @4 :Int64; # 0 is never.
+  lastUse @5 :Int64; # To the minute; 0 is never.
+}
+
+struct InstanceWallet @0xeec833ef1bf660f2 {
+  addr @0 :Text;
+  name @1 :Text;
+  isDefault @2 :Bool;
+  created @3 :Int64;
+  instance @4 :Text;
+  balance @5 :Text;
+  escrow @6 :Text; # Held by the storage market.
+  locked @7 :Text; # The part of the escrow that deals need.
+  available @8 :Text; # The rest of the escrow.
+  datacap @9 :Text; # Bytes that the address may still store in verified deals.
+  problem @10 :Problem; # Why a balance is null.
+  default @11 :Bool; # This address pays for the instance's deals.
+}
+
+struct InstanceWithJobs @0xf55322f526407ebf {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text; # The owner of its contents.
+  scheduler @3 :Text;
+  movedFrom @4 :Text; # A scheduler that is still handing its CIDs over.
+  deleting @5 :Bool;
+  created @6 :Int64;
+  wallet @7 :Text; # Its default address.
+  limits @8 :Quota; # 0 means no limit.
+  openJobs @9 :UInt64;
+}
+
+struct InstanceWithUsage @0xec48a4d42897ad7b {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text; # The owner of its contents.
+  scheduler @3 :Text;
+  movedFrom @4 :Text; # A scheduler that is still handing its CIDs over.
+  deleting @5 :Bool;
+  created @6 :Int64;
+  wallet @7 :Text; # Its default address.
+  limits @8 :Quota; # 0 means no limit.
+  usage @9 :Quota;
+}
+
 struct Invitation @0xed4c6657f46b6445 {
   code @0 :Text;
   createdBy @1 :Text;
@@ -3050,6 +3955,32 @@ struct IpnsRecordsRecord @0xebe7ef9c676310f8 {
   ttl @4 :UInt64;
 }
 
+struct Job @0xa6294396f8eea64b {
+  instance @0 :Text;
+  id @1 :Text;
+  cid @2 :Text;
+  scheduler @3 :Text;
+  config @4 :CidConfig;
+  why @5 :Text; # One of: push, replace, import, renew, repair, move.
+  replaces @6 :Text;
+  state @7 :Text; # One of: queued, in_progress, failed, cancelled, done.
+  step @8 :Text; # One of: waiting, hot, unfreeze, cold, finish.
+  err @9 :ErrCause;
+  dealErrors @10 :List(JobDealErrors);
+  created @11 :Int64;
+  started @12 :Int64;
+  ended @13 :Int64;
+  createdAt @14 :Int64 = -1;
+  startedAt @15 :Int64 = -1;
+  unfroze @16 :Bool;
+}
+
+struct JobDealErrors @0xf5edb46d450b0853 {
+  deal @0 :Text;
+  provider @1 :Text;
+  message @2 :Text;
+}
+
 struct LifecycleRule @0x9d136fd875b2bd65 {
   id @0 :Text; # A name for the rule.
   enabled @1 :Bool = true; # Whether the rule applies.
@@ -3090,6 +4021,38 @@ struct LocalCopyFailure @0xfab0d805d0855a0e {
   problem @1 :Problem;
 }
 
+struct LogLine @0xf24dd32d031501cb {
+  instance @0 :Text;
+  cid @1 :Text;
+  time @2 :Int64;
+  job @3 :Text;
+  number @4 :UInt64;
+  message @5 :Text;
+}
+
+struct MadeInstance @0xf3039b699106eb5e {
+  id @0 :Text;
+  name @1 :Text;
+  owner @2 :Text; # The owner of its contents.
+  scheduler @3 :Text;
+  movedFrom @4 :Text; # A scheduler that is still handing its CIDs over.
+  deleting @5 :Bool;
+  created @6 :Int64;
+  wallet @7 :Text; # Its default address.
+  limits @8 :Quota; # 0 means no limit.
+  token @9 :Text;
+}
+
+struct MadeInstanceToken @0xbaa1a39597235558 {
+  name @0 :Text;
+  instance @1 :Text;
+  scopes @2 :List(Text); # One of: read, store, wallet, admin.
+  created @3 :Int64;
+  expires @4 :Int64; # 0 is never.
+  lastUse @5 :Int64; # To the minute; 0 is never.
+  token @6 :Text;
+}
+
 struct MadeToken @0x9f726eed42c23f7f {
   name @0 :Text;
   owner @1 :Text;
@@ -3100,6 +4063,23 @@ struct MadeToken @0x9f726eed42c23f7f {
   instance @6 :Text;
   scopes @7 :UInt64;
   token @8 :Text;
+}
+
+struct MadeWebhook @0xb231d1366b89dd4f {
+  instance @0 :Text;
+  id @1 :Text;
+  url @2 :Text;
+  events @3 :List(Text);
+  created @4 :Int64;
+  told @5 :UInt64;
+  failures @6 :UInt64;
+  lastTry @7 :Int64;
+  lastSuccess @8 :Int64;
+  err @9 :ErrCause;
+  failingSince @10 :Int64;
+  nextTry @11 :Int64;
+  state @12 :Text; # One of: new, delivering, failing.
+  signingSecret @13 :Text;
 }
 
 struct MemberHealth @0xc74f19652cf21cfe {
@@ -3415,6 +4395,13 @@ struct NodeStore @0xd22bbfcdc0cbbf4c {
   freeBytes @3 :UInt64;
 }
 
+struct OldVersionPath @0xf368e336a53d4164 {
+  collection @0 :Text; # The id of the collection.
+  name @1 :Text; # The name of the collection.
+  path @2 :Text;
+  version @3 :Text; # The id of the version.
+}
+
 struct Part @0xa8b77379faa12cf1 {
   number @0 :UInt64;
   size @1 :UInt64;
@@ -3507,8 +4494,61 @@ struct PieceWithContents @0xccfd121c9d2a8557 {
   ipfsIndexing @22 :Bool;
 }
 
+struct PieceWithDeals @0x8111c01648df07e1 {
+  cid @0 :Text;
+  paddedSize @1 :UInt64;
+  payloadSize @2 :UInt64;
+  root @3 :Text;
+  state @4 :Text; # One of: built, placed, degraded, retired.
+  bucket @5 :Text;
+  copies @6 :UInt64 = 6;
+  local @7 :Bool = true;
+  segments @8 :UInt64;
+  contents @9 :UInt64;
+  createdAt @10 :Int64 = -1;
+  created @11 :Int64;
+  problem @12 :Problem;
+  failingSince @13 :Int64 = -1;
+  providers @14 :List(Text);
+  excludeProviders @15 :List(Text);
+  awaitsApproval @16 :Bool;
+  encrypted @17 :Bool;
+  storage @18 :Text; # One of: inherit, market, warm.
+  ipfsIndexing @19 :Bool;
+  deals @20 :List(DealBrief);
+}
+
 struct PiecesApproveRequest @0xe4f3cb7d62c3cae4 {
   cid @0 :Text; # Required. Piece CID.
+}
+
+struct PiecesGetRequest @0xcb8da98ae8a4ed17 {
+  cid @0 :Text; # Required. Piece CID.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct PiecesListRequest @0xed3294fd7b605ce5 {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+  state @3 :Text; # Only pieces in this state. One of: built, placed, degraded, retired.
+  bucket @4 :Text; # Only pieces of the bucket with this id.
+}
+
+struct PiecesListResult @0xfd6b3aa82949d841 {
+  items @0 :List(PieceWithDeals);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
+struct Pin @0xe8ef459656cb96a2 {
+  cid @0 :Text;
+  mode @1 :Text; # One of: recursive, direct.
+  name @2 :Text;
+  owner @3 :Text;
+  created @4 :Int64;
+  blocks @5 :UInt64;
+  bytes @6 :UInt64;
 }
 
 struct PinObject @0xf6522cb0736e1f5e {
@@ -3527,6 +4567,24 @@ struct PinObject @0xf6522cb0736e1f5e {
 struct PinObjectMeta @0xe0374a1cd16865f0 {
   name @0 :Text;
   value @1 :Text;
+}
+
+struct PinsAddRequest @0xe9489cde6f2b7331 {
+  cid @0 :Text; # Required. The CID of a block that this node holds.
+  mode @1 :Text; # Pin the whole DAG (the default) or only this block. One of: recursive, direct.
+  name @2 :Text; # A label for the pin.
+}
+
+struct PinsListRequest @0xc87fbcac3455ef7e {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  cid @2 :Text; # Only pins of this CID, in either version, all on one page.
+}
+
+struct PinsListResult @0xaef352b10fa73d65 {
+  items @0 :List(Pin);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct PinsObjectsCreateRequest @0xd363159db44e43c3 {
@@ -3566,6 +4624,11 @@ struct PinsObjectsReplaceRequest @0xf049a51f050df3ca {
 struct PinsObjectsReplaceRequestMeta @0xdcc06eb9ce6df590 {
   name @0 :Text;
   value @1 :Text;
+}
+
+struct PinsRemoveRequest @0xa196579a455da52e {
+  cid @0 :Text; # Required. The pinned CID.
+  owner @1 :Text; # Remove this owner's pin. Operator only.
 }
 
 struct PlacedContent @0xd2514853c228c5ee {
@@ -3718,6 +4781,43 @@ struct ProviderProfilesRecord @0xbe30fe0e4e841365 {
   byOperator @4 :Bool;
 }
 
+struct ProviderWithSelections @0xb6a8e018bffb40bb {
+  id @0 :Text;
+  multiaddrs @1 :List(Text);
+  peerId @2 :Text;
+  sectorSize @3 :UInt64;
+  reachable @4 :Bool;
+  price @5 :Text;
+  verifiedPrice @6 :Text;
+  minPiece @7 :UInt64;
+  maxPiece @8 :UInt64;
+  askExpiry @9 :Int64 = -1;
+  askedAt @10 :Int64 = -1;
+  dealsMade @11 :UInt64;
+  dealsFailed @12 :UInt64;
+  retrievalsOk @13 :UInt64;
+  retrievalsFailed @14 :UInt64;
+  avoidUntil @15 :Int64 = -1;
+  problem @16 :Problem;
+  country @17 :Text;
+  power @18 :Text;
+  powerShare @19 :UInt64;
+  sectorsLive @20 :UInt64;
+  sectorsActive @21 :UInt64;
+  sectorsFaulty @22 :UInt64;
+  checksFailingSince @23 :Int64 = -1;
+  checkFailedAt @24 :Int64 = -1;
+  owner @25 :Text;
+  worker @26 :Text;
+  kind @27 :Text; # One of: market, warm.
+  registryId @28 :UInt64;
+  serviceUrl @29 :Text;
+  endorsed @30 :Bool;
+  indexesIpfs @31 :Bool;
+  operator @32 :Text; # The lowest id among the providers that the same operator runs.
+  lastSelections @33 :List(Selection); # The last 20 selections that considered the provider.
+}
+
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
   addr @0 :Text; # Required. Provider id, such as f01234.
 }
@@ -3735,6 +4835,30 @@ struct ProvidersClaimRequest @0xbecc0bd2d355b02f {
   addr @0 :Text; # Required. Provider id, such as f01234.
   signature @1 :Data; # Required. The challenge signed by the worker key, as `lotus wallet sign` prints it.
   name @2 :Text; # A name to show beside the id.
+}
+
+struct ProvidersGetRequest @0x9634257565abb4ba {
+  addr @0 :Text; # Required. Provider id, such as f01234.
+  at @1 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ProvidersListRequest @0x9b8b9a5167442a5f {
+  limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @1 :Text; # The value of `next` from the previous page.
+  at @2 :OptionalUInt64; # Read the state as it was at this revision.
+}
+
+struct ProvidersListResult @0xf752488240bf4f2c {
+  items @0 :List(Provider);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+  asks @3 :ProvidersListResultAsks; # Of all providers that answered. Only on the first page.
+}
+
+struct ProvidersListResultAsks @0x93e2eaaf54b51a15 {
+  providers @0 :UInt64;
+  median @1 :Text; # In attoFIL per GiB and epoch.
+  verifiedMedian @2 :Text;
 }
 
 struct ProvidersLookupRequest @0x9d9f9abe74c7ba0c {
@@ -4452,6 +5576,18 @@ struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
   accessKey @0 :Text; # The access key.
 }
 
+struct Scheduler @0xd118ed489a3a9143 {
+  name @0 :Text;
+  hot @1 :Text;
+  selector @2 :Text;
+  miners @3 :List(Text);
+  parallel @4 :UInt64;
+  repairEvery @5 :Int64;
+  maxPrice @6 :Text;
+  leastSize @7 :UInt64;
+  openJobs @8 :UInt64;
+}
+
 struct Seed @0xa237f49a769ca910 {
   id @0 :Text; # A fingerprint that reveals nothing about the words.
   path @1 :Text;
@@ -4504,7 +5640,7 @@ struct ServiceStatus @0xad56531b1e905a16 {
 }
 
 struct Services @0xaae510d2e96d1087 {
-  services @0 :List(ServiceStatus); # In the order in which they start.
+  services @0 :List(ServiceStatus); # In the order in which they start. Actors that are not services come first. They count no requests or due times, and their `failing` covers the last hour.
   lanes @1 :List(PoolLane); # The lanes of the pool that runs blocking work.
 }
 
@@ -4552,7 +5688,42 @@ struct SkippedPathsRecord @0x9d17c0a7551ffccc {
   reason @2 :Text;
 }
 
+struct StoreCheck @0x8f2e22f3bac3463a {
+  whole @0 :Bool; # No damage remains.
+  blocks @1 :UInt64;
+  bytes @2 :UInt64;
+  damaged @3 :List(Text);
+  mended @4 :List(Text); # Damaged blocks that were repaired from another copy.
+  doubled @5 :List(Text); # Loose blocks that a pack also holds.
+  unreadable @6 :List(Text);
+  unindexed @7 :UInt64;
+  missing @8 :List(StoreCheckMissing);
+  records @9 :List(StoreCheckRecords);
+}
+
+struct StoreCheckMissing @0xad04d20d3cbccf1b {
+  cid @0 :Text;
+  content @1 :Text;
+  name @2 :Text;
+}
+
+struct StoreCheckRecords @0xe54f018c30dcd087 {
+  where @0 :Text;
+  what @1 :Text;
+}
+
+struct StoreCheckRequest @0xbd7b25e9de66a07c {
+  repair @0 :Bool; # Repair damaged blocks from other copies.
+}
+
 struct StoreGarbageResult @0xeee6a5bc1f3712ae {
+  blocks @0 :UInt64;
+  bytes @1 :UInt64;
+  packs @2 :UInt64; # Packs that were shrunk or deleted.
+  packBytes @3 :UInt64;
+}
+
+struct StoreGcResult @0xe80dad8dd7c3ea13 {
   blocks @0 :UInt64;
   bytes @1 :UInt64;
   packs @2 :UInt64; # Packs that were shrunk or deleted.
@@ -4561,6 +5732,30 @@ struct StoreGarbageResult @0xeee6a5bc1f3712ae {
 
 struct StoreHeldResult @0xa3ab1bf47e606b6b {
   items @0 :List(HeldRelease); # At most 10,000, ordered by kind and subject.
+}
+
+struct StoreStat @0xc8f3b5051e7ce516 {
+  loose @0 :StoreStatLoose;
+  packed @1 :StoreStatPacked;
+  packs @2 :StoreStatPacks;
+  quarantined @3 :UInt64; # Damaged blocks that were moved aside.
+}
+
+struct StoreStatLoose @0xdba725d65e560eee {
+  blocks @0 :UInt64;
+  bytes @1 :UInt64;
+}
+
+struct StoreStatPacked @0xfee6e8d096108edd {
+  blocks @0 :UInt64;
+  bytes @1 :UInt64;
+}
+
+struct StoreStatPacks @0xdb1e25b175f4513b {
+  files @0 :UInt64;
+  bytes @1 :UInt64;
+  references @2 :UInt64; # Packs whose blocks are in the user's own files.
+  missing @3 :UInt64;
 }
 
 struct Sum @0xcf850abf306ac7f2 {
@@ -5050,6 +6245,19 @@ struct Wallet @0xf43262cb06ef4a4f {
   problem @10 :Problem; # Why a balance is null.
 }
 
+struct WalletsCreateRequest @0xcf476471bd10ba97 {
+  name @0 :Text; # A label for the address.
+}
+
+struct WalletsDefaultRequest @0xd8b2ea08716fa3d8 {
+  addr @0 :Text; # Required. An address whose key the node holds.
+}
+
+struct WalletsEscrowRequest @0xbc744c61b655670a {
+  addr @0 :Text; # Required. An address whose key the node holds.
+  amount @1 :Text; # Required. In attoFIL, or with a unit such as 0.5FIL.
+}
+
 struct WalletsExportRequest @0x9252965fcd1c64eb {
   addr @0 :Text; # Required. An address whose key the node holds.
   yes @1 :Bool; # Confirms that the secret may be shown.
@@ -5061,6 +6269,21 @@ struct WalletsExportResult @0xde5a0cb2979557df {
 
 struct WalletsGetRequest @0xfc3309b49667f9e9 {
   addr @0 :Text; # Required. An address whose key the node holds.
+}
+
+struct WalletsImportRequest @0xa0f3ae0edcda19ce {
+  name @0 :Text; # A label for the address.
+  secret @1 :Text; # Required. The private key, in hexadecimal or as Lotus exports it, or an f3 address.
+}
+
+struct WalletsListRequest @0x96fa6e631449362c {
+  all @0 :Bool; # Include the addresses of FFS instances, also deleted ones.
+}
+
+struct WalletsListResult @0xfe1373ed61ed135d {
+  items @0 :List(Wallet);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct WalletsRestoreRequest @0x82aee6e30b744c73 {
@@ -5078,6 +6301,17 @@ struct WalletsRestoreResult @0xb112df87898372f2 {
 
 struct WalletsSeedShowRequest @0x8f9a8be4696a73ac {
   yes @0 :Bool; # Confirms that the secret may be shown.
+}
+
+struct WalletsSendRequest @0xfcc9f54c396a85e6 {
+  addr @0 :Text; # An address whose key the node holds.
+  amount @1 :Text; # Required. In attoFIL, or with a unit such as 0.5FIL.
+  to @2 :Text; # Required. The recipient's address.
+}
+
+struct WalletsWithdrawRequest @0xd7c04ab271594907 {
+  addr @0 :Text; # Required. An address whose key the node holds.
+  amount @1 :Text; # In attoFIL, with a unit such as 0.5FIL, or `all` for everything that no deal needs.
 }
 
 struct WarmAccount @0x967179fe1377a114 {

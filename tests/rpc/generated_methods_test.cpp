@@ -10,11 +10,9 @@
 namespace weir {
 namespace {
 
-/// The names of the operations that the compiled schemas have a method for.
+/// The names of the operations that the generated schema has a method for.
 std::set<std::string_view> operations_with_methods() {
   std::set<std::string_view> names;
-  for (const auto& method : rpc::bound_methods())
-    names.insert(method.operation->name);
   for (const auto& interface : rpc::generated_interfaces())
     for (const auto* op : interface.operations)
       if (op != nullptr)
@@ -71,6 +69,13 @@ TEST_F(generated_client, calls_operations_as_the_owner_of_its_token) {
   const auto contents = ann->call(ann->api().getSession().getReading().listContentsRequest());
   ASSERT_TRUE(contents) << to_string(contents.error());
   EXPECT_EQ(contents->getItems().size(), 1U);
+  const auto listed = ann->contents_list();
+  ASSERT_TRUE(listed && listed->getItems().size() == 1);
+  const auto found = ann->contents_get([&](auto& call) { call.initRequest().setId(listed->getItems()[0].getId()); });
+  ASSERT_TRUE(found) << to_string(found.error());
+  EXPECT_STREQ(found->getCid().cStr(), entry->getCid().cStr());
+  EXPECT_TRUE(admin->wallets_list());
+  EXPECT_EQ(ann->wallets_list().error().code, errc::forbidden);
   const auto batch = ann->entries_put_many([](auto& call) {
     auto request = call.initRequest();
     request.setId("notes");

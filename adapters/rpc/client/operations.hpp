@@ -50,6 +50,26 @@ public:
   template <class Fill = no_parameters>
   auto node_resolve(Fill fill = {}) { return call(api().getNode().resolveRequest(), fill); }
 
+  /// List contents with their deals.
+  template <class Fill = no_parameters>
+  auto contents_list(Fill fill = {}) { return call(api().getContents().listRequest(), fill); }
+
+  /// Show a content with its deals, pieces and placements.
+  template <class Fill = no_parameters>
+  auto contents_get(Fill fill = {}) { return call(api().getContents().getRequest(), fill); }
+
+  /// Rename a content or change its number of copies.
+  template <class Fill = no_parameters>
+  auto contents_change(Fill fill = {}) { return call(api().getContents().changeRequest(), fill); }
+
+  /// Remove a content.
+  template <class Fill = no_parameters>
+  auto contents_remove(Fill fill = {}) { return call(api().getContents().removeRequest(), fill); }
+
+  /// Delete the local copy of a fully replicated content.
+  template <class Fill = no_parameters>
+  auto contents_offload(Fill fill = {}) { return call(api().getContents().offloadRequest(), fill); }
+
   /// Run a retrieval check of one piece of a content with each of its providers.
   template <class Fill = no_parameters>
   auto contents_check(Fill fill = {}) { return call(api().getContents().checkRequest(), fill); }
@@ -57,6 +77,14 @@ public:
   /// Offload the oldest replicated contents until enough space is free.
   template <class Fill = no_parameters>
   auto contents_reclaim(Fill fill = {}) { return call(api().getContents().reclaimRequest(), fill); }
+
+  /// Retrieve the local copy of a content from a provider.
+  template <class Fill = no_parameters>
+  auto contents_restore(Fill fill = {}) { return call(api().getContents().restoreRequest(), fill); }
+
+  /// Explain the state of a content and what happens next.
+  template <class Fill = no_parameters>
+  auto contents_explain(Fill fill = {}) { return call(api().getContents().explainRequest(), fill); }
 
   /// Get the proofs that a content is included in its pieces.
   template <class Fill = no_parameters>
@@ -262,6 +290,22 @@ public:
   template <class Fill = no_parameters>
   auto shares_revoke(Fill fill = {}) { return call(api().getShares().revokeRequest(), fill); }
 
+  /// List your buckets and the global ones.
+  template <class Fill = no_parameters>
+  auto buckets_list(Fill fill = {}) { return call(api().getBuckets().listRequest(), fill); }
+
+  /// Create a bucket with its own packing rules.
+  template <class Fill = no_parameters>
+  auto buckets_create(Fill fill = {}) { return call(api().getBuckets().createRequest(), fill); }
+
+  /// Show a bucket.
+  template <class Fill = no_parameters>
+  auto buckets_get(Fill fill = {}) { return call(api().getBuckets().getRequest(), fill); }
+
+  /// Close a bucket and pack it now.
+  template <class Fill = no_parameters>
+  auto buckets_close(Fill fill = {}) { return call(api().getBuckets().closeRequest(), fill); }
+
   /// Pack the warm buckets in which your contents wait for more data. A schedule still applies.
   template <class Fill = no_parameters>
   auto buckets_flush(Fill fill = {}) { return call(api().getBuckets().flushRequest(), fill); }
@@ -290,13 +334,37 @@ public:
   template <class Fill = no_parameters>
   auto node_estimate(Fill fill = {}) { return call(api().getNode().estimateRequest(), fill); }
 
+  /// List pieces with their deals.
+  template <class Fill = no_parameters>
+  auto pieces_list(Fill fill = {}) { return call(api().getPieces().listRequest(), fill); }
+
+  /// Show a piece with its deals, contents and provider selection.
+  template <class Fill = no_parameters>
+  auto pieces_get(Fill fill = {}) { return call(api().getPieces().getRequest(), fill); }
+
   /// Approve deals for a piece that is mostly padding.
   template <class Fill = no_parameters>
   auto pieces_approve(Fill fill = {}) { return call(api().getPieces().approveRequest(), fill); }
 
+  /// List deals.
+  template <class Fill = no_parameters>
+  auto deals_list(Fill fill = {}) { return call(api().getDeals().listRequest(), fill); }
+
+  /// Show a deal and its history.
+  template <class Fill = no_parameters>
+  auto deals_get(Fill fill = {}) { return call(api().getDeals().getRequest(), fill); }
+
   /// Settle a deal whose fate is unknown.
   template <class Fill = no_parameters>
   auto deals_resolve(Fill fill = {}) { return call(api().getDeals().resolveRequest(), fill); }
+
+  /// List providers with their asks, power, faults and deal results.
+  template <class Fill = no_parameters>
+  auto providers_list(Fill fill = {}) { return call(api().getProviders().listRequest(), fill); }
+
+  /// Show a provider and the last selections that considered it.
+  template <class Fill = no_parameters>
+  auto providers_get(Fill fill = {}) { return call(api().getProviders().getRequest(), fill); }
 
   /// Set the country of a provider, which FFS configs can filter by.
   template <class Fill = no_parameters>
@@ -326,9 +394,21 @@ public:
   template <class Fill = no_parameters>
   auto contents_copy(Fill fill = {}) { return call(api().getContents().copyRequest(), fill); }
 
+  /// Show statistics of the block store.
+  template <class Fill = no_parameters>
+  auto store_stat(Fill fill = {}) { return call(api().getStore().statRequest(), fill); }
+
+  /// Verify every block and record.
+  template <class Fill = no_parameters>
+  auto store_check(Fill fill = {}) { return call(api().getStore().checkRequest(), fill); }
+
   /// Show what garbage collection would delete.
   template <class Fill = no_parameters>
   auto store_garbage(Fill fill = {}) { return call(api().getStore().garbageRequest(), fill); }
+
+  /// Delete blocks that nothing refers to.
+  template <class Fill = no_parameters>
+  auto store_gc(Fill fill = {}) { return call(api().getStore().gcRequest(), fill); }
 
   /// List the copies that this node would give up, and why it still keeps them.
   template <class Fill = no_parameters>
@@ -385,6 +465,18 @@ public:
   /// Delete all your unpinned blocks.
   template <class Fill = no_parameters>
   auto blocks_clear(Fill fill = {}) { return call(api().getBlocks().clearRequest(), fill); }
+
+  /// List your pins. The operator sees all.
+  template <class Fill = no_parameters>
+  auto pins_list(Fill fill = {}) { return call(api().getPins().listRequest(), fill); }
+
+  /// Pin a block or a DAG that this node holds.
+  template <class Fill = no_parameters>
+  auto pins_add(Fill fill = {}) { return call(api().getPins().addRequest(), fill); }
+
+  /// Remove a pin, or cancel its fetch.
+  template <class Fill = no_parameters>
+  auto pins_remove(Fill fill = {}) { return call(api().getPins().removeRequest(), fill); }
 
   /// Fetch a DAG from the IPFS network, and keep it as a pin or a content.
   template <class Fill = no_parameters>
@@ -662,9 +754,37 @@ public:
   template <class Fill = no_parameters>
   auto providers_refresh(Fill fill = {}) { return call(api().getProviders().refreshRequest(), fill); }
 
+  /// List the node's addresses and their balances.
+  template <class Fill = no_parameters>
+  auto wallets_list(Fill fill = {}) { return call(api().getWallets().listRequest(), fill); }
+
+  /// Create the next address of the node's seed.
+  template <class Fill = no_parameters>
+  auto wallets_create(Fill fill = {}) { return call(api().getWallets().createRequest(), fill); }
+
+  /// Import a private key.
+  template <class Fill = no_parameters>
+  auto wallets_import(Fill fill = {}) { return call(api().getWallets().importRequest(), fill); }
+
   /// Show the balances of an address of the node or of an instance.
   template <class Fill = no_parameters>
   auto wallets_get(Fill fill = {}) { return call(api().getWallets().getRequest(), fill); }
+
+  /// Move FIL into the market escrow.
+  template <class Fill = no_parameters>
+  auto wallets_escrow(Fill fill = {}) { return call(api().getWallets().escrowRequest(), fill); }
+
+  /// Withdraw FIL that no deal needs from the market escrow.
+  template <class Fill = no_parameters>
+  auto wallets_withdraw(Fill fill = {}) { return call(api().getWallets().withdrawRequest(), fill); }
+
+  /// Make an address the one that pays by default.
+  template <class Fill = no_parameters>
+  auto wallets_default(Fill fill = {}) { return call(api().getWallets().defaultRequest(), fill); }
+
+  /// Send FIL from an address.
+  template <class Fill = no_parameters>
+  auto wallets_send(Fill fill = {}) { return call(api().getWallets().sendRequest(), fill); }
 
   /// Show the account of warm storage: its funds, its costs, how long they last, and its data sets.
   template <class Fill = no_parameters>
@@ -762,13 +882,181 @@ public:
   template <class Fill = no_parameters>
   auto events_list(Fill fill = {}) { return call(api().getEvents().listRequest(), fill); }
 
+  /// List FFS instances with their number of unfinished jobs.
+  template <class Fill = no_parameters>
+  auto ffs_instances_list(Fill fill = {}) { return call(api().getFfs().instancesListRequest(), fill); }
+
+  /// Create an FFS instance.
+  template <class Fill = no_parameters>
+  auto ffs_instances_create(Fill fill = {}) { return call(api().getFfs().instancesCreateRequest(), fill); }
+
+  /// Show an instance.
+  template <class Fill = no_parameters>
+  auto ffs_instances_get(Fill fill = {}) { return call(api().getFfs().instancesGetRequest(), fill); }
+
+  /// Change the name, quota or scheduler of an instance.
+  template <class Fill = no_parameters>
+  auto ffs_instances_change(Fill fill = {}) { return call(api().getFfs().instancesChangeRequest(), fill); }
+
+  /// Delete an instance with its tokens and contents.
+  template <class Fill = no_parameters>
+  auto ffs_instances_remove(Fill fill = {}) { return call(api().getFfs().instancesRemoveRequest(), fill); }
+
   /// List the usage of instances that have a quota.
   template <class Fill = no_parameters>
   auto ffs_usage(Fill fill = {}) { return call(api().getFfs().usageRequest(), fill); }
 
+  /// List the schedulers that instances can use.
+  template <class Fill = no_parameters>
+  auto ffs_schedulers(Fill fill = {}) { return call(api().getFfs().schedulersRequest(), fill); }
+
+  /// List the tokens of an instance, without their text.
+  template <class Fill = no_parameters>
+  auto ffs_tokens_list(Fill fill = {}) { return call(api().getFfs().tokensListRequest(), fill); }
+
+  /// Create a token of an instance.
+  template <class Fill = no_parameters>
+  auto ffs_tokens_create(Fill fill = {}) { return call(api().getFfs().tokensCreateRequest(), fill); }
+
+  /// Revoke a token and close its open watches.
+  template <class Fill = no_parameters>
+  auto ffs_tokens_revoke(Fill fill = {}) { return call(api().getFfs().tokensRevokeRequest(), fill); }
+
+  /// Show the storage config that new instances start with.
+  template <class Fill = no_parameters>
+  auto ffs_defaults_get(Fill fill = {}) { return call(api().getFfs().defaultsGetRequest(), fill); }
+
+  /// Change the storage config that new instances start with.
+  template <class Fill = no_parameters>
+  auto ffs_defaults_set(Fill fill = {}) { return call(api().getFfs().defaultsSetRequest(), fill); }
+
+  /// Show the default storage config of an instance.
+  template <class Fill = no_parameters>
+  auto ffs_config_get(Fill fill = {}) { return call(api().getFfs().configGetRequest(), fill); }
+
+  /// Change the default storage config of an instance.
+  template <class Fill = no_parameters>
+  auto ffs_config_set(Fill fill = {}) { return call(api().getFfs().configSetRequest(), fill); }
+
+  /// Check whether a push would accept a storage config.
+  template <class Fill = no_parameters>
+  auto ffs_config_validate(Fill fill = {}) { return call(api().getFfs().configValidateRequest(), fill); }
+
+  /// List CIDs and their storage status.
+  template <class Fill = no_parameters>
+  auto ffs_cids_list(Fill fill = {}) { return call(api().getFfs().cidsListRequest(), fill); }
+
+  /// Show the config, storage status and deals of a CID.
+  template <class Fill = no_parameters>
+  auto ffs_cids_get(Fill fill = {}) { return call(api().getFfs().cidsGetRequest(), fill); }
+
+  /// Set the storage config of a CID and start a job that applies it.
+  template <class Fill = no_parameters>
+  auto ffs_cids_push(Fill fill = {}) { return call(api().getFfs().cidsPushRequest(), fill); }
+
+  /// Remove a CID whose hot and cold storage are disabled.
+  template <class Fill = no_parameters>
+  auto ffs_cids_remove(Fill fill = {}) { return call(api().getFfs().cidsRemoveRequest(), fill); }
+
+  /// Replace a CID by another with the same config.
+  template <class Fill = no_parameters>
+  auto ffs_cids_replace(Fill fill = {}) { return call(api().getFfs().cidsReplaceRequest(), fill); }
+
+  /// Fetch a CID through the instance's hot layer and stage it.
+  template <class Fill = no_parameters>
+  auto ffs_cids_stage(Fill fill = {}) { return call(api().getFfs().cidsStageRequest(), fill); }
+
+  /// List jobs, newest first.
+  template <class Fill = no_parameters>
+  auto ffs_jobs_list(Fill fill = {}) { return call(api().getFfs().jobsListRequest(), fill); }
+
+  /// Show a job with its config, state and error.
+  template <class Fill = no_parameters>
+  auto ffs_jobs_get(Fill fill = {}) { return call(api().getFfs().jobsGetRequest(), fill); }
+
+  /// Cancel a queued or running job.
+  template <class Fill = no_parameters>
+  auto ffs_jobs_cancel(Fill fill = {}) { return call(api().getFfs().jobsCancelRequest(), fill); }
+
+  /// Show the log of a CID.
+  template <class Fill = no_parameters>
+  auto ffs_log(Fill fill = {}) { return call(api().getFfs().logRequest(), fill); }
+
+  /// List the deals of an instance, most recently changed first.
+  template <class Fill = no_parameters>
+  auto ffs_deals_list(Fill fill = {}) { return call(api().getFfs().dealsListRequest(), fill); }
+
+  /// List the deals of all instances.
+  template <class Fill = no_parameters>
+  auto ffs_deals_all(Fill fill = {}) { return call(api().getFfs().dealsAllRequest(), fill); }
+
+  /// List the retrievals of an instance, most recently changed first.
+  template <class Fill = no_parameters>
+  auto ffs_retrievals_list(Fill fill = {}) { return call(api().getFfs().retrievalsListRequest(), fill); }
+
+  /// List the retrievals of all instances.
+  template <class Fill = no_parameters>
+  auto ffs_retrievals_all(Fill fill = {}) { return call(api().getFfs().retrievalsAllRequest(), fill); }
+
+  /// List the CIDs that instances have staged or keep hot.
+  template <class Fill = no_parameters>
+  auto ffs_pinned(Fill fill = {}) { return call(api().getFfs().pinnedRequest(), fill); }
+
+  /// Remove staged data that no job needs.
+  template <class Fill = no_parameters>
+  auto ffs_gc(Fill fill = {}) { return call(api().getFfs().gcRequest(), fill); }
+
+  /// List the addresses of an instance and their balances.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_list(Fill fill = {}) { return call(api().getFfs().walletsListRequest(), fill); }
+
+  /// Create an address for an instance.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_create(Fill fill = {}) { return call(api().getFfs().walletsCreateRequest(), fill); }
+
+  /// Make an address the instance's default.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_default(Fill fill = {}) { return call(api().getFfs().walletsDefaultRequest(), fill); }
+
+  /// Send FIL from an address of the instance.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_send(Fill fill = {}) { return call(api().getFfs().walletsSendRequest(), fill); }
+
+  /// Send FIL from the node's default address to an address of the instance.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_fund(Fill fill = {}) { return call(api().getFfs().walletsFundRequest(), fill); }
+
+  /// Sign a message with an address of the instance.
+  template <class Fill = no_parameters>
+  auto ffs_wallets_sign(Fill fill = {}) { return call(api().getFfs().walletsSignRequest(), fill); }
+
+  /// Verify a signature.
+  template <class Fill = no_parameters>
+  auto ffs_verify(Fill fill = {}) { return call(api().getFfs().verifyRequest(), fill); }
+
+  /// List the webhooks of an instance and their delivery state.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_list(Fill fill = {}) { return call(api().getFfs().webhooksListRequest(), fill); }
+
+  /// Create a webhook.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_create(Fill fill = {}) { return call(api().getFfs().webhooksCreateRequest(), fill); }
+
   /// Show a webhook.
   template <class Fill = no_parameters>
   auto ffs_webhooks_get(Fill fill = {}) { return call(api().getFfs().webhooksGetRequest(), fill); }
+
+  /// Change the URL or the events of a webhook.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_change(Fill fill = {}) { return call(api().getFfs().webhooksChangeRequest(), fill); }
+
+  /// Remove a webhook and drop its undelivered events.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_remove(Fill fill = {}) { return call(api().getFfs().webhooksRemoveRequest(), fill); }
+
+  /// Deliver a `webhook.test` event now and report the result.
+  template <class Fill = no_parameters>
+  auto ffs_webhooks_test(Fill fill = {}) { return call(api().getFfs().webhooksTestRequest(), fill); }
 
   /// Pin a CID on several members of the cluster, which fetch it if need be.
   template <class Fill = no_parameters>
@@ -925,6 +1213,10 @@ public:
   /// Download many small files at once.
   template <class Fill = no_parameters>
   auto files_batch(Fill fill = {}) { return call(api().getFiles().batchRequest(), fill); }
+
+  /// Download up to 32,768 files in one response.
+  template <class Fill = no_parameters>
+  auto files_stream(Fill fill = {}) { return call(api().getFiles().streamRequest(), fill); }
 };
 
 } // namespace weir::client

@@ -17,7 +17,7 @@ namespace {
 // generated_schema.hpp has the ids of Bootstrap and Record too.
 constexpr std::string_view schema_head = R"(# Generated from the operation table by `./dev docs`. Do not edit.
 #
-# A method for each operation that weir.capnp has none for. The rules at the top of that file apply here too.
+# A method for each operation. The rules at the top of weir.capnp apply here too.
 # docs/remote-clients.md explains requests, streams and watches.
 @0xc4f1a7d2953e60b8;
 
@@ -165,6 +165,8 @@ private:
   /// or null.
   status add_value(const std::string& scope, const std::string& name, const schema::type& of, std::string struct_name,
                    const void* initial, std::string comment) {
+    if (of.is == schema::type::kind::patch) // a struct could not tell an absent member from its default
+      return add(scope, name, "Text", comment + " A JSON object with the members that change.");
     const auto* inner = &of;
     while (inner->item != nullptr)
       inner = inner->item;
@@ -217,7 +219,6 @@ private:
     case kind::map:
       return "List(" + wire_type(*of.item, struct_name) + ")";
     case kind::optional:
-    case kind::patch:
       return (is_scalar(*of.item) ? "Optional" : "") + wire_type(*of.item, struct_name);
     default:
       return &of == &schema::type_of<schema::binary>() ? "Data" : "Text";

@@ -1,7 +1,6 @@
 #include "node/api/rpc/method_names.hpp"
 
 #include "node/api/core/routes.hpp"
-#include "node/api/rpc/methods.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -48,7 +47,6 @@ std::vector<const api::operation*> generated_operations() {
   std::vector<const api::operation*> found;
   for (const auto& op : api::all_operations())
     if (op.run != nullptr
-        && std::ranges::none_of(bound_methods(), [&](const bound_method& m) { return m.operation->name == op.name; })
         && std::ranges::none_of(method_exceptions(), [&](const method_exception& e) { return e.covers(op); }))
       found.push_back(&op);
   return found;

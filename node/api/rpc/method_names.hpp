@@ -15,7 +15,7 @@ struct method_name {
 /// A name as Cap'n Proto allows it: "ffs-cids" becomes "ffsCids".
 std::string member_name(std::string_view name);
 
-/// Operations that get no generated method although weir.capnp binds none to them.
+/// Operations that get no generated method.
 struct method_exception {
   std::string_view operations; ///< a name, or a prefix that ends with a dot
   std::string_view reason;
@@ -27,7 +27,7 @@ struct method_exception {
 };
 std::span<const method_exception> method_exceptions();
 
-/// The operations that are neither bound to a method of weir.capnp nor exceptions.
+/// All operations but the exceptions.
 std::vector<const api::operation*> generated_operations();
 
 } // namespace weir::rpc

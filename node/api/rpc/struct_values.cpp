@@ -59,7 +59,7 @@ void write_member(Container to, Key key, const schema::type& of, const void* val
     auto list = to.init(key, static_cast<unsigned>(of.size(value))).template as<capnp::DynamicList>();
     for (unsigned i = 0; i < list.size(); ++i)
       write_member(list, i, *of.item, of.at(value, i));
-  } else if (of.item != nullptr && of.size(value) != 0) { // an optional or a patch that has a value
+  } else if (of.is == value_kind::optional && of.size(value) != 0) {
     if (!is_plain_number(*of.item))
       return write_member(to, key, *of.item, of.at(value, 0));
     auto wrapper = init_struct(to, key);
@@ -116,12 +116,17 @@ status read_member(capnp::DynamicValue::Reader from, const schema::field& f, con
     return read_object(from.as<capnp::DynamicStruct>(), of, into);
   if (of.is == value_kind::list || of.is == value_kind::map)
     return read_items(from.as<capnp::DynamicList>(), f, of, into);
-  if (of.item != nullptr) // an optional or a patch
+  if (of.is == value_kind::optional)
     return read_member(is_plain_number(*of.item) ? from.as<capnp::DynamicStruct>().get("value") : from, f, *of.item,
                        of.append(into));
   const std::string_view text{from.as<capnp::Text>().begin(), from.as<capnp::Text>().size()};
   if (!is_utf8(text))
     return schema::invalid_field(f, {}, "must be UTF-8 text.");
+  if (of.is == value_kind::patch) {
+    auto& members = static_cast<schema::patch_members*>(into)->members;
+    WEIR_TRY(members, json::parse(text));
+    return members.is_object() ? status{} : schema::invalid_field(f, {}, "must be a JSON object.");
+  }
   if (of.is != value_kind::any)
     return schema::read_text(f, of, into, text);
   WEIR_TRY(*static_cast<json::value*>(into), json::parse(text));
