@@ -2,7 +2,7 @@
 
 # Only who needs it gets the folder's path: with it in the command, ccache knows no file again in another checkout.
 set_source_files_properties(node/api/conformance_test.cpp storage/unixfs/golden_test.cpp storage/blocks/flatfs_test.cpp
-  storage/records/lasting_test.cpp
+  storage/records/lasting_test.cpp node/cluster/formats_test.cpp
   PROPERTIES COMPILE_DEFINITIONS WEIR_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
 # A precompiled header is only taken where the same macros are defined: so all tests have those of its libraries.
 add_library(weir_test_base INTERFACE)

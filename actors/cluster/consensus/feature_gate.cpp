@@ -131,6 +131,10 @@ struct table_format {
 template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2,
           std::uint32_t Level4 = Level3>
 constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2, Level3, Level4>};
+/// A record that forwarded operations carry declares its versions itself.
+template <class R>
+constexpr table_format declared_format =
+    format_of<R, R::level_versions[0], R::level_versions[1], R::level_versions[2], R::level_versions[3]>;
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -166,11 +170,11 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<auction_job>,
                                    format_of<dataset_publication>,
                                    format_of<exported_car>,
-                                   format_of<content, 4, 6>,
-                                   format_of<bucket, 2, 4>,
+                                   declared_format<content>,
+                                   declared_format<bucket>,
                                    format_of<piece, 2, 4, 4, 5>,
                                    format_of<placement>,
-                                   format_of<deal, 3, 4>,
+                                   declared_format<deal>,
                                    format_of<provider, 4, 5>,
                                    format_of<selection>,
                                    format_of<wallet_address, 2, 2>,

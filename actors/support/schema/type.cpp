@@ -110,6 +110,11 @@ field& builder::add(std::string_view name, const void* member, const type& of, s
   return type_.fields.back();
 }
 
+std::uint8_t builder::level_of(int record_version) const {
+  const auto first = std::ranges::lower_bound(level_versions_, static_cast<std::uint32_t>(record_version));
+  return static_cast<std::uint8_t>(1 + (first - level_versions_.begin()));
+}
+
 void builder::drop_hidden(std::size_t first) {
   auto hidden = [](const field& f) { return std::ranges::find(hidden_fields, f.name) != hidden_fields.end(); };
   auto& all = type_.fields;

@@ -16,6 +16,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <span>
 
 namespace weir::schema {
 
@@ -50,6 +51,7 @@ struct field {
   bool is_in_query = false;           ///< although the operation has a body
   bool is_whole_body = false;
   bool accepts_single = false; ///< a list that also accepts one bare item
+  std::uint8_t level = 1;      ///< the feature level from which the members of a cluster have it
   schema::unit counts = unit::none;
   std::optional<std::pair<std::int64_t, std::int64_t>> bounds{};
   std::size_t max_items = std::numeric_limits<std::size_t>::max();
@@ -62,6 +64,7 @@ struct field {
   field& in_query() { return set(is_in_query, true); }
   field& whole_body() { return set(is_whole_body, true); }
   field& or_single() { return set(accepts_single, true); }
+  field& since(std::uint8_t feature_level) { return set(level, feature_level); }
   field& in(schema::unit u) { return set(counts, u); }
   field& range(std::int64_t min, std::int64_t max) { return set(bounds, std::pair{min, max}); }
   field& at_most(std::size_t items) { return set(max_items, items); }
@@ -140,8 +143,8 @@ public:
   }
   /// The form that the `fields` function of a record uses.
   template <class T>
-  void operator()(std::string_view name, T& member, int /* since */) {
-    (*this)(name, member);
+  void operator()(std::string_view name, T& member, int version) {
+    (*this)(name, member).since(level_of(version));
   }
   field& operator()(std::string_view name, std::vector<moment>& history) { return add(name, &history, *history_, {}); }
 
@@ -150,7 +153,10 @@ public:
   void record(Record& r) {
     history_ = &history_type(type_of<typename states_of<Record>::type>());
     const auto first = type_.fields.size();
+    if constexpr (requires { Record::level_versions; })
+      level_versions_ = Record::level_versions;
     Record::fields(r, *this);
+    level_versions_ = {};
     drop_hidden(first);
   }
   /// Adds a nested object whose members are members of this one. `fill` takes the nested builder.
@@ -171,7 +177,9 @@ private:
   static type& new_object();
   static const type& history_type(const type& states);
   void drop_hidden(std::size_t first);
+  std::uint8_t level_of(int record_version) const;
 
+  std::span<const std::uint32_t> level_versions_;
   type& type_;
   const void* object_;
   const type* history_ = nullptr;

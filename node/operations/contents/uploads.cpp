@@ -18,8 +18,9 @@ void placement_options::describe(schema::builder& f) {
   f("excludeProviders", excluded, "Never use these providers.");
   f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
   f("encryption", encryption,
-    "Whether providers get the data encrypted. The default is the bucket's or node's setting.");
-  f("storage", storage, "The kind of the copies. The default is the bucket's or node's setting.");
+    "Whether providers get the data encrypted. The default is the bucket's or node's setting.")
+      .since(2);
+  f("storage", storage, "The kind of the copies. The default is the bucket's or node's setting.").since(2);
 }
 
 result<provider_filter> placement_options::checked(const caller& who) const {

@@ -23,38 +23,9 @@ constexpr std::array<std::string_view, cluster::supported_feature_level> level_m
 constexpr retry_policy forward_retries{std::chrono::milliseconds{50}, std::chrono::milliseconds{400}};
 constexpr std::chrono::seconds forward_leader_wait{5};
 
-/// The fields that an operation has gained since the level.
-schema::omitted_fields later_fields(std::string_view operation, std::uint64_t level) {
-  static const auto dates = std::to_array<std::string_view>({"asOf", "keptUntil"});
-  const bool has_content =
-      operation == "contents.offload" || operation == "contents.copy" || operation == "ffs.cids.stage";
-  static const auto warm_costs =
-      std::to_array<std::string_view>({"monthlyCost", "monthlyFees", "recentFees", "rentRise", "reserves", "nextRefill",
-                                       "messageGas", "fees", "locked"});
-  if ((level == 2 || level == 3)
-      && (operation == "warm.get" || operation == "estimate" || operation == "contents.reencrypt"))
-    return warm_costs;
-  if (level > 1)
-    return level == 2 && (has_content || operation == "replications.create") ? schema::omitted_fields{dates}
-                                                                             : schema::omitted_fields{};
-  const auto and_common = [](auto... own) {
-    return std::to_array<std::string_view>({"encryption", "encrypted", "storage", "ipfsIndexing", "warm", own...});
-  };
-  static const auto of_any = and_common();
-  static const auto of_deal = and_common("kind", "registryId", "serviceUrl", "endorsed", "indexesIpfs");
-  static const auto of_content = and_common("verdict", "asOf", "keptUntil");
-  static const auto of_replication = and_common("maxDeals", "allowedPieces", "allowPadding", "urlTemplate", "verdict",
-                                                "skipped", "skippedPaths", "kind", "asOf", "keptUntil");
-  if (has_content)
-    return of_content;
-  if (operation.starts_with("deals.") || operation.starts_with("providers.") || operation.starts_with("ffs.cids."))
-    return of_deal;
-  return operation == "replications.create" ? schema::omitted_fields{of_replication} : of_any;
-}
-
 /// A field that cannot be sent must have its default, or the leader would do something else than the caller asked.
-status check_not_used(const schema::boxed& request, schema::omitted_fields omitted) {
-  const auto used = schema::find_used_field(*request.of, request.value.get(), omitted);
+status check_not_used(const schema::boxed& request, std::uint64_t level) {
+  const auto used = schema::find_used_field(*request.of, request.value.get(), level);
   if (used.empty())
     return {};
   return fail(errc::no_quorum,
@@ -154,10 +125,9 @@ task<forwarded_outcome> send_to_leader(const operation& op, const context& c, co
 
 task<schema::boxed> forward_to_leader(const operation& op, const context& c, const schema::boxed& request) {
   WEIR_CO_TRY(const auto level, cluster::feature_level_in(*c.newest()));
-  const auto omitted = later_fields(op.name, level);
-  WEIR_CO_CHECK(check_not_used(request, omitted));
+  WEIR_CO_CHECK(check_not_used(request, level));
   const forwarded_call body{std::string{op.name},
-                            schema::to_binary(*op.request, request.value.get(), omitted),
+                            schema::to_binary(*op.request, request.value.get(), level),
                             c.who,
                             c.instance,
                             c.request_id,
@@ -172,34 +142,33 @@ task<schema::boxed> forward_to_leader(const operation& op, const context& c, con
     co_return outcome.failure;
   if (op.response == nullptr)
     co_return schema::boxed{};
-  WEIR_CO_TRY(auto response, schema::from_binary(*op.response, outcome.response, omitted));
+  WEIR_CO_TRY(auto response, schema::from_binary(*op.response, outcome.response, level));
   co_return schema::boxed{op.response, std::move(response)};
 }
 
-task<schema::boxed> run_forwarded(const context& c, const forwarded_call& call, schema::omitted_fields omitted) {
+task<schema::boxed> run_forwarded(const context& c, const forwarded_call& call, std::uint64_t level) {
   const auto* listed = find_operation(core_operations(), call.name);
   const auto* op = listed != nullptr ? listed : &hot_import_operation();
   if (op->name != call.name)
     co_return fail(errc::unsupported, "The leader runs another version of Weir.", call.name);
-  WEIR_CO_TRY(auto decoded, schema::from_binary(*op->request, call.request, omitted));
+  WEIR_CO_TRY(auto decoded, schema::from_binary(*op->request, call.request, level));
   const schema::boxed request{op->request, std::move(decoded)};
   WEIR_AWAIT_RESULT(auto response, op->run(c, request));
   co_return response;
 }
 
 task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call, std::uint64_t level) {
-  const auto omitted = later_fields(call.name, level);
   const context c{call.who, node, node->self, call.instance, call.request_id};
   WEIR_AWAIT_CHECK(await_revision(c, call.head));
   if (!node->cluster->leading)
     co_return fail(errc::not_leader, "This member is not the leader.");
-  WEIR_AWAIT_RESULT(const auto response, run_forwarded(c, call, omitted));
+  WEIR_AWAIT_RESULT(const auto response, run_forwarded(c, call, level));
   forwarded_outcome outcome;
   outcome.head = node->commits.records->head();
   if (!response)
     outcome.failure = response.error();
   else if (response->of != nullptr)
-    outcome.response = schema::to_binary(*response->of, response->value.get(), omitted);
+    outcome.response = schema::to_binary(*response->of, response->value.get(), level);
   co_return cluster::peer_reply{records::encode(outcome)};
 }
 

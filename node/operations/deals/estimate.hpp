@@ -24,8 +24,9 @@ struct warm_estimate {
     f("rent", rent, "In attoUSDFC per month, with the monthly fees of new data sets.");
     f("available", available, "The node's deposited funds that are not locked. Only the operator sees them.");
     f("budgetLeft", budget_left, "Per month, of the node's or the caller's rent budget, whichever has less left.");
-    f("fees", fees, "Paid once, for adding the pieces and creating data sets.");
-    f("locked", locked, "The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.");
+    f("fees", fees, "Paid once, for adding the pieces and creating data sets.").since(4);
+    f("locked", locked, "The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.")
+        .since(4);
   }
 };
 
@@ -51,7 +52,9 @@ struct estimate_view : cost_estimate {
     f("needsApproval", needs_approval);
     f("providers", costs);
     f("problem", obstacle);
-    f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.").omit_empty();
+    f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.")
+        .omit_empty()
+        .since(2);
   }
 };
 
@@ -72,8 +75,9 @@ struct estimate_request {
     f("copies", copies, "The number of copies.").range(1, max_content_copies);
     f("providers", providers, "Use only these providers, separated by commas.");
     f("excludeProviders", excluded, "Never use these providers, separated by commas.");
-    f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.");
-    f("storage", storage, "Estimate for this kind of copies. The default follows the settings.");
+    f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.")
+        .since(2);
+    f("storage", storage, "Estimate for this kind of copies. The default follows the settings.").since(2);
   }
 };
 

@@ -2,13 +2,11 @@
 
 #include "storage/records/wire.hpp"
 
-#include <algorithm>
-
 namespace weir::schema {
 
 namespace {
 
-void write_binary(records::wire_writer& out, const type& of, const void* value, omitted_fields omitted) {
+void write_binary(records::wire_writer& out, const type& of, const void* value, std::uint64_t level) {
   using enum type::kind;
   std::string buffer;
   if (of.is == boolean || of.is == integer || of.is == enumeration) {
@@ -17,8 +15,8 @@ void write_binary(records::wire_writer& out, const type& of, const void* value, 
     out.string(of.text(value, buffer));
   } else if (of.is == object) {
     for (const auto& f : of.fields)
-      if (std::ranges::count(omitted, f.name) == 0)
-        write_binary(out, *f.of, f.member(value), omitted);
+      if (f.level <= level)
+        write_binary(out, *f.of, f.member(value), level);
   } else if (of.is == any) {
     out.string(static_cast<const json::value*>(value)->dump());
   } else if (of.is != boxed) {
@@ -26,7 +24,7 @@ void write_binary(records::wire_writer& out, const type& of, const void* value, 
       out.string(static_cast<const patch_members*>(value)->members.dump());
     out.number(of.size(value));
     for (std::size_t i = 0; i < of.size(value); ++i)
-      write_binary(out, *of.item, of.at(value, i), omitted);
+      write_binary(out, *of.item, of.at(value, i), level);
   }
 }
 
@@ -35,7 +33,7 @@ void read_binary_json(records::wire_reader& in, json::value& into) {
   parsed ? static_cast<void>(into = *std::move(parsed)) : in.fail();
 }
 
-void read_binary(records::wire_reader& in, const type& of, void* value, omitted_fields omitted) {
+void read_binary(records::wire_reader& in, const type& of, void* value, std::uint64_t level) {
   using enum type::kind;
   std::string buffer;
   if (of.is == boolean || of.is == integer || of.is == enumeration) {
@@ -47,8 +45,8 @@ void read_binary(records::wire_reader& in, const type& of, void* value, omitted_
       in.fail();
   } else if (of.is == object) {
     for (const auto& f : of.fields)
-      if (std::ranges::count(omitted, f.name) == 0)
-        read_binary(in, *f.of, f.member(value), omitted);
+      if (f.level <= level)
+        read_binary(in, *f.of, f.member(value), level);
   } else if (of.is == any) {
     read_binary_json(in, *static_cast<json::value*>(value));
   } else if (of.is != boxed) {
@@ -60,57 +58,60 @@ void read_binary(records::wire_reader& in, const type& of, void* value, omitted_
     if (count > in.left() + 1)
       in.fail();
     for (std::uint64_t i = 0; i < count && !in.failed(); ++i)
-      read_binary(in, *of.item, of.append(value), omitted);
+      read_binary(in, *of.item, of.append(value), level);
   }
 }
 
-std::string_view find_json_member(const json::value& object, omitted_fields names) {
+std::string_view find_json_member(const type& of, const json::value& object, std::uint64_t level) {
   for (const auto& [name, value] : object.members) {
-    const auto found = value.is_null() ? names.end() : std::ranges::find(names, name);
-    if (const auto used = found != names.end() ? *found : find_json_member(value, names); !used.empty())
+    const auto* f = of.value_type().find(name);
+    if (f == nullptr || value.is_null())
+      continue;
+    if (const auto used = f->level > level ? f->name : find_json_member(*f->of, value, level); !used.empty())
       return used;
   }
   return {};
 }
 
 /// `defaults` is a default value of the type, or null if only the type can create one.
-std::string_view find_changed_field(const type& of, const void* value, const void* defaults, omitted_fields names) {
+std::string_view find_changed_field(const type& of, const void* value, const void* defaults, std::uint64_t level) {
   const auto own_defaults = of.create != nullptr ? of.create() : nullptr;
   defaults = own_defaults ? own_defaults.get() : defaults;
   for (const auto& f : of.fields) {
     const auto* standard = defaults != nullptr ? f.member(defaults) : nullptr;
-    if (std::ranges::count(names, f.name) == 0) {
-      if (const auto used = find_changed_field(*f.of, f.member(value), standard, names); !used.empty())
+    if (f.level <= level) {
+      if (const auto used = find_changed_field(*f.of, f.member(value), standard, level); !used.empty())
         return used;
     } else if (standard == nullptr || to_binary(*f.of, f.member(value)) != to_binary(*f.of, standard)) {
       return f.name;
     }
   }
   if (of.is == type::kind::patch)
-    if (const auto used = find_json_member(static_cast<const patch_members*>(value)->members, names); !used.empty())
+    if (const auto used = find_json_member(*of.item, static_cast<const patch_members*>(value)->members, level);
+        !used.empty())
       return used;
   for (std::size_t i = 0; of.item != nullptr && i < of.size(value); ++i)
-    if (const auto used = find_changed_field(*of.item, of.at(value, i), nullptr, names); !used.empty())
+    if (const auto used = find_changed_field(*of.item, of.at(value, i), nullptr, level); !used.empty())
       return used;
   return {};
 }
 
 } // namespace
 
-std::string_view find_used_field(const type& of, const void* value, omitted_fields names) {
-  return names.empty() ? std::string_view{} : find_changed_field(of, value, nullptr, names);
+std::string_view find_used_field(const type& of, const void* value, std::uint64_t level) {
+  return find_changed_field(of, value, nullptr, level);
 }
 
-std::string to_binary(const type& of, const void* value, omitted_fields omitted) {
+std::string to_binary(const type& of, const void* value, std::uint64_t level) {
   records::wire_writer out;
-  write_binary(out, of, value, omitted);
+  write_binary(out, of, value, level);
   return out.take();
 }
 
-result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, omitted_fields omitted) {
+result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, std::uint64_t level) {
   auto value = of.create();
   records::wire_reader in{data};
-  read_binary(in, of, value.get(), omitted);
+  read_binary(in, of, value.get(), level);
   if (!in.complete())
     return fail(errc::protocol, "A member's message cannot be decoded. Run the same version of Weir on all members.");
   return value;

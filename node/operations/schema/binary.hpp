@@ -4,18 +4,14 @@
 // supported.
 #include "node/operations/schema/patch.hpp"
 
-#include <span>
-
 namespace weir::schema {
 
-/// The names of fields that are left out, at any depth, because the other member does not have them.
-using omitted_fields = std::span<const std::string_view>;
-
-std::string to_binary(const type& of, const void* value, omitted_fields omitted = {});
-/// `of` is an object type. Omitted fields keep their defaults. errc::protocol.
-result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, omitted_fields omitted = {});
-/// The first of `names` that `value` uses at any depth: a field that is not at its default, or a member of a patch.
-/// Empty if there is none.
-std::string_view find_used_field(const type& of, const void* value, omitted_fields names);
+/// Leaves out the fields above the cluster's feature level, at any depth: the other member may not have them.
+std::string to_binary(const type& of, const void* value, std::uint64_t level = UINT64_MAX);
+/// `of` is an object type. Fields above the level keep their defaults. errc::protocol.
+result<std::shared_ptr<void>> from_binary(const type& of, std::string_view data, std::uint64_t level = UINT64_MAX);
+/// The first field above the level that `value` uses: one that is not at its default, or a member of a patch. Empty
+/// if there is none.
+std::string_view find_used_field(const type& of, const void* value, std::uint64_t level);
 
 } // namespace weir::schema

@@ -2,11 +2,14 @@
 #include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/datasets/preparation_leases.hpp"
 #include "adapters/raft/raft_format.hpp"
+#include "node/operations/core/hot_reads.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
 #include "storage/replication/state_copy.hpp"
 #include "storage/replication/transaction_codec.hpp"
 #include "tests/storage/records/samples.hpp"
+
+#include <fstream>
 
 #include <gtest/gtest.h>
 
@@ -67,6 +70,32 @@ TEST(cluster_formats, every_request_and_response_can_be_forwarded) {
       ASSERT_TRUE(decoded) << op.name;
       EXPECT_EQ(schema::to_binary(*type, decoded->get()), encoded) << op.name;
     }
+}
+
+std::string fields_with_levels(const schema::type* of) {
+  if (of == nullptr)
+    return {};
+  auto text = fields_with_levels(of->item);
+  for (const auto& f : of->fields)
+    text.append(" ")
+        .append(f.name)
+        .append(f.level > 1 ? "@" + std::to_string(f.level) : "")
+        .append(fields_with_levels(f.of));
+  return text;
+}
+
+TEST(cluster_formats, forwarded_operations_keep_the_layout_of_each_level) {
+  std::ifstream file{WEIR_TEST_DATA "/forwarded_fields.txt"};
+  std::map<std::string, std::string> recorded;
+  for (std::string name; file >> name;)
+    std::getline(file, recorded[name]);
+  auto all = api::core_operations();
+  std::erase_if(all, [](const auto& op) { return op.runs_on != actor_placement::leader_only; });
+  all.push_back(api::hot_import_operation());
+  for (const auto& op : all)
+    EXPECT_EQ(fields_with_levels(op.request) + fields_with_levels(op.response), recorded[std::string{op.name}])
+        << op.name << ": a new field needs `since` with a new level";
+  EXPECT_EQ(recorded.size(), all.size());
 }
 
 } // namespace
