@@ -9,6 +9,7 @@
 #ifndef WEIR_SERVICE
 
 // The ids that no header below declares
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/ffs_settings/requests.hpp"

@@ -6,7 +6,7 @@
 #include "actors/cluster/context.hpp"
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
-#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/credentials/credentials.hpp"
 #include "actors/encryption/archive_context.hpp"
 #include "actors/holdings/pins.hpp"

@@ -1,5 +1,6 @@
 #include "actors/collections/collection_service.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/policy_changes.hpp"

@@ -1,5 +1,6 @@
 #include "actors/collections/object_writer.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/dag_copy.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/entries.hpp"

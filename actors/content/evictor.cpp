@@ -1,6 +1,7 @@
 #include "actors/content/evictor.hpp"
 
 #include "actors/catalog/same_cid.hpp"
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/held_contents.hpp"
 #include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"

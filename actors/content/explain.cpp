@@ -3,7 +3,7 @@
 #include "actors/buckets/warm_wait.hpp"
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/holes.hpp"
+#include "actors/catalog/unpacked_contents.hpp"
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/pieces/plain_copies.hpp"
 #include "actors/pieces/wanted_part.hpp"

@@ -1,6 +1,7 @@
 #include "actors/content/holes.hpp"
 
 #include "actors/catalog/placed_sets.hpp"
+#include "actors/catalog/unpacked_contents.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "messages/support/log.hpp"
 
@@ -12,15 +13,7 @@ namespace {
 
 constexpr std::size_t most_told = 1000; ///< contents with the same block
 
-bool waits_for_packing(const content& c) {
-  return c.local && c.state < content_state::packed;
-}
-
 } // namespace
-
-bool has_holes(const content& c) {
-  return waits_for_packing(c) && (c.problem.code == errc::corrupt || c.problem.code == errc::not_found);
-}
 
 void content_holes::start(const records::reader& state) {
   auto seen = each_waiting_set(state, [&](const content_set& set) -> status {

@@ -10,9 +10,6 @@
 
 namespace weir {
 
-/// It waits to be packed, and cannot be: blocks of it are not here.
-bool has_holes(const content& c);
-
 class content_holes {
 public:
   content_holes(caf::scheduled_actor* self, domain d, std::shared_ptr<piece_shelf> shelf)

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/block_release.hpp"
+#include "actors/content/piece_file_users.hpp"
 #include "actors/content/sparse_pieces.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/deals/records/needs.hpp"

@@ -1,10 +1,7 @@
 #include "actors/content/sparse_pieces.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
+#include "actors/catalog/old_place.hpp"
 #include "actors/content/verdict.hpp"
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/salvage.hpp"
-#include "storage/blocks/read_leases.hpp"
 
 namespace weir {
 
@@ -15,15 +12,6 @@ constexpr std::uint64_t min_freed_bytes = 1 << 20;
 
 /// The members of a larger group are not read, so its identical contents count separately. That only keeps a file.
 constexpr std::uint64_t max_compared_members = 64;
-
-/// Visits the sets that are stored in the piece's file until `visit` returns false. Returns false in that case.
-result<bool> all_local_sets(const records::reader& state, const cid& piece_id, const placed_set_visitor& visit) {
-  return each_placed_set(state, piece_id, [&visit](const content_set& set, std::uint32_t part) -> result<bool> {
-    if (part == old_part || !set.sample.local || set.sample.state == content_state::removed)
-      return true;
-    return visit(set, part);
-  });
-}
 
 /// The bytes of the set's DAGs that are not among `roots` yet.
 result<std::uint64_t> distinct_dag_size(const records::reader& state, const content_set& set, std::set<cid>& roots) {
@@ -36,18 +24,15 @@ result<std::uint64_t> distinct_dag_size(const records::reader& state, const cont
   return size;
 }
 
-/// Returns the piece, and the pieces that have other parts of its contents.
-std::set<cid> with_sibling_pieces(const records::reader& state, const cid& piece_id) {
-  std::set<cid> found{piece_id};
-  (void)each_loose_content(state, piece_id, {}, [&](const content_set& set, std::uint32_t) {
-    for (const auto& at : places_of(state, set.sample.id).value_or({}).parts)
-      found.insert(at.piece);
-    return true;
-  });
-  return found;
-}
-
 } // namespace
+
+result<bool> all_local_sets(const records::reader& state, const cid& piece_id, const placed_set_visitor& visit) {
+  return each_placed_set(state, piece_id, [&visit](const content_set& set, std::uint32_t part) -> result<bool> {
+    if (part == old_part || !set.sample.local || set.sample.state == content_state::removed)
+      return true;
+    return visit(set, part);
+  });
+}
 
 result<bool> has_local_contents(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(const bool none, all_local_sets(state, piece_id, [](const content_set&, std::uint32_t) { return false; }));
@@ -70,26 +55,6 @@ result<bool> is_needed_locally(const records::reader& state, const cid& piece_id
   };
   WEIR_TRY(const bool sparse, all_local_sets(state, piece_id, stays_sparse));
   return !sparse;
-}
-
-result<bool> hold_local_contents(piece_shelf& shelf, const records::reader& state, const cid& piece_id,
-                                 const std::function<status()>& go_on) {
-  return all_local_sets(state, piece_id, [&](const content_set& set, std::uint32_t) -> result<bool> {
-    WEIR_TRY(const auto members, records::members_of(state, set, set.count));
-    return hold_blocks(shelf, members, go_on);
-  });
-}
-
-bool is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks, const cid& piece_id,
-                   std::function<void()> on_end) {
-  std::set<cid> pieces;
-  const auto is_in_pieces = [&](const cid& block) {
-    const auto places = block_index{records}.find(block).value_or({});
-    if (!places.empty() && pieces.empty())
-      pieces = with_sibling_pieces(*records->snapshot(), piece_id);
-    return std::ranges::any_of(places, [&](const block_place& at) { return pieces.contains(at.piece); });
-  };
-  return blocks.leases().any(is_in_pieces, piece_id.text(), std::move(on_end));
 }
 
 } // namespace weir

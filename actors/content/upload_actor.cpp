@@ -1,5 +1,6 @@
 #include "actors/content/upload_actor.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/support/prepare.hpp"

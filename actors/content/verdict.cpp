@@ -2,8 +2,8 @@
 
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
+#include "actors/catalog/unpacked_contents.hpp"
 #include "actors/content/collection_sets.hpp"
-#include "actors/content/holes.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/datasets/records/source_failures.hpp"
 #include "actors/deals/records/deal_records.hpp"

@@ -1,5 +1,6 @@
 #include "actors/datasets/preparation_service.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/datasets/dataset_rules.hpp"
 #include "actors/datasets/first_of.hpp"

@@ -11,11 +11,6 @@ namespace service_ids {
 inline constexpr service_id rollup{"rollup", actor_placement::leader_only};
 }
 
-/// Builds one transaction for a piece and at most `limit` of its sets. `after` is a cursor: pass an empty one first,
-/// and call again until it is empty. The piece itself moves in the last call.
-result<transaction_builder> roll_up(const records::reader& state, const cid& piece, epoch now, unix_ms time,
-                                    std::size_t limit, content_id& after);
-
 std::shared_ptr<service> make_rollup();
 
 } // namespace weir

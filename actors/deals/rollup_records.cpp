@@ -1,11 +1,11 @@
 // The transaction that moves a piece and its contents along their life lines.
+#include "actors/deals/rollup_records.hpp"
 #include "actors/catalog/placed_sets.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/datasets/records/replications.hpp"
 #include "actors/datasets/records/source_failures.hpp"
 #include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/rollup.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {

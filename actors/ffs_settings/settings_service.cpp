@@ -3,6 +3,7 @@
 #include "actors/credentials/credentials.hpp"
 #include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/deleter.hpp"
+#include "actors/ffs/instances/instance_removal.hpp"
 #include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"

@@ -21,11 +21,6 @@
 
 namespace weir {
 
-/// A piece of which less than one part in so many is wanted is not renewed. What is left of it takes a quarter of the
-/// room then, or less. With more it is not worth that its owners wait anew for providers, and for half of it hardly
-/// anything would be saved: sizes of pieces are powers of two.
-inline constexpr std::uint64_t least_wanted_part = 4;
-
 /// Who has to leave the piece: all whose promise lives, or nobody. Nobody where one of them has terms of its own, which
 /// are renewed by its job, or is in other pieces, too: the deals of those may be new.
 result<std::set<content_id>> leftovers_of(const records::reader& state, const cid& piece);

@@ -3,7 +3,6 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/deals/records/deal_records.hpp"
-#include "actors/pieces/leftovers.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <algorithm>

@@ -7,6 +7,11 @@
 
 namespace weir {
 
+/// A piece of which less than one part in so many is wanted is not renewed. What is left of it takes a quarter of the
+/// room then, or less. With more it is not worth that its owners wait anew for providers, and for half of it hardly
+/// anything would be saved: sizes of pieces are powers of two.
+inline constexpr std::uint64_t least_wanted_part = 4;
+
 struct wanted_part {
   std::set<content_id> who;
   bool can_leave = true;   ///< all of them, to be packed anew

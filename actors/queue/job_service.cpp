@@ -1,5 +1,6 @@
 #include "actors/queue/job_service.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/cluster_jobs.hpp"

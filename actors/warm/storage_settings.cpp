@@ -1,3 +1,4 @@
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/encryption/archive_records.hpp"
 #include "actors/support/service/service.hpp"

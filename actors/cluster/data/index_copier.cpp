@@ -1,5 +1,6 @@
 #include "actors/cluster/data/index_copier.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/member_reads.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/datasets/records/dataset_contents.hpp"

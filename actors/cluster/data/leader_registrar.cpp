@@ -1,4 +1,5 @@
 // Stops the replication of contents and pieces that no longer need it.
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/data/replica_registrar.hpp"
 #include "actors/cluster/objects/batches.hpp"

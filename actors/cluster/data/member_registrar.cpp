@@ -1,5 +1,6 @@
 // Registers the contents and pieces that this member has and that no object replicates, and releases the blocks of
 // contents that no longer need an object.
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/cluster/data/block_copies.hpp"
 #include "actors/cluster/data/replica_registrar.hpp"

@@ -20,10 +20,6 @@ result<bool> is_holder(const cluster_context& cluster, const records::reader& st
 /// Whether the object is replicated, and no member has a copy, as after the forced removal of its only holder.
 bool has_no_holder(const records::reader& state, const object_id& id);
 
-/// Runs `then` when this member's records are current, so that a missing record means something. It runs at once on a
-/// node that is alone.
-void when_caught_up(caf::scheduled_actor* self, const domain& d, const std::function<void()>& then);
-
 /// Whether the piece is local and has as many copies as the members can hold.
 result<bool> has_enough_copies(const cluster_context& cluster, const records::reader& state, const cid& piece_id);
 /// The pieces of a content, or none if it is not completely packed.
@@ -51,12 +47,6 @@ status replicate_content(const domain& d, const records::reader& state, const co
 /// The same for the contents of one transaction. Small ones share batches if the cluster's feature level allows it.
 status replicate_contents(const domain& d, const records::reader& state, std::span<const content> contents,
                           transaction_builder& t);
-
-/// Calls `done` when --ack-replicas members have a content that was just stored; at once on a node that is alone.
-void await_acknowledgement(caf::scheduled_actor* self, const domain& d, const content_id& id, const commit_done& done);
-/// The same with one wait for each batch. `done` gets an outcome for each id, in their order.
-void await_acknowledgements(caf::scheduled_actor* self, const domain& d, std::vector<content_id> ids,
-                            std::function<void(const std::vector<status>&)> done);
 
 /// Whether a commit that failed with this error may still take effect, so that its blocks must stay.
 bool may_commit_later(const domain& d, const error& why);

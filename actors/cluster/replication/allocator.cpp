@@ -1,5 +1,5 @@
 #include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 

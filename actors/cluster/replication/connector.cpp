@@ -1,6 +1,6 @@
 // The IPFS connector. It runs each request on the pool, against the node's store or a Kubo daemon.
-#include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/objects/pins.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
 

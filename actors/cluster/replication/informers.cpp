@@ -1,5 +1,5 @@
 // The informers. Each measures one thing about this member when it is asked.
-#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "actors/support/prepare.hpp"
 

@@ -1,6 +1,6 @@
 // The peer monitor. Survives a restart: nothing.
-#include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/replication/allocation_service.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"

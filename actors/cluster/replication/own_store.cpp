@@ -1,7 +1,7 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
 #include "actors/catalog/same_cid.hpp"
 #include "actors/cluster/copies/release_check.hpp"
-#include "actors/cluster/objects/components.hpp"
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/records/public_roots.hpp"

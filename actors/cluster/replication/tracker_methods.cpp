@@ -1,4 +1,5 @@
 // The pin tracker's actor, and the methods of its interface.
+#include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/respond.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
 #include "actors/support/prepare.hpp"

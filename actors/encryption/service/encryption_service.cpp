@@ -1,5 +1,6 @@
 #include "actors/encryption/service/encryption_service.hpp"
 
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/encryption/archive_records.hpp"
 #include "actors/encryption/encryption_rules.hpp"

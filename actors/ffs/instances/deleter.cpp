@@ -2,6 +2,7 @@
 
 #include "actors/accounts/deletion.hpp"
 #include "actors/ffs/instances.hpp"
+#include "actors/ffs/instances/instance_removal.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

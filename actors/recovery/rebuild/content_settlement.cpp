@@ -2,7 +2,7 @@
 #include "actors/catalog/old_place.hpp"
 #include "actors/catalog/rollup_rules.hpp"
 #include "actors/datasets/records/dataset_cleanup.hpp"
-#include "actors/deals/rollup.hpp"
+#include "actors/deals/rollup_records.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"

@@ -1,4 +1,5 @@
 // The services `member_registrar`, `leader_registrar` and `index_copier`.
+#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/copies/member_reads.hpp"
 #include "actors/cluster/objects/batches.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"

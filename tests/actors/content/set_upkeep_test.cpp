@@ -4,6 +4,7 @@
 #include "actors/content/release_gate.hpp"
 #include "actors/deals/records/plan.hpp"
 #include "actors/deals/rollup.hpp"
+#include "actors/deals/rollup_records.hpp"
 #include "actors/maintenance/regrouping.hpp"
 #include "storage/records/group_tables.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"

@@ -2,6 +2,7 @@
 // what does not go at once goes by itself.
 #include "actors/content/changes.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
+#include "actors/ffs/instances/instance_removal.hpp"
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/holdings/pins.hpp"
 #include "tests/actors/ffs/layers_fixture.hpp"

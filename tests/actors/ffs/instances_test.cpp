@@ -1,4 +1,5 @@
 #include "actors/ffs/instances.hpp"
+#include "actors/ffs/instances/instance_removal.hpp"
 #include "storage/records/store.hpp"
 #include "tests/support/temp_dir.hpp"
 
