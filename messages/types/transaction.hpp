@@ -120,6 +120,7 @@ enum class table_id : std::uint8_t {
   group_edits = 191,   ///< group → empty; written with each change of a single member, for its revision
   group_members = 192, ///< index: (group, content) → empty
   group_index = 193,   ///< index: (kind, owner or bucket or piece, group) → empty
+  sync_runs = 195,
   replica_batches = 210,
   batched_contents = 211,
 };

@@ -66,7 +66,7 @@ namespace records {
 /// The key has the complement of the number, so that the newest run comes first.
 template <>
 struct table_of<sync_run> {
-  static constexpr table_id id{195};
+  static constexpr table_id id = table_id::sync_runs;
   using key_type = std::tuple<collection_id, std::uint64_t>;
   static key_type key(const sync_run& r) { return {r.collection, ~r.number}; }
   static std::string encoded_key(const sync_run& r) { return encode_key(key(r)); }

@@ -1,7 +1,6 @@
 #include "storage/records/tables.hpp"
 
 #include "storage/records/content_order.hpp"
-#include "storage/records/sync_run_table.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>
@@ -141,7 +140,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::group_edits, "group-edits"},
     {table_id::group_members, "group-members"},
     {table_id::group_index, "group-index"},
-    {table_of<sync_run>::id, "sync-runs"},
+    {table_id::sync_runs, "sync-runs"},
 });
 
 } // namespace

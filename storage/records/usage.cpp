@@ -3,7 +3,6 @@
 #include "messages/types/replicas.hpp"
 #include "storage/records/count_rows.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/sync_run_table.hpp"
 #include "storage/records/usage_rows.hpp"
 #include "storage/records/version_tables.hpp"
 
@@ -56,8 +55,6 @@ std::optional<R> decoded(const record_bytes& value) {
   return record ? std::optional{*std::move(record)} : std::nullopt;
 }
 
-constexpr auto runs = table_of<sync_run>::id;
-
 std::uint64_t settings_size(table_id table, const record_bytes& value) {
   constexpr std::size_t free_pin_bytes = 1024, free_run_bytes = 256;
   if (table == table_id::collections) {
@@ -65,7 +62,9 @@ std::uint64_t settings_size(table_id table, const record_bytes& value) {
     return record ? record->name.size() + record->description.size() : 0;
   }
   const auto size = value ? value->size() : 0;
-  const auto free = table == table_id::service_pins ? free_pin_bytes : table == runs ? free_run_bytes : 0;
+  const auto free = table == table_id::service_pins ? free_pin_bytes
+                    : table == table_id::sync_runs  ? free_run_bytes
+                                                    : 0;
   return size - std::min(size, free);
 }
 
@@ -115,7 +114,7 @@ private:
       WEIR_CHECK(count_version(decoded<entry_version>(before), -1));
       return count_version(decoded<entry_version>(m.value), 1);
     }
-    if (m.table == runs)
+    if (m.table == table_id::sync_runs)
       return change_settings(m, before);
     switch (m.table) {
     case table_id::contents:

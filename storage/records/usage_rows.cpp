@@ -3,7 +3,6 @@
 
 #include "storage/hash/digest.hpp"
 #include "storage/records/count_rows.hpp"
-#include "storage/records/sync_run_table.hpp"
 
 namespace weir::records {
 
@@ -34,7 +33,7 @@ bool counts_for_usage(table_id table) {
   return table == contents || table == ffs_cids || table == replicated_objects || table == pin_claims
          || table == buckets || table == collections || table == collection_entries || table == fetches
          || table == entry_versions || table == collection_policies || table == collection_documents
-         || table == service_pins || table == table_of<sync_run>::id;
+         || table == service_pins || table == sync_runs;
 }
 
 result<owner_usage> read_usage(const reader& state, const owner_id& owner) {
