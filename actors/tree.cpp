@@ -32,6 +32,17 @@ void send_if_alive(const caf::weak_actor_ptr& receiver, const Arguments&... argu
     caf::anon_send(caf::actor_cast<Handle>(alive), arguments...);
 }
 
+/// Shows the actor as running until it exits, and reports a crash.
+void track_lifetime(const caf::strong_actor_ptr& actor, const std::shared_ptr<actor_health>& health) {
+  health->on_start();
+  actor->get()->attach_functor([health](const caf::error& reason) {
+    using enum caf::exit_reason;
+    health->on_exit();
+    if (reason && reason != user_shutdown && reason != unreachable && reason != kill)
+      health->report("the actor crashed", from_caf(reason));
+  });
+}
+
 /// Starts the actors of tree_table.hpp, whose expressions are evaluated in the scope of this class. The supervisor
 /// keeps the builder alive, because it evaluates a row's `spawn` again to restart the actor.
 class tree_builder : public std::enable_shared_from_this<tree_builder> {
@@ -82,6 +93,7 @@ private:
   struct child {
     std::function<void(const caf::strong_actor_ptr&)> set_handle;
     std::function<caf::strong_actor_ptr()> spawn;
+    std::shared_ptr<actor_health> health; ///< that of a service only logs
   };
 
   /// Lists the actors that this node runs.
@@ -117,7 +129,7 @@ private:
         forward_releases(caf::actor_cast<caf::weak_actor_ptr>(relay));
     };
     actors.started.push_back({std::string{id.name}, id.placement});
-    children_.push_back({enter, spawn});
+    children_.push_back({enter, spawn, std::make_shared<actor_health>(std::string{id.name}, parts.world.wall)});
   }
 
   /// The components that replicate pins, contents and pieces. Their handles are in the cluster's context.
@@ -159,9 +171,16 @@ private:
   template <class Handle, class Spawn>
   void add(std::string name, actor_placement placement, Handle& handle, Spawn spawn) {
     static_assert(std::is_same_v<decltype(spawn()), Handle>, "The row's spawn expression must return its interface.");
+    const auto health = std::make_shared<actor_health>(name, parts.world.wall);
+    actors.directory->add_actor(health, placement);
     actors.started.push_back({std::move(name), placement});
     children_.push_back({[&handle](const caf::strong_actor_ptr& relay) { handle = caf::actor_cast<Handle>(relay); },
-                         [spawn] { return caf::actor_cast<caf::strong_actor_ptr>(spawn()); }});
+                         [spawn, health] {
+                           auto actor = caf::actor_cast<caf::strong_actor_ptr>(spawn());
+                           track_lifetime(actor, health);
+                           return actor;
+                         },
+                         health});
   }
 
   /// A handle points to the actor's relay, so it stays valid across restarts. All are set before any actor starts.
@@ -172,6 +191,7 @@ private:
       const bool fenced = clustered() && actors.started[i].placement == actor_placement::leader_only;
       auto spawn = [self = shared_from_this(), i, fenced] {
         self->spawning_fenced_ = fenced;
+        self->spawning_health_ = self->children_[i].health;
         return self->children_[i].spawn();
       };
       list.push_back({actors.started[i].name, spawn, fenced});
@@ -224,7 +244,7 @@ private:
   }
 
   domain env() const {
-    committer commits{store_, parts.records, actors.timer, invariants_};
+    committer commits{store_, parts.records, actors.timer, invariants_, spawning_health_};
     if (spawning_fenced_)
       commits.store = cluster::spawn_fence(system, commits, fence_);
     return {.commits = commits,
@@ -290,6 +310,7 @@ private:
   tree actors;
   std::vector<child> children_;  ///< parallel to `actors.started`
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster
+  std::shared_ptr<actor_health> spawning_health_ = std::make_shared<actor_health>();
   revision fence_;
   record_store_actor store_;
   std::shared_ptr<const invariant_check> invariants_ =

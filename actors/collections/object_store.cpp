@@ -48,6 +48,7 @@ struct object_store_state {
     requests.push_back({answer, owner, objects.size(), *places});
     concurrent = std::max(concurrent, ++unanswered);
     std::ranges::move(objects, std::back_inserter(waiting));
+    services.d.health().set_queued(waiting.size());
     schedule_flush();
     return answer;
   }
@@ -107,6 +108,7 @@ struct object_store_state {
     const auto started = self->clock().now();
     auto written = write_first(count);
     waiting.erase(waiting.begin(), waiting.begin() + static_cast<std::ptrdiff_t>(count));
+    services.d.health().set_queued(waiting.size());
     if (written) {
       ++commits;
       services.commit(self, *std::move(written)).then([this, taken, started](result<object_outcomes> committed) {

@@ -42,11 +42,11 @@ importer_impl::behavior_type importer(importer_impl::pointer self, const domain&
                                       const std::shared_ptr<block_ledger>& ledger) {
   prepare(self);
   if (const auto counted = count_older_unpinned(d.records(), *ledger); !counted)
-    spdlog::error("Cannot count the unpinned blocks: {}", to_string(counted.error()));
+    d.health().report("Cannot count the unpinned blocks", counted.error());
   const auto start = d.look();
   auto visit = [&](const stored<accounts::user>& u) { clean_up_if_deleted(self, d, ledger, u.value); };
   if (const auto read = start->each<accounts::user>(visit); !read)
-    spdlog::error("Cannot read the users, so deleted ones may keep unpinned blocks: {}", to_string(read.error()));
+    d.health().report("Cannot read the users, so deleted ones may keep unpinned blocks", read.error());
   const std::vector kinds{event_kind::user_changed, event_kind::instance_changed};
   follow_log(self, d, start->at(), kinds);
   auto on_event = [self, d, ledger](const event& e) {

@@ -58,6 +58,7 @@ struct content_actor_state {
     auto worker = spawn_upload(self->system(), d, ledger, {id, wanted, options});
     self->monitor(worker);
     uploads.emplace(id.value, open_one{worker, wanted.owner, looks});
+    d.health().set_queued(uploads.size());
     look_later();
     return upload_id{id.value};
   }
@@ -116,6 +117,7 @@ struct content_actor_state {
       if (i->second.worker.address() == down.source) {
         content_id id{i->first};
         uploads.erase(i);
+        d.health().set_queued(uploads.size());
         auto record = d.look()->find<content>(id);
         if (down.reason && record && !*record && !ledger->release(id))
           spdlog::warn("upload {}: cannot release its blocks; they are kept until the next start", id.value);
@@ -238,7 +240,7 @@ content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr
   // a cluster that is behind, the records of the uploads may still arrive, and a later start removes the rest.
   if (!d.cluster || d.cluster->caught_up)
     if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
-      spdlog::error("cannot remove the blocks of abandoned uploads: {}", to_string(dropped.error()));
+      d.health().report("cannot remove the blocks of abandoned uploads", dropped.error());
   return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), std::move(checker),
                       options);
 }

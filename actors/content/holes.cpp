@@ -118,7 +118,7 @@ void content_holes::tell(const content_id& id, const problem& now) {
     t.say(event_kind::content_problem, id.value, after.owner, {fact("message", now.message)});
     return t;
   };
-  domain_.commits.commit(self_, build, [](const status&) {});
+  domain_.commits.commit_or_report(self_, "cannot record a content's missing blocks", build);
 }
 
 } // namespace weir

@@ -74,6 +74,7 @@ struct mender_state {
     if (std::find(waiting.begin(), waiting.end(), block) != waiting.end())
       return;
     waiting.push_back(block);
+    d.health().set_queued(waiting.size());
     if (waiting.size() == 1)
       mend_next();
   }
@@ -106,7 +107,7 @@ struct mender_state {
         t.say(what);
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot record a damage or repair", build);
   }
 
   // ---- a good copy of the first that waits
@@ -132,7 +133,7 @@ struct mender_state {
   void ask_providers(const cid& block) {
     auto ranges = ranges_of(*d.look(), *index, block);
     if (!fetcher || !ranges || ranges->empty()) {
-      spdlog::warn("block {} cannot be repaired: no provider has it", block.text());
+      report(block, fail(errc::not_found, "No provider has it."));
       give_up(block);
       next();
       return;
@@ -153,6 +154,7 @@ struct mender_state {
 
   void next() {
     waiting.pop_front();
+    d.health().set_queued(waiting.size());
     if (!waiting.empty())
       mend_next();
   }
@@ -160,7 +162,7 @@ struct mender_state {
   void ask(const cid& block, std::shared_ptr<std::deque<fetch_range>> ranges) {
     if (ranges->empty() || served(block)) {
       if (!served(block)) {
-        spdlog::warn("block {} cannot be repaired: retrieval failed from every provider", block.text());
+        report(block, fail(errc::unreachable, "Retrieval failed from every provider."));
         give_up(block);
       }
       next();
@@ -181,6 +183,10 @@ struct mender_state {
             [this, block, ranges](const caf::error&) { ask(block, ranges); });
   }
 
+  void report(const cid& block, const status& outcome) const {
+    d.health().report("block " + block.text() + " cannot be repaired", outcome);
+  }
+
   bool served(const cid& block) const { return shelf->blocks().has(block); }
 
   void received(const cid& block, const bytes& data) {
@@ -192,10 +198,9 @@ struct mender_state {
   /// else as a loose block.
   void replace(const cid& block, const bytes& data) {
     auto done = put_back(block, data);
-    if (!done) {
-      spdlog::error("block {} could not be repaired: {}", block.text(), to_string(done.error()));
+    report(block, done);
+    if (!done)
       return;
-    }
     say({event_kind::store_repaired, block.text(), {}, {}});
     holes->look();
   }

@@ -197,7 +197,7 @@ struct car_supplier {
               {records::fact("message", outcome->error().message), records::fact("member", follower)});
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot record the read of a source", build);
   }
 
   result<supplied_car> supply(const supply_car& wanted) {

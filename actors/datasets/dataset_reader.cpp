@@ -52,7 +52,7 @@ struct reader_state {
       return deliver(r, *std::move(data), answer);
     r->local_failed = true;
     if (data.error().code != errc::not_found) {
-      spdlog::error("piece {}: its local file is damaged: {}", r->piece.text(), to_string(data.error()));
+      d.health().report("piece " + r->piece.text() + ": its local file is damaged", data.error());
       if (data.error().code == errc::corrupt)
         note_car_state(local_piece_path(parts.pieces, r->piece), false);
       r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";

@@ -293,7 +293,8 @@ private:
       const auto record = [this, &member, &g](const records::reader& state) {
         return register_car(member, state, *parts_.shelf, g->value.piece);
       };
-      WEIR_AWAIT_RESULT(std::ignore, commit(record));
+      WEIR_AWAIT_RESULT(const auto registered, commit(record));
+      env().commits.report("cannot register a CAR for replication", to_status(registered));
       const cluster::await_copies request{cluster::piece_object(g->value.piece), needed_copies(member, *newest()),
                                           copies_timeout};
       WEIR_AWAIT_RESULT(const auto copied,

@@ -248,10 +248,10 @@ keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domai
   state.ledger = std::move(ledger);
   state.restorer = std::move(restorer);
   if (auto settled = state.pins->settle(); !settled)
-    spdlog::error("pins: cannot release the blocks of unfinished pins: {}", to_string(settled.error()));
+    state.d.health().report("pins: cannot release the blocks of unfinished pins", settled.error());
   if (auto parted = state.pins->part(*state.d.look(), until_stopped(state.d)); !parted)
-    spdlog::error("pins: cannot separate the pins of FFS instances from those of their storage configs: {}",
-                  to_string(parted.error()));
+    state.d.health().report("pins: cannot separate the pins of FFS instances from those of their storage configs",
+                            parted.error());
   reconcile_pin_claims(self, state.d);
   return {
       [self](const add_pin& wanted) { return self->state.add(wanted); },

@@ -88,7 +88,7 @@ struct examiner_state {
                fact("onlyCopy", true)});
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot report the damage of a piece's only copy", build);
     return {};
   }
 
@@ -104,7 +104,8 @@ struct examiner_state {
     auto step = [this, id, whole = std::move(whole)](const records::reader& newest, bool& more) {
       return take_out(newest, id, whole, d.clock->now(), d.world.wall(), more);
     };
-    commit_steps(self, d.commits, step, [](const status&) {});
+    commit_steps(self, d.commits, step,
+                 [this](const status& s) { d.commits.report("cannot repack the contents of a damaged piece", s); });
     return {};
   }
 
@@ -125,7 +126,7 @@ struct examiner_state {
             {fact("message", std::string{"A piece file is damaged."}), fact("file", file)});
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot report a damaged piece", build);
   }
 
   /// Out of its segments as they are: helps when the damage is not in one of them.

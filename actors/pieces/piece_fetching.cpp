@@ -61,6 +61,7 @@ void piece_fetching::bring(const cid& id, done_fn done) {
         x.members.push_back(holder.id);
   x.done.push_back(std::move(done));
   x.claims.push_back(shelf_->claim(id));
+  domain_.health().set_queued(downloads_.size());
   if (auto old = old_pieces_in(*state, id); old)
     x.old.assign(old->begin(), old->end());
   if (shelf_->has_whole(x.what)) {
@@ -68,7 +69,8 @@ void piece_fetching::bring(const cid& id, done_fn done) {
     return;
   }
   auto step = [this, id](const records::reader& newest, bool& more) { return losses_.lose(newest, id, more); };
-  commit_steps(self_, domain_.commits, step, [this, id](const status&) {
+  commit_steps(self_, domain_.commits, step, [this, id](const status& recorded) {
+    domain_.commits.report("cannot record the loss of a piece", recorded);
     auto& missing = downloads_[id];
     // A follower that cannot reach the holders leaves the decision to pack the contents again to the leader.
     missing.may_salvage = missing.sources.empty() && (missing.members.empty() || domain_.cluster->leading);
@@ -90,9 +92,8 @@ void piece_fetching::look_elsewhere(const cid& id) {
 
 void piece_fetching::mend(const cid& id) {
   shelf_->note_good(id, std::nullopt);
-  bring(id, [id](const status& s) {
-    if (!s)
-      spdlog::warn("piece {}: its file could not be repaired: {}", id.text(), to_string(s.error()));
+  bring(id, [this, id](const status& s) {
+    domain_.health().report("piece " + id.text() + ": its file could not be repaired", s);
   });
 }
 
@@ -197,7 +198,7 @@ void piece_fetching::count(const address& from, const cid& id, const error& e) {
   auto build = [counted, from, id, e](const records::reader& newest) -> result<transaction_builder> {
     return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, id, e);
   };
-  domain_.commits.commit(self_, build, [](const status&) {});
+  domain_.commits.commit_or_report(self_, "cannot count a retrieval", build);
 }
 
 /// Its blocks are served out of it before the record says that it is here.
@@ -220,6 +221,7 @@ void piece_fetching::here(const cid& id, bool fresh) {
 
 void piece_fetching::finish(const cid& id, const status& s) {
   auto x = downloads_.extract(id);
+  domain_.health().set_queued(downloads_.size());
   for (auto& done : x.mapped().done)
     done(s);
 }

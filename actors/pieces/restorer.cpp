@@ -164,7 +164,7 @@ struct restorer_state {
   }
 
   void give_up(restoring_ptr x, const error& e) {
-    spdlog::warn("{} could not be restored: {}", holder_text(x->what.id), to_string(e));
+    d.health().log_error(holder_text(x->what.id) + " could not be restored", e);
     x->answer.deliver(to_caf(e));
   }
 

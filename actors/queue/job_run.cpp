@@ -28,7 +28,7 @@ void job_run::finish(const result<std::string>& outcome) {
   auto build = [this, state = outcome ? "done" : "failed", text = place + message](const records::reader& newest) {
     return finish_run(newest, {job.owner, job.name}, job.runs, state, text, d.world.wall());
   };
-  d.commits.commit(self, build, [this](const status&) { self->quit(); });
+  d.commits.commit_or_report(self, "cannot record the end of a run", build, [this] { self->quit(); });
 }
 
 void job_run::commit(build_transaction build, const std::function<status()>& next) {

@@ -37,7 +37,7 @@ void provider_traffic::record(const address& from, const cid& piece, const error
                       details](const records::reader& newest) -> result<transaction_builder> {
     return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, piece, e, details);
   };
-  d->commits.commit(self, build, [](const status&) {});
+  d->commits.commit_or_report(self, "cannot count a retrieval", build);
 }
 
 std::size_t range_scheduler::load_of(const address& provider) const {

@@ -111,6 +111,7 @@ caf::typed_response_promise<read_ticket> retriever_state::open(const open_read& 
       return;
     }
     reads.emplace(++last, r);
+    d.health().set_queued(reads.size());
     answer.deliver(read_ticket{last, r->entry, r->what.local && r->from != read_from::provider});
   });
   return answer;
@@ -165,6 +166,7 @@ caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wante
 void retriever_state::close(const close_read& which) {
   if (auto known = reads.extract(which.read))
     known.mapped()->closed = true;
+  d.health().set_queued(reads.size());
 }
 
 namespace {

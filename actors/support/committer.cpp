@@ -48,19 +48,44 @@ void committer::commit(caf::scheduled_actor* self, build_transaction build, comm
   attempt(self, std::make_shared<pending>(pending{std::move(build), std::move(done), std::move(options)}));
 }
 
+void committer::commit_or_report(caf::scheduled_actor* self, std::string what, build_transaction build,
+                                 std::function<void()> then) const {
+  commit(self, std::move(build), [this, what = std::move(what), then = std::move(then)](const status& outcome) {
+    report(what, outcome);
+    if (then)
+      then();
+  });
+}
+
+void committer::report(std::string_view what, const status& outcome) const {
+  if (outcome || outcome.error().code != errc::not_found)
+    health->report(what, outcome);
+}
+
+void committer::give_up(const pending& work, const error& e) const {
+  if (e.code != errc::conflict || work.options.conflicts > 1) // a caller that allows one try expects conflicts
+    health->log_error("a commit failed", e);
+  work.done(e);
+}
+
 void committer::attempt(caf::scheduled_actor* self, const std::shared_ptr<pending>& work) const {
   const auto state = records->snapshot();
   auto built = work->build(*state);
-  if (!built || built->empty()) {
-    work->done(built ? status{} : status{built.error()});
-    return;
+  if (!built) {
+    const auto& e = built.error();
+    if (e.code == errc::io || e.code == errc::corrupt || e.code == errc::internal)
+      return give_up(*work, e);
+    spdlog::debug("{}: a rule refused a commit: {}", health->name(), to_string(e.code)); // usually a caller's mistake
+    return work->done(e);
   }
+  if (built->empty())
+    return work->done({});
   auto t = std::move(*built).take();
   if (const auto settled = records::settle_groups(*state, t); !settled)
-    return work->done(settled);
+    return give_up(*work, settled.error());
   const auto broken = invariants ? (*invariants)(*state, t) : std::optional<invariant_violation>{};
   if (!broken)
-    return work->done(broken.error());
+    return give_up(*work, broken.error());
   if (*broken)
     return refuse(self, work, std::move(t), **broken);
   auto again = [this, self, work](const caf::error& e) { failed(self, work, from_caf(e)); };
@@ -102,10 +127,8 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   if (e.code == errc::no_quorum && work->perhaps_written && work->options.blocked && !std::exchange(work->told, true))
     work->options.blocked(fail(errc::outcome_unknown, "This member lost the majority of the cluster during the write, "
                                                       "which is completed when the majority is back."));
-  if (next == commit_next::done) {
-    work->done(e);
-    return;
-  }
+  if (next == commit_next::done)
+    return give_up(*work, e);
   if (next == commit_next::at_once) {
     attempt(self, work);
     return;

@@ -6,8 +6,9 @@
 //   outcome_unknown  → it finds its own work done, and says that nothing is left,
 //   not_leader, overloaded, disk_full, io, timeout → the same after a back-off.
 // While the disk is full the work stays pending and `blocked` is told once, so
-// that the actor can show the problem. Anything else goes to `done`.
+// that the actor can show the problem. Anything else is logged and goes to `done`.
 // A transaction that breaks an invariant is refused with errc::internal, and `invariant.violated` is committed instead.
+#include "actors/support/actor_health.hpp"
 #include "actors/support/timer.hpp"
 #include "messages/actors/records.hpp"
 #include "storage/records/store.hpp"
@@ -54,14 +55,21 @@ struct committer {
   std::shared_ptr<records::record_store> records;
   timer_actor timer;
   std::shared_ptr<const invariant_check> invariants{}; ///< null checks nothing
+  std::shared_ptr<actor_health> health = std::make_shared<actor_health>();
 
   void commit(caf::scheduled_actor* self, build_transaction build, commit_done done, commit_options options = {}) const;
+  /// For a commit whose outcome changes no later step. Passes the outcome to `report`, and then calls `then`.
+  void commit_or_report(caf::scheduled_actor* self, std::string what, build_transaction build,
+                        std::function<void()> then = {}) const;
+  /// Like `actor_health::report`, except that a record that was removed meanwhile is no failure.
+  void report(std::string_view what, const status& outcome) const;
 
 private:
   struct pending;
   void attempt(caf::scheduled_actor* self, const std::shared_ptr<pending>& work) const;
   void refuse(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, transaction t,
               const invariant_violation& broken) const;
+  void give_up(const pending& work, const error& e) const;
   void failed(caf::scheduled_actor* self, const std::shared_ptr<pending>& work, const error& e) const;
 };
 

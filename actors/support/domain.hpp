@@ -73,6 +73,7 @@ struct domain {
   /// Whether the node follows a chain, or did so in an earlier run.
   bool has_chain() const;
   records::record_store& records() const { return *commits.records; }
+  actor_health& health() const { return *commits.health; }
 };
 
 } // namespace weir

@@ -22,7 +22,9 @@ def every_service_and_lane_is_listed(folder: pathlib.Path) -> None:
         report = weir(api, "debug", "services")[0]
         listed = [service["name"] for service in report["services"]]
         known = services_of_the_table()
-        check(listed == [name for name in known if name in listed], f"{listed} is not in the order of {known}")
+        actors = [name for name in listed if name not in known]
+        check(listed == actors + [name for name in known if name in listed], f"{listed} is not in the order of {known}")
+        check({"ffs", "webhooks", "restorer", "retriever"} <= set(actors) and len(set(listed)) == len(listed), listed)
         # A node that is alone runs all services but those of a cluster, and it announces nothing without routing.
         # The settings of the catalog and of warm storage are stored only when an option gives them.
         absent = {"allocations", "idempotency_keys", "leader_jobs", "member_registrar", "leader_registrar",

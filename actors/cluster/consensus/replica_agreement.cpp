@@ -1,5 +1,6 @@
 // What the replica concludes from the other members' greetings: divergence, the feature level, and when to vote.
 #include "actors/cluster/consensus/replica.hpp"
+#include "messages/support/log.hpp"
 #include "storage/records/transaction_builder.hpp"
 
 namespace weir::cluster {
@@ -72,7 +73,11 @@ void raft_replica::raise_level() {
     return;
   records::transaction_builder t;
   level_ ? t.update(*level_, cluster_level{supported}) : t.create(cluster_level{supported});
-  commit(t.take(), [this](const result<committed_ptr>&) { raising_level_ = false; });
+  commit(t.take(), [this](const result<committed_ptr>& raised) {
+    raising_level_ = false;
+    if (!raised)
+      spdlog::debug("cannot raise the feature level, will retry: {}", to_string(raised.error()));
+  });
 }
 
 void raft_replica::end_abstention() {

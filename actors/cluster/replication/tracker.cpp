@@ -215,6 +215,7 @@ void tracker_state::dispatch() {
     length += which < release_lane ? l.queue.size() + l.running : 0;
   }
   components_of(*d.cluster).queue_length = length;
+  d.health().set_queued(length);
   hasten_first_copies();
   for (const auto& [id, j] : jobs)
     if (j.stalled && !lanes[j.lane].queue.empty())
@@ -228,11 +229,12 @@ job& tracker_state::add_job(lane_id which, const object_id& id) {
 
 void tracker_state::finish_after(const object_id& id, task<nothing> work) {
   std::move(work).then([this, id](const result<nothing>& outcome) {
+    if (jobs.at(id).lane != check_lane && !d.stopping->load())
+      d.health().report(id.value + ": will try again", to_status(outcome));
     if (outcome || jobs.at(id).lane == check_lane)
       return finish(id, outcome);
     if (d.stopping->load())
       return;
-    spdlog::warn("{}: will try again: {}", id.value, to_string(outcome.error()));
     run_after(self, d.commits.timer, error_retry_delay, [this, id, outcome] {
       jobs.at(id).changed = true;
       finish(id, outcome);

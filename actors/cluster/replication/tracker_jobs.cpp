@@ -246,7 +246,8 @@ task<nothing> tracker_state::check(object_id id, own_records r) {
     co_return checked;
   if (!lost->empty()) {
     spdlog::warn("{}: this member has lost {} of its contents: {}", id.value, lost->size(), to_string(checked.error()));
-    WEIR_AWAIT_RESULT(std::ignore, detach(id, *lost, to_status(checked))); // the next check finds the loss again
+    WEIR_AWAIT_RESULT(const auto recorded, detach(id, *lost, to_status(checked)));
+    d.commits.report("cannot record a lost copy", to_status(recorded)); // the next check finds the loss again
     co_return fail(errc::corrupt, checked.error().message, checked.error().value);
   }
   spdlog::warn("{}: this member's copy is lost: {}", id.value, to_string(checked.error()));
@@ -255,7 +256,8 @@ task<nothing> tracker_state::check(object_id id, own_records r) {
     WEIR_CHECK(report_lost(*d.cluster, newest, id, checked.error(), t));
     return t;
   };
-  WEIR_AWAIT_RESULT(std::ignore, commit(build)); // the next check finds the loss again
+  WEIR_AWAIT_RESULT(const auto recorded, commit(build));
+  d.commits.report("cannot record a lost copy", to_status(recorded)); // the next check finds the loss again
   co_return checked;
 }
 

@@ -1,6 +1,7 @@
 // The requests that wait for copies before a write is acknowledged.
 #include "actors/cluster/copies/release_check.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
+#include "messages/support/log.hpp"
 
 namespace weir::cluster::tracking {
 
@@ -152,7 +153,10 @@ void tracker_state::on_waiter_due(const object_id& id) {
   auto build = [this, id, retried_copies](const records::reader& newest) {
     return replace_silent_holders(*d.cluster, newest, id, retried_copies);
   };
-  (void)commit(build, {.patient = false}); // the next retry repeats it
+  commit(build, {.patient = false}).then([id](const result<nothing>& replaced) {
+    if (!replaced)
+      spdlog::debug("{}: cannot replace its silent holders, will retry: {}", id.value, to_string(replaced.error()));
+  });
   answer_waiters(id);
 }
 

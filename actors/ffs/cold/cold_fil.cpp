@@ -36,6 +36,7 @@ caf::typed_response_promise<cold_answer> cold_fil_state::store(const cold_store&
     return w->answer;
   }
   waiting[{wish.instance, wish.cid}] = w;
+  d.health().set_queued(waiting.size());
   auto found = cold_content(*d.look(), wish.instance, wish.cid);
   if (!found)
     finish(w, found.error());
@@ -76,6 +77,7 @@ void cold_fil_state::finish(waiter_ptr w, result<cold_answer> how) {
   if (std::exchange(w->over, true))
     return;
   waiting.erase({w->wish.instance, w->wish.cid});
+  d.health().set_queued(waiting.size());
   if (auto known = by_content.find(w->what); known != by_content.end() && known->second == w)
     by_content.erase(known);
   how ? w->answer.deliver(*std::move(how)) : w->answer.deliver(to_caf(how.error()));

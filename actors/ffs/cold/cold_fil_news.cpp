@@ -59,7 +59,7 @@ void cold_fil_state::tell(waiter_ptr w, const cold_view& seen) {
     auto build = [this, w, words](const records::reader& newest) {
       return note_job(newest, w->wish.instance, w->wish.job, {words}, {d.clock->now(), d.world.wall()});
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot write a job's log", build);
   }
 }
 

@@ -49,8 +49,7 @@ struct manager_state {
       if (i.value.deleting && !leaving.contains(i.value.id))
         left.push_back(i.value.id);
     });
-    if (!seen)
-      spdlog::error("ffs_manager: cannot read the instance records: {}", to_string(seen.error()));
+    d.health().report("cannot read the instance records", seen);
     for (auto& of : left) {
       leaving[of];
       begin(of);
@@ -68,6 +67,7 @@ struct manager_state {
 
   /// Its powergate goes at once; then what each scheduler has of it: it may have been moved.
   void begin(const instance_id& of) {
+    d.health().set_queued(leaving.size());
     if (auto gate = gates.extract(of))
       self->send_exit(gate.mapped(), caf::exit_reason::user_shutdown);
     std::vector<scheduler_actor> all;
@@ -94,9 +94,9 @@ struct manager_state {
   }
 
   void dropped(const instance_id& of, const status& how) {
-    if (!how)
-      spdlog::warn("instance {} could not be deleted, will retry: {}", of.value, to_string(how.error()));
+    d.health().report("instance " + of.value + " could not be deleted, will retry", how);
     auto asked = leaving.extract(of);
+    d.health().set_queued(leaving.size());
     for (auto& who : asked.mapped())
       how ? who.deliver(nothing{}) : who.deliver(to_caf(how.error()));
     if (leaving.empty())

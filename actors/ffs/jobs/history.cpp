@@ -137,8 +137,7 @@ struct history_state {
 
   template <class Build>
   void finish(const result<bool>& more, stage next, bool nothing_goes, Build build) {
-    if (!more)
-      spdlog::error("ffs_history: cannot read the records: {}", to_string(more.error()));
+    d.health().report("cannot read the records", more ? status{} : status{more.error()});
     if (!more)
       at = stage::idle; // the next round tries again
     else if (!*more) {
@@ -148,8 +147,7 @@ struct history_state {
     if (nothing_goes)
       return at == stage::idle ? void() : go_on();
     d.commits.commit(self, build, [this](const status& s) {
-      if (!s)
-        spdlog::warn("ffs_history: cannot commit a cleanup step: {}", to_string(s.error()));
+      d.health().report("cannot commit a cleanup step", s);
       if (at != stage::idle)
         go_on();
     });

@@ -40,7 +40,10 @@ void job_state_of::note(job_note words, next then) {
   auto build = [this, words](const records::reader& newest) {
     return note_job(newest, what.instance, what.id, words, at());
   };
-  commit(build, [then](const status&) { then(); });
+  commit(build, [this, then](const status& s) {
+    d.commits.report("cannot write a job's log", s);
+    then();
+  });
 }
 
 void job_state_of::start() {
@@ -219,8 +222,10 @@ void job_state_of::end(job_state state, err_cause why) {
   auto build = [this](const records::reader& newest) { return end_job(newest, what.instance, what.id, how, at()); };
   commit(build, [this](const status& s) {
     crash_point("ffs.ended");
-    if (!s)
-      spdlog::error("job {}: cannot record its result: {}", what.id.value, to_string(s.error()));
+    d.commits.report("job " + what.id.value + ": cannot record its result", s);
+    if (s && how.how == job_state::failed)
+      d.health().log_error("job " + what.id.value + " failed",
+                           error{how.err.code, std::string{info(how.err.code).title}});
     self->send(parts.scheduler, job_ended{what.instance, what.id});
     if (what.why == job_cause::replace) // the CID that it replaced is due
       self->send(parts.scheduler, tick{d.clock->now(), d.clock->finalized()});

@@ -33,8 +33,7 @@ struct job_alarm_state {
       if (j && *j && (*j)->value.state == job_state::in_progress)
         moved[key] = d.clock->now();
     }
-    if (!keys)
-      spdlog::error("job_alarm: cannot read the open jobs: {}", to_string(keys.error()));
+    d.health().report("cannot read the open jobs", keys ? status{} : status{keys.error()});
     follow_log(self, d, state->at(), kinds());
     self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
         .then([](const tick&) {}, [](const caf::error&) {});
@@ -73,7 +72,7 @@ struct job_alarm_state {
              records::fact("since", since)});
       return t;
     };
-    d.commits.commit(self, build, [](const status&) {});
+    d.commits.commit_or_report(self, "cannot report a stuck job", build);
   }
 
   static constexpr const char* name = "job_alarm";

@@ -210,7 +210,10 @@ void job_state_of::put_retrieval(bool pending, const err_cause& why, const token
           {records::fact("cid", what.cid), records::fact("pending", pending)});
     return t;
   };
-  commit(build, [then](const status&) { then(); });
+  commit(build, [this, then](const status& s) {
+    d.commits.report("cannot record a retrieval", s);
+    then();
+  });
 }
 
 /// Only now the size of what a layer outside found is known.
@@ -234,7 +237,10 @@ void job_state_of::keep_it(const hot_info& info) {
   auto build = [this, words](const records::reader& newest) {
     return reach_hot(newest, what.instance, what.id, how, words, at());
   };
-  commit(build, [this](const status&) { cold(); });
+  commit(build, [this](const status& s) {
+    d.commits.report("cannot record the hot step of a job", s);
+    cold();
+  });
 }
 
 } // namespace weir::ffs

@@ -34,8 +34,7 @@ void scheduler_state::start() {
       launch(e);
     }
   }
-  if (!keys)
-    spdlog::error("scheduler {}: cannot read the open jobs: {}", options.name, to_string(keys.error()));
+  d.health().report("cannot read the open jobs", keys ? status{} : status{keys.error()});
   for (auto& e : queued)
     waiting.add(std::move(e));
   resume_moves();
@@ -134,8 +133,13 @@ void scheduler_state::committed(const enqueue& wish, const enqueued& out) {
   pump();
 }
 
+void scheduler_state::report_queue() const {
+  d.health().set_queued(waiting.size() + running.size());
+}
+
 /// Nothing begins before the clock said what time it is.
 void scheduler_state::pump() {
+  report_queue();
   if (d.clock->now() == no_epoch || std::exchange(pumping, true))
     return;
   while (running.size() < options.parallel) {
@@ -155,8 +159,7 @@ void scheduler_state::begin(const job_queue::entry& next) {
   };
   d.commits.commit(self, build, [this, next](const status& s) {
     crash_point("ffs.begun");
-    if (!s)
-      spdlog::error("job {} cannot be started: {}", next.job.value, to_string(s.error()));
+    d.commits.report("job " + next.job.value + " cannot be started", s);
     s ? launch(next) : free_slot(next.job);
   });
 }
@@ -205,7 +208,7 @@ void scheduler_state::died(const job_id& id) {
   r.actor = {};
   if (d.stopping->load())
     return;
-  spdlog::error("job {}: its actor crashed", id.value);
+  d.health().report("job " + id.value, fail(errc::internal, "Its actor crashed."));
   if (++r.deaths < most_deaths)
     return run_after(self, d.commits.timer, std::chrono::seconds{1u << r.deaths},
                      [this, what = r.what] { launch(what); });
@@ -215,7 +218,7 @@ void scheduler_state::died(const job_id& id) {
   auto build = [this, of = r.what.instance, id, how](const records::reader& newest) {
     return end_job(newest, of, id, how, at());
   };
-  d.commits.commit(self, build, [this, id](const status&) { free_slot(id); });
+  d.commits.commit_or_report(self, "cannot end a crashed job", build, [this, id] { free_slot(id); });
 }
 
 void scheduler_state::free_slot(const job_id& id) {

@@ -27,9 +27,7 @@ void scheduler_state::hear(const tick& t) {
           due.push_back((*e)->value);
         return due.size() < due_at_once;
       });
-  if (!scanned)
-    spdlog::error("scheduler {}: cannot read the due renewals and repairs: {}", options.name,
-                  to_string(scanned.error()));
+  d.health().report("cannot read the due renewals and repairs", scanned);
   for (auto& e : due)
     make_due(e, t.now);
 }
@@ -53,8 +51,7 @@ void scheduler_state::make_due(const cid_entry& e, epoch now) {
     made_due.erase({wish.instance, wish.cid});
     if (s)
       committed(wish, *out);
-    else
-      spdlog::warn("cannot queue a {} job for {}: {}", to_string(wish.why), wish.cid.text(), to_string(s.error()));
+    d.commits.report("cannot queue a " + std::string{to_string(wish.why)} + " job for " + wish.cid.text(), s);
   });
 }
 
@@ -91,7 +88,9 @@ void scheduler_state::deal_over(const event& e) {
       t.update(*found, after);
     return t;
   };
-  d.commits.commit(self, build, [this](const status&) { hear(tick{d.clock->now(), d.clock->finalized()}); });
+  d.commits.commit_or_report(self, "cannot record a lost deal", build, [this] {
+    hear(tick{d.clock->now(), d.clock->finalized()});
+  });
 }
 
 } // namespace weir::ffs

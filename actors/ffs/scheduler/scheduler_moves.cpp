@@ -15,8 +15,7 @@ void scheduler_state::resume_moves() {
     if (i.value.scheduler == options.name && !i.value.moved_from.empty())
       moving.push_back(i.value.id);
   });
-  if (!seen)
-    spdlog::error("scheduler {}: cannot read the instance records: {}", options.name, to_string(seen.error()));
+  d.health().report("cannot read the instance records", seen);
   for (auto& of : moving)
     take_over(of);
 }
@@ -29,6 +28,7 @@ void scheduler_state::moved(const instance_id& of) {
     waiting.remove(of);
   else if (!(*i)->value.moved_from.empty())
     take_over(of);
+  report_queue();
 }
 
 void scheduler_state::take_over(const instance_id& of) {
@@ -38,9 +38,9 @@ void scheduler_state::take_over(const instance_id& of) {
   };
   d.commits.commit(self, build, [this, of, out](const status& s) {
     crash_point("ffs.taken_over");
+    d.commits.report("cannot take over instance " + of.value, s);
     if (!s)
-      return spdlog::error("scheduler {}: cannot take over instance {}: {}", options.name, of.value,
-                           to_string(s.error()));
+      return;
     taken(*out);
     if (out->more)
       take_over(of);
@@ -71,7 +71,7 @@ void scheduler_state::sweep(const cid_entry& e) {
                   return swept(newest, of, id, gone);
                 };
                 if (!pins.gone.empty())
-                  d.commits.commit(self, build, [](const status&) {});
+                  d.commits.commit_or_report(self, "cannot record the removal of orphaned pins", build);
               });
 }
 
@@ -80,6 +80,7 @@ void scheduler_state::sweep(const cid_entry& e) {
 void scheduler_state::wait_for_other(const job_queue::entry& what) {
   running.erase(what.job);
   waiting.add(what);
+  report_queue();
   auto e = d.look()->find<cid_entry>({what.instance, what.what});
   if (e && *e && !(*e)->value.running.value.empty()) {
     held.insert({what.instance, what.what});

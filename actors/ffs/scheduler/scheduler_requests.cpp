@@ -45,6 +45,7 @@ scheduler_state::job_promise scheduler_state::cancel(const cancel_job& which) {
 /// Its actor is told to go; whatever it still commits finds a final job.
 void scheduler_state::cancelled(const job& ended) {
   waiting.remove(ended.instance, ended.id);
+  report_queue();
   auto r = running.find(ended.id);
   if (r == running.end())
     return; // it waited: what the cold layer does of this CID is for the job that runs
@@ -112,6 +113,7 @@ scheduler_state::done_promise scheduler_state::drop(const instance_id& of) {
   auto answer = self->make_response_promise<nothing>();
   dropped.insert(of);
   waiting.remove(of); // none of them begins any more
+  report_queue();
   drop_jobs(of, std::make_shared<std::vector<job_id>>(), answer);
   return answer;
 }

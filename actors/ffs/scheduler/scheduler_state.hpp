@@ -64,6 +64,7 @@ struct scheduler_state {
   void drop_pins(const instance_id& of, const cid& after, done_promise answer);
   // scheduler.cpp
   void pump();
+  void report_queue() const;
   void begin(const job_queue::entry& next);
   void launch(const job_queue::entry& what);
   void run_it(const job& what);

@@ -56,7 +56,7 @@ struct sender_state {
       return;
     if (why.code == errc::compacted)
       return skip_to(d.records().oldest());
-    spdlog::warn("webhook {}: cannot watch the journal, will retry: {}", hook.id, to_string(why));
+    d.health().report("webhook " + hook.id + ": cannot watch the journal, will retry", why);
     run_after(self, d.commits.timer, std::chrono::seconds{1}, [this] { follow(); });
   }
 
@@ -130,6 +130,8 @@ struct sender_state {
   void failed(const error& why) {
     if (why.code == errc::shutting_down)
       return;
+    // Only the code is logged, because the URL and the response can contain secrets.
+    d.health().log_error("webhook " + hook.id + " failed", fail(why.code, std::string{info(why.code).title}));
     ++now.failures;
     now.tried = d.world.wall();
     now.err = cause_of(why);
@@ -158,8 +160,7 @@ struct sender_state {
       return note_webhook(newest, of, id, at);
     };
     d.commits.commit(self, build, [this, then](const status& done) {
-      if (!done && done.error().code != errc::shutting_down)
-        spdlog::warn("webhook {}: cannot save its state: {}", hook.id, to_string(done.error()));
+      d.commits.report("webhook " + hook.id + ": cannot save its state", done);
       saved = done.ok();
       then();
     });

@@ -30,8 +30,7 @@ struct webhooks_state {
   void start() {
     auto state = d.look();
     auto seen = state->each<webhook>([&](const records::stored<webhook>& w) { send_for(w.value); });
-    if (!seen)
-      spdlog::error("webhooks: cannot read the records: {}", to_string(seen.error()));
+    d.health().report("cannot read the records", seen);
     follow_log(self, d, state->at(), kinds());
   }
 

@@ -319,8 +319,9 @@ private:
     ids.push_back(key.id);
     if (ids.size() <= max_finished_fetches_per_owner)
       return;
-    std::ignore =
-        commit([owner = key.owner, id = ids.front()](const records::reader& state) -> result<transaction_builder> {
+    env().commits.commit_or_report(
+        self(), "cannot delete a finished fetch",
+        [owner = key.owner, id = ids.front()](const records::reader& state) -> result<transaction_builder> {
           WEIR_TRY(const auto oldest, state.get<dag_fetch>({owner, id}));
           transaction_builder t;
           t.remove(oldest);

@@ -13,6 +13,10 @@ void service_directory::add(const service_id& id, service_actor handle) {
   statuses_.push_back({.name = std::string{id.name}, .placement = id.placement});
 }
 
+void service_directory::add_actor(std::shared_ptr<const actor_health> health, actor_placement placement) {
+  actors_.emplace_back(std::move(health), placement);
+}
+
 std::vector<service_id> service_directory::ids() const {
   std::vector<service_id> all(services_.size());
   std::ranges::transform(services_, all.begin(), [](const auto& entry) { return entry.first; });
@@ -56,8 +60,21 @@ void service_directory::update_status(const service_id& id, const std::function<
 }
 
 std::vector<service_status> service_directory::statuses() const {
+  std::vector<service_status> all;
+  for (const auto& [health, placement] : actors_) {
+    auto now = health->summarize();
+    all.push_back({.name = health->name(),
+                   .placement = placement,
+                   .running = now.running,
+                   .queued = now.queued,
+                   .failing = now.failing,
+                   .last_error = std::move(now.last_error),
+                   .last_error_time = now.last_error_time,
+                   .is_service = false});
+  }
   const std::lock_guard lock{mutex_};
-  return statuses_;
+  all.insert(all.end(), statuses_.begin(), statuses_.end());
+  return all;
 }
 
 } // namespace weir

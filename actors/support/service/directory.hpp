@@ -9,6 +9,7 @@
 //
 // Sender and handler are checked against these at compile time. In between, all requests travel in one kind of CAF
 // message, so that the frame of the services is compiled once.
+#include "actors/support/actor_health.hpp"
 #include "actors/support/service/access.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "actors/support/service/task.hpp"
@@ -72,12 +73,15 @@ struct service_status {
   std::uint64_t scheduled = 0; ///< items that have a due time
   std::string last_error;      ///< of a pass, with the item's key
   unix_ms last_error_time;
+  bool is_service = true; ///< false for an actor that reports through `actor_health`
 };
 
 /// The services of a node. It is filled before any actor starts, and then any thread may use it.
 class service_directory {
 public:
   void add(const service_id& id, service_actor handle);
+  /// Lists an actor that is not a service in `statuses`, before the services.
+  void add_actor(std::shared_ptr<const actor_health> health, actor_placement placement);
   /// Of the services that this node's role runs, in start order.
   std::vector<service_id> ids() const;
 
@@ -111,6 +115,7 @@ private:
   std::size_t index_of(const service_id& id) const;
 
   std::vector<std::pair<service_id, service_actor>> services_;
+  std::vector<std::pair<std::shared_ptr<const actor_health>, actor_placement>> actors_;
   mutable std::mutex mutex_;
   std::vector<service_status> statuses_; ///< parallel to `services_`
 };

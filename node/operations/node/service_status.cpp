@@ -40,7 +40,9 @@ struct services_view {
   std::vector<lane_view> lanes;
   void describe(schema::builder& f) {
     f.named("Services");
-    f("services", services, "In the order in which they start.");
+    f("services", services,
+      "In the order in which they start. Actors that are not services come first. They count no requests or due times, "
+      "and their `failing` covers the last hour.");
     f("lanes", lanes, "The lanes of the pool that runs blocking work.");
   }
 };

@@ -205,8 +205,10 @@ setup_check check_services(const setup_facts& f) {
   std::vector<std::string> failing;
   for (const auto& one : f.services)
     if (one.failing > 0)
-      failing.push_back("The service " + one.name + " is retrying " + std::to_string(one.failing)
-                        + (one.failing == 1 ? " item" : " items") + " (last error: " + one.last_error + ").");
+      failing.push_back((one.is_service ? "The service " + one.name + " is retrying "
+                                        : "In the last hour, " + one.name + " has failed on ")
+                        + std::to_string(one.failing) + (one.failing == 1 ? " item" : " items")
+                        + " (last error: " + one.last_error + ").");
   if (failing.empty())
     return check_passed("No service has work that fails.");
   return check_warning(join_with(failing, " "),

@@ -2,6 +2,7 @@
 #include "actors/support/committer.hpp"
 
 #include "tests/support/actor_fixture.hpp"
+#include "tests/support/log_lines.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <deque>
@@ -136,6 +137,27 @@ TEST_F(committing, what_cannot_get_better_is_an_answer) {
   ASSERT_TRUE(result);
   EXPECT_EQ(result->error().code, errc::too_large);
   EXPECT_EQ(script->tries, 1);
+}
+
+TEST_F(committing, a_final_error_is_logged_and_one_that_is_retried_is_not) {
+  log_lines log;
+  commit({errc::overloaded, errc::too_large});
+  EXPECT_NE(log.text().find("a commit failed: too-large"), std::string::npos) << log.text();
+  EXPECT_EQ(log.text().find("a commit failed: overloaded"), std::string::npos) << log.text();
+}
+
+TEST_F(committing, a_commit_without_a_handler_reports_its_error_and_goes_on) {
+  const committer commits{{}, records, {}};
+  int continued = 0;
+  const auto failing_after = [&](const weir::result<transaction_builder>& built) {
+    commits.commit_or_report(
+        nullptr, "cannot count", [&built](const records::reader&) { return built; }, [&continued] { ++continued; });
+    return commits.health->summarize().failing;
+  };
+  EXPECT_EQ(failing_after(fail(errc::not_found)), 0U);
+  EXPECT_EQ(failing_after(fail(errc::corrupt)), 1U);
+  EXPECT_EQ(failing_after(transaction_builder{}), 0U);
+  EXPECT_EQ(continued, 3);
 }
 
 } // namespace
