@@ -19,7 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t default_kept_backups = 7;
-constexpr std::string_view restored_run_message = "The records were restored from the backup of this run.";
+/// Part of the stored format: it is all that marks such a run in the records of every release, so it must not change.
+constexpr std::string_view restored_run_marker = "The records were restored from the backup of this run.";
 
 fs::path backup_folder(const fs::path& data, const queue_job& job) {
   return job.settings.target.empty() ? data / "backups" : fs::path{job.settings.target};
@@ -52,7 +53,7 @@ void prune_backups(const records::reader& state, const fs::path& folder, const q
     return;
   auto names = list_backups(folder, job);
   for (const auto& run : *runs)
-    if (run.message == restored_run_message)
+    if (run.message == restored_run_marker) // wording of the stored format
       std::erase_if(names, [first = backup_name(job, run.started), last = backup_name(job, run.finished)](
                                const std::string& name) { return name >= first && name < last; });
   std::error_code ignored;
@@ -196,7 +197,7 @@ result<transaction_builder> finish_orphaned_run(const records::reader& state, co
   WEIR_TRY(const auto run, state.find<queue_run>({std::get<0>(key), std::get<1>(key), ~number}));
   // A backup has no journal, so after a restore the journal begins after the transaction that started the run.
   const bool restored = job && run && job->value.settings.kind == "backup" && store.oldest() > run->rev;
-  return restored ? finish_run(state, key, number, "done", std::string{restored_run_message}, now)
+  return restored ? finish_run(state, key, number, "done", std::string{restored_run_marker}, now)
                   : finish_run(state, key, number, "failed", "The run was interrupted.", now);
 }
 

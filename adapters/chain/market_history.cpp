@@ -12,6 +12,7 @@ namespace {
 
 bool says_any_of(const error& e, std::initializer_list<std::string_view> signs) {
   return std::any_of(signs.begin(), signs.end(),
+                     // wording of the chain node
                      [&](auto sign) { return e.message.find(sign) != std::string::npos || e.value == sign; });
 }
 

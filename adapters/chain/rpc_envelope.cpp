@@ -19,6 +19,7 @@ bool is_missing(std::int64_t code, const std::string& message) {
 
 /// What the gateway of Lotus says to a call that waited for its turn in vain.
 bool is_limited(const std::string& message) {
+  // wording of Lotus's gateway
   return message.starts_with("server busy.") || message.starts_with("connection limited.");
 }
 

@@ -36,6 +36,7 @@ struct transfer : std::enable_shared_from_this<transfer> {
   std::weak_ptr<call> upstream;
   std::string buffer;
   bool reading = false, paused = false, waiting = false, answered = false;
+  bool refused = false; ///< the target accepted no connection
   std::optional<status> body_end;
 
   /// The client's body is not touched until the server asks for it, so that another server can still get it.
@@ -95,7 +96,6 @@ struct transfer : std::enable_shared_from_this<transfer> {
     if (answered)
       outcome ? x->end() : x->abort();
     const auto& request = x->request();
-    const bool refused = !outcome && outcome.error().message.find("does not accept connections") != std::string::npos;
     const bool harmless = options.is_read || request.has_body || refused;
     std::exchange(options, {}).done(outcome, !answered && !reading && harmless && x->open());
   }
@@ -118,9 +118,10 @@ std::weak_ptr<call> forward(client& over, const exchange_ptr& x, forward_options
   t->options = std::move(options);
   if (from.has_body)
     to.source = upload{[t](std::span<std::uint8_t> into) { return t->read(into); }, from.content_length};
-  t->upstream =
-      over.stream(std::move(to), {[t](const client_head& h) { t->begin(h); }, [t](bytes_view data) { t->write(data); },
-                                  [t](const status& s) { t->finish(s); }});
+  t->upstream = over.stream(std::move(to), {.head = [t](const client_head& h) { t->begin(h); },
+                                            .data = [t](bytes_view data) { t->write(data); },
+                                            .done = [t](const status& s) { t->finish(s); },
+                                            .connect_failed = [t] { t->refused = true; }});
   x->on_close([upstream = t->upstream] {
     if (const auto running = upstream.lock())
       running->cancel();

@@ -105,6 +105,7 @@ result<auction_status> auctioneer_client::query(const std::string& id) const {
   if (!fetched) {
     // broker-core answers 500 for a job that it does not know.
     auto why = fetched.error();
+    // wording of the auctioneer
     if (why.code == errc::protocol && why.message.find("storage request info: not found") != std::string::npos)
       why.code = errc::not_found;
     return why;

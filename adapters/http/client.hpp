@@ -36,6 +36,8 @@ struct call_events {
   std::function<void(status)> done;
   /// A field behind the body (RFC 9112, 7.1.2): before `done`.
   std::function<void(std::string_view name, std::string_view value)> trailer = {};
+  /// Before `done`, if no connection could be opened, so that the server has not seen the request.
+  std::function<void()> connect_failed = {};
 };
 
 /// A call under way. Letting go of it does not end it.

@@ -242,6 +242,8 @@ status curl_call::outcome(CURLcode code) {
   if (barred_ && code != CURLE_OK)
     return fail(errc::unreachable, "The request was blocked, because the host is not a public internet address.",
                 request_.url);
+  if (code == CURLE_COULDNT_CONNECT && events_.connect_failed)
+    events_.connect_failed();
   return refusal_ ? status{*refusal_} : curl_outcome(code, message_, request_.url, head_told_);
 }
 

@@ -111,6 +111,7 @@ http::call_ptr kubo_client::pin_name(const cid& id, const std::string& type, the
 
 http::call_ptr kubo_client::unpin(const cid& id, then_status done) {
   return ask(quick("pin/rm", {{"arg", id.text()}}), [done = std::move(done)](const result<json::value>& got) {
+    // wording of Kubo
     bool gone = got || got.error().message.find("not pinned") != std::string::npos;
     done(gone ? status{} : status{got.error()});
   });

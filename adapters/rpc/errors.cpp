@@ -28,7 +28,7 @@ void drop_prefix(std::string_view& text, std::string_view prefix) {
 
 /// Takes "value: X" and "limit: Y" off the end.
 void take_details(error& e) {
-  auto open = e.message.rfind(" (");
+  auto open = e.message.rfind(" ("); // wording of the released wire format: an exception has only text
   if (open == e.message.npos || !e.message.ends_with(')'))
     return;
   std::string_view inside{e.message};

@@ -8,7 +8,7 @@ namespace weir {
 inline error without_server_path(error e) {
   const bool of_storage = e.code == errc::io || e.code == errc::disk_full || e.code == errc::corrupt
                           || e.code == errc::changed || e.code == errc::malformed || e.code == errc::internal
-                          || e.message.ends_with("No such file or directory.");
+                          || e.message.ends_with("No such file or directory."); // wording of strerror
   if (of_storage && e.value.starts_with('/'))
     e.value.clear();
   return e;

@@ -5,11 +5,22 @@
 
 namespace weir::json {
 
+namespace {
+
+std::string status_value(int status) {
+  return "status " + std::to_string(status);
+}
+
+} // namespace
+
+bool is_foreign_refusal(const error& e) {
+  return e.code == errc::protocol && e.value >= status_value(400) && e.value <= status_value(499);
+}
+
 error read_problem(int status, const std::string& body) {
   auto parsed = parse(body);
   if (!parsed || !parsed->has("code"))
-    return fail(errc::protocol, "The server's response is not from Weir. Check --api.",
-                "status " + std::to_string(status));
+    return fail(errc::protocol, "The server's response is not from Weir. Check --api.", status_value(status));
   const auto& document = *parsed;
   return fail(errc_from_name(document["code"].string()), document["detail"].string(), document["value"].string(),
               document["limit"].string());

@@ -9,5 +9,7 @@ namespace weir::json {
 
 /// errc::protocol when the body is not one of Weir's.
 error read_problem(int status, const std::string& body);
+/// Whether `read_problem` made the error from a 4xx response that is not from Weir, such as a proxy's.
+bool is_foreign_refusal(const error& e);
 
 } // namespace weir::json

@@ -37,6 +37,7 @@ bool is_at_fault(const deal& before, const deal& ended, const deal_policy& polic
 
 /// In the words of Boost and Curio. Curio reports a price or size outside of its ask as a failure of its filters.
 bool wants_higher_price(const deal& d) {
+  // wording of Boost and Curio
   auto says = [&](std::string_view words) { return d.problem.message.find(words) != std::string::npos; };
   return d.state == deal_state::rejected && (says("asking price") || says("failed to apply filters"));
 }

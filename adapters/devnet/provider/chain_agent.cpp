@@ -146,6 +146,7 @@ result<std::optional<landed_message>> chain_agent::search(const cid& message) {
 
 result<chain_agent::deal_view> chain_agent::deal(std::uint64_t id) {
   auto r = call("StateMarketStorageDeal", json::array({id, head_key}));
+  // wording of Lotus
   if (!r && r.error().code == errc::chain_error && r.error().message.find("not found") != std::string::npos)
     return deal_view{};
   if (!r)
@@ -172,6 +173,7 @@ status chain_agent::push(const filecoin::signed_message& m) {
   auto signature = json::object({{"Type", static_cast<int>(m.sig.kind)}, {"Data", base64_encode(m.sig.data)}});
   auto r =
       call("MpoolPush", json::array({json::object({{"Message", show(m.msg)}, {"Signature", std::move(signature)}})}));
+  // wording of Lotus
   if (r || r.error().message.find("already in mpool") != std::string::npos)
     return {};
   return r.error();

@@ -121,6 +121,7 @@ bool provider::have_collateral(const token_amount& needed) {
 /// its nonce, or a reorg lost one before it. A message that is merely late lands, and a second one would fail.
 void provider::resend(provider_deal& d, deal_step when_lost) {
   auto sent = chain_.push(d.message);
+  // wording of Lotus
   bool lost = !sent && sent.error().message.find("nonce too low") != std::string::npos;
   if (!lost && head_ > d.since + message_life) {
     auto next = chain_.prepare(key_, d.message.msg); // for the first free nonce

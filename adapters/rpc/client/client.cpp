@@ -43,6 +43,7 @@ std::shared_ptr<kj::AsyncIoContext> loop_of_this_thread() {
 
 /// KJ has words for this, and no type.
 error explained(error e, bool connected) {
+  // wording of KJ
   if (e.value.find("certificate is not trusted") != std::string::npos)
     return fail(errc::signature,
                 "The node's certificate is not trusted: name its authority (ca_file), or the name "

@@ -60,9 +60,10 @@ public:
         return datasets::malformed_index("a file is in a CAR that the root does not list");
       for (part.select(offset, offset + length); !part.done();) {
         const http::byte_range range{part.wanted().offset, part.wanted().length};
-        const auto fetch = [&](const cid& id) {
-          return from_holders(source.car, {.url = "/piece/" + id.text(), .range = range},
-                              [&part](bytes_view received) { return part.accept(received); });
+        const auto fetch = [&](const cid& id, bool& not_found) {
+          return from_holders(
+              source.car, {.url = "/piece/" + id.text(), .range = range},
+              [&part](bytes_view received) { return part.accept(received); }, &not_found);
         };
         WEIR_TRY(const auto data, piece->second.read(fetch));
         WEIR_CHECK(data.empty() ? status{} : sink(data));
@@ -125,14 +126,17 @@ private:
   }
 
   /// Sends `request`, whose URL is a path, to one holder after the other until `accept` takes the answer.
+  /// Sets `not_found` if a holder answers 404.
   result<bytes> from_holders(const cid& id, const http::client_request& request,
-                             const std::function<result<bytes>(bytes_view)>& accept) {
+                             const std::function<result<bytes>(bytes_view)>& accept, bool* not_found = nullptr) {
     WEIR_TRY(auto holders, holders_of(id));
     std::string problems;
     for (auto base = holders.begin(); base != holders.end(); ++base) {
       auto attempt = request;
       attempt.url = *base + request.url;
       const auto body = datasets::fetch_body(providers_, *base, std::move(attempt));
+      if (not_found != nullptr && !body && body.error().code == errc::not_found)
+        *not_found = true;
       auto data = body ? accept(as_bytes(*body)) : body.error();
       if (data && base != holders.begin()) {
         std::rotate(holders.begin(), base, holders.end());

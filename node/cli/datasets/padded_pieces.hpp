@@ -18,16 +18,17 @@ public:
   }
 
   /// Tries the piece that worked last, and then the others. Returns the first error if none works.
+  /// `fetch(piece, not_found)` sets the flag if a provider answers 404.
   template <class Fetch>
   result<bytes> read(const Fetch& fetch) {
     std::unique_lock lock{mutex_};
     const auto pieces = pieces_;
     lock.unlock();
-    auto first = fetch(pieces[0]);
+    bool not_found = false;
+    auto first = fetch(pieces[0], not_found);
     // Only a provider that answers "not found" can have the CAR under another name.
-    for (std::size_t i = 1;
-         !first && first.error().message.find(" answered 404") != std::string::npos && i < pieces.size(); ++i)
-      if (auto data = fetch(pieces[i])) {
+    for (std::size_t i = 1; !first && not_found && i < pieces.size(); ++i)
+      if (auto data = fetch(pieces[i], not_found)) {
         lock.lock();
         std::iter_swap(pieces_.begin(), std::ranges::find(pieces_, pieces[i]));
         return data;

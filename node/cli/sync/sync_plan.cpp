@@ -3,6 +3,7 @@
 #include "messages/support/retry.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/support/problem.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/import/extra_attributes.hpp"
 
@@ -111,7 +112,7 @@ bool is_outage(const error& e) {
   constexpr std::array codes{errc::unreachable, errc::timeout,    errc::overloaded,     errc::shutting_down,
                              errc::no_quorum,   errc::not_leader, errc::outcome_unknown};
   // A broken connection and a reverse proxy's own answers are protocol errors.
-  return std::ranges::count(codes, e.code) > 0 || (e.code == errc::protocol && !e.value.starts_with("status 4"));
+  return std::ranges::count(codes, e.code) > 0 || (e.code == errc::protocol && !json::is_foreign_refusal(e));
 }
 
 status sync_target::with_retries(const std::function<status()>& attempt) const {

@@ -8,8 +8,6 @@ namespace weir::cli {
 
 namespace {
 
-constexpr std::string_view unclosed_quote = "A quote is not closed.";
-
 bool starts_formula(std::string_view cell) {
   const auto first = cell.find_first_not_of(" \"");
   return first != cell.npos && std::string_view{"=+-@"}.find(cell[first]) != cell.npos;
@@ -24,9 +22,7 @@ bool has_control_character(std::string_view name) {
   });
 }
 
-} // namespace
-
-result<std::vector<std::string>> csv_fields(std::string_view row, char separator) {
+result<std::vector<std::string>> split_csv_row(std::string_view row, char separator, bool& ends_in_quote) {
   std::vector<std::string> fields;
   for (;; row.remove_prefix(1)) {
     auto& field = fields.emplace_back();
@@ -35,8 +31,9 @@ result<std::vector<std::string>> csv_fields(std::string_view row, char separator
     row.remove_prefix(quoted ? open : 0);
     while (row.starts_with('"')) { // a doubled quote closes one part and opens the next
       const auto close = row.find('"', 1);
-      if (close == row.npos)
-        return fail(errc::malformed, std::string{unclosed_quote});
+      ends_in_quote = close == row.npos;
+      if (ends_in_quote)
+        return fail(errc::malformed, "A quote is not closed.");
       field += row.substr(1, close - 1);
       row.remove_prefix(close + 1);
       field += row.starts_with('"') ? "\"" : "";
@@ -52,9 +49,16 @@ result<std::vector<std::string>> csv_fields(std::string_view row, char separator
   }
 }
 
+} // namespace
+
+result<std::vector<std::string>> csv_fields(std::string_view row, char separator) {
+  bool ends_in_quote = false;
+  return split_csv_row(row, separator, ends_in_quote);
+}
+
 bool csv_row_continues(std::string_view row, char separator) {
-  const auto fields = csv_fields(row, separator);
-  return !fields && fields.error().message == unclosed_quote;
+  bool ends_in_quote = false;
+  return !split_csv_row(row, separator, ends_in_quote) && ends_in_quote;
 }
 
 result<std::string> csv_file_name(const std::string& name) {

@@ -54,7 +54,8 @@ status target_check::file(const fs::path& at, std::uint64_t size) {
   if (::lstat(at.c_str(), &there) != 0)
     return nothing_there(errno) ? may_change(at.parent_path()) : os_error(errno, "The file cannot be created", at);
   WEIR_CHECK(check_replaceable(at));
-  if (!force_)
+  needs_force_ = !force_;
+  if (needs_force_)
     return already_taken(at);
   WEIR_CHECK(may_change(at.parent_path()));
   if (only_own_ && there.st_uid != ::geteuid())

@@ -213,7 +213,7 @@ status tree_download::check_folder(const fs::path& out) {
       WEIR_CHECK(places.file(to, needs_room ? entry.size.value_or(0) : 0));
     return false;
   });
-  if (!listed && listed.error().message == already_taken(out).message && can_continue())
+  if (!listed && places.needs_force() && can_continue())
     return fail(errc::already_exists, listed.error().message + " --continue writes only what is missing.",
                 listed.error().value);
   return listed ? places.room(out) : listed;

@@ -68,7 +68,7 @@ function Transfer({ of, wallet, fund }: { of: Instance; wallet: FfsWallet; fund:
     } catch (problem) {
       if (!(problem instanceof ApiError)) return setErrors({ rest: String(problem) })
       const words = wordsOf(problem)
-      setErrors(/address/i.test(problem.message) && problem.value === to.trim() && !fund ? { to: words } : { rest: words })
+      setErrors(problem.value === to.trim() && !fund ? { to: words } : { rest: words })
     }
   })
   return (
