@@ -84,7 +84,8 @@ void release_pin_claim(caf::scheduled_actor* self, const domain& d, const remove
     }
     return t;
   };
-  auto finish = [pending = std::make_shared<std::function<void()>>(done)](const auto&) {
+  auto finish = [pending = std::make_shared<std::function<void()>>(done), commits = d.commits](const status& outcome) {
+    commits.report("cannot remove a pin from its owner's usage", outcome);
     if (*pending)
       std::exchange(*pending, {})();
   };

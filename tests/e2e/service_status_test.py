@@ -3,7 +3,9 @@
 import pathlib
 import re
 
-from harness import check, devnet_node, run_tests, weir
+from cluster_fixture import eventually
+from ffs_tenant import BOTH, HOT, Tenant, sealing
+from harness import check, devnet_node, run_tests, run_weir, weir
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LANES = ["read", "history", "file", "password", "transfer", "download"]
@@ -57,5 +59,36 @@ def a_request_is_counted_by_its_service(folder: pathlib.Path) -> None:
         check((answered() > before) == ("credentials" in services_of_the_table()), f"{before}, then {answered()}")
 
 
+def the_scheduler_reports_its_jobs_and_its_last_error(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        def scheduler() -> dict:
+            return next(one for one in api.get("/api/v1/debug/services")["services"] if one["name"].startswith("scheduler "))
+
+        tenant = Tenant(api)
+        (folder / "absent").write_bytes(b"never staged" * 100)
+        job = tenant.push(weir(None, "cid", folder / "absent")[-1]["cid"], HOT)
+        check(tenant.wait(job)["state"] == "failed", tenant.job(job))
+        eventually(lambda: job in scheduler()["lastError"] and scheduler()["queued"] == 0, "the failed job")
+        check(scheduler()["failing"] == 0, "a tenant's mistake counts against the node")
+        sealing(api, False)
+        tenant.push(tenant.stage(b"staged" * 100), BOTH)
+        eventually(lambda: scheduler()["queued"] == 1, "the open job")
+
+
+def the_doctor_names_a_block_that_cannot_be_repaired(folder: pathlib.Path) -> None:
+    source = folder / "source.bin"
+    source.write_bytes(b"a" * 3_000_000)
+    with devnet_node(folder, "--reference-root", folder) as (_, api, _):
+        def services() -> dict[str, str]:
+            return next(one for one in api.get("/api/v1/doctor")["checks"] if one["name"] == "services")
+
+        made = weir(api, "add", source, "--reference")[-1]
+        source.write_bytes(b"b" * 3_000_000)
+        check(run_weir("get", made["cid"], "-o", folder / "back", "--api", api.base).returncode == 1, "the read succeeded")
+        eventually(lambda: "block_repairer has failed" in services()["detail"], "the doctor's warning")
+        check(services()["status"] == "warning" and "cannot be repaired" in services()["detail"], services())
+
+
 if __name__ == "__main__":
-    run_tests([every_service_and_lane_is_listed, a_request_is_counted_by_its_service])
+    run_tests([every_service_and_lane_is_listed, a_request_is_counted_by_its_service,
+               the_scheduler_reports_its_jobs_and_its_last_error, the_doctor_names_a_block_that_cannot_be_repaired])
