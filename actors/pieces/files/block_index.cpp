@@ -15,7 +15,7 @@ namespace {
 constexpr const char* table = "piece-blocks";
 /// piece → how the keys of its rows begin, one after the other; nothing: the table has to be looked through for them.
 constexpr const char* indexed_table = "indexed-pieces";
-constexpr std::size_t slice = 1000;
+constexpr std::size_t index_rows_per_write = 1000;
 constexpr std::size_t beginning = 10;        ///< bytes: what the hash is, and 64 bits of it
 constexpr std::size_t most_listed = 100'000; ///< blocks; to look for more of them one by one takes as long as the table
 
@@ -24,12 +24,12 @@ using place_key = std::tuple<std::string, cid>; ///< multihash, piece
 /// Held shared by `add` and exclusively by `list`, so that a half-written index is never given to another member.
 std::shared_mutex index_additions;
 
-std::string text_of(const cid& block) {
+std::string block_key_of(const cid& block) {
   return std::string{as_text(block.multihash())};
 }
 
 std::string key_of(const cid& block, const cid& piece) {
-  return records::encode_key(place_key{text_of(block), piece});
+  return records::encode_key(place_key{block_key_of(block), piece});
 }
 
 std::string beginnings(const cid& piece, const std::vector<block_index::entry>& entries) {
@@ -56,7 +56,7 @@ status block_index::add(const cid& piece, const std::vector<entry>& entries) {
     put_varint(value, entries[i].length);
     rows.push_back({table, key_of(entries[i].block, piece), std::move(value)});
     bool last = i + 1 == entries.size();
-    if (last || rows.size() >= slice) {
+    if (last || rows.size() >= index_rows_per_write) {
       WEIR_CHECK(records_->local_write(rows, last ? records::durability::synced : records::durability::lazy));
       rows.clear();
     }
@@ -92,7 +92,7 @@ status block_index::remove(const cid& piece) {
     auto parts = records::decode_key<place_key>(key);
     if (parts && std::get<1>(*parts) == piece)
       rows.push_back({table, std::string{key}, std::nullopt});
-    if (rows.size() < slice)
+    if (rows.size() < index_rows_per_write)
       return true;
     failed = records_->local_write(rows, records::durability::lazy);
     rows.clear();
@@ -128,7 +128,7 @@ status block_index::copy_to(records::record_store& other, const std::function<bo
   std::unique_lock lock{index_additions}; // a piece that is listed now has all its rows
   WEIR_CHECK(copy_table(indexed_table, 16));
   lock.unlock();
-  WEIR_CHECK(copy_table(table, slice));
+  WEIR_CHECK(copy_table(table, index_rows_per_write));
   return other.local_write(rows, records::durability::synced);
 }
 
@@ -160,7 +160,7 @@ result<std::vector<block_index::entry>> block_index::list(const cid& piece, cons
 
 result<std::vector<block_place>> block_index::find(const cid& block) const {
   std::vector<block_place> found;
-  auto prefix = records::encode_prefix(text_of(block));
+  auto prefix = records::encode_prefix(block_key_of(block));
   WEIR_CHECK(records_->local_scan(table, {prefix, {}}, [&](std::string_view key, std::string_view value) {
     auto parts = records::decode_key<place_key>(key);
     auto rest = as_bytes(value);
