@@ -65,8 +65,7 @@ error translated(error e) {
     return e;
   if (e.value.starts_with(lotus::reverted_prefix))
     return fail(errc::precondition, e.message, e.value.substr(lotus::reverted_prefix.size()));
-  // wording of Lotus
-  if (e.value == lotus::no_such_method || e.message.find("EnableEthRPC") != std::string::npos)
+  if (e.value == lotus::no_such_method || e.message.find("EnableEthRPC") != std::string::npos) // wording of Lotus
     return fail(errc::unsupported,
                 "The chain node does not serve the Ethereum API, which warm storage needs. In Lotus, "
                 "set Fevm.EnableEthRPC = true.");

@@ -58,8 +58,9 @@ struct service::frame {
   }
 
   void start(const records::reader& state, retry_schedule retries) {
-    if (const auto started = logic.start(state); !started) {
-      report("start", started.error());
+    const auto started = logic.start(state);
+    logic.report_outcome("start", started);
+    if (!started) {
       run_after(self, d.commits.timer, retries.next().value_or(options.retries.max),
                 [this, retries] { start(*d.look(), retries); });
     }
