@@ -1,5 +1,6 @@
 #include "storage/ipld/dag_cbor.hpp"
 
+#include "storage/ipld/cbor.hpp"
 #include "storage/ipld/utf8.hpp"
 
 #include <algorithm>
@@ -10,9 +11,6 @@ namespace weir::ipld {
 
 namespace {
 
-enum major : std::uint8_t { unsigned_int, negative_int, byte_string, text_string, array, table, tag, simple };
-constexpr std::uint64_t link_tag = 42;
-
 bool key_before(std::string_view a, std::string_view b) {
   return a.size() != b.size() ? a.size() < b.size() : a < b;
 }
@@ -22,35 +20,16 @@ class cbor_reader {
 public:
   explicit cbor_reader(bytes_view data, bool lenient) : lenient_{lenient}, begin_{data}, rest_{data} {}
 
-  struct head {
-    std::uint8_t kind;
-    std::uint8_t info;
-    std::uint64_t argument;
-  };
-
   error wrong(std::string what) const {
     return fail(errc::malformed, "Invalid DAG-CBOR: " + std::move(what) + ".",
                 "offset " + std::to_string(begin_.size() - rest_.size()));
   }
 
-  result<head> take_head() {
-    if (rest_.empty())
-      return wrong("it is truncated");
-    head h{static_cast<std::uint8_t>(rest_[0] >> 5), static_cast<std::uint8_t>(rest_[0] & 31), 0};
-    rest_ = rest_.subspan(1);
-    if (h.info < 24) {
-      h.argument = h.info;
-      return h;
-    }
-    if (h.info > 27)
-      return wrong("a length is indefinite or reserved");
-    std::size_t width = std::size_t{1} << (h.info - 24);
-    if (rest_.size() < width)
-      return wrong("it is truncated");
-    for (std::size_t i = 0; i < width; ++i)
-      h.argument = h.argument << 8 | rest_[i];
-    rest_ = rest_.subspan(width);
-    if (!lenient_ && h.kind != simple && !shortest(h.argument, width))
+  result<cbor::item_head> take_head() {
+    auto h = cbor::take_head(rest_);
+    if (h.problem != nullptr)
+      return wrong(h.problem);
+    if (!lenient_ && h.kind != cbor::simple && !cbor::is_shortest(h))
       return wrong("a number is not in its shortest form");
     return h;
   }
@@ -73,7 +52,7 @@ public:
 
   result<cid> take_link() {
     WEIR_TRY(auto h, take_head());
-    if (h.kind != byte_string)
+    if (h.kind != cbor::byte_string)
       return wrong("a link is not a byte string");
     WEIR_TRY(auto raw, take_bytes(h.argument));
     if (raw.empty() || raw[0] != 0)
@@ -86,19 +65,6 @@ public:
   std::size_t left() const { return rest_.size(); }
 
 private:
-  static bool shortest(std::uint64_t n, std::size_t width) {
-    switch (width) {
-    case 1:
-      return n >= 24;
-    case 2:
-      return n > 0xff;
-    case 4:
-      return n > 0xffff;
-    default:
-      return n > 0xffffffff;
-    }
-  }
-
   bool lenient_;
   bytes_view begin_;
   bytes_view rest_;
@@ -119,7 +85,7 @@ result<value> read_list(cbor_reader& in, std::uint64_t size, std::size_t depth) 
 
 result<std::string> read_key(cbor_reader& in) {
   WEIR_TRY(auto h, in.take_head());
-  if (h.kind != text_string)
+  if (h.kind != cbor::text_string)
     return in.wrong("a map key is not a string");
   WEIR_TRY(auto text, in.take_text(h.argument));
   return std::string{text};
@@ -149,7 +115,7 @@ double half_float(std::uint64_t bits) {
   return (bits & 0x8000) != 0 ? -size : size;
 }
 
-result<value> read_simple(cbor_reader& in, const cbor_reader::head& h) {
+result<value> read_simple(cbor_reader& in, const cbor::item_head& h) {
   if (in.lenient() && h.info == 23) // undefined
     return value{};
   if (in.lenient() && h.info == 25)
@@ -179,24 +145,24 @@ result<value> read_value(cbor_reader& in, std::size_t depth) {
     return fail(errc::too_large, "The value is nested too deeply.", {}, std::to_string(max_depth) + " levels");
   WEIR_TRY(auto h, in.take_head());
   switch (h.kind) {
-  case unsigned_int:
+  case cbor::unsigned_int:
     return value{integer{false, h.argument}};
-  case negative_int:
+  case cbor::negative_int:
     return value{integer{true, h.argument}};
-  case byte_string: {
+  case cbor::byte_string: {
     WEIR_TRY(auto raw, in.take_bytes(h.argument));
     return value{to_bytes(raw)};
   }
-  case text_string: {
+  case cbor::text_string: {
     WEIR_TRY(auto text, in.take_text(h.argument));
     return value{std::string{text}};
   }
-  case array:
+  case cbor::array:
     return read_list(in, h.argument, depth);
-  case table:
+  case cbor::table:
     return read_map(in, h.argument, depth);
-  case tag: {
-    if (h.argument != link_tag)
+  case cbor::tag: {
+    if (h.argument != cbor::link_tag)
       return in.wrong("only tag 42 is allowed");
     WEIR_TRY(auto link, in.take_link());
     return value{std::move(link)};
@@ -208,23 +174,6 @@ result<value> read_value(cbor_reader& in, std::size_t depth) {
 
 // ---------------------------------------------------------------- writing
 
-void put_head(bytes& out, std::uint8_t kind, std::uint64_t n) {
-  auto lead = static_cast<std::uint8_t>(kind << 5);
-  if (n < 24) {
-    out.push_back(static_cast<std::uint8_t>(lead | n));
-    return;
-  }
-  int power = n <= 0xff ? 0 : n <= 0xffff ? 1 : n <= 0xffffffff ? 2 : 3;
-  out.push_back(static_cast<std::uint8_t>(lead | (24 + power)));
-  for (int shift = (8 << power) - 8; shift >= 0; shift -= 8)
-    out.push_back(static_cast<std::uint8_t>(n >> shift));
-}
-
-void put_raw(bytes& out, std::uint8_t kind, bytes_view data) {
-  put_head(out, kind, data.size());
-  out.insert(out.end(), data.begin(), data.end());
-}
-
 status write_value(bytes& out, const value& v, std::size_t depth);
 
 struct cbor_writer {
@@ -234,7 +183,7 @@ struct cbor_writer {
   status operator()(std::monostate) const { return constant(0xf6); }
   status operator()(bool b) const { return constant(b ? 0xf5 : 0xf4); }
   status operator()(const integer& n) const {
-    put_head(out, n.negative ? negative_int : unsigned_int, n.magnitude);
+    cbor::put_head(out, n.negative ? cbor::negative_int : cbor::unsigned_int, n.magnitude);
     return {};
   }
   status operator()(double d) const {
@@ -249,22 +198,19 @@ struct cbor_writer {
   status operator()(const std::string& s) const {
     if (!valid_utf8(s))
       return fail(errc::invalid_argument, "A DAG-CBOR string must be valid UTF-8.");
-    put_raw(out, text_string, as_bytes(s));
+    cbor::put_string(out, cbor::text_string, as_bytes(s));
     return {};
   }
   status operator()(const bytes& b) const {
-    put_raw(out, byte_string, b);
+    cbor::put_string(out, cbor::byte_string, b);
     return {};
   }
   status operator()(const cid& c) const {
-    put_head(out, tag, link_tag);
-    put_head(out, byte_string, c.data().size() + 1);
-    out.push_back(0);
-    out.insert(out.end(), c.data().begin(), c.data().end());
+    cbor::put_link(out, c);
     return {};
   }
   status operator()(const list& l) const {
-    put_head(out, array, l.size());
+    cbor::put_head(out, cbor::array, l.size());
     for (const auto& item : l)
       WEIR_CHECK(write_value(out, item, depth + 1));
     return {};
@@ -274,7 +220,7 @@ struct cbor_writer {
     for (const auto& entry : m)
       sorted.push_back(&entry);
     std::sort(sorted.begin(), sorted.end(), [](auto* a, auto* b) { return key_before(a->first, b->first); });
-    put_head(out, table, sorted.size());
+    cbor::put_head(out, cbor::table, sorted.size());
     for (std::size_t i = 0; i < sorted.size(); ++i) {
       if (i > 0 && sorted[i]->first == sorted[i - 1]->first)
         return fail(errc::invalid_argument, "A map has a duplicate key.", sorted[i]->first);
