@@ -50,11 +50,10 @@ public:
   /// Returns the count of dropped blocks. Can be called again after a crash.
   /// Without `except`, a DAG that is being read keeps its blocks until `release_after_reads`.
   result<std::uint64_t> release(const content_id& holder, const std::function<bool(const cid&)>& except = {});
-  /// `release` for a stored content, whose blocks are a copy of it.
-  result<std::uint64_t> release_copy(const release_permit& /* permit */, const content_id& id) { return release(id); }
-  // The same two for many holders, with one call of the listener. More holders make each one cheaper.
+  /// The same for many holders, with one call of the listener. More holders make each one cheaper.
   result<std::uint64_t> release_all(std::span<const content_id> holders,
                                     const std::function<bool(const cid&)>& except = {});
+  /// `release_all` for stored contents, whose blocks are a copy of them.
   result<std::uint64_t> release_copies(const release_permit& /* permit */, std::span<const content_id> ids) {
     return release_all(ids);
   }

@@ -268,11 +268,6 @@ result<transaction_builder> remove_job(const records::reader& state, const job_k
   return t;
 }
 
-result<transaction_builder> remove_jobs_of(const records::reader& state, const owner_id& owner) {
-  WEIR_TRY(const auto jobs, list_jobs(state, owner));
-  return jobs.empty() ? transaction_builder{} : remove_job(state, {owner, jobs.front().name});
-}
-
 result<transaction_builder> apply_configuration(const records::reader& state, const std::vector<queue_job>& configured,
                                                 unix_ms now) {
   records::transaction_batch batch{state};

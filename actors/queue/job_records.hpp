@@ -60,8 +60,6 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
                                        const std::string& outcome, const std::string& message, unix_ms now);
 /// Deletes the job with its history. What it has stored stays.
 result<transaction_builder> remove_job(const records::reader& state, const job_key& key);
-/// Deletes one job of an owner who is being deleted. The transaction is empty when none is left.
-result<transaction_builder> remove_jobs_of(const records::reader& state, const owner_id& owner);
 /// Makes the jobs whose origin is the configuration equal to `configured`.
 result<transaction_builder> apply_configuration(const records::reader& state, const std::vector<queue_job>& configured,
                                                 unix_ms now);

@@ -46,10 +46,6 @@ public:
       mark(key);
   }
 
-  bool working_on(const Key& key) const {
-    auto at = keys_.find(key);
-    return at != keys_.end() && at->second != state::waiting;
-  }
   bool idle() const { return keys_.empty(); }
   std::size_t size() const { return keys_.size(); }
 

@@ -15,10 +15,6 @@ class transaction_builder;
 
 struct caller;
 
-struct edit_collections {
-  std::function<result<records::transaction_builder>(const records::reader&)> build;
-};
-
 /// What must be at a path for a change to happen.
 struct entry_condition {
   bool absent = false; ///< otherwise errc::already_exists
@@ -115,9 +111,6 @@ struct complete_multipart {
 struct abort_multipart {
   multipart_upload upload;
 };
-struct begin_multipart {
-  multipart_upload upload;
-};
 
 /// Sent to a new writer: writes the folders of a collection and returns their root. The writer holds the blocks until
 /// it gets atom::abort.
@@ -133,7 +126,6 @@ struct opened_object;
 } // namespace weir
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_collections, WEIR_TYPE_IDS(56))
-WEIR_OWN_MESSAGE(weir_collections, (weir::edit_collections))
 WEIR_OWN_MESSAGE(weir_collections, (weir::collection_entry))
 WEIR_OWN_MESSAGE(weir_collections, (weir::multipart_part))
 WEIR_OWN_MESSAGE(weir_collections, (weir::put_small_object))
@@ -141,7 +133,6 @@ WEIR_OWN_MESSAGE(weir_collections, (weir::open_object))
 WEIR_OWN_MESSAGE(weir_collections, (weir::opened_object))
 WEIR_OWN_MESSAGE(weir_collections, (weir::finish_object))
 WEIR_OWN_MESSAGE(weir_collections, (weir::finish_part))
-WEIR_OWN_MESSAGE(weir_collections, (weir::begin_multipart))
 WEIR_OWN_MESSAGE(weir_collections, (weir::complete_multipart))
 WEIR_OWN_MESSAGE(weir_collections, (weir::abort_multipart))
 WEIR_OWN_MESSAGE(weir_collections, (weir::write_collection_tree))
