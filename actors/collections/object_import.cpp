@@ -7,20 +7,8 @@
 
 namespace weir::collections {
 
-void object_import::count(const cid& id, std::uint64_t size) {
-  if (seen_.insert(std::hash<cid>{}(id)).second)
-    dag_size_ += size;
-}
-
-status object_import::write(const cid& id, bytes_view block) {
-  count(id, block.size());
-  if (!joins_parts_)
-    WEIR_CHECK(room_.resize(dag_size_));
-  return sink_.put(id, block);
-}
-
 status object_import::append(const multipart_part& part) {
-  joins_parts_ = true;
+  reserved_.stop_reserving();
   auto left = part.size;
   return append_node(part.cid, left);
 }
@@ -28,11 +16,8 @@ status object_import::append(const multipart_part& part) {
 status object_import::append_node(const cid& id, std::uint64_t& left) {
   const std::uint64_t leaf_size = unixfs::unixfs_v1_2025().chunks.most;
   if (id.codec() == codec::raw && left >= leaf_size && importer_.size() % leaf_size == 0) {
-    WEIR_CHECK(ledger_.hold(holder_, id));
-    if (!ledger_.blocks().has(id))
-      return block_not_found(id);
+    WEIR_CHECK(sink_.hold_stored(id, leaf_size));
     left -= leaf_size;
-    count(id, leaf_size);
     return importer_.add_known({id, leaf_size, leaf_size});
   }
   WEIR_TRY(const auto block, ledger_.blocks().get(id));
@@ -51,7 +36,7 @@ result<uploaded> object_import::finish() {
   WEIR_CHECK(chunks_.flush());
   WEIR_TRY(const auto file, importer_.finish());
   WEIR_CHECK(sink_.commit());
-  return uploaded{file.id, file.size, dag_size_, seen_.size(), 1};
+  return uploaded{file.id, file.size, sink_.size(), sink_.blocks(), 1};
 }
 
 namespace {

@@ -289,11 +289,26 @@ status held_sink::refer(const cid& id, std::uint64_t size, bool fresh) {
   return {};
 }
 
-status held_sink::write(const cid& id, bytes_view block) {
+status held_sink::hold_stored(const cid& id, std::uint64_t size) {
+  WEIR_CHECK(ledger_.hold(holder_, id));
+  if (!ledger_.blocks().has(id))
+    return block_not_found(id);
+  if (seen_.insert(fingerprint(id)).second) {
+    ++blocks_;
+    stored_size_ += size;
+  }
+  return {};
+}
+
+std::uint64_t held_sink::fingerprint(const cid& id) {
   std::uint64_t first = 0;
   auto digest = id.digest();
   std::memcpy(&first, digest.data(), std::min(sizeof first, digest.size()));
-  bool fresh = seen_.insert(first).second;
+  return first;
+}
+
+status held_sink::write(const cid& id, bytes_view block) {
+  bool fresh = seen_.insert(fingerprint(id)).second;
   if (referring_ && id.codec() == codec::raw)
     return refer(id, block.size(), fresh);
   if (!fresh && ledger_.blocks().has(id))

@@ -139,12 +139,18 @@ public:
   status refer_to(const std::filesystem::path& file, std::uint64_t offset);
   void end_reference() { referring_ = false; }
 
+  /// Holds and counts a block that the store has already, without reading it. errc::not_found.
+  status hold_stored(const cid& id, std::uint64_t size);
+
   std::uint64_t blocks() const { return blocks_; }
-  std::uint64_t size() const { return size_; }
+  std::uint64_t size() const { return size_ + stored_size_; }
+  /// Whether `blocks` and `size` include the block.
+  bool has_counted(const cid& id) const { return seen_.contains(fingerprint(id)); }
 
 private:
   status write(const cid& id, bytes_view block) override;
   status refer(const cid& id, std::uint64_t size, bool fresh);
+  static std::uint64_t fingerprint(const cid& id);
 
   block_ledger& ledger_;
   content_id holder_;
@@ -156,6 +162,7 @@ private:
   std::uint64_t referred_to_ = 0;          ///< where in the file the next leaf begins
   std::unordered_set<std::uint64_t> seen_; ///< first bytes of digests; a collision only miscounts
   std::uint64_t blocks_ = 0, size_ = 0;
+  std::uint64_t stored_size_ = 0; ///< of `hold_stored`, which is no reason to begin a pack
 };
 
 } // namespace weir
