@@ -1,6 +1,6 @@
 #pragma once
 // Feeds of provider metrics in Pando's format: a chain of signed DAG-JSON entries, served as go-legs does over HTTP.
-// URL/head names the newest entry and URL/CID returns one. docs/replication.md describes the payload.
+// URL/head names the newest entry and URL/CID returns one. docs/reference/replication.md describes the payload.
 // Sources: github.com/kenlabs/pando pkg/types/schema, and github.com/filecoin-project/go-legs httpsync.
 
 #include "adapters/datasets/web.hpp"

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Usage: rescue.py PIECES OUTPUT < words.txt
-Writes the files of a folder of encrypted pieces into a new or empty folder. Needs `age`. See docs/archive-format.md."""
+Writes the files of a folder of encrypted pieces into a new or empty folder. Needs `age`. See docs/reference/archive-format.md."""
 import base64
 import hashlib
 import hmac

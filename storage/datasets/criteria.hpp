@@ -1,6 +1,6 @@
 #pragma once
 // The language that selects providers, as in `provider in (f0100, f0101) && success_rate > 0.5`.
-// docs/replication.md has the grammar.
+// docs/reference/replication.md has the grammar.
 
 #include "messages/types/result.hpp"
 

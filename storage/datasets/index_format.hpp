@@ -1,5 +1,6 @@
 #pragma once
-// The index of a data set, a DAG-CBOR tree that maps paths to ranges of CARs. docs/datasets.md specifies the format.
+// The index of a data set, a DAG-CBOR tree that maps paths to ranges of CARs. docs/reference/datasets.md specifies the
+// format.
 #include "messages/types/cid.hpp"
 #include "storage/ipld/value.hpp"
 #include "storage/unixfs/data.hpp"

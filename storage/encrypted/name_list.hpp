@@ -1,6 +1,6 @@
 #pragma once
 // The attachment with which an encrypted piece describes itself: JSON lines that end with an HMAC.
-// docs/archive-format.md specifies it. Both directions stream, and hold one line in memory.
+// docs/reference/archive-format.md specifies it. Both directions stream, and hold one line in memory.
 //
 // The HMAC's key derives from the catalog's identity, which is never exported.
 #include "messages/types/entry_versions.hpp"

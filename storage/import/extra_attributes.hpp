@@ -1,6 +1,6 @@
 #pragma once
 // What a file has besides its bytes, mode and time: owner, extended attributes (including ACLs), hard links and holes.
-// An entry keeps them as one line of ASCII text (docs/names.md).
+// An entry keeps them as one line of ASCII text (docs/reference/names.md).
 #include "messages/types/result.hpp"
 #include "storage/unixfs/data.hpp"
 

@@ -7,6 +7,7 @@ import subprocess
 from harness import ROOT, Skipped, check, run_tests, weir
 
 ORDINALS, SCHEMA = "messages/rpc/operations.ordinals", "messages/rpc/operations.capnp"
+NOTICE = "This page is generated from the program"
 CONFLICT, MALFORMED = 1, 1  # exit statuses
 
 
@@ -21,8 +22,9 @@ def the_committed_files_are_current(folder):
     check({"docs/reference/cli.md", SCHEMA} <= set(names), f"some files are not generated: {names}")
     stale = [name for name in names if not (ROOT / name).exists() or (ROOT / name).read_bytes() != (folder / name).read_bytes()]
     check(not stale, f"run ./dev docs to regenerate {stale}")
-    extra = {str(path.relative_to(ROOT)) for path in (ROOT / "docs/reference").iterdir()} - set(names)
-    check(not extra, f"these files in docs/reference are not generated: {extra}")
+    marked = {str(path.relative_to(ROOT)) for path in (ROOT / "docs/reference").iterdir() if NOTICE in path.read_text()}
+    pages = {name for name in names if name.endswith(".md")}
+    check(marked == pages, f"only the generated pages may say that they are, and all of them must: {marked ^ pages}")
 
 
 def no_committed_ordinal_has_changed(_folder):

@@ -1,4 +1,4 @@
-// Screenshots of every state that the brief names, to be looked at.
+// Screenshots of the dashboard in each of its states, for visual review.
 // `node shots.mjs [NAME…]`: into shots/, or the folder in WEIR_SHOTS.
 import { Mock } from './mock/server.mjs'
 import { built, launch, open, shotPath } from './harness.mjs'

@@ -19,7 +19,7 @@ struct pdp_refusal {
 
 class warm_provider {
 public:
-  /// The switches that are not on chain, by name. docs/devnet.md describes them.
+  /// The switches that are not on chain, by name. docs/reference/devnet.md describes them.
   using switches = std::map<std::string, bool, std::less<>>;
 
   warm_provider(loop::uv_loop& loop, chain_node& node, std::uint64_t id, filecoin::secret_key key,

@@ -1,6 +1,6 @@
 #pragma once
-// ipfs-cluster's REST API and its IPFS proxy, with the access rules of Weir's API. docs/cluster-pins.md lists the
-// routes.
+// ipfs-cluster's REST API and its IPFS proxy, with the access rules of Weir's API. docs/reference/cluster-pins.md lists
+// the routes.
 #include "adapters/http/exchange.hpp"
 #include "node/operations/core/services.hpp"
 

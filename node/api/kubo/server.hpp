@@ -1,5 +1,5 @@
 #pragma once
-// Kubo's RPC under /api/v0, with the access rules of Weir's API. docs/ipfs-tools.md lists the commands.
+// Kubo's RPC under /api/v0, with the access rules of Weir's API. docs/reference/ipfs-tools.md lists the commands.
 #include "adapters/http/exchange.hpp"
 #include "node/operations/core/services.hpp"
 

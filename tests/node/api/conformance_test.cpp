@@ -265,7 +265,7 @@ TEST_F(api_table, a_missing_field_is_named_and_keeps_the_code_of_its_type) {
 
 /// Each call of Powergate has a word that exists, and a route that does.
 TEST_F(api_table, the_words_for_powergates_calls_exist) {
-  std::ifstream file{std::string{WEIR_TEST_DATA} + "/../../docs/ffs-commands.md"};
+  std::ifstream file{std::string{WEIR_TEST_DATA} + "/../../docs/reference/ffs-commands.md"};
   const std::regex quoted{"`([^`]+)`"};
   int calls = 0;
   for (std::string line; std::getline(file, line);) {

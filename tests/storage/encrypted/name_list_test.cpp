@@ -13,7 +13,7 @@ const std::string sample_list_lines =
 {"name":{"cid":"bafkqaalc","collection":"k","modified":1,"ownsContent":false,"partSizes":[4,5],"path":"old","replaced":2,"sequence":18446744073709551614,"size":0}}
 {"name":{"collection":"k","deleteMarker":true,"modified":2,"path":"old","sequence":18446744073709551615}}
 )";
-// Computed with Python's hmac module, as docs/archive-format.md describes.
+// Computed with Python's hmac module, as docs/reference/archive-format.md describes.
 const std::string sample_list =
     sample_list_lines + R"({"hmac":"2591a46b8df3f41369a78c7206e5a8126af67d8f0ce07e058fdf2c13be99bd33"})" + "\n";
 
