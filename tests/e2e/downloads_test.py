@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import fcntl
+import http.client
 import os
 import pathlib
 import random
@@ -10,6 +11,7 @@ import signal
 import urllib.request
 from collections.abc import Iterator
 
+import ipld
 from cluster_fixture import eventually
 from harness import DEADLINE, Api, Process, check, run_tests
 from local_space_test import MIB, slow_download
@@ -51,9 +53,9 @@ class Node:
 
 
 @contextlib.contextmanager
-def started(folder: pathlib.Path) -> Iterator[Node]:
+def started(folder: pathlib.Path, *options: str) -> Iterator[Node]:
     listeners = [word for name in ("api", "gateway", "pieces", "s3", "kubo-api") for word in (f"--{name}", "127.0.0.1:0")]
-    process = Process("node", folder, ["node", "--data", folder, *listeners]).start()
+    process = Process("node", folder, ["node", "--data", folder, *listeners, *options]).start()
     try:
         check(process.wait_ready(), process.tail())
         yield Node(process)
@@ -103,6 +105,15 @@ def stalled_clients_take_no_thread_and_leave_room(folder: pathlib.Path) -> None:
         check(stalled[0]() == data and stalled[-1]() == data, "a stalled download does not continue")
 
 
+def kubo_calls_that_wait_for_the_network_leave_room(folder: pathlib.Path) -> None:
+    with started(folder, "--swarm", "/ip4/127.0.0.1/tcp/0", "--ipni", "none", "--dht", "off") as node, contextlib.ExitStack() as stack:
+        data = node.put("local", 100)
+        for number in range(300):
+            client = stack.enter_context(contextlib.closing(http.client.HTTPConnection(node.addresses["kuboApi"].split("/")[2])))
+            client.request("POST", f"/api/v0/cat?arg={ipld.text(ipld.block(0x55, bytes(number + 1))[0])}")
+            check(node.read("kubo", "local", 0, len(data)) == data, "the bytes differ")
+
+
 if __name__ == "__main__":
     run_tests([a_range_reads_only_its_blocks, a_read_that_waits_for_the_disk_delays_no_other,
-               stalled_clients_take_no_thread_and_leave_room])
+               stalled_clients_take_no_thread_and_leave_room, kubo_calls_that_wait_for_the_network_leave_room])
