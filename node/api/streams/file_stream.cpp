@@ -292,7 +292,7 @@ private:
   std::size_t next_ = 0, failures_ = 0;
 };
 
-task<nothing> send(const http_call& c, const stream_request& q) {
+task<nothing> send(http_call c, stream_request q) {
   if (!c.node->actors.retriever)
     co_return not_in_this_role<retriever_actor>();
   WEIR_CO_TRY(const auto place, admit_stream(c.who.owner));
@@ -320,10 +320,19 @@ task<nothing> send(const http_call& c, const stream_request& q) {
   co_return nothing{};
 }
 
+/// Not a task, because the response outlasts the handler.
+status download(const http_call& c, const stream_request& q) {
+  send(c, q).then([c](const result<nothing>& started) {
+    if (!started)
+      c.fail(started.error());
+  });
+  return {};
+}
+
 } // namespace file_stream_ops
 
 operations file_stream_operations() {
-  return {define<file_stream_ops::send>(
+  return {define<file_stream_ops::download>(
               "files.stream", "POST /file-stream", allow::reader, "Download up to 32,768 files in one response.",
               {.description =
                    "Both bodies are records: a number and a length as unsigned LEB128 varints, then that many bytes. "
