@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Weir and Kubo as clients of the same DHT servers, of which a third are frozen. All run on loopback.
 
+One row has HTTP routers and silent HTTP providers in place of the DHT.
+
 The servers and the holder of the data are Kubo daemons. KUBO_BINARY names a Kubo to use. Exit status 1: a floor was missed.
 """
 import argparse
@@ -22,11 +24,13 @@ TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 from delaying_proxy import DelayingProxy  # noqa: E402
 from harness import check, scratch  # noqa: E402
+from http_providers import peer_record, provider  # noqa: E402
 from libp2p_test import ISOLATED, Kubo, eventually, kubo  # noqa: E402
 from swarm import SwarmNode, swarm_node  # noqa: E402
 
 MIB = 1 << 20
 ROUND_TRIP = 0.1
+PEER_LOOKUP_SECONDS = 2.5
 MAX_ANNOUNCE_SECONDS = 4 * 3600
 
 
@@ -53,12 +57,13 @@ def lookups_of(node: SwarmNode) -> int:
     return int(re.search(r'^weir_dht_lookups_total{dht="local"} (\d+)$', node.api.request("GET", "/metrics", raw=True).decode(), re.M)[1])
 
 
-def publish(holder: Kubo, size: int) -> tuple[str, bytes]:
+def publish(holder: Kubo, size: int, provide: bool = True) -> tuple[str, bytes]:
     """Returns the CID and the SHA-256 of new data, which no client can have cached."""
     data = os.urandom(size)
     (holder.folder / "data").write_bytes(data)
     cid = holder("add", "-Q", "--cid-version=1", holder.folder / "data")
-    holder("routing", "provide", cid)
+    if provide:
+        holder("routing", "provide", cid)
     return cid, hashlib.sha256(data).digest()
 
 
@@ -94,6 +99,42 @@ def lookups_to_announce(folder: pathlib.Path, bootstrap: str) -> int:
         return lookups_of(node)
 
 
+def compare(name: str, runs: list[list[float]], floor: float, target: float, report: Callable[..., None]) -> None:
+    ratio = statistics.median(kubos / weirs for weirs, kubos in runs)
+    weirs, kubos = map(statistics.median, zip(*runs, strict=True))
+    report(ratio >= floor, f"{name}: {ratio:.2f} times Kubo's speed (floor {floor}, target {target}); weir {weirs:.2f} s, "
+           f"kubo {kubos:.2f} s", name=name, ratio=ratio, floor=floor, target=target, unit="s", weir=weirs, kubo=kubos)
+
+
+def measure_silent_providers(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..., None]) -> None:
+    """One router names two silent providers at once, as an indexer does. Another names the holder as late as the DHT would.
+
+    Each pin meets new providers, so that neither program gains from remembering them.
+    """
+    with contextlib.ExitStack() as stack:
+        holder = stack.enter_context(kubo(folder / "holder", settings={"Routing": ISOLATED["Routing"] | {"Type": "none"}}))
+        files = [[publish(holder, 4096, provide=False) for _ in range(2)] for _ in range(given.runs)]
+        silent = {cid: [stack.enter_context(provider()) for _ in range(2)] for run in files for cid, _ in run}
+
+        def name_silent(cid: str, _: bool) -> bytes:
+            return json.dumps({"Providers": [each.record for each in silent.get(cid, [])]}).encode()
+
+        def name_holder(*_: object) -> bytes:
+            time.sleep(PEER_LOOKUP_SECONDS)
+            return json.dumps({"Providers": [peer_record(holder.address)]}).encode()
+
+        routers = [stack.enter_context(provider(answer, "application/json")).url for answer in (name_silent, name_holder)]
+        theirs = stack.enter_context(kubo(folder / "routed-kubo", settings={
+            "Routing": {"Type": "delegated", "DelegatedRouters": routers}, "HTTPRetrieval": {"Enabled": True},
+            "Provide": {"Enabled": False}}))
+        ours = stack.enter_context(swarm_node(folder / "routed-weir", "--dht", "off", "--kubo-api", "127.0.0.1:0",
+                                              "--routers", ",".join(routers), "--private-origins"))
+        clients = (ours.process.addresses["kuboApi"], rpc_of(theirs))
+        runs = [[seconds_to_get(rpc, holder, "pin/add", file) for rpc, file in zip(clients, run, strict=True)] for run in files]
+        check(all(any(each.requests for each in pair) for pair in silent.values()), "a client did not ask the silent providers")
+        compare("pin beside two silent HTTP providers", runs, 0.8, 1.5, report)
+
+
 def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..., None]) -> None:
     add_public_roots(folder, given.roots)
     with contextlib.ExitStack() as stack:
@@ -121,10 +162,7 @@ def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..
             os.kill(server.pid, signal.SIGSTOP)
         for name, holder, command, _, floor, target in cases:
             runs = [[seconds_to_get(rpc, holder, command, file) for rpc, file in zip(clients, run, strict=True)] for run in files[name]]
-            ratio = statistics.median(kubos / weirs for weirs, kubos in runs)
-            weirs, kubos = map(statistics.median, zip(*runs, strict=True))
-            report(ratio >= floor, f"{name}: {ratio:.2f} times Kubo's speed (floor {floor}, target {target}); weir {weirs:.2f} s, "
-                   f"kubo {kubos:.2f} s", name=name, ratio=ratio, floor=floor, target=target, unit="s", weir=weirs, kubo=kubos)
+            compare(name, runs, floor, target, report)
         lookups = lookups_to_announce(folder, servers[0].address)
         name = f"DHT lookups to announce {given.roots:,} roots"
         report(lookups < 5000, f"{name}: {lookups:,} (under 5,000)", name=name, weir=lookups, unit="lookups", floor=5000)
@@ -136,6 +174,7 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--size", type=int, default=100, help="MiB of the large file")
     parser.add_argument("--roots", type=int, default=100_000)
+    parser.add_argument("--only", choices=("dht", "silent"), help="run only these rows")
     parser.add_argument("--json", action="store_true")
     given = parser.parse_args()
     passed = []
@@ -145,7 +184,9 @@ def main() -> int:
         print(json.dumps(figures) if given.json else text, flush=True)
 
     with scratch(keep_on_failure=False) as folder:
-        measure(folder, given, report)
+        for name, rows in (("silent", measure_silent_providers), ("dht", measure)):
+            if given.only in (None, name):
+                rows(folder, given, report)
     return int(not all(passed))
 
 

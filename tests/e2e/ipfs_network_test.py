@@ -74,8 +74,8 @@ def a_read_keeps_its_provider_and_reads_ahead(folder: pathlib.Path) -> None:
 def the_option_timeout_ends_a_command_and_its_fetch(folder: pathlib.Path) -> None:
     with swarm_node(folder / "node", "--fetch-timeout", 3600, *KUBO) as node:
         rpc = Rpc(node)
-        for _ in range(34):  # more than the single blocks that can be fetched at once
-            same(rpc.refused(500, "block/stat", NOWHERE, timeout="30ms"), "context deadline exceeded")
+        for _ in range(130):  # more than the reads that may wait at once
+            same(rpc.refused(500, "block/stat", NOWHERE, timeout="10ms"), "context deadline exceeded")
         for command in ("cat", "pin/add"):
             same(rpc.refused(500, command, NOWHERE, timeout="1s"), "context deadline exceeded")
         node.watch.wait_for(lambda event: event["kind"] == "fetch.removed")
