@@ -16,6 +16,9 @@ namespace {
 struct lane_limits {
   std::string_view name;
   std::size_t threads, threads_per_owner, waiting, waiting_per_owner;
+  /// How long a job waits for a running thread before another one takes it. Waking a thread costs more than a short
+  /// job.
+  std::chrono::milliseconds start_delay{0};
 };
 
 constexpr auto limits_by_lane = std::to_array<lane_limits>({
@@ -24,7 +27,7 @@ constexpr auto limits_by_lane = std::to_array<lane_limits>({
     {"file", 8, 4, 4096, 1024},
     {"password", 1, 1, 64, 64},
     {"transfer", 192, 32, 4096, 1024},
-    {"download", 32, 16, 65536, 16384},
+    {"download", 32, 16, 65536, 16384, std::chrono::milliseconds{1}},
 });
 
 /// The actor's handler owns it, so that the captures of `work` are normally destroyed on the actor.
@@ -46,6 +49,7 @@ struct queued_pool_job {
   const caf::scheduled_actor* actor;
   std::shared_ptr<pool_work> work;
   actor_wakeup wakeup;
+  std::chrono::steady_clock::time_point queued_at = std::chrono::steady_clock::now();
 
   void finish() {
     work.reset();
@@ -57,6 +61,8 @@ struct pool_lane_state {
   std::list<queued_pool_job> waiting;
   std::map<owner_id, std::size_t> running_by_owner;
   std::size_t threads = 0, running = 0;
+  bool is_waking = false;   ///< a thread has been notified or started, and has not yet looked at the jobs
+  bool has_standby = false; ///< a thread waits for the end of a `start_delay`
   std::condition_variable changed;
 
   std::size_t running_of(const owner_id& owner) const {
@@ -67,7 +73,7 @@ struct pool_lane_state {
 
 } // namespace
 
-struct blocking_pool::state {
+struct blocking_pool::state : std::enable_shared_from_this<state> {
   bool has_threads = false, stopped = false;
   std::mutex mutex;
   std::condition_variable job_ended;
@@ -89,21 +95,48 @@ struct blocking_pool::state {
     return best;
   }
 
+  /// Unlocks, and makes sure that an idle thread will look at the waiting jobs. That thread wakes the next one.
+  void wake_thread(std::size_t index, std::unique_lock<std::mutex>& lock) {
+    auto& lane = lanes.at(index);
+    const bool is_needed = !lane.waiting.empty() && !lane.is_waking && !(lane.has_standby && lane.running > 0)
+                           && lane.running < limits_by_lane.at(index).threads;
+    if (is_needed && lane.threads == lane.running) {
+      std::thread{[pool = shared_from_this(), index] { pool->serve(index); }}.detach();
+      ++lane.threads;
+    }
+    lane.is_waking = lane.is_waking || is_needed;
+    lock.unlock();
+    if (is_needed)
+      lane.changed.notify_one();
+  }
+
   void serve(std::size_t index) {
     auto& lane = lanes.at(index);
     owner_id owner;
+    const auto& limits = limits_by_lane.at(index);
+    bool was_idle = true;
     for (std::unique_lock lock{mutex}; !stopped;) {
-      const auto next = next_job(lane, limits_by_lane.at(index), owner);
-      if (next == lane.waiting.end()) {
+      if (was_idle)
+        lane.is_waking = false;
+      const auto next = next_job(lane, limits, owner);
+      const bool has_job = next != lane.waiting.end();
+      const bool is_early = has_job && was_idle && lane.running > 0
+                            && std::chrono::steady_clock::now() < lane.waiting.front().queued_at + limits.start_delay;
+      was_idle = !has_job || is_early;
+      if (is_early && !std::exchange(lane.has_standby, true)) {
+        lane.changed.wait_for(lock, limits.start_delay);
+        lane.has_standby = false;
+      } else if (was_idle) {
         lane.changed.wait(lock);
-        continue;
       }
+      if (was_idle)
+        continue;
       std::list<queued_pool_job> taken;
       taken.splice(taken.end(), lane.waiting, next);
       owner = next->job.owner;
       ++lane.running;
       ++lane.running_by_owner[owner];
-      lock.unlock();
+      wake_thread(index, lock);
       next->job.cancelled = nullptr;
       next->work->run();
       next->finish();
@@ -192,17 +225,13 @@ void blocking_pool::submit(caf::scheduled_actor* self, blocking_job job, std::fu
     shared->run();
     return queued.finish();
   }
-  const std::lock_guard lock{state_->mutex};
+  std::unique_lock lock{state_->mutex};
   if (const auto room = state_->check_room(lane, limits, queued.job.owner); !room) {
     shared->failure = room.error();
     return queued.finish();
   }
   lane.waiting.push_back(std::move(queued));
-  if (lane.threads < std::min(limits.threads, lane.running + lane.waiting.size())) {
-    std::thread{[pool = state_, index] { pool->serve(index); }}.detach();
-    ++lane.threads;
-  }
-  lane.changed.notify_one();
+  state_->wake_thread(index, lock);
 }
 
 void blocking_pool::stop() {
