@@ -8,6 +8,7 @@ import socket
 import urllib.parse
 from collections.abc import Callable
 
+from cluster_fixture import problem_of
 from datasets import Node, snapshot
 from faults import answer, refused, six_with_six
 from harness import DEADLINE, Api, check, devnet_node, run_tests, weir, write_tree
@@ -22,12 +23,23 @@ def batch_path(names: list[str]) -> str:
 
 
 def read_batch(api: Api, names: list[str], token: str = "") -> dict[str, bytes]:
-    body = iter(api.request("GET", batch_path(names), headers={"Authorization": f"Bearer {token}"} if token else {}, raw=True))
+    body = api.request("GET", batch_path(names), headers={"Authorization": f"Bearer {token}"} if token else {}, raw=True)
+    return {names[index]: data for index, data in records_in(body)}
+
+
+def records_in(data: bytes) -> list[tuple[int, bytes]]:
+    body = iter(data)
 
     def number(first: int) -> int:
         return first if first < 128 else first - 128 + 128 * number(next(body))
 
-    return {names[number(first)]: bytes(next(body) for _ in range(number(next(body)))) for first in body}
+    return [(number(first), bytes(next(body) for _ in range(number(next(body))))) for first in body]
+
+
+def read_stream(api: Api, sizes: dict[str, int], token: str = "") -> dict[str, bytes]:
+    request = b"".join(varint(size) + varint(len(name)) + name.encode() for name, size in sizes.items())
+    body = api.request("POST", "/api/v1/file-stream", request, {"Authorization": f"Bearer {token}"} if token else {}, raw=True)
+    return {list(sizes)[index]: data for index, data in records_in(body)}
 
 
 def a_batch_has_only_small_files_that_the_caller_may_read(folder: pathlib.Path) -> None:
@@ -42,7 +54,12 @@ def a_batch_has_only_small_files_that_the_caller_may_read(folder: pathlib.Path) 
         count = len(api.request("GET", batch_path([f"{tree}/largest"] * 100), raw=True)) // len(largest)
         check(count == 16, f"a response has {count} files of 64 KiB")
         answer(api, "GET", batch_path(["a"] * 257))
-        check(read_batch(api, names, api.post("/api/v1/users", {"name": "bob"})["token"]) == {}, "another user got files")
+        sizes = {name: len(wanted.get(name, b"first")) for name in names}
+        check(read_stream(api, sizes) == wanted and read_stream(api, {}) == {}, "the stream has other files")
+        for body, code in ((b"\x05\x09cut", "malformed"), (b"\x01\x01a" * 32769, "too-large")):
+            check(problem_of(lambda body=body: api.post("/api/v1/file-stream", body))["code"] == code, f"not refused as {code}")
+        token = api.post("/api/v1/users", {"name": "bob"})["token"]
+        check(read_batch(api, names, token) == read_stream(api, sizes, token) == {}, "another user got files")
 
 
 def a_damaged_block_fails_only_its_own_file(folder: pathlib.Path) -> None:
@@ -96,24 +113,23 @@ def bytes_of(content: str) -> bytes:
     return f"the bytes of {content}".encode()
 
 
-def requested(path: str) -> list[str]:
-    return urllib.parse.parse_qs(urllib.parse.urlparse(path).query)["file"]
+def requested(request: Request) -> list[str]:
+    return [name.decode() for _, name in records_in(request.rfile.read(int(request.headers["Content-Length"])))]
 
 
-def changed_batch(change: Callable[[bytes], bytes]) -> Callable[[Request], None]:
-    def rule(request: Request) -> None:
-        records = map(bytes_of, requested(request.path))
-        body = b"".join(varint(index) + varint(len(data)) + data for index, data in enumerate(records))
-        send(request, change(body), len(body))
-    return rule
-
-
-def get_from_mock(out: pathlib.Path, count: int, batch: Callable[[Request], None] | None, *options: str,
+def get_from_mock(out: pathlib.Path, count: int, change: Callable[[bytes], bytes] | None, *options: str,
                   failed: str = "") -> tuple[list[list[str]], list[str]]:
-    """Gets a collection whose content ids run against its paths. Returns the ids of each batch, and those read singly."""
-    contents = {f"file{number:03}": f"id{count - 1 - number:03}" for number in range(count)}
+    """Gets a collection from a node that changes its batches. Returns the ids of each batch, and those read singly."""
+    contents = {f"file{number:03}": f"id{number:03}" for number in range(count)}
     entries = [{"path": path, "content": content, "cid": CID, "size": len(bytes_of(content)),
                 "etag": hashlib.md5(bytes_of(content)).hexdigest()} for path, content in contents.items()]
+
+    batches = []
+
+    def batch(request: Request) -> None:
+        batches.append(requested(request))
+        body = b"".join(varint(index) + varint(len(data)) + data for index, data in enumerate(map(bytes_of, batches[-1])))
+        send(request, change(body), len(body))
 
     def single(request: Request) -> None:
         data = bytes_of(request.path.split("/")[4])
@@ -121,30 +137,47 @@ def get_from_mock(out: pathlib.Path, count: int, batch: Callable[[Request], None
 
     rules = {("GET", "/resolve"): say({"kind": "collection", "id": "c", "name": "c", "path": ""}), ("GET", "/node"): say({}),
              ("GET", "/collections/c/entries"): say({"items": entries}), ("GET", "/contents/"): single,
-             **({("GET", "/file-batch"): batch} if batch else {})}
+             **({("POST", "/file-stream"): batch} if change else {})}
     with node_that(rules) as node:
         child = command(node, "get", "c", "-o", out, *options)
         said = child.communicate(timeout=DEADLINE)[1]
     check(child.returncode == (1 if failed else 0) and failed in said, said)
     check(snapshot(out) == {path: bytes_of(content) for path, content in contents.items() if path != failed}, "the files differ")
-    return ([requested(path) for _, path in node.asked if path.startswith("/file-batch")],
-            sorted(path.split("/")[2] for _, path in node.asked if path.startswith("/contents/")))
+    return batches, sorted(path.split("/")[2] for _, path in node.asked if path.startswith("/contents/"))
 
 
-def a_collection_is_requested_in_the_order_of_its_pieces(folder: pathlib.Path) -> None:
-    ids = [f"id{number:03}" for number in range(300)]
-    check(get_from_mock(folder / "out", 300, changed_batch(bytes)) == ([ids[:256], ids[256:]], []), "other requests were made")
+def a_collection_is_requested_in_one_batch(folder: pathlib.Path) -> None:
+    check(get_from_mock(folder / "out", 300, bytes) == ([[f"id{number:03}" for number in range(300)]], []), "other requests were made")
 
 
-def a_batch_that_breaks_off_is_completed_file_by_file(folder: pathlib.Path) -> None:
-    _, singles = get_from_mock(folder / "cut", 5, changed_batch(lambda body: body[:body.index(b"id002")]))
+def a_large_collection_is_written_while_it_is_listed(folder: pathlib.Path) -> None:
+    """The file `in/x` ends the first part of the listing, and gives way to a folder of the second."""
+    paths = [*(f"in/{number:05}" for number in range(32765)), "in/x", "in/x.txt", "in/x/a", "last"]
+    listings = []
+
+    def page(request: Request) -> None:
+        first = int(urllib.parse.parse_qs(urllib.parse.urlparse(request.path).query).get("after", [0])[0])
+        listings.append((folder / "out/in/00000").exists())
+        items = [{"path": path, "content": "id", "size": 0} for path in paths[first:first + 8192]]
+        request.say(200, {"items": items, "next": str(first + 8192) if items else None})
+
+    with node_that({("GET", "/resolve"): say({"kind": "collection", "id": "c", "name": "c", "path": ""}),
+                    ("GET", "/node"): say({}), ("GET", "/collections/c/entries"): page}) as node:
+        said = command(node, "get", "c", "-o", folder / "out").communicate(timeout=DEADLINE)[1]
+    check("1 path could not" in said and "in/x: " in said, said)
+    check(listings[-1], "nothing was written before the listing ended")
+    check(snapshot(folder / "out") == dict.fromkeys(paths, b"") | {"in": None, "in/x": None}, "the files differ")
+
+
+def a_batch_that_breaks_off_is_continued_or_completed_file_by_file(folder: pathlib.Path) -> None:
+    _, singles = get_from_mock(folder / "cut", 5, lambda body: body[:body.index(b"id002")])
     check(singles == ["id002", "id003", "id004"], f"{singles} were read singly")
-    _, singles = get_from_mock(folder / "invalid", 5, changed_batch(lambda body: body.replace(b"id002\x03", b"id002\x05")))
-    check(singles == ["id003", "id004"], f"{singles} were read singly")
+    batches, singles = get_from_mock(folder / "invalid", 5, lambda body: body.replace(b"id002\x03", b"id002\x05"))
+    check((batches[1:], singles) == ([["id003", "id004"]], []), f"the batches were {batches}")
 
 
 def a_file_of_a_batch_must_match_its_checksum(folder: pathlib.Path) -> None:
-    get_from_mock(folder / "out", 3, changed_batch(lambda body: body.replace(b"id001", b"wrong")), failed="file001")
+    get_from_mock(folder / "out", 3, lambda body: body.replace(b"id001", b"wrong"), failed="file001")
 
 
 def a_raw_file_of_a_content_must_match_its_cid(folder: pathlib.Path) -> None:
@@ -152,29 +185,30 @@ def a_raw_file_of_a_content_must_match_its_cid(folder: pathlib.Path) -> None:
     body = b"\x00\x0bjello world\x01\x0bhello world"
     rules = {("GET", "/resolve"): say({"kind": "content", "id": ID, "cid": CID, "name": "c", "path": ""}), ("GET", "/node"): say({}),
              ("GET", "/contents/"): say({"type": "dir", "mode": None, "entries": entries}),
-             ("GET", "/file-batch"): lambda request: send(request, body, len(body))}
+             ("POST", "/file-stream"): lambda request: requested(request) and send(request, body, len(body))}
     with node_that(rules) as node:
         child = command(node, "get", "c", "-o", folder / "out")
         said = child.communicate(timeout=DEADLINE)[1]
     check(child.returncode == 1 and "corrupt" in said and snapshot(folder / "out") == {"good": b"hello world"}, said)
 
 
-def an_older_node_is_asked_for_two_batches_only(folder: pathlib.Path) -> None:
-    batches, singles = get_from_mock(folder / "out", 520, None)
-    check((len(batches), len(singles)) == (2, 520), f"{len(batches)} batches and {len(singles)} single reads")
+def an_older_node_is_asked_file_by_file(folder: pathlib.Path) -> None:
+    _, singles = get_from_mock(folder / "out", 20, None)
+    check(len(singles) == 20, f"{len(singles)} single reads")
 
 
 def existing_files_and_reads_with_a_source_are_not_batched(folder: pathlib.Path) -> None:
-    write_tree(folder / "out", {"file000": bytes_of("id002")})
-    batches, _ = get_from_mock(folder / "out", 3, changed_batch(bytes), "--continue")
-    check(batches == [["id000", "id001"]], f"--continue asked for {batches}")
-    batches, _ = get_from_mock(folder / "other", 3, changed_batch(bytes), "--from", "provider")
+    write_tree(folder / "out", {"file000": bytes_of("id000")})
+    batches, _ = get_from_mock(folder / "out", 3, bytes, "--continue")
+    check(batches == [["id001", "id002"]], f"--continue asked for {batches}")
+    batches, _ = get_from_mock(folder / "other", 3, bytes, "--from", "provider")
     check(not batches, "a batch was used although it does not name the source")
 
 
 if __name__ == "__main__":
     run_tests([a_batch_has_only_small_files_that_the_caller_may_read, a_damaged_block_fails_only_its_own_file,
-               offloaded_files_are_verified_and_share_their_retrievals, a_collection_is_requested_in_the_order_of_its_pieces,
-               a_batch_that_breaks_off_is_completed_file_by_file, a_file_of_a_batch_must_match_its_checksum,
-               a_raw_file_of_a_content_must_match_its_cid, an_older_node_is_asked_for_two_batches_only,
+               offloaded_files_are_verified_and_share_their_retrievals, a_collection_is_requested_in_one_batch,
+               a_large_collection_is_written_while_it_is_listed,
+               a_batch_that_breaks_off_is_continued_or_completed_file_by_file, a_file_of_a_batch_must_match_its_checksum,
+               a_raw_file_of_a_content_must_match_its_cid, an_older_node_is_asked_file_by_file,
                existing_files_and_reads_with_a_source_are_not_batched])
