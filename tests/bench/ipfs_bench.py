@@ -113,7 +113,8 @@ def compare(folder: pathlib.Path, runs: int, rows: list[str], mebibytes: int) ->
         (folder / f"tree/{i // 200}").mkdir(parents=True, exist_ok=True)
         (folder / f"tree/{i // 200}/{i}").write_bytes(os.urandom(4096))
     figures: dict[str, list[tuple[float, ...]]] = {row: [] for row in rows}
-    with kubo(folder / "kubo") as ipfs, nginx(folder) as plain:
+    web_server = nginx(folder) if "first" in rows or "small" in rows else contextlib.nullcontext("")
+    with kubo(folder / "kubo") as ipfs, web_server as plain:
         with weir_node(folder / "weir") as (node, api):
             cids = {name: weir(api, "add", folder / name, "--public")[-1]["cid"] for name in inputs}
             for cid in cids.values():
