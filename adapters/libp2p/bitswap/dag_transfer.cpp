@@ -12,8 +12,9 @@ namespace {
 
 /// Blocks that are requested or wait for the sink, by number and by size.
 constexpr std::size_t max_open_blocks = 1024, max_open_bytes = 16 << 20;
-/// Of one worker job. Small jobs keep the network busy while the sink writes.
-constexpr std::size_t max_step_blocks = 256, max_step_bytes = 2 << 20;
+/// Of one worker job. Small jobs keep the network busy while the sink writes. A job makes room for as many new wants as
+/// it stores, so less than a batch of `block_hasher` would leave lanes of the hash idle.
+constexpr std::size_t max_step_blocks = 256, max_step_bytes = 4 << 20;
 
 } // namespace
 
