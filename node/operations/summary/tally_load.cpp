@@ -46,6 +46,55 @@ void restore_sums(const checkpoint_row& row, std::map<std::string, Sums>& by_own
     sums[i] = {row.numbers[2 * i], row.numbers[2 * i + 1]};
 }
 
+/// The records at a revision close to the head. A scan of the past reads the whole history of its table, so the tables
+/// that change often are scanned as they are now, and only the keys that the journal names since are read in the past.
+class recent_state final : public records::reader {
+public:
+  static result<std::shared_ptr<const reader>> open(const records::record_store& store, revision at) {
+    auto made = std::make_shared<recent_state>();
+    made->newest_ = store.snapshot();
+    WEIR_TRY(made->past_, store.view_at(at));
+    while (at < made->newest_->at()) {
+      WEIR_TRY(const auto log, store.read_log(at));
+      if (log.empty())
+        return made->past_;
+      for (const auto& t : log)
+        for (const auto& m : t->mutations)
+          if (const auto keys = made->changed_.find(m.table); keys != made->changed_.end())
+            keys->second.insert(m.key);
+      at = log.back()->rev;
+    }
+    return std::shared_ptr<const reader>{std::move(made)};
+  }
+
+  revision at() const override { return past_->at(); }
+
+  result<std::optional<records::raw_record>> find_raw(table_id table, std::string_view key) const override {
+    return past_->find_raw(table, key);
+  }
+
+  /// The changed keys come last, because the totals do not depend on the order.
+  status scan_raw(table_id table, const records::scan_range& range, const records::raw_visitor& visit) const override {
+    const auto changed = changed_.find(table);
+    if (changed == changed_.end() || !range.prefix.empty() || !range.after.empty())
+      return past_->scan_raw(table, range, visit);
+    bool more = true;
+    WEIR_CHECK(newest_->scan_raw(table, range, [&](std::string_view key, std::string_view value, revision rev) {
+      return more = changed->second.contains(key) || visit(key, value, rev);
+    }));
+    for (auto key = changed->second.begin(); more && key != changed->second.end(); ++key) {
+      WEIR_TRY(const auto row, past_->find_raw(table, *key));
+      more = !row || visit(*key, row->value, row->rev);
+    }
+    return {};
+  }
+
+private:
+  std::shared_ptr<const reader> newest_, past_;
+  std::map<table_id, std::set<std::string, std::less<>>> changed_{
+      {table_id::content_groups, {}}, {table_id::buckets, {}}, {table_id::pieces, {}}, {table_id::deals, {}}};
+};
+
 /// What the totals need of a group. It reads a member only as the example of a problem.
 result<std::optional<records::content_set>> summarized_set(const records::reader& state, records::content_group group) {
   if (group.shared.problem.any())
@@ -139,10 +188,7 @@ status tally::load_checkpoint() {
   WEIR_TRY(const auto entry, store_->read_log(revision{saved.at.value - 1}, {.count = 1}));
   if (entry.empty() || entry[0]->time != saved.time)
     return fail(errc::not_found);
-  auto then = store_->snapshot();
-  if (then->at() != saved.at) { // a scan of the past also reads the whole history of its table
-    WEIR_TRY(then, store_->view_at(saved.at));
-  }
+  WEIR_TRY(const auto then, recent_state::open(*store_, saved.at));
   reset(saved.at);
   local_blocks_ = saved.local_blocks;
   for (const auto& row : saved.sums)
