@@ -13,7 +13,7 @@ CALLS = {"miner_selector": "StateListMiners", "deal_maker": "StateDealProviderCo
 
 
 def the_doctor_names_each_service_while_it_fails(folder: pathlib.Path) -> None:
-    replies = dict.fromkeys([*CALLS.values(), "F3GetECPowerTable"], REFUSAL)
+    replies = dict.fromkeys([*CALLS.values(), "F3GetECPowerTable", "F3GetLatestCertificate"], REFUSAL)
     with (started(folder, "devnet", "devnet") as devnet, proxy(devnet["rpc"], replies) as chain,
           started(folder, "node", "node", *LISTENERS, "--chain", chain) as node):
         api, control = Api(node["api"]), Api(devnet["control"])
