@@ -8,10 +8,10 @@
 #include "messages/actors/consensus.hpp"
 #include "messages/actors/datasets.hpp"
 #include "messages/actors/ipfs.hpp"
-#include "messages/actors/payments.hpp"
 #include "messages/actors/replication.hpp"
 #include "messages/actors/routing.hpp"
 #include "messages/actors/signing.hpp"
+#include "messages/actors/wallets.hpp"
 #include "messages/actors/warm.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -35,7 +35,6 @@ void add_domain_types(caf::actor_system_config& config) {
   config.add_message_types<caf::id_block::weir_ffs_handles>();
   config.add_message_types<caf::id_block::weir_wallets>();
   config.add_message_types<caf::id_block::weir_webhooks>();
-  config.add_message_types<caf::id_block::weir_payments>();
   config.add_message_types<caf::id_block::weir_attributes>();
   config.add_message_types<caf::id_block::weir_routing>();
   config.add_message_types<caf::id_block::weir_signing>();

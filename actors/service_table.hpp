@@ -26,6 +26,7 @@
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/providers/selector.hpp"
+#include "actors/wallet/wallet.hpp"
 
 // Buckets
 #include "actors/buckets/checker.hpp"
@@ -96,13 +97,14 @@
 // clang-format off
 
 // Deals
+WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
 WEIR_SERVICE(deal_maker,     makes_deals(),
-             make_deal_maker({parts.chain, parts.carrier, actors.wallet, actors.restorer, parts.piece_url, shelf,
+             make_deal_maker({parts.chain, parts.carrier, actors.restorer, parts.piece_url, shelf,
                               options.pieces, options.limits, meter, actors.car_supplier},
                              options.deals))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
-             make_deal_tracker({parts.chain, parts.carrier, actors.wallet}, options.deals))
+             make_deal_tracker({parts.chain, parts.carrier}, options.deals))
 
 // Stored contents
 WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
@@ -187,7 +189,7 @@ WEIR_SERVICE(metric_collector,  options.core && parts.datasets && parts.datasets
 WEIR_SERVICE(client_tracker,    makes_deals() && parts.datasets && parts.datasets->tracking,
              datasets::make_client_tracker(parts.chain, parts.datasets))
 WEIR_SERVICE(replications,      true,
-             std::make_shared<datasets::replication_service>(actors.wallet, options.deals, backends(), makes_deals()))
+             std::make_shared<datasets::replication_service>(options.deals, backends(), makes_deals()))
 
 // Risks
 WEIR_SERVICE(risks, options.core && parts.world.chain, risks::make_risk_service(actors.car_supplier))
@@ -197,17 +199,17 @@ WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
                                 || options.archive.catalog_storage != storage_choice::inherit
                                 || options.archive.warm_wait > 0,
              warm::make_settings_service())
-WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain, actors.wallet}, options.limits))
-WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain, actors.wallet}, options.deals))
+WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain}, options.limits))
+WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
 WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf, actors.restorer))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
-             warm::make_upload_service({parts.chain, actors.wallet}, shelf, options.deals))
+             warm::make_upload_service({parts.chain}, shelf, options.deals))
 
 // Jobs, providers and FFS
 WEIR_SERVICE(provider_settings, true, make_provider_service())
 WEIR_SERVICE(ffs_settings, true,
-             ffs::make_settings_service({caf::actor_cast<tenant_wallet_actor>(actors.wallet), actors.ffs, actors.eraser},
+             ffs::make_settings_service({actors.ffs, actors.eraser},
                                         options.ffs))
 WEIR_SERVICE(jobs,              true,
              queue::make_job_queue(clustered() ? queue::queue_scope::member

@@ -42,7 +42,6 @@
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
-#include "actors/wallet/wallet.hpp"
 #include "actors/warm/warm_fetcher.hpp"
 
 #else
@@ -54,8 +53,6 @@ WEIR_ACTOR(ticker,           ticker_actor,           every_node,  true,
            spawn_ticker(system, actors.clock))
 WEIR_ACTOR(alert_log,        alert_log_actor,        every_node,  true,
            spawn_alert_log(system, env()))
-WEIR_ACTOR(wallet,           wallet_actor,           leader_only, true,
-           spawn_wallet(system, env(), parts.keys, parts.chain, options.wallet))
 
 // Pieces and local storage
 WEIR_ACTOR(warm_fetcher,     fetcher_actor,          every_node,  parts.fetcher,

@@ -8,6 +8,7 @@
 #include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
 #include "actors/wallet/outbox.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -15,7 +16,6 @@ namespace weir::ffs {
 
 namespace {
 
-constexpr std::chrono::seconds new_address_timeout{60};
 static_assert(delete_instance::timeout > deletion_time);
 
 task<instance_address> commit_default_address(const request_context& c, const wallet_address& chosen) {
@@ -105,7 +105,7 @@ private:
     std::optional<chain_message> funds;
     if (!options_.share_address) {
       WEIR_CO_CHECK(check_rename(*newest(), made));
-      WEIR_AWAIT(const auto own, ask(new_address_timeout, parts_.wallet, create_address{made.id, "initial"}));
+      WEIR_AWAIT(const auto own, ask(create_address{made.id, "initial"}));
       crash_point("instance.addressed");
       made.wallet = own.addr;
       if (!options_.first_funds.zero())
@@ -199,7 +199,7 @@ private:
     WEIR_CO_TRY(const auto of, find(*newest(), c.instance));
     if (q.name.size() > max_name)
       co_return fail(errc::invalid_argument, "`name` must have at most 100 bytes.", q.name, "100 bytes");
-    WEIR_AWAIT(const auto made, ask(new_address_timeout, parts_.wallet, create_address{c.instance, q.name}));
+    WEIR_AWAIT(const auto made, ask(create_address{c.instance, q.name}));
     if (!q.preferred && !of.wallet.empty())
       co_return instance_address{made};
     crash_point("instance.before_default");

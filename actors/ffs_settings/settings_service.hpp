@@ -4,12 +4,10 @@
 #include "actors/ffs/options.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/ffs.hpp"
-#include "messages/actors/wallets.hpp"
 
 namespace weir::ffs {
 
 struct settings_parts {
-  tenant_wallet_actor wallet;
   manager_actor manager; ///< null in a role without FFS
   eraser_actor eraser;
 };

@@ -41,10 +41,9 @@ task<replication_view> show_replication(const request_context& c, const replicat
 
 } // namespace
 
-replication_service::replication_service(wallet_actor wallet, deal_policy policy,
-                                         std::shared_ptr<const dataset_backends> backends, bool makes_deals)
-    : wallet_{std::move(wallet)}, policy_{std::move(policy)}, backends_{std::move(backends)}, makes_deals_{
-                                                                                                  makes_deals} {
+replication_service::replication_service(deal_policy policy, std::shared_ptr<const dataset_backends> backends,
+                                         bool makes_deals)
+    : policy_{std::move(policy)}, backends_{std::move(backends)}, makes_deals_{makes_deals} {
   serve(&replication_service::create);
   serve(&replication_service::change);
   serve(&replication_service::remove);

@@ -15,8 +15,7 @@ namespace weir::datasets {
 
 class replication_service : public service {
 public:
-  replication_service(wallet_actor wallet, deal_policy policy, std::shared_ptr<const dataset_backends> backends,
-                      bool makes_deals);
+  replication_service(deal_policy policy, std::shared_ptr<const dataset_backends> backends, bool makes_deals);
 
 private:
   task<replication_view> create(const request_context& c, const new_replication_request& q);
@@ -36,7 +35,6 @@ private:
   /// Ends after that service has made a pass over the item.
   task<nothing> await_pass_of(const service_id& other, const std::string& key) const;
 
-  wallet_actor wallet_;
   deal_policy policy_;
   std::shared_ptr<const dataset_backends> backends_;
   bool makes_deals_;

@@ -4,6 +4,7 @@
 #include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_service.hpp"
 #include "actors/replication/replicator.hpp"
+#include "actors/wallet/requests.hpp"
 #include "messages/types/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -18,7 +19,7 @@ namespace weir::datasets {
 namespace single_deals {
 
 constexpr std::size_t max_tracked_clients = 100;
-constexpr std::chrono::minutes import_timeout{1}, first_pass_timeout{1};
+constexpr std::chrono::minutes first_pass_timeout{1};
 
 /// Fills in the CAR from the node's records, if the node has it for the caller.
 result<bool> find_own_car(const request_context& c, stored_car& car) {
@@ -122,7 +123,7 @@ task<deal> replication_service::propose(const request_context& c, const new_deal
                      "A single deal is paid from the caller's own address, and you have none. Use a replication.");
   } else { // The key stays in the node's keystore, because the deal's status requests are signed too.
     WEIR_AWAIT(const auto secret, c.run_blocking(pool_lane::file, std::bind_front(read_key_file, q.key_path)));
-    WEIR_AWAIT(const auto key, c.ask(import_timeout, wallet_, import_key{"", secret}));
+    WEIR_AWAIT(const auto key, c.ask(import_key{"", secret}));
     crash_point("proposal.key_imported");
     if (!wanted.client.empty() && wanted.client != key.addr)
       co_return fail(errc::invalid_argument, "The key at `keyPath` is not that of `wallet`.",

@@ -165,6 +165,7 @@ result<std::vector<chain_message>> open_messages(const records::reader& state, e
 /// The words are those of Lotus, and then of Forest. Of another message with the same nonce Lotus says that this one is
 /// "already in mpool, increase GasPremium …".
 message_fate fate_in(const error& e) {
+  // wording of Lotus and Forest
   auto says = [&](std::string_view words) { return e.message.find(words) != std::string::npos; };
   if (e.code != errc::chain_error && e.code != errc::not_found)
     return message_fate::unheard;

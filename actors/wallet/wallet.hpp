@@ -10,19 +10,16 @@
 // A message that was committed but maybe not pushed is pushed again, the same
 // bytes, and so is one that a reorganisation takes back; a key whose record
 // was lost in a crash gets its record again.
-#include "actors/support/subscription.hpp"
 #include "actors/wallet/options.hpp"
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/filecoin/keystore.hpp"
 
 namespace weir {
 
-using wallet_impl = wallet_actor::extend<
-    follows_log, caf::replies_to<create_address>::with<wallet_address>,
-    caf::replies_to<send_fil>::with<cid>>::extend_with<seed_wallet_actor>::extend_with<datacap_wallet_actor>;
+class service;
 
 /// Without a chain (`chain` null) it keeps keys and signs; what needs the chain is errc::no_network.
-wallet_actor spawn_wallet(caf::actor_system& system, domain d, std::shared_ptr<filecoin::keystore> keys,
-                          chain_actor chain, wallet_options options = {});
+std::shared_ptr<service> make_wallet(std::shared_ptr<filecoin::keystore> keys, chain_actor chain,
+                                     wallet_options options);
 
 } // namespace weir

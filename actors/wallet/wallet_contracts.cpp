@@ -4,29 +4,21 @@
 #include "actors/warm/records/payer.hpp"
 #include "storage/ethereum/transaction.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 namespace weir {
 
-caf::typed_response_promise<cid> wallet_state::call(const call_contract& r) {
-  return pay({r.purpose, r.from, r.to, {}, ethereum::invoke_contract_method, ethereum::invoke_params(r.data), r.id});
+task<cid> wallet_service::call(const request_context&, const call_contract& q) {
+  return pay({q.purpose, q.from, q.to, {}, ethereum::invoke_contract_method, ethereum::invoke_params(q.data), q.id});
 }
 
-void wallet_state::sign(const filecoin::message& m,
-                        const std::function<void(const result<filecoin::signed_message>&)>& then) {
+task<filecoin::signed_message> wallet_service::sign_message(filecoin::message m) {
   if (m.from.kind() != address::protocol::delegated) {
-    sign(signature_request{m.from, to_bytes(filecoin::message_cid(m).data())}, [m, then](const result<bytes>& made) {
-      const auto read = made ? filecoin::signature_from_bytes(*made) : result<filecoin::signature>{made.error()};
-      read ? then(filecoin::signed_message{m, *read}) : then(read.error());
-    });
-    return;
+    WEIR_AWAIT(const auto made, sign(m.from, to_bytes(filecoin::message_cid(m).data())));
+    WEIR_CO_TRY(const auto signature, filecoin::signature_from_bytes(made));
+    co_return filecoin::signed_message{m, signature};
   }
-  ask_warm(self, chain, warm::get_contracts{}).then([this, m, then](const result<warm::contracts>& at) {
-    if (!at)
-      return then(at.error());
-    const auto key = warm::payer_key(keys.get(), m.from);
-    key ? then(ethereum::sign_message(*key, m, at->chain_id)) : then(key.error());
-  });
+  WEIR_AWAIT(const auto contracts, ask_warm(self(), chain, warm::get_contracts{}));
+  WEIR_CO_TRY(const auto key, warm::payer_key(keys.get(), m.from));
+  co_return ethereum::sign_message(key, m, contracts.chain_id);
 }
 
 } // namespace weir

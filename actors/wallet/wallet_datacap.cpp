@@ -13,33 +13,22 @@ constexpr std::uint64_t least_allocation = 1 << 20; ///< of the network, bytes
 } // namespace
 
 /// The deals of the answer before this one are in the records by now, or never will be.
-caf::typed_response_promise<nothing> wallet_state::want_datacap(const datacap_need& n) {
-  auto promise = self->make_response_promise<nothing>();
-  if (!chain || n.padded_size < least_allocation) {
-    promise.deliver(
-        to_caf(!chain ? fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.")
-                      : fail(errc::no_providers, "A verified deal requires a piece of at least 1 MiB.",
-                             std::to_string(n.padded_size), std::to_string(least_allocation))));
-    return promise;
-  }
-  self->request(caf::actor_cast<datacap_chain_actor>(chain), chain_time, chain::get_datacap{n.wallet})
-      .then(
-          [this, n, promise](const token_amount& held) mutable {
-            auto& s = senders[n.wallet];
-            for (auto& id : std::exchange(s.verified, {}))
-              look_at_deal(id);
-            if (auto enough = enough_datacap(n, held); !enough) {
-              promise.deliver(to_caf(enough.error()));
-              return;
-            }
-            s.verified = n.deals;
-            promise.deliver(nothing{});
-          },
-          [promise](const caf::error& e) mutable { promise.deliver(e); });
-  return promise;
+task<nothing> wallet_service::want_datacap(const request_context&, const datacap_need& n) {
+  WEIR_CO_CHECK(require_chain());
+  if (n.padded_size < least_allocation)
+    co_return fail(errc::no_providers, "A verified deal requires a piece of at least 1 MiB.",
+                   std::to_string(n.padded_size), std::to_string(least_allocation));
+  WEIR_AWAIT(const auto held,
+             ask(chain_time, caf::actor_cast<datacap_chain_actor>(chain), chain::get_datacap{n.wallet}));
+  auto& s = senders[n.wallet];
+  for (const auto& id : std::exchange(s.verified, {}))
+    look_at_deal(id);
+  WEIR_CO_CHECK(enough_datacap(n, held));
+  s.verified = n.deals;
+  co_return nothing{};
 }
 
-status wallet_state::enough_datacap(const datacap_need& n, const token_amount& held) const {
+status wallet_service::enough_datacap(const datacap_need& n, const token_amount& held) const {
   token_amount taken;
   for (auto& [uuid, lock] : unpublished)
     if (lock.client == n.wallet)

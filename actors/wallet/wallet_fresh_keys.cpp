@@ -3,8 +3,6 @@
 #include "actors/wallet/wallet_state.hpp"
 #include "messages/support/log.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 namespace weir {
 
 namespace {
@@ -13,108 +11,93 @@ constexpr std::uint32_t unused_in_a_row = 20; ///< the gap limit of BIP 44
 
 } // namespace
 
-struct wallet_state::key_scan {
+struct wallet_service::key_scan {
   std::string words;
-  filecoin::key_line line;
   std::uint32_t first = 0;  ///< the keystore's next index
   std::uint32_t unused = 0; ///< the index after the last one that the chain knows
-  std::uint32_t asked = 0;  ///< the index after the last one that was requested
   std::uint32_t ahead = 0;  ///< how many from `unused` on must be unknown to the chain
-  std::uint32_t open = 0;
-  status problem;
-  std::vector<fresh_key_user> users;
 
-  key_scan(std::string seed_words, filecoin::key_line keys) : words{std::move(seed_words)}, line{std::move(keys)} {}
+  key_scan() = default;
   key_scan(const key_scan&) = delete;
   key_scan& operator=(const key_scan&) = delete;
   ~key_scan() { filecoin::wipe_memory(words.data(), words.size()); }
 };
 
-/// Calls `then` when the keystore's next key is one that the chain does not know.
-void wallet_state::with_fresh_key(fresh_key_user then) {
-  key_users.push_back(std::move(then));
-  start_key_scan();
+/// Ends when the keystore's next key is one that the chain does not know. The caller must make its key at once.
+task<nothing> wallet_service::await_fresh_key() {
+  auto fresh = key_users.emplace_back().get_task();
+  if (!scanning_keys)
+    run_detached("new keys", run_key_scans());
+  return fresh;
+}
+
+task<nothing> wallet_service::run_key_scans() {
+  scanning_keys = true;
+  while (!key_users.empty()) {
+    const auto users = std::exchange(key_users, {});
+    WEIR_AWAIT_RESULT(const auto outcome, skip_used_keys(static_cast<std::uint32_t>(users.size())));
+    for (const auto& resume : users)
+      resume(outcome);
+  }
+  scanning_keys = false;
+  co_return nothing{};
 }
 
 /// The first scan of a run looks a whole gap ahead. Later ones check only the keys that are about to be made.
-void wallet_state::start_key_scan() {
-  if (scanning_keys || key_users.empty())
-    return;
-  auto users = std::exchange(key_users, {});
-  auto seed_now = keys->seed();
-  bool no_seed = !seed_now && seed_now.error().code == errc::not_found;
-  auto words = seed_now ? keys->seed_words() : result<std::string>{seed_now.error()};
-  auto line = words ? filecoin::key_line::of(*words) : result<filecoin::key_line>{words.error()};
-  keys_scanned = keys_scanned || no_seed;
-  if (!chain || !line) {
-    if (words)
-      filecoin::wipe_memory(words->data(), words->size());
-    for (auto& user : users)
-      user(!chain || no_seed ? status{} : status{line.error()});
-    return;
-  }
-  auto scan = std::make_shared<key_scan>(*std::move(words), *std::move(line));
-  scan->first = scan->unused = scan->asked = seed_now->next;
-  scan->ahead = std::max(static_cast<std::uint32_t>(users.size()), keys_scanned ? 1 : unused_in_a_row);
-  scan->users = std::move(users);
-  scanning_keys = true;
-  scan_keys(scan);
-}
+task<nothing> wallet_service::skip_used_keys(std::uint32_t wanted) {
+  const auto present = keys->seed();
+  const bool has_no_seed = !present && present.error().code == errc::not_found;
+  keys_scanned = keys_scanned || has_no_seed;
+  if (!chain || has_no_seed)
+    co_return nothing{};
+  WEIR_CO_CHECK(present);
+  key_scan scan;
+  WEIR_CO_TRY(scan.words, keys->seed_words());
+  WEIR_CO_TRY(const auto line, filecoin::key_line::of(scan.words));
+  scan.first = scan.unused = present->next;
+  scan.ahead = std::max(wanted, keys_scanned ? 1 : unused_in_a_row);
+  WEIR_AWAIT_RESULT(const auto scanned, scan_keys(scan, line));
 
-void wallet_state::scan_keys(const std::shared_ptr<key_scan>& scan) {
-  auto answered = [this, scan] {
-    --scan->open;
-    scan_keys(scan);
-  };
-  while (scan->problem && scan->open < unused_in_a_row && scan->asked < scan->unused + scan->ahead) {
-    auto index = scan->asked++;
-    auto key = scan->line.at(index);
-    if (!key) {
-      scan->problem = key.error();
-      break;
-    }
-    ++scan->open;
-    self->request(chain, chain_time, chain::lookup_id{key->address()})
-        .then(
-            [scan, index, answered](const address&) {
-              constexpr std::uint32_t max_skipped = 10'000;
-              scan->unused = std::max(scan->unused, index + 1);
-              scan->ahead = std::max(scan->ahead, unused_in_a_row);
-              if (scan->unused - scan->first > max_skipped)
-                scan->problem =
-                    fail(errc::too_large, "Too many of the seed's next addresses are already in use on chain.");
-              answered();
-            },
-            [scan, answered](const caf::error& e) {
-              if (auto why = from_caf(e); why.code != errc::not_found)
-                scan->problem = why;
-              answered();
-            });
-  }
-  if (scan->open == 0)
-    end_key_scan(*scan);
-}
-
-void wallet_state::end_key_scan(key_scan& scan) {
-  status outcome;
-  bool found_used = scan.unused > scan.first;
-  if (found_used) {
+  if (scan.unused > scan.first) {
     spdlog::warn("addresses of this seed are in use on chain up to index {}, but this data folder has only those below "
                  "{}. It may have been restored from a backup. They will not be reused; run `weir wallet restore` to "
                  "recover their keys",
                  scan.unused - 1, scan.first);
-    if (auto skipped = keys->take_over(scan.words, scan.unused); !skipped)
-      outcome = skipped.error();
+    keys_scanned = false;
+    WEIR_CO_CHECK(keys->take_over(scan.words, scan.unused));
   }
-  if (outcome && !scan.problem && (found_used || !keys_scanned))
-    outcome = fail(scan.problem.error().code,
+  if (!scanned && !keys_scanned)
+    co_return fail(scanned.error().code,
                    "No address was created, because the chain node cannot confirm that the next one is unused: "
-                       + scan.problem.error().message);
-  keys_scanned = outcome.ok();
-  scanning_keys = false;
-  for (auto& user : scan.users)
-    user(outcome);
-  start_key_scan();
+                       + scanned.error().message);
+  keys_scanned = true;
+  co_return nothing{};
+}
+
+/// Advances `scan.unused`, also by the answers that arrive after an error.
+task<nothing> wallet_service::scan_keys(key_scan& scan, const filecoin::key_line& line) {
+  constexpr std::uint32_t max_skipped = 10'000;
+  status outcome;
+  for (auto index = scan.first; outcome && index < scan.unused + scan.ahead;) {
+    std::vector<task<address>> lookups;
+    for (auto i = index; i < std::min(index + unused_in_a_row, scan.unused + scan.ahead); ++i) {
+      WEIR_CO_TRY(const auto key, line.at(i));
+      lookups.push_back(ask(chain_time, chain, chain::lookup_id{key.address()}));
+    }
+    for (auto& lookup : lookups) {
+      WEIR_AWAIT_RESULT(const auto id, std::move(lookup));
+      ++index;
+      if (id) {
+        scan.unused = index;
+        scan.ahead = std::max(scan.ahead, unused_in_a_row);
+      } else if (id.error().code != errc::not_found) {
+        outcome = id.error();
+      }
+    }
+    if (scan.unused - scan.first > max_skipped)
+      co_return fail(errc::too_large, "Too many of the seed's next addresses are already in use on chain.");
+  }
+  co_return to_result(outcome);
 }
 
 } // namespace weir

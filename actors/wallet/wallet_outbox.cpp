@@ -12,111 +12,82 @@ constexpr unsigned most_overtaken = 5;
 
 } // namespace
 
-void wallet_state::send(order_ptr o) {
-  auto from = o->what.from;
-  senders[from].orders.push_back(std::move(o));
-  go_on(from);
+void wallet_service::mark_sender(const address& of) {
+  mark(sender_items.try_emplace(filecoin::to_text(of), of).first->first);
 }
 
-/// Whoever asked gives up soon, and asks again: one that has not begun must not be paid later.
-void wallet_state::drop(const order_ptr& o) {
-  if (std::erase(senders[o->what.from].orders, o) > 0)
-    o->made(
+/// A settlement goes first, because it may free what a need lacks, and then the needs, because deals wait for them. An
+/// order waits until the previous message is known to have landed or failed.
+task<nothing> wallet_service::run_next_job(address of) {
+  auto& s = senders[of];
+  if (can_settle(of))
+    WEIR_AWAIT_CHECK(settle(of));
+  else if (!s.needs.empty() && !s.waits)
+    WEIR_AWAIT_CHECK(serve_need(s));
+  else if (!s.orders.empty() && !is_held(of))
+    WEIR_AWAIT_CHECK(serve_order(s));
+  else
+    co_return nothing{};
+  mark_sender(of);
+  co_return nothing{};
+}
+
+task<nothing> wallet_service::serve_order(sender& s) {
+  const auto o = std::move(s.orders.front());
+  s.orders.pop_front();
+  WEIR_AWAIT_RESULT(const auto sent,
+                    is_withdrawal(o->what) ? send_withdrawal(o->what, o->id) : send_message(o->what, o->id));
+  o->answer(sent);
+  co_return nothing{};
+}
+
+/// The caller will give up and repeat its request, so an order that has not begun must not be paid later.
+void wallet_service::expire_order(const std::shared_ptr<order>& o) {
+  if (o && std::erase(senders[o->what.from].orders, o) > 0)
+    o->answer(
         fail(errc::overloaded, "Another message from " + filecoin::to_text(o->what.from)
                                    + " is still pending, so nothing was sent. Try again when it has been executed."));
 }
 
-/// An order waits until the message before it is known to have landed or failed. What the escrow lacks goes first:
-/// deals wait for it.
-void wallet_state::go_on(const address& of) {
-  auto& s = senders[of];
-  if (s.busy)
-    return;
-  if (can_settle(of)) { // it may free what a need lacks
-    s.busy = true;
-    settle(of, {});
-  } else if (!s.needs.empty() && !s.waits) {
-    s.busy = true;
-    auto n = s.needs.front();
-    s.needs.pop_front();
-    check(n);
-  } else if (!s.orders.empty() && !is_held(of)) {
-    s.busy = true;
-    auto o = s.orders.front();
-    s.orders.pop_front();
-    is_withdrawal(o->what) ? take_out(o) : make_message(o);
+/// Runs in the pass of the address. It fails only if the message can never land. If another program with the same key
+/// takes the nonce, the message is made again, under the next id that a repeated order will look for.
+task<cid> wallet_service::send_message(message_order what, std::string order_id) {
+  for (unsigned attempt = 1;; ++attempt) {
+    WEIR_AWAIT(const auto made, prepare_message(what));
+    const auto m = record_order(what, made, what.id.empty() ? env().world.uuid() : what.id, current_epoch());
+    WEIR_AWAIT_CHECK(commit([&m](const records::reader& state) { return intend(state, m); }, {.patient = false}));
+    crash_point("message.intended");
+    auto& entry = open[m.id];
+    entry.message = m;
+    entry.known = false;
+    WEIR_AWAIT_RESULT(const auto pushed, push(entry, false));
+    report_outcome(item_of(m.id), to_status(pushed));
+    if (!pushed || !pushed->refusal)
+      co_return m.cid;
+    if (!is_overtaken(fate_in(*pushed->refusal)) || attempt == most_overtaken)
+      co_return *pushed->refusal;
+    what.id = order_id;
+    if (const auto sent = sent_before(what); !sent || !sent->empty())
+      co_return *pushed->refusal;
   }
 }
 
-void wallet_state::released(const address& of) {
-  senders[of].busy = false;
-  go_on(of);
-}
-
-void wallet_state::make_message(order_ptr o) {
-  auto fails = [this, o](const caf::error& e) { finish_order(o, from_caf(e)); };
-  self->request(chain, chain_time, chain::get_nonce{o->what.from})
-      .then(
-          [this, o, fails](std::uint64_t nonce) {
-            if (taken_back(o->what.from, nonce)) {
-              finish_order(o, fail(errc::overloaded,
-                                   "A chain reorganization reverted an earlier message from "
-                                       + filecoin::to_text(o->what.from)
-                                       + ", which must be executed first, so nothing was sent. Try again after that."));
-              return;
-            }
-            chain_call call{o->what.from, o->what.to, o->what.value, nonce, o->what.method, o->what.params, 0, {}, {}};
-            self->request(chain, chain_time, chain::estimate_gas{call})
-                .then(
-                    [this, o, nonce](chain_call priced) {
-                      priced.nonce = nonce;
-                      auto capped = within_max_fee(priced);
-                      if (capped.gas_fee_cap < priced.gas_fee_cap)
-                        spdlog::warn(
-                            "the gas fee of a message from {} is capped by --max-fee ({}), so it may be executed late",
-                            filecoin::to_text(priced.from), options.max_fee.fil());
-                      sign_message(o, capped);
-                    },
-                    fails);
-          },
-          fails);
-}
-
-void wallet_state::sign_message(order_ptr o, const chain_call& call) {
-  sign(message_of(call), [this, o](const result<filecoin::signed_message>& made) {
-    made ? intend_and_push(o, *made) : finish_order(o, made.error());
-  });
-}
-
-void wallet_state::intend_and_push(order_ptr o, const filecoin::signed_message& signed_one) {
-  auto m = record_order(o->what, signed_one, o->what.id.empty() ? d.world.uuid() : o->what.id, d.clock->now());
-  auto build = [m](const records::reader& newest) { return intend(newest, m); };
-  auto push_it = [this, o, m](const status& s) {
-    if (!s) {
-      finish_order(o, s.error());
-      return;
-    }
-    crash_point("message.intended");
-    open[m.id] = {.message = m, .known = false};
-    push(m.id, false, [this, o, m](const status& out) { out ? finish_order(o, m) : not_taken(o, out.error()); });
-  };
-  d.commits.commit(self, build, push_it, {.patient = false}); // whoever waits hears of a full disk, nothing is sent
-}
-
-/// Another program may use the same key: what was ordered is made anew with the next nonce, under the next name that
-/// whoever repeats the order will look for.
-void wallet_state::not_taken(const order_ptr& o, const error& why) {
-  if (!is_overtaken(fate_in(why)) || ++o->overtaken == most_overtaken)
-    return finish_order(o, why);
-  o->what.id = o->id;
-  auto sent = sent_before(o->what);
-  sent && sent->empty() ? make_message(o) : finish_order(o, why);
-}
-
-void wallet_state::finish_order(const order_ptr& o, const result<chain_message>& r) {
-  senders[o->what.from].busy = false;
-  o->made(r);
-  go_on(o->what.from);
+/// Gets the nonce and the gas, and signs.
+task<filecoin::signed_message> wallet_service::prepare_message(const message_order& what) {
+  WEIR_AWAIT(const auto nonce, ask(chain_time, chain, chain::get_nonce{what.from}));
+  if (taken_back(what.from, nonce))
+    co_return fail(errc::overloaded,
+                   "A chain reorganization reverted an earlier message from " + filecoin::to_text(what.from)
+                       + ", which must be executed first, so nothing was sent. Try again after that.");
+  const chain_call unpriced{what.from, what.to, what.value, nonce, what.method, what.params, 0, {}, {}};
+  WEIR_AWAIT(auto priced, ask(chain_time, chain, chain::estimate_gas{unpriced}));
+  priced.nonce = nonce;
+  const auto capped = within_max_fee(priced);
+  if (capped.gas_fee_cap < priced.gas_fee_cap)
+    spdlog::warn("the gas fee of a message from {} is capped by --max-fee ({}), so it may be executed late",
+                 filecoin::to_text(priced.from), options.max_fee.fil());
+  WEIR_AWAIT(auto made, sign_message(message_of(capped)));
+  co_return made;
 }
 
 } // namespace weir

@@ -74,7 +74,7 @@ result<bool> is_lost_seed(const records::reader& state, const filecoin::keystore
 
 } // namespace
 
-result<seed_answer> wallet_state::seed(bool words) const {
+task<seed_answer> wallet_service::seed(const request_context&, const show_seed& q) {
   WEIR_TRY(auto info, keys->seed());
   seed_answer out{info.id, info.next, {}, {}};
   WEIR_TRY(auto all, keys->list());
@@ -83,31 +83,31 @@ result<seed_answer> wallet_state::seed(bool words) const {
     if (!from || !*from || (*from)->seed != info.id)
       out.strange.push_back(addr);
   }
-  if (words) {
+  if (q.words) {
     WEIR_TRY(out.words, keys->seed_words());
   }
   return out;
 }
 
-result<exported_key> wallet_state::export_secret(const address& of) const {
-  WEIR_TRY(auto key, keys->load(of));
+task<exported_key> wallet_service::export_secret(const request_context&, const export_key& q) {
+  WEIR_TRY(auto key, keys->load(q.addr));
   return exported_key{secret_text(key)};
 }
 
-status wallet_state::may_restore(const restore_seed& wish, const filecoin::seed_info& what) const {
+status wallet_service::may_restore(const restore_seed& wish, const filecoin::seed_info& what) const {
   auto now = keys->seed();
   if (!now && now.error().code != errc::not_found)
     return now.error();
   // A seed that `wallet new` made in place of a lost one does not keep the right words out.
-  WEIR_TRY(const bool is_payer, pays_for_warm_storage(*d.look(), wish.words));
-  WEIR_TRY(const bool is_lost, is_lost_seed(*d.look(), *keys, wish.words));
+  WEIR_TRY(const bool is_payer, pays_for_warm_storage(*newest(), wish.words));
+  WEIR_TRY(const bool is_lost, is_lost_seed(*newest(), *keys, wish.words));
   if (now && now->id != what.id && !wish.replace && !is_payer && !is_lost)
     return fail(errc::already_exists,
                 "The node already has a different seed. Pass --replace (`replace`) to derive new keys from this one. "
                 "The existing keys and the old seed stay in the keystore.",
                 now->id);
   if (now && now->id != what.id && !is_payer)
-    WEIR_CHECK(warm::check_account_is_unused(*d.look()));
+    WEIR_CHECK(warm::check_account_is_unused(*newest()));
   auto most = std::max(wish.addresses.value_or(0), wish.gap);
   if (most > most_addresses)
     return fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(most),
@@ -118,151 +118,115 @@ status wallet_state::may_restore(const restore_seed& wish, const filecoin::seed_
   return {};
 }
 
-caf::typed_response_promise<restored_seed> wallet_state::restore(const restore_seed& wish) {
-  auto answer = self->make_response_promise<restored_seed>();
-  auto what = keys->look_at(wish.words);
-  auto may = what ? may_restore(wish, *what) : status{what.error()};
-  auto line = may ? filecoin::key_line::of(wish.words) : result<filecoin::key_line>{may.error()};
-  if (!line) {
-    answer.deliver(to_caf(line.error()));
-    return answer;
+task<restored_seed> wallet_service::restore(const request_context&, const restore_seed& q) {
+  WEIR_CO_TRY(const auto known, keys->look_at(q.words));
+  WEIR_CO_CHECK(may_restore(q, known));
+  WEIR_CO_TRY(const auto line, filecoin::key_line::of(q.words));
+  auto count = std::max(q.addresses.value_or(0), known.next);
+  if (!q.addresses) {
+    WEIR_AWAIT(count, count_used_addresses(q, line, count));
   }
-  auto r = std::make_shared<restoring>(wish.words, *line, wish.gap, what->next, 0u, answer);
-  if (wish.addresses)
-    take_seed(r, std::max(*wish.addresses, what->next));
-  else
-    look_for_next(r);
-  return answer;
+  WEIR_AWAIT(const bool replaces, retire_replaced_seed(q.words, line));
+
+  // The seed comes before its keys, so that the same command restores them after a crash.
+  WEIR_CO_TRY(const auto taken, keys->take_over(q.words, count));
+  restored_seed restored{taken.id, taken.next, {}};
+  for (std::uint32_t i = 0; i < count; ++i) {
+    WEIR_CO_TRY(const auto key, line.at(i));
+    WEIR_CO_CHECK(keys->add(key, filecoin::key_origin{taken.id, i}));
+    restored.addresses.push_back(key.address());
+  }
+  WEIR_AWAIT_CHECK(record_restored(restored.addresses, replaces));
+  WEIR_AWAIT_CHECK(replace_lost_default(restored.addresses));
+  co_return restored;
 }
 
-/// Used is what has, or had, FIL: in the wallet, in the market, or in a message.
-void wallet_state::look_for_next(restoring_ptr r) {
-  auto key = r->line.at(r->at);
-  if (!key) {
-    r->answer.deliver(to_caf(key.error()));
-    return;
+/// Returns one more than the last index that was used. `count` is what the keystore knows of the seed.
+task<std::uint32_t> wallet_service::count_used_addresses(const restore_seed& q, const filecoin::key_line& line,
+                                                         std::uint32_t count) {
+  for (std::uint32_t index = 0; index < count + q.gap; ++index) {
+    WEIR_CO_TRY(const auto key, line.at(index));
+    WEIR_AWAIT(const bool used, is_used(key.address()));
+    if (used)
+      count = index + 1;
+    if (count > most_addresses)
+      co_return fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(count),
+                     std::to_string(most_addresses));
   }
-  if (r->at >= r->found + r->gap && r->found == 0)
-    return restore_without_used_address(r);
-  if (r->at >= r->found + r->gap)
-    return take_seed(r, r->found);
-  auto who = key->address();
-  auto fails = [r](const caf::error& e) mutable { r->answer.deliver(e); };
-  auto by_nonce = [this, r, who, fails] {
-    self->request(chain, chain_time, chain::get_nonce{who})
-        .then(
-            [this, r](std::uint64_t nonce) { looked(r, nonce > 0); },
-            [this, r, fails](const caf::error& e) mutable { says_unknown(from_caf(e)) ? looked(r, false) : fails(e); });
-  };
-  auto by_market = [this, r, who, fails, by_nonce] {
-    self->request(chain, chain_time, chain::get_market_balance{who})
-        .then([this, r, by_nonce](const market_balance& m) { m.escrow.zero() ? by_nonce() : looked(r, true); },
-              [by_nonce, fails](const caf::error& e) mutable { says_unknown(from_caf(e)) ? by_nonce() : fails(e); });
-  };
-  self->request(chain, chain_time, chain::get_balance{who})
-      .then([this, r, by_market](const token_amount& b) { b.zero() ? by_market() : looked(r, true); },
-            [by_market, fails](const caf::error& e) mutable { says_unknown(from_caf(e)) ? by_market() : fails(e); });
+  if (count > 0)
+    co_return count;
+  // A node that has only warm copies pays from the seed's Ethereum account.
+  WEIR_CO_TRY(const auto payer, warm_payer_of_words(q.words));
+  if (!is_lost_seed(*newest(), *keys, q.words).value_or(false)) {
+    WEIR_AWAIT_RESULT(const auto id, ask(chain_time, chain, chain::lookup_id{payer}));
+    if (!id)
+      co_return says_unknown(id.error()) ? none_known(q.gap) : id.error();
+  }
+  co_return 1U;
 }
 
-/// A node that has only warm copies pays from the seed's Ethereum account.
-void wallet_state::restore_without_used_address(restoring_ptr r) {
-  const auto payer = warm_payer_of_words(r->words);
-  if (!payer) {
-    r->answer.deliver(to_caf(payer.error()));
-    return;
-  }
-  if (is_lost_seed(*d.look(), *keys, r->words).value_or(false))
-    return take_seed(r, 1);
-  self->request(chain, chain_time, chain::lookup_id{*payer})
-      .then(
-          [this, r](const address&) { take_seed(r, 1); },
-          [r](const caf::error& e) { r->answer.deliver(says_unknown(from_caf(e)) ? to_caf(none_known(r->gap)) : e); });
+/// Whether the address has FIL, in the wallet or in the market, or has sent a message.
+task<bool> wallet_service::is_used(address addr) {
+  WEIR_AWAIT_RESULT(const auto balance, ask(chain_time, chain, chain::get_balance{addr}));
+  if (!balance && !says_unknown(balance.error()))
+    co_return balance.error();
+  if (balance && !balance->zero())
+    co_return true;
+  WEIR_AWAIT_RESULT(const auto market, ask(chain_time, chain, chain::get_market_balance{addr}));
+  if (!market && !says_unknown(market.error()))
+    co_return market.error();
+  if (market && !market->escrow.zero())
+    co_return true;
+  WEIR_AWAIT_RESULT(const auto nonce, ask(chain_time, chain, chain::get_nonce{addr}));
+  if (!nonce && !says_unknown(nonce.error()))
+    co_return nonce.error();
+  co_return nonce.value_or(0) > 0;
 }
 
-void wallet_state::looked(restoring_ptr r, bool used) {
-  ++r->at;
-  if (used)
-    r->found = r->at;
-  if (r->found <= most_addresses)
-    return look_for_next(r);
-  r->answer.deliver(to_caf(fail(errc::too_large, "Too many addresses to restore at once.", std::to_string(r->found),
-                                std::to_string(most_addresses))));
-}
-
-/// The keys of the replaced seed are committed first, so that its pieces stay readable after a crash.
-void wallet_state::take_seed(restoring_ptr r, std::uint32_t count) {
-  const auto retired = retire_present_seed(*keys, r->words);
-  if (!retired) {
-    r->answer.deliver(to_caf(retired.error()));
-    return;
-  }
-  if (!*retired)
-    return install_seed(r, count, false);
-  auto build = [this, record = **retired](const records::reader& newest) -> result<transaction_builder> {
-    transaction_builder t;
-    const auto available = check_encryption_available(newest, d.archive.get());
-    if (!available) // such a cluster has no encrypted piece
-      return available.error().code == errc::no_quorum ? result<transaction_builder>{t} : available.error();
-    t.put(record);
-    t.say(event_kind::archive_changed, "seed");
-    return t;
-  };
-  auto next = [this, r, count](const status& s) {
-    if (!s) {
-      r->answer.deliver(to_caf(s.error()));
-      return;
-    }
+/// Commits the keys of the seed that `words` replace, so that its pieces stay readable after a crash. Returns whether
+/// there is such a seed.
+task<bool> wallet_service::retire_replaced_seed(const std::string& words, const filecoin::key_line& line) {
+  for (;;) {
+    WEIR_CO_TRY(const auto retired, retire_present_seed(*keys, words));
+    if (!retired)
+      co_return false;
+    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+      transaction_builder t;
+      const auto available = check_encryption_available(state, env().archive.get());
+      if (!available) // such a cluster has no encrypted piece
+        return available.error().code == errc::no_quorum ? result<transaction_builder>{t} : available.error();
+      t.put(*retired);
+      t.say(event_kind::archive_changed, "seed");
+      return t;
+    };
+    WEIR_AWAIT_CHECK(commit(build, {.patient = false}));
     crash_point("seed.retired");
     // Another request may have installed a seed during the commit.
-    const auto still = d.look()->find<retired_seed>(keys->seed().value_or({}).id);
-    const bool is_covered = still && *still && (*still)->value.successor == r->line.id();
-    if (!is_covered && check_encryption_available(*d.look(), d.archive.get()))
-      return take_seed(r, count);
-    install_seed(r, count, true);
-  };
-  d.commits.commit(self, build, next, {.patient = false});
+    const auto present = newest()->get<retired_seed>(keys->seed().value_or({}).id);
+    if ((present && present->value.successor == line.id())
+        || !check_encryption_available(*newest(), env().archive.get()))
+      co_return true;
+  }
 }
 
-/// The seed first: after a crash its keys come back with the same command.
-void wallet_state::install_seed(restoring_ptr r, std::uint32_t count, bool replaces) {
-  auto taken = keys->take_over(r->words, count);
-  auto out = std::make_shared<restored_seed>();
-  status kept = taken ? status{} : taken.error();
-  for (std::uint32_t i = 0; kept && i < count; ++i) {
-    auto key = r->line.at(i);
-    kept = key ? keys->add(*key, filecoin::key_origin{taken->id, i}) : status{key.error()};
-    if (kept)
-      out->addresses.push_back(key->address());
-  }
-  if (!kept) {
-    r->answer.deliver(to_caf(kept.error()));
-    return;
-  }
-  out->id = taken->id;
-  out->next = taken->next;
-  auto build = [this, out, replaces](const records::reader& newest) -> result<transaction_builder> {
+task<nothing> wallet_service::record_restored(const std::vector<address>& addresses, bool replaces) {
+  auto build = [this, addresses, replaces](const records::reader& state) -> result<transaction_builder> {
     transaction_builder t;
-    WEIR_TRY(auto others, newest.list<wallet_address>());
+    WEIR_TRY(auto others, state.list<wallet_address>());
     bool first = std::none_of(others.begin(), others.end(), [](auto& w) { return w.value.is_default; });
-    for (std::size_t i = 0; i < out->addresses.size(); ++i) {
-      auto& addr = out->addresses[i];
+    for (std::size_t i = 0; i < addresses.size(); ++i) {
+      auto& addr = addresses[i];
       if (std::any_of(others.begin(), others.end(), [&](auto& w) { return w.value.addr == addr; }))
         continue;
       auto label = "restored " + std::to_string(i);
-      t.create(wallet_address{addr, label, std::exchange(first, false), d.world.wall(), {}});
+      t.create(wallet_address{addr, label, std::exchange(first, false), now(), {}});
       t.say(event_kind::wallet_created, filecoin::to_text(addr), {}, {fact("name", label)});
     }
     if (replaces && t.empty() && !others.empty()) // a cluster shares the seed whenever an address is written
       t.update(others[0], others[0].value);
     return t;
   };
-  auto finish = [r, out](const status& s) {
-    s ? r->answer.deliver(std::move(*out)) : r->answer.deliver(to_caf(s.error()));
-  };
-  d.commits.commit(
-      self, build,
-      [this, out, finish](const status& s) { s ? replace_lost_default(out->addresses, finish) : finish(s); },
-      {.patient = false});
+  return commit(build, {.patient = false});
 }
 
 } // namespace weir

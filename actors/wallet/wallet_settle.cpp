@@ -6,8 +6,6 @@
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 
-#include <caf/typed_event_based_actor.hpp>
-
 namespace weir {
 
 namespace {
@@ -17,65 +15,52 @@ constexpr std::size_t max_settled_at_once = 32;
 
 } // namespace
 
-void wallet_state::note_timed_out(const deal& x) {
+void wallet_service::note_timed_out(const deal& x) {
   if (x.state == deal_state::failed && x.id != deal_id{} && !x.imported && !funds_of(x).zero()
-      && d.clock->now() <= x.start + market_turn)
+      && current_epoch() <= x.start + market_turn)
     senders[x.client].timed_out[x.id] = x;
 }
 
 /// Needs a head, because a deal that has not started yet cannot be settled.
-bool wallet_state::can_settle(const address& of) {
+bool wallet_service::can_settle(const address& of) {
   const auto& s = senders[of];
-  return chain && !s.timed_out.empty() && !s.settle_paused && d.clock->finalized() != no_epoch && !is_held(of);
+  return chain && !s.timed_out.empty() && !s.settle_paused && env().clock->finalized() != no_epoch && !is_held(of);
 }
 
-/// Asks the chain about one deal after the other; `locked` are those found so far that still lock funds.
-void wallet_state::settle(const address& of, std::vector<deal> locked) {
+/// Finds the deals that still lock funds, and sends one message for them.
+task<nothing> wallet_service::settle(const address& of) {
   auto& s = senders[of];
-  if (s.timed_out.empty() || s.settle_paused || locked.size() == max_settled_at_once)
-    return locked.empty() ? released(of) : send_settlement(of, locked);
-  auto x = s.timed_out.extract(s.timed_out.begin()).mapped();
-  if (d.clock->now() > x.start + market_turn) { // the epoch was not known when it was noted
-    s.timed_out.erase(s.timed_out.begin(), std::find_if(s.timed_out.begin(), s.timed_out.end(), [this](auto& next) {
-                        return d.clock->now() <= next.second.start + market_turn;
-                      }));
-    return settle(of, std::move(locked));
-  }
-  self->request(chain, chain_time, chain::get_deal{x.id})
-      .then(
-          [this, of, x, locked](const chain_deal& theirs) mutable {
-            if (theirs.sector_start == no_epoch && same_deal(x, theirs, {}))
-              locked.push_back(x);
-            settle(of, std::move(locked));
-          },
-          [this, of, x, locked](const caf::error& e) {
-            if (from_caf(e).code != errc::not_found)
-              settle_later(of, {x});
-            settle(of, locked);
-          });
-}
-
-void wallet_state::send_settlement(const address& of, const std::vector<deal>& locked) {
+  std::vector<deal> locked;
   std::vector<deal_id> ids;
-  ids.reserve(locked.size());
-  for (const auto& x : locked)
-    ids.push_back(x.id);
-  auto made = [this, of, locked](const result<chain_message>& m) {
-    if (m)
-      return;
-    spdlog::warn("cannot unlock the escrow of {} failed deals of {} yet: {}", locked.size(), filecoin::to_text(of),
-                 to_string(m.error()));
-    if (fate_in(m.error()) == message_fate::unheard)
-      settle_later(of, locked);
-  };
-  make_message(std::make_shared<order>(order{settlement_order(of, ids), made}));
+  while (!s.timed_out.empty() && !s.settle_paused && locked.size() < max_settled_at_once) {
+    const deal x = s.timed_out.extract(s.timed_out.begin()).mapped();
+    if (current_epoch() > x.start + market_turn) // the epoch was not known when it was noted
+      continue;
+    WEIR_AWAIT_RESULT(const auto theirs, ask(chain_time, chain, chain::get_deal{x.id}));
+    if (!theirs && theirs.error().code != errc::not_found)
+      settle_later(x);
+    if (theirs && theirs->sector_start == no_epoch && same_deal(x, *theirs, {})) {
+      locked.push_back(x);
+      ids.push_back(x.id);
+    }
+  }
+  if (locked.empty())
+    co_return nothing{};
+  WEIR_AWAIT_RESULT(const auto sent, send_message(settlement_order(of, ids)));
+  if (sent)
+    co_return nothing{};
+  spdlog::warn("cannot unlock the escrow of {} failed deals of {} yet: {}", locked.size(), filecoin::to_text(of),
+               to_string(sent.error()));
+  if (fate_in(sent.error()) == message_fate::unheard)
+    for (const auto& x : locked)
+      settle_later(x);
+  co_return nothing{};
 }
 
 /// With the next tick.
-void wallet_state::settle_later(const address& of, const std::vector<deal>& deals) {
-  auto& s = senders[of];
-  for (const auto& x : deals)
-    s.timed_out[x.id] = x;
+void wallet_service::settle_later(const deal& x) {
+  auto& s = senders[x.client];
+  s.timed_out[x.id] = x;
   s.settle_paused = true;
 }
 

@@ -23,19 +23,16 @@ error not_free(const address& wallet, const market_balance& market, const token_
 
 } // namespace
 
-caf::typed_response_promise<cid> wallet_state::withdraw(const withdraw_escrow& r) {
-  if (r.amount && (r.amount->zero() || r.amount->negative())) {
-    auto promise = self->make_response_promise<cid>();
-    promise.deliver(to_caf(fail(errc::invalid_argument, "The amount must be greater than zero.", r.amount->decimal())));
-    return promise;
-  }
-  auto what = withdrawal_order(r.wallet, r.amount);
-  what.id = r.id;
+task<cid> wallet_service::withdraw(const request_context&, const withdraw_escrow& q) {
+  if (q.amount && (q.amount->zero() || q.amount->negative()))
+    return fail(errc::invalid_argument, "The amount must be greater than zero.", q.amount->decimal());
+  auto what = withdrawal_order(q.wallet, q.amount);
+  what.id = q.id;
   return pay(std::move(what));
 }
 
 /// On its way out; the chain still counts it as available.
-token_amount wallet_state::leaving(const address& wallet) const {
+token_amount wallet_service::leaving(const address& wallet) const {
   token_amount sum;
   for (auto& [id, m] : open)
     if (m.message.from == wallet && !m.settled && !m.landed())
@@ -44,35 +41,31 @@ token_amount wallet_state::leaving(const address& wallet) const {
 }
 
 /// Also of those that were promised escrow a moment ago, and have no records yet.
-token_amount wallet_state::needed_for_deals(const address& wallet) {
+token_amount wallet_service::needed_for_deals(const address& wallet) {
   auto& s = senders[wallet];
-  auto state = d.look();
+  auto state = newest();
   bool committed = false;
   for (auto& id : s.promised) {
     look_at_deal(id);
     auto found = state->find<deal>(id);
     committed = committed || (found && *found);
   }
-  bool coming = !s.promised.empty() && !committed && d.clock->now() - s.promised_at <= time_to_commit;
+  bool coming = !s.promised.empty() && !committed && current_epoch() - s.promised_at <= time_to_commit;
   return reserved(wallet) + (coming ? s.promised_funds : token_amount{});
 }
 
 /// Its turn has come: no need of the same address is answered until the message is made, and then `leaving` counts.
-void wallet_state::take_out(order_ptr o) {
-  self->request(chain, chain_time, chain::get_market_balance{o->what.from})
-      .then(
-          [this, o](const market_balance& market) {
-            auto& wallet = o->what.from;
-            auto for_deals = needed_for_deals(wallet);
-            auto free = market.available() > for_deals ? market.available() - for_deals : token_amount{};
-            auto asked = filecoin::market::decode_withdrawal(o->what.params);
-            auto wanted = asked ? asked->amount : free;
-            if (free.zero() || wanted > free)
-              return finish_order(o, not_free(wallet, market, for_deals, free, wanted));
-            o->what.params = encode(filecoin::market::withdrawal{wallet, wanted});
-            make_message(o);
-          },
-          [this, o](const caf::error& e) { finish_order(o, from_caf(e)); });
+task<cid> wallet_service::send_withdrawal(message_order what, std::string order_id) {
+  WEIR_AWAIT(const auto market, ask(chain_time, chain, chain::get_market_balance{what.from}));
+  const auto for_deals = needed_for_deals(what.from);
+  const auto free = market.available() > for_deals ? market.available() - for_deals : token_amount{};
+  const auto asked = filecoin::market::decode_withdrawal(what.params);
+  const auto wanted = asked ? asked->amount : free;
+  if (free.zero() || wanted > free)
+    co_return not_free(what.from, market, for_deals, free, wanted);
+  what.params = encode(filecoin::market::withdrawal{what.from, wanted});
+  WEIR_AWAIT(auto sent, send_message(std::move(what), std::move(order_id)));
+  co_return sent;
 }
 
 } // namespace weir

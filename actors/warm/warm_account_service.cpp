@@ -84,7 +84,7 @@ private:
 
   /// The seed is made with the node's first address.
   task<key_ptr> present_key() const {
-    WEIR_AWAIT_CHECK(ask(std::chrono::minutes{2}, handles().wallet, atom::get_v));
+    WEIR_AWAIT_CHECK(ask(get_default_address{}));
     WEIR_AWAIT(auto key, key_of({}));
     co_return key;
   }

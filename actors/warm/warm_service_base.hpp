@@ -5,10 +5,10 @@
 #include "actors/support/service/ask_warm.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
+#include "actors/wallet/requests.hpp"
 #include "actors/warm/records/copies.hpp"
 #include "actors/warm/records/payer.hpp"
 #include "actors/warm/warm_services.hpp"
-#include "messages/actors/payments.hpp"
 #include "storage/ethereum/warm_calls.hpp"
 
 namespace weir::warm {
@@ -37,8 +37,7 @@ protected:
 
   /// Sends a transaction through the wallet's outbox, once for each `id` that is not empty.
   task<cid> send(std::string id, std::string purpose, const address& from, const ethereum::contract_call& what) const {
-    return ask(std::chrono::minutes{10}, caf::actor_cast<payment_wallet_actor>(handles_.wallet),
-               call_contract{std::move(id), std::move(purpose), from, what.to.to_filecoin(), what.data});
+    return ask(call_contract{std::move(id), std::move(purpose), from, what.to.to_filecoin(), what.data});
   }
 
   /// After a restore or a recovery the records may be out of date, so nothing is added or removed until `weir resume`.

@@ -24,7 +24,6 @@ namespace weir::warm {
 
 struct service_handles {
   chain_actor chain;
-  wallet_actor wallet;
 };
 
 /// Stores `--storage` and `--catalog-storage`.

@@ -75,26 +75,6 @@ struct wallet_balance {
   market_balance market;
 };
 
-struct signature_request {
-  address signer;
-  bytes message;
-};
-struct escrow_request {
-  address wallet;
-  token_amount amount; ///< to add
-};
-/// Make sure that this much more is (or soon will be) available in escrow.
-struct escrow_need {
-  address wallet;
-  token_amount amount;
-  /// What it is for. Committed after the answer and before the next need, or never:
-  /// the next one sees them as reserved, whether or not their events were heard.
-  std::vector<deal_uuid> deals = {};
-};
-struct import_key {
-  std::string name;
-  std::string secret; ///< hex of the private key, or Lotus's exported form; never logged
-};
 struct get_ask {
   provider_endpoint of;
 };
@@ -111,13 +91,6 @@ WEIR_MESSAGE(weir_deals, (weir::storage_ask))
 WEIR_MESSAGE(weir_deals, (weir::proposal_parcel))
 WEIR_MESSAGE(weir_deals, (weir::proposal_answer))
 WEIR_MESSAGE(weir_deals, (weir::provider_deal_status))
-WEIR_MESSAGE(weir_deals, (weir::wallet_balance))
-WEIR_MESSAGE(weir_deals, (std::vector<weir::wallet_balance>))
-WEIR_MESSAGE(weir_deals, (weir::wallet_address))
-WEIR_MESSAGE(weir_deals, (weir::signature_request))
-WEIR_MESSAGE(weir_deals, (weir::escrow_request))
-WEIR_MESSAGE(weir_deals, (weir::escrow_need))
-WEIR_MESSAGE(weir_deals, (weir::import_key))
 WEIR_MESSAGE(weir_deals, (weir::get_ask))
 WEIR_MESSAGE(weir_deals, (weir::get_deal_status))
 WEIR_MESSAGE(weir_deals, (weir::bytes))
@@ -131,18 +104,6 @@ namespace weir {
 using deal_carrier_actor = caf::typed_actor<caf::replies_to<get_ask>::with<storage_ask>,
                                             caf::replies_to<proposal_parcel>::with<proposal_answer>,
                                             caf::replies_to<get_deal_status>::with<provider_deal_status>>;
-
-/// Holds keys, signs, knows balances, and sends chain messages (intent first).
-using wallet_actor = caf::typed_actor<
-    // The default address; errc::not_found when there is none.
-    caf::replies_to<atom::get>::with<address>, caf::replies_to<atom::list>::with<std::vector<wallet_balance>>,
-    caf::replies_to<atom::create, std::string>::with<wallet_address>, caf::replies_to<import_key>::with<wallet_address>,
-    // Type byte and data.
-    caf::replies_to<signature_request>::with<bytes>,
-    // CID of the message once it is in the pool.
-    caf::replies_to<escrow_request>::with<cid>,
-    // Answers when enough is available; errc::insufficient_funds says by how much it is not.
-    caf::replies_to<escrow_need>::with<nothing>, caf::reacts_to<tick>>;
 
 /// Hears chain heads; feeds the ticker and whoever tracks deals.
 using chain_watcher_actor = caf::typed_actor<caf::reacts_to<head_changes>, caf::reacts_to<chain_health>,

@@ -187,9 +187,9 @@ status runtime::impl::make_first_token() {
 }
 
 status runtime::impl::prepare_wallet() {
-  if (!options.devnet || !domain.wallet || (member && !member->context()->leading))
+  if (!options.devnet || !domain.directory || (member && !member->context()->leading))
     return {};
-  WEIR_TRY(auto who, default_wallet(*system, domain.wallet));
+  WEIR_TRY(auto who, default_wallet(*system, *domain.directory));
   WEIR_CHECK(net->fund(who));
   if (options.archive.storage != storage_choice::warm && options.archive.catalog_storage != storage_choice::warm)
     return {};

@@ -46,12 +46,11 @@ struct actor_table : domain_fixture {
 TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_ffs) {
   options.core = false;
   start();
-  EXPECT_EQ(
-      names_without_services(),
-      (std::vector<std::string>{"timer", "ticker", "alert_log", "wallet", "warm_fetcher", "piece_fetcher", "restorer",
-                                "block_repairer", "copy_checker", "chain_watcher", "retriever", "block_importer",
-                                "keeper", "content", "object_store", "dataset_reader", "eraser"}));
-  for (const char* name : {"accounts", "credentials", "collections", "pins", "deletions", "evictor"})
+  EXPECT_EQ(names_without_services(),
+            (std::vector<std::string>{"timer", "ticker", "alert_log", "warm_fetcher", "piece_fetcher", "restorer",
+                                      "block_repairer", "copy_checker", "chain_watcher", "retriever", "block_importer",
+                                      "keeper", "content", "object_store", "dataset_reader", "eraser"}));
+  for (const char* name : {"wallet", "accounts", "credentials", "collections", "pins", "deletions", "evictor"})
     EXPECT_TRUE(runs(name)) << name;
   for (const char* name : {"replicator", "auctions"})
     EXPECT_FALSE(runs(name)) << name;

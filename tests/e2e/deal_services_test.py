@@ -9,7 +9,7 @@ from harness import Api, check, run_tests, weir
 REFUSAL = {"error": {"code": 1, "message": "the state is damaged"}}
 # In the order in which a deal needs them.
 CALLS = {"miner_selector": "StateListMiners", "deal_maker": "StateDealProviderCollateralBounds",
-         "deal_tracker": "StateMarketStorageDeal"}
+         "wallet": "StateSearchMsg", "deal_tracker": "StateMarketStorageDeal"}
 
 
 def the_doctor_names_each_service_while_it_fails(folder: pathlib.Path) -> None:

@@ -5,6 +5,7 @@
 #include "actors/deals/records/needs.hpp"
 #include "actors/deals/uuid_bytes.hpp"
 #include "actors/providers/selection/endpoint.hpp"
+#include "actors/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
@@ -14,7 +15,6 @@ namespace weir {
 namespace {
 
 constexpr std::size_t deliveries_at_once = 16;
-constexpr std::chrono::seconds sign_time{30};
 constexpr retry_policy delivery_retries{std::chrono::milliseconds{500}, std::chrono::seconds{60}};
 
 } // namespace
@@ -89,7 +89,7 @@ task<bool> deal_maker::attempt_delivery(delivery& x) {
 task<deal_maker::delivery_outcome> deal_maker::propose(delivery& x) {
   auto& r = x.record;
   if (x.may_have_arrived) {
-    WEIR_AWAIT_RESULT(const auto proof, ask(sign_time, parts.wallet, signature_request{r.client, uuid_bytes(r.uuid)}));
+    WEIR_AWAIT_RESULT(const auto proof, ask(signature_request{r.client, uuid_bytes(r.uuid)}));
     if (!proof)
       co_return after_signing_error(x, proof.error());
     const get_deal_status query{endpoint_of(r.provider), r, *proof};
@@ -106,7 +106,7 @@ task<deal_maker::delivery_outcome> deal_maker::propose(delivery& x) {
     co_return *withheld;
 
   const signature_request unsigned_proposal{r.client, filecoin::encode(proposal_of(r))};
-  WEIR_AWAIT_RESULT(const auto signature, ask(sign_time, parts.wallet, unsigned_proposal));
+  WEIR_AWAIT_RESULT(const auto signature, ask(unsigned_proposal));
   if (!signature)
     co_return after_signing_error(x, signature.error());
   crash_point("deal.signed");

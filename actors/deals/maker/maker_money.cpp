@@ -1,16 +1,13 @@
 // Planning of the deal maker where it is about money: the payer, DataCap and escrow.
 #include "actors/deals/maker/maker_state.hpp"
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
-
-#include <caf/actor_cast.hpp>
 
 namespace weir {
 
 namespace {
 
 constexpr std::chrono::minutes money_is_slow{3};
-constexpr std::chrono::minutes escrow_time{60};
 
 /// The message that its address is waiting for.
 std::optional<chain_message> message_under_way(const records::reader& state, const address& from) {
@@ -30,7 +27,7 @@ task<address> deal_maker::payer_of(const target_plan& p) {
     return address::from_id(0);
   if (!p.terms.client.empty())
     return p.terms.client;
-  return ask(request_timeout, parts.wallet, atom::get_v);
+  return ask(get_default_address{});
 }
 
 /// Escrow comes last, so that no FIL is locked for deals that a quota refuses or whose DataCap is missing.
@@ -43,11 +40,10 @@ task<nothing> deal_maker::fund_intents(const target_plan& p) {
   }
   WEIR_CO_CHECK(keep_to_spending_quota(p, funds));
   if (p.terms.verified)
-    WEIR_AWAIT_CHECK(ask(request_timeout, caf::actor_cast<datacap_wallet_actor>(parts.wallet),
-                         datacap_need{p.client, p.what.padded_size, ids}));
+    WEIR_AWAIT_CHECK(ask(datacap_need{p.client, p.what.padded_size, ids}));
   const auto waiting_payer = std::make_shared<const address>(p.client);
   run_detached(item_of(p.key), explain_slow_deposit(p.key, waiting_payer));
-  WEIR_AWAIT_CHECK(ask(escrow_time, parts.wallet, escrow_need{p.client, funds, ids}));
+  WEIR_AWAIT_CHECK(ask(escrow_need{p.client, funds, ids}));
   co_return nothing{};
 }
 

@@ -19,7 +19,6 @@ class service;
 struct tracker_parts {
   chain_actor chain;
   deal_carrier_actor carrier;
-  wallet_actor wallet;
 };
 
 std::shared_ptr<service> make_deal_tracker(tracker_parts parts, deal_policy policy);

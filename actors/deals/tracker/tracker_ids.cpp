@@ -3,6 +3,7 @@
 #include "actors/deals/tracker/tracker_state.hpp"
 #include "actors/deals/uuid_bytes.hpp"
 #include "actors/providers/selection/endpoint.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -121,7 +122,7 @@ task<nothing> deal_tracker::query_provider(deal x) {
   auto& f = deals[x.uuid];
   f.hint_wait = f.hint_wait == 0 ? hint_first : std::min(f.hint_wait * 2, hint_most);
   f.next_hint = head + f.hint_wait;
-  WEIR_AWAIT(const auto signature, ask(tracker_timeout, parts.wallet, signature_request{x.client, uuid_bytes(x.uuid)}));
+  WEIR_AWAIT(const auto signature, ask(signature_request{x.client, uuid_bytes(x.uuid)}));
   const auto found = newest()->get<provider>(x.provider);
   const auto at = found ? endpoint_for(found->value) : provider_endpoint{x.provider, {}};
   WEIR_AWAIT_RESULT(const auto answer, ask(tracker_timeout, parts.carrier, get_deal_status{at, x, signature}));

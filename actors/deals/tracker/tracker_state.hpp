@@ -12,7 +12,7 @@
 
 namespace weir {
 
-/// How long the tracker waits for the chain, the wallet or a provider.
+/// How long the tracker waits for the chain or a provider.
 inline constexpr std::chrono::seconds tracker_timeout{60};
 
 class deal_tracker final : public service {

@@ -1,5 +1,6 @@
 // /admin: the wallet, totals, users and invitations.
 #include "actors/ipfs/records/tables.hpp"
+#include "actors/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/accounts/requests.hpp"
@@ -14,7 +15,7 @@ namespace admin_api {
 /// The wallet creates the default address when it is first asked for. In a cluster, only the leader runs the wallet.
 task<schema::typed_address> own_address(const request& r) {
   WEIR_TRY(const auto known, default_address(*r.newest()));
-  auto found = known ? task<address>{*known} : r.ask(ask_time, r.node->actors.wallet, atom::get_v);
+  auto found = known ? task<address>{*known} : r.ask(get_default_address{});
   return std::move(found).map([](const address& own) { return schema::typed_address{filecoin::to_text(own), own}; });
 }
 

@@ -4,6 +4,7 @@
 #include "actors/encryption/encryption_rules.hpp"
 #include "actors/encryption/service/encryption_service.hpp"
 #include "actors/encryption/service/reencryption.hpp"
+#include "actors/wallet/requests.hpp"
 #include "messages/types/collections.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/views.hpp"
@@ -225,7 +226,7 @@ operations table() {
                            "Show whether the node encrypts by default."),
       define<export_identities>("encryption.export", "POST /encryption/export", allow::admin,
                                 "Export the age identities that open the node's encrypted pieces.", {.secret = true})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<get_content_encryption>("contents.encryption", "GET /contents/{id}/encryption", allow::reader,
                                      "Show whether a content is encrypted, and whether it also has plain deals."),
       define<reencrypt>("contents.reencrypt", "POST /contents/reencrypt", allow::writer,

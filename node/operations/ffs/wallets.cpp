@@ -1,6 +1,7 @@
 // The addresses of an FFS instance. No instance can use another's address or the node's.
 #include "actors/ffs/instances.hpp"
 #include "actors/ffs_settings/requests.hpp"
+#include "actors/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/filecoin/keys.hpp"
 
@@ -78,8 +79,9 @@ struct signature_view {
 task<signature_view> sign(const context& c, const sign_request& q) {
   WEIR_CHECK(ffs::find_address(*c.newest(), c.instance, q.addr));
   WEIR_CHECK(check_message(q.message));
-  return c.ask(ask_time, c.node->actors.wallet, signature_request{q.addr.value, q.message.data})
-      .map([](const bytes& made) { return signature_view{{made}}; });
+  return c.ask(signature_request{q.addr.value, q.message.data}).map([](const bytes& made) {
+    return signature_view{{made}};
+  });
 }
 
 struct verify_request : signature_view {
@@ -108,23 +110,23 @@ operations table() {
       define<list>("ffs.wallets.list", "GET /ffs/instances/{instance}/wallets", allow::tenant_wallet,
                    "List the addresses of an instance and their balances.",
                    {.description = "The node's default address pays for an instance that has none."})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<ffs::add_instance_address>("ffs.wallets.create", "POST /ffs/instances/{instance}/wallets",
                                         allow::tenant_wallet, "Create an address for an instance.", {.status = 201})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<ffs::set_instance_address>("ffs.wallets.default", "POST /ffs/instances/{instance}/wallets/{addr}/default",
                                         allow::tenant_wallet, "Make an address the instance's default.",
                                         {.status = 201})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<send>("ffs.wallets.send", "POST /ffs/instances/{instance}/wallets/{addr}/send", allow::tenant_wallet,
                    "Send FIL from an address of the instance.", {.status = 202})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<fund>("ffs.wallets.fund", "POST /ffs/instances/{instance}/wallets/{addr}/fund", allow::admin,
                    "Send FIL from the node's default address to an address of the instance.", {.status = 202})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<sign>("ffs.wallets.sign", "POST /ffs/instances/{instance}/wallets/{addr}/sign", allow::tenant_wallet,
                    "Sign a message with an address of the instance.")
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<verify>("ffs.verify", "POST /ffs/verify", allow::reader, "Verify a signature.").local(),
   };
 }

@@ -2,6 +2,7 @@
 #include "actors/cluster/context.hpp"
 #include "actors/deals/records/requests.hpp"
 #include "actors/queue/backups.hpp"
+#include "actors/wallet/requests.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
@@ -57,7 +58,7 @@ public:
         fetch({.url = node.options.public_url + "/health"}, facts_.public_url);
     }
     if (node.has_network() && (!node.cluster || node.cluster->leading)) {
-      request(node.actors.wallet, atom::list_v, facts_.wallets);
+      request(list_balances{.timeout = probe_timeout}, facts_.wallets);
       request(select_providers{{.wanted = default_copies}, probe_timeout}, facts_.providers);
     }
     check_recovery();
@@ -110,18 +111,6 @@ private:
         then();
       self->finish_one();
     });
-  }
-
-  template <class Handle, class Message, class Answer>
-  void request(const Handle& actor, Message message, std::optional<result<Answer>>& into) {
-    if (!actor)
-      return;
-    ++pending_;
-    ask_actor(call_.self, probe_timeout, actor, std::move(message))
-        .then([self = shared_from_this(), &into](result<Answer> answer) {
-          into = std::move(answer);
-          self->finish_one();
-        });
   }
 
   template <class Request>

@@ -1,7 +1,7 @@
 #include "node/operations/wallets/payments.hpp"
 
-#include "messages/actors/balances.hpp"
 #include "messages/actors/purse.hpp"
+#include "messages/actors/wallets.hpp"
 #include "storage/hash/digest.hpp"
 
 namespace weir::api {
@@ -40,10 +40,7 @@ void wallet_view::describe(schema::builder& f) {
 }
 
 task<std::vector<wallet_view>> read_balances(const context& c, std::optional<std::vector<address>> addresses) {
-  const auto& wallet = c.node->actors.wallet;
-  auto asked = addresses ? c.ask(ask_time, caf::actor_cast<counting_wallet_actor>(wallet), *addresses)
-                         : c.ask(ask_time, wallet, atom::list_v);
-  WEIR_AWAIT(const auto balances, std::move(asked));
+  WEIR_AWAIT(const auto balances, c.ask(list_balances{std::move(addresses)}));
   std::vector<wallet_view> views;
   std::vector<task<token_amount>> datacaps; // the chain is asked for all addresses at once
   for (const auto& b : balances) {

@@ -1,6 +1,6 @@
 #pragma once
 // What the node's wallets and those of FFS instances share: balances and payments.
-#include "messages/actors/payments.hpp"
+#include "actors/wallet/requests.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {
@@ -44,13 +44,9 @@ std::string payment_id(const std::string& order, const std::string& terms);
 /// errc::invalid_argument unless the amount is positive.
 status check_amount(const token_amount& amount);
 
-/// The wallet reports within this time that nothing was sent, or the outcome. Giving up sooner could pay twice.
-inline constexpr std::chrono::minutes payment_timeout{10};
-
 template <class Message>
 task<message_view> pay(const context& c, Message message) {
-  return c.ask(payment_timeout, caf::actor_cast<payment_wallet_actor>(c.node->actors.wallet), std::move(message))
-      .map([](const cid& sent) { return message_view{sent}; });
+  return c.ask(std::move(message)).map([](const cid& sent) { return message_view{sent}; });
 }
 task<message_view> send_payment(const context& c, std::string id, send_fil payment);
 

@@ -1,6 +1,6 @@
 // The seed that the node's keys come from, and the secrets that can leave the node.
 #include "actors/encryption/service/encryption_service.hpp"
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 
 namespace weir::schema {
@@ -18,12 +18,6 @@ void describe(builder& f, exported_key& key) {
 } // namespace weir::schema
 
 namespace weir::api::seed_ops {
-
-constexpr std::chrono::minutes restore_timeout{10}; ///< three chain calls for each address
-
-seed_wallet_actor wallet_of(const context& c) {
-  return caf::actor_cast<seed_wallet_actor>(c.node->actors.wallet);
-}
 
 struct seed_view : seed_answer {
   std::string path = "m/44'/461'/0'/0/INDEX";
@@ -45,7 +39,7 @@ struct seed_with_words : seed_view {
 };
 
 task<seed_view> info(const context& c, const no_request&) {
-  return c.ask(ask_time, wallet_of(c), show_seed{}).map([](const seed_answer& s) { return seed_view{s}; });
+  return c.ask(show_seed{}).map([](const seed_answer& s) { return seed_view{s}; });
 }
 
 struct confirmation {
@@ -60,7 +54,7 @@ struct confirmation {
 
 task<seed_with_words> show_words(const context& c, const confirmation& q) {
   WEIR_CO_CHECK(q.check());
-  WEIR_AWAIT(const auto shown, c.ask(ask_time, wallet_of(c), show_seed{true}));
+  WEIR_AWAIT(const auto shown, c.ask(show_seed{true}));
   WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{shown.id})); // the words are shown even on a full disk
   co_return seed_with_words{{shown}};
 }
@@ -76,7 +70,7 @@ struct restore_request {
 };
 
 task<restored_seed> restore(const context& c, const restore_request& q) {
-  WEIR_AWAIT(const auto restored, c.ask(restore_timeout, wallet_of(c), q.seed));
+  WEIR_AWAIT(const auto restored, c.ask(q.seed));
   WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{restored.id}));
   co_return restored;
 }
@@ -91,22 +85,22 @@ struct export_request : address_request {
 
 task<exported_key> export_secret(const context& c, const export_request& q) {
   WEIR_CHECK(q.confirmed.check());
-  return c.ask(ask_time, wallet_of(c), export_key{q.addr.value});
+  return c.ask(export_key{q.addr.value});
 }
 
 operations table() {
   return {
       define<info>("wallets.seed", "GET /wallets/seed", allow::admin, "Describe the node's seed without its words.")
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<show_words>("wallets.seed.show", "POST /wallets/seed/show", allow::admin,
                          "Show the 24 words of the node's seed.", {.secret = true})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<restore>("wallets.restore", "POST /wallets/restore", allow::admin,
                       "Restore the addresses of a seed from its words.", {.status = 201})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<export_secret>("wallets.export", "POST /wallets/{addr}/export", allow::admin,
                             "Export the private key of an address.", {.secret = true})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
   };
 }
 

@@ -1,5 +1,5 @@
 // The addresses whose keys the node holds.
-#include "messages/actors/purse.hpp"
+#include "actors/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 
 namespace weir::api::wallet_ops {
@@ -33,10 +33,11 @@ struct create_request {
 };
 
 task<wallet_address> create(const context& c, const create_request& q) {
-  return c.ask(ask_time, c.node->actors.wallet, atom::create_v, q.name);
+  return c.ask(create_node_address{q.name});
 }
 
-struct import_request : import_key {
+struct import_request {
+  std::string name, secret;
   void describe(schema::builder& f) {
     f("name", name, "A label for the address.");
     f("secret", secret, "The private key, in hexadecimal or as Lotus exports it, or an f3 address.").required();
@@ -44,11 +45,11 @@ struct import_request : import_key {
 };
 
 task<wallet_address> import_address(const context& c, const import_request& q) {
-  return c.ask(ask_time, c.node->actors.wallet, import_key{q.name, q.secret});
+  return c.ask(import_key{q.name, q.secret});
 }
 
 task<wallet_address> set_default(const context& c, const address_request& q) {
-  return c.ask(ask_time, caf::actor_cast<paying_wallet_actor>(c.node->actors.wallet), atom::start_v, q.addr.value);
+  return c.ask(set_default_address{q.addr.value});
 }
 
 std::string id_of(const context& c, const std::string& order, const std::string& terms) {
@@ -96,30 +97,30 @@ task<message_view> withdraw(const context& c, const withdraw_request& q) {
 operations table() {
   return {
       define<list>("wallets.list", "GET /wallets", allow::admin, "List the node's addresses and their balances.")
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<create>("wallets.create", "POST /wallets", allow::admin, "Create the next address of the node's seed.",
                      {.status = 201})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<import_address>("wallets.import", "POST /wallets/import", allow::admin, "Import a private key.",
                              {.status = 201,
                               .description = "For an f3 (BLS) address, the Lotus node of --chain must hold the key "
                                              "and signs for it."})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<get>("wallets.get", "GET /wallets/{addr}", allow::admin,
                   "Show the balances of an address of the node or of an instance.")
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<add_escrow>("wallets.escrow", "POST /wallets/{addr}/escrow", allow::admin,
                          "Move FIL into the market escrow.", {.status = 202})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<withdraw>("wallets.withdraw", "POST /wallets/{addr}/withdraw", allow::admin,
                        "Withdraw FIL that no deal needs from the market escrow.", {.status = 202})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<set_default>("wallets.default", "POST /wallets/{addr}/default", allow::admin,
                           "Make an address the one that pays by default.")
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
       define<send>("wallets.send", "POST /wallets/{addr}/send", allow::admin, "Send FIL from an address.",
                    {.status = 202})
-          .owned_by(placement_of::wallet),
+          .owned_by(service_ids::wallet),
   };
 }
 

@@ -1,6 +1,8 @@
 #include "node/runtime/startup/first_start.hpp"
 
 #include "actors/credentials/tokens.hpp"
+#include "actors/support/service/directory.hpp"
+#include "actors/wallet/requests.hpp"
 #include "node/runtime/startup/ask.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -44,13 +46,11 @@ result<std::string> make_admin_token(caf::actor_system& system, const record_sto
   return file.string();
 }
 
-result<address> default_wallet(caf::actor_system& system, const wallet_actor& wallet) {
-  auto known = ask_and_wait<address>(system, answer_time, wallet, atom::get_v);
-  if (known || known.error().code != errc::not_found)
-    return known;
-  WEIR_TRY(auto made,
-           ask_and_wait<wallet_address>(system, answer_time, wallet, atom::create_v, std::string{"default"}));
-  return made.addr;
+result<address> default_wallet(caf::actor_system& system, const service_directory& services) {
+  WEIR_TRY(const auto answer,
+           ask_and_wait<service_response>(system, answer_time, services.handle_of(service_ids::wallet),
+                                          service_request{{}, get_default_address{}}));
+  return answer.body->take<get_default_address::response>();
 }
 
 result<filecoin::key_secret> wallet_secret(const std::string& key_file) {

@@ -14,13 +14,15 @@
 
 namespace weir {
 
+class service_directory;
+
 /// Where no admin token is valid: makes one, writes it to DATA/admin-token
 /// (mode 0600), keeps only its hash. The file's path, or "" when there is one.
 result<std::string> make_admin_token(caf::actor_system& system, const record_store_actor& store,
                                      const records::record_store& records, const std::filesystem::path& data);
 
 /// The default address; the first one is made.
-result<address> default_wallet(caf::actor_system& system, const wallet_actor& wallet);
+result<address> default_wallet(caf::actor_system& system, const service_directory& services);
 
 /// From --wallet-key-file or, with an empty name, from WEIR_WALLET_PASSPHRASE, which
 /// no child process gets to see; empty when there is neither. errc::usage for both.

@@ -1,6 +1,8 @@
 // Uploads, what they may be called, what is left of unfinished ones, and who
 // may download the pieces that they become.
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 #include <algorithm>
 
@@ -305,14 +307,14 @@ TEST_F(contents, a_piece_is_given_to_whoever_shows_the_token_of_a_live_deal) {
 
 TEST_F(contents, keys_come_in_as_digits_or_as_lotus_exports_them) {
   std::string digits(64, '1');
-  auto a = ask<wallet_address>(domain_tree.wallet, import_key{"plain", digits});
+  auto a = ask_service(*this, import_key{"plain", digits});
   ASSERT_TRUE(a);
   auto json =
       std::string{R"({"Type":"secp256k1","PrivateKey":")"} + "ERERERERERERERERERERERERERERERERERERERERERE=" + "\"}";
-  auto b = ask<wallet_address>(domain_tree.wallet, import_key{"lotus", to_hex(as_bytes(json))});
+  auto b = ask_service(*this, import_key{"lotus", to_hex(as_bytes(json))});
   ASSERT_TRUE(b) << to_string(b.error());
   EXPECT_EQ(a->addr, b->addr);
-  auto bad = ask<wallet_address>(domain_tree.wallet, import_key{"bad", "not a key"});
+  auto bad = ask_service(*this, import_key{"bad", "not a key"});
   ASSERT_FALSE(bad);
   EXPECT_EQ(to_string(bad.error()).find("not a key"), std::string::npos) << "the text must not be repeated";
 }

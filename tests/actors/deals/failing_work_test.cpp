@@ -1,5 +1,6 @@
 // What the services of deals report to `weir doctor`, and how they continue when the cause is gone.
 #include "actors/deals/records/requests.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
@@ -73,6 +74,28 @@ TEST_F(failing_deal_work, the_rollup_cannot_move_a_piece) {
   packed(6);
   settle();
   expect_failure_and_recovery("rollup");
+}
+
+TEST_F(failing_deal_work, the_wallet_deposits_once_while_it_cannot_record_the_receipt) {
+  refused = event_kind::message_landed;
+  packed(6);
+  live(15);
+  expect_failure_and_recovery("wallet");
+  EXPECT_EQ(chain->seen_messages.size(), 1U);
+  EXPECT_EQ(all<chain_message>().at(0).state, message_state::landed);
+}
+
+TEST_F(failing_deal_work, a_payment_is_not_called_refused_while_a_restart_would_send_it) {
+  refused = event_kind::message_failed;
+  start();
+  const auto own = *ask_service(*this, get_default_address{});
+  chain->refuses = "the pool is full";
+  EXPECT_TRUE(ask_service(*this, send_once{{}, {"send", own, address::from_id(99), token_amount{1}}}));
+  EXPECT_TRUE(failing_services(*this).contains("wallet"));
+  chain->refuses.clear();
+  restart();
+  live(3);
+  EXPECT_EQ(chain->landed.size(), 1U);
 }
 
 TEST_F(failing_deal_work, waiting_for_escrow_and_providers_is_no_failure) {

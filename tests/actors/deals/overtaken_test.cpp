@@ -1,5 +1,6 @@
 // The deal maker while something else happens: what it plans for is gone, or whom it asks dies.
 #include "actors/deals/records/requests.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 
@@ -134,7 +135,7 @@ struct dying_sibling : domain_fixture {
 };
 
 TEST_F(dying_sibling, the_wallet) {
-  lives_through(domain_tree.wallet);
+  lives_through(domain_tree.directory->handle_of(service_ids::wallet));
 }
 TEST_F(dying_sibling, the_selector) {
   lives_through(domain_tree.directory->handle_of(service_ids::miner_selector));

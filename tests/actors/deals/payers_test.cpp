@@ -1,14 +1,16 @@
 // Several addresses pay for deals: each waits for its own money, and spends it once.
 #include "actors/deals/records/plan.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
 
 struct payers : ffs_fixture {
   void give_own_address(const instance_id& id) {
-    ASSERT_TRUE(ask<address>(domain_tree.wallet, atom::get_v)); // the node's own
-    auto own = ask<wallet_address>(domain_tree.wallet, atom::create_v, id.value);
+    ASSERT_TRUE(ask_service(*this, get_default_address{})); // the node's own
+    auto own = ask_service(*this, create_node_address{id.value});
     ASSERT_TRUE(own);
     auto before = *records->snapshot()->get<ffs::instance>(id);
     auto after = before.value;

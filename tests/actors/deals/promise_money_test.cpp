@@ -2,7 +2,9 @@
 #include "actors/content/explain.hpp"
 #include "actors/deals/records/plan.hpp"
 #include "actors/providers/selection/select.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -34,19 +36,19 @@ TEST_F(promise, escrow_is_reserved_for_an_intent_whose_event_was_not_heard_yet) 
   start();
   deal x;
   x.uuid = deal_uuid{next_uuid()};
-  x.client = *ask<address>(domain_tree.wallet, atom::get_v);
+  x.client = *ask_service(*this, get_default_address{});
   x.provider = providers->all.begin()->first;
   x.price_per_epoch = token_amount{10};
   x.start = epoch{2000};
   x.end = epoch{3000};
   chain->escrow = funds_of(x);
-  ASSERT_TRUE(tell(domain_tree.wallet, escrow_need{x.client, funds_of(x), {x.uuid}}));
+  ASSERT_TRUE(ask_service(*this, escrow_need{x.client, funds_of(x), {x.uuid}}));
   EXPECT_EQ(chain->pushed.size(), 0u);
   transaction_builder t;
   t.create(x);
   t.say(event_kind::deal_intended, x.uuid.value);
   ASSERT_TRUE(records->commit_group({t.take()}, unix_ms{wall}).front()); // the hub is not told
-  caf::anon_send(domain_tree.wallet, escrow_need{x.client, token_amount{1}, {}});
+  domain_tree.directory->notify(escrow_need{x.client, token_amount{1}, {}});
   run();
   EXPECT_EQ(chain->pushed.size(), 1u) << "the escrow is filled up for both";
 }

@@ -1,5 +1,6 @@
 // What is otherwise on the main network than on a devnet.
 #include "actors/deals/records/requests.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
@@ -51,7 +52,7 @@ TEST_F(promise, deals_for_nothing_wait_for_a_wallet_that_the_chain_knows) {
   live(12);
   EXPECT_EQ(providers->taken().size(), 0u);
   ASSERT_EQ(events(event_kind::wallet_low).size(), 1u);
-  chain->accounts[*ask<address>(domain_tree.wallet, atom::get_v)] = token_amount{1};
+  chain->accounts[*ask_service(*this, get_default_address{})] = token_amount{1};
   live(15);
   EXPECT_EQ(deal_states()[deal_state::proposed], 6);
 }

@@ -1,8 +1,7 @@
 // Verified deals: DataCap is looked at before anything leaves.
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
-
-#include <caf/actor_cast.hpp>
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -75,20 +74,19 @@ TEST_F(datacap, a_second_job_waits_for_what_the_first_one_holds) {
 /// The answer to the other does not make the wallet forget what it promised to the first.
 TEST_F(datacap, addresses_are_promised_theirs_apart) {
   allow(piece_size);
-  auto wallet = caf::actor_cast<datacap_wallet_actor>(domain_tree.wallet);
-  auto first = *ask<address>(domain_tree.wallet, atom::get_v);
-  auto second = ask<wallet_address>(domain_tree.wallet, atom::create_v, std::string{"second"})->addr;
+  auto first = *ask_service(*this, get_default_address{});
+  auto second = ask_service(*this, create_node_address{"second"})->addr;
   deal of_first;
   of_first.uuid = deal_uuid{"1"};
   of_first.client = first;
   of_first.padded_size = piece_size;
   of_first.verified = true;
-  ASSERT_TRUE(tell(wallet, datacap_need{first, piece_size, {of_first.uuid}}));
-  ASSERT_TRUE(tell(wallet, datacap_need{second, piece_size, {deal_uuid{"2"}}}));
+  ASSERT_TRUE(ask_service(*this, datacap_need{first, piece_size, {of_first.uuid}}));
+  ASSERT_TRUE(ask_service(*this, datacap_need{second, piece_size, {deal_uuid{"2"}}}));
   records::transaction_builder t; // it says nothing: the wallet looks at the record
   t.create(of_first);
   ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, std::move(t).take()));
-  EXPECT_EQ(tell(wallet, datacap_need{first, piece_size, {deal_uuid{"3"}}}).error().code, errc::overloaded);
+  EXPECT_EQ(ask_service(*this, datacap_need{first, piece_size, {deal_uuid{"3"}}}).error().code, errc::overloaded);
 }
 
 TEST_F(datacap, what_a_refused_deal_held_is_free_again) {

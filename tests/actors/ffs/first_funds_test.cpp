@@ -1,9 +1,8 @@
 // The address of a new instance gets its first funds from the node: once, and deals wait for them.
 #include "actors/wallet/outbox.hpp"
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
-
-#include <caf/actor_cast.hpp>
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -15,7 +14,7 @@ struct first_funds_of_instances : ffs_fixture {
 
   void SetUp() override {
     ffs_fixture::SetUp();
-    nodes = *ask<address>(domain_tree.wallet, atom::get_v);
+    nodes = *ask_service(*this, get_default_address{});
     chain->accounts[nodes] = *token_amount::parse_fil("100 FIL");
     for (auto& [id, p] : providers->all)
       p.price = token_amount{10'000'000};
@@ -23,8 +22,7 @@ struct first_funds_of_instances : ffs_fixture {
 
   /// As the node makes one.
   address make_paying(const instance_id& id) {
-    auto wallet = caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet);
-    auto own = ask<wallet_address>(wallet, create_address{id, "initial"})->addr;
+    auto own = ask_service(*this, create_address{id, "initial"})->addr;
     ffs::instance i;
     i.id = id;
     i.name = id.value;

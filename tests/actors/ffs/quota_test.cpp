@@ -1,8 +1,9 @@
 // Quotas of bytes and spend: held at the limit, by two at once, and after a crash.
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/quota.hpp"
-#include "messages/actors/wallets.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 #include <caf/actor_cast.hpp>
 
@@ -40,12 +41,12 @@ struct ffs_quotas : ffs_fixture {
     return spent(b);
   }
   address address_of(const instance_id& of, const std::string& name) {
-    auto made = ask<wallet_address>(caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet), create_address{of, name});
+    auto made = ask_service(*this, create_address{of, name});
     EXPECT_TRUE(made);
     return made->addr;
   }
   result<cid> send(const address& from, const address& to, const token_amount& amount) {
-    auto sent = ask<cid>(caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet), send_fil{"send", from, to, amount});
+    auto sent = ask_service(*this, send_once{{}, {"send", from, to, amount}});
     live(2);
     return sent;
   }

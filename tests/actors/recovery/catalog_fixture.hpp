@@ -5,8 +5,10 @@
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "tests/actors/support/service_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 
@@ -28,7 +30,7 @@ struct catalog_fixture : service_fixture {
 
   void start_with_seed() {
     start();
-    ASSERT_TRUE(ask<wallet_address>(domain_tree.wallet, atom::create_v, std::string{"default"}));
+    ASSERT_TRUE(ask_service(*this, create_node_address{"default"}));
     pass(1);
   }
 

@@ -1,10 +1,9 @@
 // The limit on gas, the replacement of stuck messages, and addresses after a restore.
-#include "messages/actors/payments.hpp"
+#include "actors/wallet/requests.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 #include "tests/support/log_lines.hpp"
-
-#include <caf/actor_cast.hpp>
 
 namespace weir::test {
 namespace {
@@ -16,11 +15,10 @@ struct wallet_fees : domain_fixture {
     chain->slow = true;
     chain->premium = token_amount{40};
     start();
-    own = *ask<address>(domain_tree.wallet, atom::get_v);
+    own = *ask_service(*this, get_default_address{});
   }
   void pay() {
-    ASSERT_TRUE(ask<cid>(caf::actor_cast<payment_wallet_actor>(domain_tree.wallet),
-                         send_once{"order", {"send", own, address::from_id(99), token_amount{5}}}));
+    ASSERT_TRUE(ask_service(*this, send_once{"order", {"send", own, address::from_id(99), token_amount{5}}}));
   }
   const filecoin::message& pooled() const { return chain->pool.begin()->second.msg; }
   address own;
@@ -74,14 +72,13 @@ TEST_F(wallet_fees, a_message_at_the_going_rate_waits_an_hour_before_it_is_repla
 struct restored_wallet : domain_fixture {
   restored_wallet() {
     start();
-    EXPECT_TRUE(ask<address>(domain_tree.wallet, atom::get_v));
-    words = ask<seed_answer>(caf::actor_cast<seed_wallet_actor>(domain_tree.wallet), show_seed{true})->words;
+    EXPECT_TRUE(ask_service(*this, get_default_address{}));
+    words = ask_service(*this, show_seed{true})->words;
     restart();
   }
   address at(std::uint32_t index) const { return filecoin::key_line::of(words)->at(index)->address(); }
   result<wallet_address> for_instance(const std::string& name) {
-    return ask<wallet_address>(caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet),
-                               create_address{instance_id{name}, name});
+    return ask_service(*this, create_address{instance_id{name}, name});
   }
   std::string words;
 };
@@ -90,7 +87,7 @@ TEST_F(restored_wallet, new_addresses_start_after_the_last_one_that_the_chain_kn
   chain->known_addresses = {at(2), at(21)};
   EXPECT_EQ(for_instance("a")->addr, at(22));
   chain->known_addresses.insert(at(23));
-  EXPECT_EQ(ask<wallet_address>(domain_tree.wallet, atom::create_v, std::string{"b"})->addr, at(24));
+  EXPECT_EQ(ask_service(*this, create_node_address{"b"})->addr, at(24));
 }
 
 TEST_F(restored_wallet, no_address_is_made_until_the_chain_has_answered_once) {

@@ -1,9 +1,8 @@
+#include "actors/wallet/requests.hpp"
 #include "messages/actors/purse.hpp"
-#include "messages/actors/wallets.hpp"
 #include "storage/filecoin/hd_key.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
-
-#include <caf/actor_cast.hpp>
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -13,24 +12,21 @@ struct wallet_seed : domain_fixture {
     add_providers(1);
     start();
   }
-  seed_wallet_actor seeds() const { return caf::actor_cast<seed_wallet_actor>(domain_tree.wallet); }
   address make(const std::string& name) {
-    auto made = ask<wallet_address>(domain_tree.wallet, atom::create_v, name);
+    auto made = ask_service(*this, create_node_address{name});
     EXPECT_TRUE(made) << to_string(made.error());
     return made ? made->addr : address{};
   }
   std::string words() {
-    auto shown = ask<seed_answer>(seeds(), show_seed{true});
+    auto shown = ask_service(*this, show_seed{true});
     EXPECT_TRUE(shown);
     return shown ? shown->words : std::string{};
   }
   result<restored_seed> restore(const std::string& from, std::optional<std::uint32_t> count, bool replace = false) {
-    return ask<restored_seed>(seeds(), restore_seed{from, count, 3, replace});
+    return ask_service(*this, restore_seed{from, count, 3, replace});
   }
-  result<wallet_address> choose(const address& payer) {
-    return ask<wallet_address>(caf::actor_cast<paying_wallet_actor>(domain_tree.wallet), atom::start_v, payer);
-  }
-  address payer() { return *ask<address>(domain_tree.wallet, atom::get_v); }
+  result<wallet_address> choose(const address& payer) { return ask_service(*this, set_default_address{payer}); }
+  address payer() { return *ask_service(*this, get_default_address{}); }
   void lose_keys() {
     fell();
     std::filesystem::rename(dir / "keys", dir / ("lost-keys-" + std::to_string(++losses)));
@@ -48,8 +44,7 @@ struct wallet_seed : domain_fixture {
 
 TEST_F(wallet_seed, new_addresses_are_those_of_the_seed_in_its_order) {
   std::vector<address> made{make("a"), make("b")};
-  auto tenant = ask<wallet_address>(caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet),
-                                    create_address{instance_id{"i"}, "c"});
+  auto tenant = ask_service(*this, create_address{instance_id{"i"}, "c"});
   ASSERT_TRUE(tenant);
   made.push_back(tenant->addr);
   restart();
@@ -57,47 +52,46 @@ TEST_F(wallet_seed, new_addresses_are_those_of_the_seed_in_its_order) {
   auto line = filecoin::key_line::of(words());
   for (std::uint32_t i = 0; i < made.size(); ++i)
     EXPECT_EQ(made[i], line->at(i)->address());
-  auto shown = ask<seed_answer>(seeds(), show_seed{});
+  auto shown = ask_service(*this, show_seed{});
   EXPECT_EQ(shown->next, made.size());
   EXPECT_TRUE(shown->words.empty()) << "only on request";
   EXPECT_TRUE(shown->strange.empty());
 }
 
 TEST_F(wallet_seed, a_name_that_is_taken_uses_up_no_key) {
-  auto tenants = caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet);
-  ASSERT_TRUE(ask<wallet_address>(tenants, create_address{instance_id{"i"}, "c"}));
-  auto before = ask<seed_answer>(seeds(), show_seed{})->next;
+  ASSERT_TRUE(ask_service(*this, create_address{instance_id{"i"}, "c"}));
+  auto before = ask_service(*this, show_seed{})->next;
   for (int i = 0; i < 3; ++i)
-    EXPECT_EQ(ask<wallet_address>(tenants, create_address{instance_id{"i"}, "c"}).error().code, errc::already_exists);
-  EXPECT_EQ(ask<seed_answer>(seeds(), show_seed{})->next, before);
+    EXPECT_EQ(ask_service(*this, create_address{instance_id{"i"}, "c"}).error().code, errc::already_exists);
+  EXPECT_EQ(ask_service(*this, show_seed{})->next, before);
 }
 
 TEST_F(wallet_seed, a_key_from_outside_is_named_and_leaves_as_it_came) {
   make("a");
   std::string digits(64, '1');
-  auto imported = ask<wallet_address>(domain_tree.wallet, import_key{"plain", digits});
+  auto imported = ask_service(*this, import_key{"plain", digits});
   ASSERT_TRUE(imported);
-  EXPECT_EQ(ask<seed_answer>(seeds(), show_seed{})->strange, std::vector{imported->addr});
-  auto secret = ask<exported_key>(seeds(), export_key{imported->addr});
+  EXPECT_EQ(ask_service(*this, show_seed{})->strange, std::vector{imported->addr});
+  auto secret = ask_service(*this, export_key{imported->addr});
   ASSERT_TRUE(secret);
   EXPECT_EQ(secret->secret,
             to_hex(as_bytes(R"({"Type":"secp256k1","PrivateKey":"ERERERERERERERERERERERERERERERERERERERERERE="})")));
-  EXPECT_EQ(ask<wallet_address>(domain_tree.wallet, import_key{"again", secret->secret})->addr, imported->addr);
-  EXPECT_EQ(ask<exported_key>(seeds(), export_key{address::from_id(7)}).error().code, errc::not_found);
+  EXPECT_EQ(ask_service(*this, import_key{"again", secret->secret})->addr, imported->addr);
+  EXPECT_EQ(ask_service(*this, export_key{address::from_id(7)}).error().code, errc::not_found);
 }
 
 TEST_F(wallet_seed, words_bring_the_addresses_back_into_an_empty_node) {
   std::vector<address> before{make("a"), make("b"), make("c")};
   auto saved = words();
   auto message = to_bytes(as_bytes("x"));
-  auto signed_before = ask<bytes>(domain_tree.wallet, signature_request{before[2], message});
+  auto signed_before = ask_service(*this, signature_request{before[2], message});
   lose_everything();
   EXPECT_TRUE(all<wallet_address>().empty());
   auto back = restore(saved, 3);
   ASSERT_TRUE(back) << to_string(back.error());
   EXPECT_EQ(back->addresses, before);
   EXPECT_EQ(all<wallet_address>().size(), 3u);
-  EXPECT_EQ(*ask<bytes>(domain_tree.wallet, signature_request{before[2], message}), *signed_before);
+  EXPECT_EQ(*ask_service(*this, signature_request{before[2], message}), *signed_before);
   auto fourth = make("d");
   EXPECT_EQ(std::count(before.begin(), before.end(), fourth), 0) << "no index is used twice";
   ASSERT_TRUE(restore(saved, 1));
@@ -150,8 +144,8 @@ TEST_F(wallet_seed, another_seed_takes_the_place_only_when_it_is_told_to) {
   EXPECT_EQ(restore(others, 5000, true).error().code, errc::too_large);
   ASSERT_TRUE(restore(others, 2, true));
   EXPECT_EQ(make("next"), filecoin::key_line::of(others)->at(2)->address());
-  EXPECT_TRUE(ask<bytes>(domain_tree.wallet, signature_request{mine, bytes{1}})) << "its key is still here";
-  EXPECT_EQ(ask<seed_answer>(seeds(), show_seed{})->strange, std::vector{mine});
+  EXPECT_TRUE(ask_service(*this, signature_request{mine, bytes{1}})) << "its key is still here";
+  EXPECT_EQ(ask_service(*this, show_seed{})->strange, std::vector{mine});
 }
 
 TEST_F(wallet_seed, another_address_can_be_the_one_that_pays) {
@@ -163,8 +157,7 @@ TEST_F(wallet_seed, another_address_can_be_the_one_that_pays) {
   restart();
   EXPECT_EQ(payer(), second);
   EXPECT_FALSE(get<wallet_address>(first).is_default);
-  auto tenant = ask<wallet_address>(caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet),
-                                    create_address{instance_id{"i"}, "c"});
+  auto tenant = ask_service(*this, create_address{instance_id{"i"}, "c"});
   EXPECT_EQ(choose(tenant->addr).error().code, errc::precondition) << "it would pay for others";
   EXPECT_EQ(choose(address::from_id(7)).error().code, errc::not_found);
   EXPECT_EQ(payer(), second);
@@ -173,7 +166,7 @@ TEST_F(wallet_seed, another_address_can_be_the_one_that_pays) {
 TEST_F(wallet_seed, a_default_whose_key_is_lost_gives_way_to_the_next_with_a_key) {
   make("a");
   lose_keys();
-  auto imported = ask<wallet_address>(domain_tree.wallet, import_key{"plain", std::string(64, '1')});
+  auto imported = ask_service(*this, import_key{"plain", std::string(64, '1')});
   ASSERT_TRUE(imported);
   EXPECT_TRUE(imported->is_default);
   EXPECT_EQ(payer(), imported->addr);
@@ -191,13 +184,13 @@ TEST_F(wallet_seed, a_default_whose_key_is_lost_gives_way_to_the_next_with_a_key
 TEST_F(wallet_seed, a_crash_at_any_message_uses_no_index_twice) {
   std::set<address> seen;
   for (int messages = 0; messages < 12; ++messages) {
-    caf::anon_send(domain_tree.wallet, atom::create_v, std::string{"x"});
+    domain_tree.directory->notify(create_node_address{"x"});
     run_messages(messages);
     crash();
     start();
     for (auto& w : all<wallet_address>())
       seen.insert(w.addr);
-    auto next = ask<seed_answer>(seeds(), show_seed{true});
+    auto next = ask_service(*this, show_seed{true});
     if (!next)
       continue;
     auto line = filecoin::key_line::of(next->words);

@@ -1,10 +1,10 @@
 // What the wallet sends is paid once, and its fate told when it is certain.
-#include "messages/actors/balances.hpp"
-#include "messages/actors/payments.hpp"
+#include "actors/wallet/requests.hpp"
 #include "messages/actors/purse.hpp"
 #include "messages/actors/signing.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 #include <set>
 
@@ -20,21 +20,16 @@ struct wallet_outbox : domain_fixture {
   wallet_outbox() {
     add_providers(8);
     start();
-    own = *ask<address>(domain_tree.wallet, atom::get_v);
+    own = *ask_service(*this, get_default_address{});
   }
-  address make(const std::string& name) { return ask<wallet_address>(domain_tree.wallet, atom::create_v, name)->addr; }
+  address make(const std::string& name) { return ask_service(*this, create_node_address{name})->addr; }
   result<cid> send(const address& from, const std::string& fil = "1 FIL", const std::string& order = {}) {
-    return ask<cid>(caf::actor_cast<payment_wallet_actor>(domain_tree.wallet),
-                    send_once{order, {"send", from, address::from_id(99), *token_amount::parse_fil(fil)}});
+    return ask_service(*this, send_once{order, {"send", from, address::from_id(99), *token_amount::parse_fil(fil)}});
   }
   /// Whoever asks waits while the chain lives on.
   result<cid> send_and_wait(const std::string& fil, int epochs) {
-    auto wallet = caf::actor_cast<caf::strong_actor_ptr>(domain_tree.wallet);
-    auto wish = caf::make_message(send_fil{"send", own, address::from_id(99), *token_amount::parse_fil(fil)});
-    return read_answer<cid>(answer_of(self, wallet, wish, std::chrono::seconds{100}, [&] {
-      run();
-      live(epochs);
-    }));
+    return ask_service(*this, send_once{{}, {"send", own, address::from_id(99), *token_amount::parse_fil(fil)}},
+                       epochs);
   }
   chain_message message(const cid& id) const {
     for (auto& m : all<chain_message>())
@@ -57,37 +52,31 @@ struct wallet_outbox : domain_fixture {
 };
 
 TEST_F(wallet_outbox, what_the_chain_does_not_tell_is_not_taken_for_nothing) {
-  auto held = [&] { return ask<std::vector<wallet_balance>>(domain_tree.wallet, atom::list_v)->at(0); };
+  auto held = [&] { return ask_service(*this, list_balances{})->at(0); };
   EXPECT_EQ(held().balance, chain->balance);
   EXPECT_TRUE(is_told(held().market.escrow));
-  chain->datacap = token_amount{1 << 20};
-  auto registry = caf::actor_cast<datacap_chain_actor>(domain_tree.wallet);
-  EXPECT_EQ(*ask<token_amount>(registry, chain::get_datacap{own}), chain->datacap);
   chain->down = true;
   EXPECT_FALSE(is_told(held().balance));
   EXPECT_FALSE(is_told(held().market.escrow));
-  EXPECT_FALSE(ask<token_amount>(registry, chain::get_datacap{own}));
 }
 
 TEST_F(wallet_outbox, the_addresses_of_instances_are_not_among_the_nodes) {
-  auto tenants = caf::actor_cast<tenant_wallet_actor>(domain_tree.wallet);
-  auto theirs = ask<wallet_address>(tenants, create_address{instance_id{"a"}, "initial"})->addr;
+  auto theirs = ask_service(*this, create_address{instance_id{"a"}, "initial"})->addr;
   for (int i = 0; i < 20; ++i)
     make("more");
-  auto nodes = *ask<std::vector<wallet_balance>>(domain_tree.wallet, atom::list_v);
+  auto nodes = *ask_service(*this, list_balances{});
   EXPECT_EQ(nodes.size(), 21u);
   for (auto& b : nodes) {
     EXPECT_NE(b.wallet.addr, theirs);
     EXPECT_TRUE(is_told(b.balance) && is_told(b.market.escrow));
   }
-  auto wallet = caf::actor_cast<counting_wallet_actor>(domain_tree.wallet);
-  auto asked = *ask<std::vector<wallet_balance>>(wallet, std::vector{theirs});
+  auto asked = *ask_service(*this, list_balances{std::vector{theirs}});
   ASSERT_EQ(asked.size(), 1u);
   EXPECT_EQ(asked[0].wallet.addr, theirs);
 }
 
 TEST_F(wallet_outbox, what_is_lacking_is_said_before_anything_is_signed) {
-  auto escrow = ask<cid>(domain_tree.wallet, escrow_request{own, *token_amount::parse_fil("101 FIL")});
+  auto escrow = ask_service(*this, escrow_once{{}, {own, *token_amount::parse_fil("101 FIL")}});
   for (auto& refused : {escrow, send(own, "101 FIL")}) {
     EXPECT_EQ(refused.error().code, errc::insufficient_funds);
     EXPECT_NE(refused.error().message.find("lacks 1.001 FIL"), std::string::npos) << refused.error().message;
@@ -281,12 +270,12 @@ TEST_F(wallet_outbox, what_has_landed_and_is_not_found_for_a_while_holds_nobody_
 TEST_F(wallet_outbox, what_a_wallet_lacks_is_what_has_to_be_added) {
   chain->balance = *token_amount::parse_fil("0.05 FIL");
   escrow_need wanted{own, *token_amount::parse_fil("1 FIL"), {}};
-  auto told = tell(domain_tree.wallet, wanted).error();
+  auto told = ask_service(*this, wanted).error();
   EXPECT_EQ(told.code, errc::insufficient_funds);
   EXPECT_NE(told.message.find("lacks 1.05 FIL"), std::string::npos) << told.message;
   EXPECT_NE(told.message.find("0.1 FIL"), std::string::npos) << "what stays for gas: " << told.message;
   chain->balance = *token_amount::parse_fil("1.1 FIL");
-  caf::anon_send(domain_tree.wallet, wanted);
+  domain_tree.directory->notify(wanted);
   live(2);
   EXPECT_EQ(chain->escrow, *token_amount::parse_fil("1 FIL"));
 }
@@ -335,9 +324,7 @@ struct bls_address : domain_fixture {
     parts.chain = caf::actor_cast<chain_actor>(caf::make_actor<node_with_keys, caf::strong_actor_ptr>(
         sys.next_actor_id(), sys.node(), &sys, cfg, behind, keys));
   }
-  result<wallet_address> take_over() {
-    return ask<wallet_address>(domain_tree.wallet, import_key{"treasury", filecoin::to_text(own)});
-  }
+  result<wallet_address> take_over() { return ask_service(*this, import_key{"treasury", filecoin::to_text(own)}); }
   std::set<address> keys; ///< that the chain's node has
   address own = *address::from_bytes(*from_hex("03" + std::string(96, 'a')));
 };
@@ -345,7 +332,7 @@ struct bls_address : domain_fixture {
 TEST_F(bls_address, pays_for_deals_that_the_chains_node_signs) {
   keys = {own};
   ASSERT_TRUE(take_over());
-  ASSERT_TRUE(ask<wallet_address>(caf::actor_cast<paying_wallet_actor>(domain_tree.wallet), atom::start_v, own));
+  ASSERT_TRUE(ask_service(*this, set_default_address{own}));
   upload("a", random_bytes(50'000));
   ASSERT_TRUE(close_global());
   settle();
@@ -360,7 +347,7 @@ TEST_F(bls_address, pays_for_deals_that_the_chains_node_signs) {
   EXPECT_EQ(sent.sig.kind, filecoin::signature::type::bls);
   EXPECT_EQ(all<chain_message>().at(0).cid, filecoin::message_cid(sent.msg));
   restart();
-  EXPECT_EQ(*ask<address>(domain_tree.wallet, atom::get_v), own) << "its key was taken for lost";
+  EXPECT_EQ(*ask_service(*this, get_default_address{}), own) << "its key was taken for lost";
 }
 
 TEST_F(bls_address, is_refused_where_nobody_signs_for_it) {

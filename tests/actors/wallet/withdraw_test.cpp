@@ -1,9 +1,8 @@
 // FIL comes back out of the market's escrow, but for what deals need of it.
 #include "actors/deals/records/plan.hpp"
-#include "messages/actors/payments.hpp"
+#include "actors/wallet/requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
-
-#include <caf/actor_cast.hpp>
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -16,11 +15,11 @@ struct escrow_taken_back : domain_fixture {
   escrow_taken_back() {
     add_providers(8);
     start();
-    own = *ask<address>(domain_tree.wallet, atom::get_v);
+    own = *ask_service(*this, get_default_address{});
     chain->escrow = fil("3 FIL");
   }
   result<cid> withdraw(std::optional<token_amount> amount, const std::string& order = {}) {
-    return ask<cid>(caf::actor_cast<payment_wallet_actor>(domain_tree.wallet), withdraw_escrow{own, amount, order});
+    return ask_service(*this, withdraw_escrow{own, amount, order});
   }
   token_amount funds_of_deals() const {
     token_amount sum;
@@ -69,7 +68,7 @@ TEST_F(escrow_taken_back, what_deals_need_that_are_being_made_stays) {
 }
 
 TEST_F(escrow_taken_back, what_was_promised_a_moment_ago_stays_until_its_deals_are_there_or_never_will_be) {
-  ASSERT_TRUE(tell(domain_tree.wallet, escrow_need{own, fil("1 FIL"), {deal_uuid{"soon"}}}));
+  ASSERT_TRUE(ask_service(*this, escrow_need{own, fil("1 FIL"), {deal_uuid{"soon"}}}));
   ASSERT_TRUE(withdraw(std::nullopt));
   live(1);
   EXPECT_EQ(chain->escrow, fil("1 FIL"));
@@ -110,10 +109,7 @@ TEST_F(escrow_taken_back, an_order_is_one_message_also_after_a_crash) {
 }
 
 TEST_F(escrow_taken_back, what_is_added_is_added_once_for_an_order) {
-  auto add = [this] {
-    return *ask<cid>(caf::actor_cast<payment_wallet_actor>(domain_tree.wallet),
-                     escrow_once{"order", {own, fil("1 FIL")}});
-  };
+  auto add = [this] { return *ask_service(*this, escrow_once{"order", {own, fil("1 FIL")}}); };
   auto first = add();
   restart(); // the answer was lost
   EXPECT_EQ(add(), first);
