@@ -23,6 +23,7 @@
 #include "actors/users/deletion_service.hpp"
 
 // Deals
+#include "actors/checks/copy_checker.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
 #include "actors/providers/selector.hpp"
@@ -99,6 +100,8 @@
 // Deals
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
+WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
+             make_copy_checker(parts.chain, actors.piece_fetcher, check_options()))
 WEIR_SERVICE(deal_maker,     makes_deals(),
              make_deal_maker({parts.chain, parts.carrier, actors.restorer, parts.piece_url, shelf,
                               options.pieces, options.limits, meter, actors.car_supplier},
@@ -111,7 +114,7 @@ WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, op
 WEIR_SERVICE(rollup,       options.core, make_rollup())
 WEIR_SERVICE(regrouper,    options.core, make_regrouper())
 WEIR_SERVICE(local_copies, options.api,
-             make_local_copy_service(shelf, actors.copy_checker, actors.restorer, {require_credential}))
+             make_local_copy_service(shelf, actors.restorer, {require_credential}))
 
 // Buckets
 WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker())

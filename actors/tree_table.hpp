@@ -16,7 +16,6 @@
 #ifndef WEIR_ACTOR
 
 #include "actors/checks/alert_log.hpp"
-#include "actors/checks/copy_checker.hpp"
 #include "actors/checks/transfer_monitor.hpp"
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
@@ -75,8 +74,6 @@ WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
 // Deals
 WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
            spawn_transfer_monitor(system, env(), meter, options.transfers, options.deals))
-WEIR_ACTOR(copy_checker,     copy_checker_actor,     leader_only, parts.chain && parts.fetcher,
-           spawn_copy_checker(system, env(), parts.chain, actors.piece_fetcher, check_options()))
 WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,
            spawn_chain_watcher(system, env(), parts.chain))
 
@@ -89,7 +86,7 @@ WEIR_ACTOR(block_importer,   block_importer_actor,   every_node,  options.api,
 WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
            spawn_keeper(system, env(), ledger, pins, actors.restorer))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
-           spawn_content(system, env(), ledger, actors.restorer, actors.copy_checker, options.contents))
+           spawn_content(system, env(), ledger, actors.restorer, options.contents))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
            spawn_object_store(system, env(), ledger, multiparts))
 
@@ -113,7 +110,7 @@ WEIR_ACTOR_PER_SCHEDULER(cold,      ffs::cold_layer_actor, leader_only, runs_ffs
            ffs::spawn_cold_fil(system, env(), {ledger, actors.content, makes_deals()}, options.ffs.schedulers[i]))
 WEIR_ACTOR_PER_SCHEDULER(scheduler, ffs::scheduler_actor,  leader_only, runs_ffs(),
            ffs::spawn_scheduler(system, env(),
-                                {hot_layers(i), actors.cold[i], actors.content, scheduler_names(), actors.copy_checker},
+                                {hot_layers(i), actors.cold[i], actors.content, scheduler_names()},
                                 options.ffs.schedulers[i]))
 WEIR_ACTOR(ffs,              ffs::manager_actor,     leader_only, runs_ffs(),
            ffs::spawn_manager(system, env(),

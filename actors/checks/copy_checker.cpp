@@ -7,22 +7,16 @@
 #include "actors/deals/records/deal_records.hpp"
 #include "actors/encryption/reading/block_offsets_loader.hpp"
 #include "actors/providers/selection/endpoint.hpp"
-#include "actors/support/prepare.hpp"
-#include "actors/support/self.hpp"
+#include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
-#include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
 
-#include <caf/typed_response_promise.hpp>
-
 namespace weir {
 
 namespace {
-
-using copy_checker_impl = copy_checker_actor::extend<follows_log, caf::reacts_to<tick>>;
 
 constexpr std::chrono::seconds probe_timeout{120};
 constexpr std::chrono::minutes sector_timeout{5};
@@ -30,29 +24,30 @@ constexpr std::size_t max_release_requests = 1000;
 /// Contents of one piece that are offloaded together share a check that is at most this old.
 constexpr std::chrono::seconds release_check_lifetime{10};
 
-struct copy_checker_state {
-  explicit copy_checker_state(copy_checker_impl::pointer self) : self{self} {}
+/// An item is a piece, and its pass is the scheduled visit. Requested checks run outside the passes. A provider that
+/// fails a check is a result; the service fails only if this node cannot run a check or record it.
+class copy_checker final : public service {
+public:
+  copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options)
+      : service{{.events = options.scheduled ? kinds() : std::vector<event_kind>{}, .parallel = 2}},
+        chain_{std::move(chain)}, fetcher_{std::move(fetcher)}, options_{options} {
+    serve(&copy_checker::confirm);
+    serve(&copy_checker::check_piece);
+  }
 
-  /// The checks of one piece that are in progress.
-  struct running_round {
-    check_round round;
+private:
+  /// The checks of one piece.
+  struct running_round : check_round {
     std::vector<probe> probes;
-    std::string local_failure; ///< why this node could not run a check
-    std::size_t pending = 1;   ///< answers, and one for the function that starts them
-    std::function<void(const check_results&)> done;
-    std::function<void(const check_results&)> on_pass; ///< after each provider that passes; may be null
+    pass_listener on_pass;
+    std::string local_failure; ///< why this node could not fetch a block
+    status outcome;            ///< of this node's part
   };
-  using round_ptr = std::shared_ptr<running_round>;
-
-  /// A content that waits for the checks of its pieces.
+  /// One piece of a content that waits to be confirmed.
   struct release_request {
     content_id own; ///< the content if it has deals of its own, else empty
-    std::size_t pending = 0;
-    status verdict;
-    caf::typed_response_promise<nothing> answer;
+    task_promise<nothing> verdict;
   };
-  using request_ptr = std::shared_ptr<release_request>;
-
   struct recent_check {
     cid piece;
     epoch at = no_epoch;
@@ -66,335 +61,274 @@ struct copy_checker_state {
 
   // ---- one round
 
-  round_ptr new_round(const cid& piece_id, std::function<void(const check_results&)> done) const {
-    auto r = std::make_shared<running_round>();
-    r->round.piece = piece_id;
-    r->round.now = d.clock->now();
-    r->done = std::move(done);
-    return r;
-  }
-
-  void fetch_from(const round_ptr& r, const std::vector<deal>& deals) {
-    if (deals.empty())
-      return;
-    auto probes = choose_probes(d, r->round.piece, options.blocks);
-    if (!probes)
-      return spdlog::error("Piece {} cannot be checked: {}", r->round.piece.text(), to_string(probes.error()));
-    r->probes = *std::move(probes);
-    prompt->add_failed_range(r->round.piece, r->probes);
-    auto state = d.look();
-    for (const auto& x : deals) {
-      auto p = state->find<provider>(x.provider);
-      if (!p || !*p)
-        continue;
-      last_probed[x.provider] = r->round.now;
-      ++r->pending;
-      fetch(r, x.uuid, endpoint_for((*p)->value), 0);
+  /// Runs all checks at once and records their results. The task fails only when the node stops.
+  task<running_round> run_round(cid piece_id, std::vector<deal> fetched, pass_listener on_pass,
+                                std::vector<deal> sealed = {}) {
+    running_round r;
+    r.piece = piece_id;
+    r.now = current_epoch();
+    r.on_pass = std::move(on_pass);
+    std::vector<task<nothing>> checks;
+    for (const auto& x : sealed)
+      if (!x.is_warm()) // the warm service reads its proofs
+        checks.push_back(query_sector(r, x));
+    if (!fetched.empty())
+      r.outcome = add_probes(r);
+    if (r.outcome)
+      for (const auto& x : fetched)
+        checks.push_back(probe_provider(r, x));
+    for (auto& check : checks) {
+      WEIR_AWAIT_RESULT(const auto checked, std::move(check));
+      if (!checked)
+        r.outcome = checked.error();
     }
+    if (*env().stopping)
+      co_return fail(errc::shutting_down, "The node is stopping.");
+
+    r.others_answered = unrelated_provider_passed(r);
+    const auto build = [&](const records::reader& state) { return record_checks(state, r, options_); };
+    WEIR_AWAIT_RESULT(const auto recorded, commit(build, {.patient = false}));
+    if (recorded)
+      crash_point("check.recorded");
+    else
+      r.outcome = recorded.error();
+    // Without a schedule, no later round of this piece may come to clear a failure.
+    report_outcome(options_.scheduled ? piece_id.text() : "requested checks", r.outcome);
+    co_return r;
   }
 
-  void fetch(const round_ptr& r, const deal_uuid& id, const provider_endpoint& from, std::size_t number) {
-    if (number == r->probes.size()) {
-      last_passed[from.provider] = r->round.now;
-      if (offsets->is_needed(*d.look(), r->round.piece))
-        return offsets->load(r->round.piece, {from}, [this, r, id] { conclude(r, id, {}); });
-      return conclude(r, id, {});
+  status add_probes(running_round& r) const {
+    WEIR_TRY(r.probes, choose_probes(env(), r.piece, options_.blocks));
+    prompt_->add_failed_range(r.piece, r.probes);
+    return {};
+  }
+
+  task<nothing> probe_provider(running_round& r, const deal& x) {
+    WEIR_CO_TRY(const auto p, newest()->find<provider>(x.provider));
+    if (!p)
+      co_return nothing{};
+    const auto from = endpoint_for(p->value);
+    last_probed_[x.provider] = r.now;
+    for (const auto& next : r.probes) {
+      WEIR_AWAIT_RESULT(const auto data,
+                        ask(probe_timeout, fetcher_, fetch_range{from, r.piece, next.offset, next.length}));
+      if (!data || !*data || !verify_probe(next, **data))
+        co_return note_failed_probe(r, x.uuid, data);
     }
-    const auto& next = r->probes[number];
-    self->request(fetcher, probe_timeout, fetch_range{from, r->round.piece, next.offset, next.length})
-        .then(
-            [this, r, id, from, number](const chunk& data) {
-              if (data && verify_probe(r->probes[number], *data))
-                return fetch(r, id, from, number + 1);
-              conclude(r, id, {errc::corrupt, "The bytes that the provider returned do not match their CID."});
-            },
-            [this, r, id](const caf::error& e) {
-              auto why = from_caf(e);
-              if (why.code == errc::precondition)
-                spdlog::error("Piece {} cannot be checked: {}", r->round.piece.text(), to_string(why));
-              if (is_local_failure(why.code))
-                r->local_failure = why.message;
-              is_local_failure(why.code) ? answered(r) : conclude(r, id, as_check_problem(why));
-            });
+    last_passed_[x.provider] = r.now;
+    if (offsets_->is_needed(*newest(), r.piece))
+      WEIR_AWAIT_CHECK(load_offsets(r.piece, from));
+    r.results[x.uuid].retrieval = problem{};
+    if (r.on_pass)
+      r.on_pass(r.results);
+    co_return nothing{};
   }
 
-  void conclude(const round_ptr& r, const deal_uuid& id, problem outcome) {
-    const bool passed = !outcome.any();
-    r->round.results[id].retrieval = std::move(outcome);
-    if (passed && r->on_pass)
-      r->on_pass(r->round.results);
-    answered(r);
+  /// Returns the error if it is this node's and will not pass by itself.
+  static result<nothing> note_failed_probe(running_round& r, const deal_uuid& id, const result<chunk>& data) {
+    if (data || !is_local_failure(data.error().code)) {
+      r.results[id].retrieval =
+          data ? problem{errc::corrupt, "The bytes that the provider returned do not match their CID."}
+               : as_check_problem(data.error());
+      return nothing{};
+    }
+    r.local_failure = data.error().message;
+    if (data.error().code == errc::precondition || data.error().code == errc::internal)
+      return data.error();
+    return nothing{};
   }
 
-  void query_sector(const round_ptr& r, const deal& x) {
-    ++r->pending;
-    self->request(chain, sector_timeout, chain::get_sector_health{x.provider, x.sector})
-        .then(
-            [this, r, id = x.uuid](const sector_health& health) {
-              r->round.results[id].faulty = health.faulty;
-              answered(r);
-            },
-            [this, r](const caf::error&) { answered(r); }); // unknown: the last answer stands until the next visit
+  task<nothing> load_offsets(const cid& piece_id, const provider_endpoint& from) {
+    const task_promise<nothing> done;
+    offsets_->load(piece_id, {from}, [done] { done(nothing{}); });
+    return done.get_task();
+  }
+
+  /// If the chain node cannot tell, its last answer stands until the next visit.
+  task<nothing> query_sector(running_round& r, const deal& x) {
+    WEIR_AWAIT_RESULT(const auto health, ask(sector_timeout, chain_, chain::get_sector_health{x.provider, x.sector}));
+    if (health)
+      r.results[x.uuid].faulty = health->faulty;
+    co_return nothing{};
   }
 
   bool unrelated_provider_passed(const check_round& round) const {
-    auto deals = active_deals_of(*d.look(), round.piece);
-    return deals && std::ranges::any_of(last_passed, [&](const auto& passed) {
+    auto deals = active_deals_of(*newest(), round.piece);
+    return deals && std::ranges::any_of(last_passed_, [&](const auto& passed) {
              return round.now - passed.second <= epochs_per_day
                     && std::ranges::none_of(*deals, [&](const deal& x) { return x.provider == passed.first; });
            });
   }
 
-  void answered(const round_ptr& r) {
-    if (--r->pending > 0 || d.stopping->load())
-      return;
-    r->round.others_answered = unrelated_provider_passed(r->round);
-    auto build = [this, r](const records::reader& newest) { return record_checks(newest, r->round, options); };
-    auto done = [r](const status& s) {
-      if (s)
-        crash_point("check.recorded");
-      else if (s.error().code != errc::shutting_down)
-        spdlog::warn("The checks of piece {} were not recorded: {}", r->round.piece.text(), to_string(s.error()));
-      r->done(r->round.results);
-    };
-    d.commits.commit(self, build, done, {.patient = false});
-  }
-
   // ---- the schedule
 
-  void start() {
-    if (!options.scheduled)
-      return;
-    auto state = d.look();
-    auto seen = state->each<deal>([&](const stored<deal>& x) {
+  status start(const records::reader& state) override {
+    if (!prompt_) {
+      offsets_ = std::make_unique<block_offsets_loader>(self(), env(), fetcher_);
+      prompt_ = std::make_unique<prompt_checks>(*this, std::bind_front(&copy_checker::run_prompt_round, this));
+    }
+    if (!options_.scheduled)
+      return {};
+    std::set<std::pair<epoch, cid>> visits; // the most overdue goes first
+    auto scanned = state.each<deal>([&](const stored<deal>& x) {
       if (x.value.state != deal_state::active)
         return;
       const auto checked = x.value.checked_at;
-      schedule(x.value.piece, std::min(next_check_at(x.value, options), checked + epochs_per_day));
-      auto& last = last_probed.try_emplace(x.value.provider, no_epoch).first->second;
+      visits.emplace(std::min(next_check_at(x.value, options_), checked + epochs_per_day), x.value.piece);
+      auto& last = last_probed_.try_emplace(x.value.provider, no_epoch).first->second;
       last = std::max(last, checked);
     });
-    if (!seen)
-      spdlog::error("copy_checker: cannot read the deal records: {}", to_string(seen.error()));
-    follow_log(self, d, state->at(), kinds());
-    self->request(d.ticker, std::chrono::seconds{30}, atom::subscribe_v, caf::actor_cast<tick_listener>(self))
-        .then([this](const tick&) { work(); }, [](const caf::error&) {});
+    for (const auto& [due, piece_id] : visits)
+      mark_at(piece_id.text(), due);
+    return scanned;
   }
 
-  /// Keeps the earlier of two visits.
-  void schedule(const cid& piece_id, epoch at) {
-    auto [known, fresh] = visit_at.try_emplace(piece_id, at);
-    if (!fresh && known->second <= at)
-      return;
-    visits.erase({known->second, piece_id});
-    known->second = at;
-    visits.emplace(at, piece_id);
-  }
-
-  void work() {
-    const auto now = d.clock->now();
-    if (now == no_epoch || std::exchange(working, true))
-      return;
-    while (!visits.empty() && visits.begin()->first <= now) {
-      auto piece_id = visits.extract(visits.begin()).value().second;
-      visit_at.erase(piece_id);
-      scheduled.mark(piece_id);
-    }
-    while (auto next = scheduled.take())
-      visit(*next);
-    working = false;
+  void on_event(const event& e) override {
+    if (e.kind != event_kind::deal_active)
+      return prompt_->on_read(e);
+    mark_at(std::string{fact_of(e, "piece")}, epoch{0}); // as soon as the head is known
   }
 
   /// When one deal is due all are fetched, because a failure only counts if other providers answer.
-  void visit(const cid& piece_id) {
-    auto r = new_round(piece_id, [this, piece_id, now = d.clock->now()](const check_results&) {
-      schedule_next(piece_id, now);
-      scheduled.done(piece_id);
-      work();
-    });
-    const auto now = r->round.now;
-    auto state = d.look();
-    auto deals = active_deals_of(*state, piece_id).value_or({});
-    for (const auto& x : deals)
-      if (!x.is_warm()) // the warm service reads its proofs
-        query_sector(r, x);
-    if (std::ranges::any_of(deals,
-                            [&](const deal& x) { return needs_retrieval(*state, x, now, last_probed, options); })) {
-      std::erase_if(deals,
-                    [&](const deal& x) { return x.checked_at != no_epoch && now - x.checked_at < epochs_per_hour; });
-      fetch_from(r, deals);
-    }
-    answered(r);
+  task<nothing> reconcile(const std::string& key) override {
+    const auto piece_id = cid_of(key);
+    const auto head = current_epoch();
+    WEIR_CO_TRY(const auto deals, active_deals_of(*newest(), piece_id));
+    const auto is_due = [&](const deal& x) { return needs_retrieval(*newest(), x, head, last_probed_, options_); };
+    const auto is_stale = [head](const deal& x) {
+      return x.checked_at == no_epoch || head - x.checked_at >= epochs_per_hour;
+    };
+    std::vector<deal> fetched;
+    if (std::ranges::any_of(deals, is_due))
+      std::ranges::copy_if(deals, std::back_inserter(fetched), is_stale);
+    WEIR_AWAIT_CHECK(run_round(piece_id, std::move(fetched), {}, deals));
+    schedule_next(piece_id, head);
+    co_return nothing{};
   }
 
   void schedule_next(const cid& piece_id, epoch visited) {
-    auto deals = active_deals_of(*d.look(), piece_id);
+    const auto key = piece_id.text();
+    const auto deals = active_deals_of(*newest(), piece_id);
     if (!deals)
-      return schedule(piece_id, visited + epochs_per_day);
+      return mark_at(key, visited + epochs_per_day);
+    if (deals->empty())
+      report_outcome(key, {});
     for (const auto& x : *deals)
-      schedule(piece_id, std::clamp(next_check_at(x, options), visited + epochs_per_hour, visited + epochs_per_day));
+      mark_at(key, std::clamp(next_check_at(x, options_), visited + epochs_per_hour, visited + epochs_per_day));
   }
 
-  void on_event(const event& e) {
-    if (e.kind != event_kind::deal_active)
-      return prompt->on_read(e);
-    schedule(cid_of(fact_of(e, "piece")), no_epoch);
-    work();
+  task<nothing> check_piece(const request_context&, const check_piece_copies& q) {
+    return prompt_->request(q.piece, q.own);
   }
 
-  void run_prompt_round(const prompt_round& wanted) {
-    auto r = new_round(wanted.piece, {});
-    r->done = [this, wanted, round = r.get()](const check_results& results) {
-      if (options.scheduled)
-        schedule_next(wanted.piece, d.clock->now());
-      wanted.done(check_readable(wanted.deals, results, round->local_failure));
-    };
-    r->on_pass = wanted.on_pass;
-    fetch_from(r, wanted.deals);
-    answered(r);
+  task<nothing> run_prompt_round(cid piece_id, std::vector<deal> deals, pass_listener on_pass) {
+    WEIR_AWAIT(const auto r, run_round(piece_id, deals, std::move(on_pass)));
+    if (options_.scheduled)
+      schedule_next(piece_id, current_epoch());
+    co_return to_result(check_readable(deals, r.results, r.local_failure));
   }
 
   // ---- before the last local copy is dropped
 
-  caf::result<nothing> confirm(const content_id& id) {
-    if (release_requests >= max_release_requests)
-      return to_caf(fail(errc::overloaded, "Too many offloads are waiting for retrieval checks; try again.", {},
-                         std::to_string(max_release_requests)));
-    auto state = d.look();
-    auto c = state->get<content>(id);
-    auto places = c ? places_of(*state, id) : result<content_places>{c.error()};
-    if (!places)
-      return to_caf(places.error());
-    auto parts = places->readable();
-    if (parts.empty())
-      return to_caf(
-          fail(errc::precondition, "The local copy is kept: the content is not packed into a piece yet.", id.value));
-    auto request = std::make_shared<release_request>();
-    request->own = c->value.terms.own ? id : content_id{};
-    request->pending = parts.size();
-    request->answer = self->make_response_promise<nothing>();
-    auto answer = request->answer;
-    ++release_requests;
-    for (const auto& part : parts) {
-      if (is_recent(part.piece) && verdict_of(*request, part.piece, recent.results)) {
-        resolve(*request, {});
-      } else {
-        waiting[part.piece].push_back(request);
-        requested.mark(part.piece);
-      }
+  task<nothing> confirm(const request_context&, const confirm_copies& q) {
+    if (release_requests_ >= max_release_requests)
+      co_return fail(errc::overloaded, "Too many offloads are waiting for retrieval checks; try again.", {},
+                     std::to_string(max_release_requests));
+    WEIR_CO_TRY(auto verdicts, request_verdicts(q.content));
+    ++release_requests_;
+    run_release_checks();
+    status outcome;
+    for (auto& next : verdicts) {
+      WEIR_AWAIT_RESULT(const auto of_piece, std::move(next));
+      if (outcome)
+        outcome = to_status(of_piece);
     }
-    work_on_requests();
-    return answer;
+    --release_requests_;
+    co_return to_result(outcome);
+  }
+
+  /// Returns a task for each piece of the content that has not just passed.
+  result<std::vector<task<nothing>>> request_verdicts(const content_id& id) {
+    const auto state = newest();
+    WEIR_TRY(const auto c, state->get<content>(id));
+    WEIR_TRY(const auto places, places_of(*state, id));
+    const auto parts = places.readable();
+    if (parts.empty())
+      return fail(errc::precondition, "The local copy is kept: the content is not packed into a piece yet.", id.value);
+    const auto own = c.value.terms.own ? id : content_id{};
+    std::vector<task<nothing>> verdicts;
+    for (const auto& part : parts)
+      if (!is_recent(part.piece) || !verdict_of(own, part.piece, recent_.results)) {
+        verdicts.push_back(waiting_[part.piece].emplace_back(release_request{own, {}}).verdict.get_task());
+        requested_.mark(part.piece);
+      }
+    return verdicts;
   }
 
   bool is_recent(const cid& piece_id) const {
-    return recent.piece == piece_id && recent.at == d.clock->now()
-           && self->clock().now() - recent.time < release_check_lifetime;
+    return recent_.piece == piece_id && recent_.at == current_epoch()
+           && self()->clock().now() - recent_.time < release_check_lifetime;
   }
 
-  status verdict_of(const release_request& request, const cid& piece_id, const check_results& results) const {
-    auto state = d.look();
+  status verdict_of(const content_id& own, const cid& piece_id, const check_results& results) const {
+    auto state = newest();
     WEIR_TRY(auto deals, active_deals_of(*state, piece_id));
-    return check_retrievable(*state, deals_for(request.own, deals), results);
+    return check_retrievable(*state, deals_for(own, deals), results);
   }
 
-  void resolve(release_request& request, const status& verdict) {
-    if (request.verdict)
-      request.verdict = verdict;
-    if (--request.pending > 0)
-      return;
-    --release_requests;
-    request.verdict ? request.answer.deliver(nothing{}) : request.answer.deliver(to_caf(request.verdict.error()));
+  /// Each task continues with the queue, so a round that ends at once does not recurse.
+  void run_release_checks() {
+    while (const auto next = requested_.take())
+      run_detached("checks before an offload", check_for_releases(next));
   }
 
-  void work_on_requests() {
-    if (std::exchange(working_on_requests, true))
-      return;
-    while (auto next = requested.take())
-      check_now(*next);
-    working_on_requests = false;
-  }
-
-  void check_now(const cid& piece_id) {
-    auto requests = std::move(waiting[piece_id]);
-    waiting.erase(piece_id);
-    auto deals = active_deals_of(*d.look(), piece_id).value_or({});
-    std::erase_if(deals, [&](const deal& x) {
-      return std::ranges::none_of(requests, [&](const request_ptr& request) { return request->own == x.content; });
-    });
-    auto finished = std::make_shared<bool>(false);
-    auto finish = [this, piece_id, requests, finished](const check_results& results) {
-      if (std::exchange(*finished, true))
-        return;
-      recent = {piece_id, d.clock->now(), self->clock().now(), results};
+  task<nothing> check_for_releases(std::optional<cid> piece_id) {
+    for (; piece_id; piece_id = requested_.take()) {
+      const auto requests = std::move(waiting_[*piece_id]);
+      waiting_.erase(*piece_id);
+      WEIR_AWAIT_RESULT(const auto results, check_until_enough(*piece_id, requests));
+      if (results)
+        recent_ = {*piece_id, current_epoch(), self()->clock().now(), *results};
       for (const auto& request : requests)
-        resolve(*request, verdict_of(*request, piece_id, results));
-      requested.done(piece_id);
-      work_on_requests();
-    };
-    auto r = new_round(piece_id, finish);
-    // Once enough operators have passed, a provider that hangs does not delay the answer.
-    r->on_pass = [this, piece_id, requests, finish](const check_results& results) {
-      for (const auto& request : requests)
-        if (!verdict_of(*request, piece_id, results))
-          return;
-      finish(results);
-    };
-    fetch_from(r, deals);
-    answered(r);
+        request.verdict(to_result(results ? verdict_of(request.own, *piece_id, *results) : to_status(results)));
+      requested_.done(*piece_id);
+    }
+    co_return nothing{};
   }
 
-  static constexpr const char* name = "copy_checker";
-  copy_checker_impl::pointer self;
-  domain d;
-  chain_actor chain;
-  fetcher_actor fetcher;
-  std::unique_ptr<block_offsets_loader> offsets;
-  std::unique_ptr<prompt_checks> prompt;
-  copy_check_options options;
-  std::map<address, epoch> last_probed, last_passed;
+  /// Ends as soon as enough operators have passed, so that a provider that hangs does not delay the answers.
+  task<check_results> check_until_enough(const cid& piece_id, const std::vector<release_request>& requests) {
+    std::set<content_id> targets;
+    for (const auto& request : requests)
+      targets.insert(request.own);
+    WEIR_TRY(auto deals, active_deals_of(*newest(), piece_id));
+    std::erase_if(deals, [&](const deal& x) { return !targets.contains(x.content); });
+    const task_promise<check_results> decided;
+    const auto on_pass = [this, piece_id, targets, decided](const check_results& results) {
+      if (std::ranges::all_of(targets, [&](const content_id& own) { return verdict_of(own, piece_id, results).ok(); }))
+        decided(results);
+    };
+    run_round(piece_id, std::move(deals), on_pass).map([](const running_round& r) { return r.results; }).then(decided);
+    return decided.get_task();
+  }
 
-  std::set<std::pair<epoch, cid>> visits;
-  std::map<cid, epoch> visit_at;
-  work_queue<cid> scheduled{2};
-  bool working = false; ///< a round that ends at once must not recurse
+  chain_actor chain_;
+  fetcher_actor fetcher_;
+  copy_check_options options_;
+  std::unique_ptr<block_offsets_loader> offsets_;
+  std::unique_ptr<prompt_checks> prompt_;
+  std::map<address, epoch> last_probed_, last_passed_;
 
-  std::map<cid, std::vector<request_ptr>> waiting;
-  work_queue<cid> requested{8};
-  bool working_on_requests = false;
-  std::size_t release_requests = 0;
-  recent_check recent;
+  std::map<cid, std::vector<release_request>> waiting_;
+  work_queue<cid> requested_{8};
+  std::size_t release_requests_ = 0;
+  recent_check recent_;
 };
-
-copy_checker_impl::behavior_type copy_checker(self_of<copy_checker_impl, copy_checker_state> self, domain d,
-                                              chain_actor chain, fetcher_actor fetcher, copy_check_options options) {
-  prepare(self);
-  auto& state = self->state;
-  state.offsets = std::make_unique<block_offsets_loader>(self, d, fetcher);
-  state.prompt =
-      std::make_unique<prompt_checks>(self, d, std::bind_front(&copy_checker_state::run_prompt_round, &state));
-  state.d = std::move(d);
-  state.chain = std::move(chain);
-  state.fetcher = std::move(fetcher);
-  state.options = options;
-  state.start();
-  return {
-      [self](atom::status, const content_id& id) { return self->state.confirm(id); },
-      [self](atom::start, const cid& piece_id, const content_id& own) {
-        auto answer = self->make_response_promise<nothing>();
-        self->state.prompt->request(piece_id, own, answer);
-        return answer;
-      },
-      log_handler(self, state.d, copy_checker_state::kinds(), [self](const event& e) { self->state.on_event(e); }),
-      [self](const tick&) { self->state.work(); },
-  };
-}
 
 } // namespace
 
-copy_checker_actor spawn_copy_checker(caf::actor_system& system, domain d, chain_actor chain, fetcher_actor fetcher,
-                                      copy_check_options options) {
-  return system.spawn(copy_checker, std::move(d), std::move(chain), std::move(fetcher), options);
+std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options) {
+  return std::make_shared<copy_checker>(std::move(chain), std::move(fetcher), options);
 }
 
 } // namespace weir

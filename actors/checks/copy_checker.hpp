@@ -14,14 +14,14 @@
 // the provider's last check starts a check of the piece at once.
 // Survives a restart: the results, in the deal records.
 #include "actors/checks/options.hpp"
-#include "actors/support/domain.hpp"
-#include "actors/support/handles.hpp"
-#include "actors/support/types.hpp"
+#include "actors/checks/requests.hpp"
+#include "messages/actors/chain.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
 
-copy_checker_actor spawn_copy_checker(caf::actor_system& system, domain d, chain_actor chain, fetcher_actor fetcher,
-                                      copy_check_options options);
+class service;
+
+std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options);
 
 } // namespace weir

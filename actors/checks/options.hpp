@@ -9,9 +9,6 @@ namespace weir {
 
 inline constexpr epoch_delta epochs_per_hour = epochs_per_day / 24;
 
-/// How long a caller waits for that answer.
-inline constexpr std::chrono::minutes release_check_timeout{14};
-
 struct copy_check_options {
   bool scheduled = true;                             ///< false: copies are checked only before an offload
   std::size_t blocks = 2;                            ///< random blocks fetched from each provider in one check

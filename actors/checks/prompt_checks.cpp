@@ -28,10 +28,11 @@ void prompt_checks::on_read(const event& e) {
   const auto contradicts = [&](const deal& x) {
     return x.check_problem.any() != has_failed && filecoin::to_text(x.provider) == e.subject;
   };
-  if (std::ranges::none_of(active_deals_of(*domain_.look(), piece_id).value_or({}), contradicts))
+  if (std::ranges::none_of(active_deals_of(*owner_.newest(), piece_id).value_or({}), contradicts))
     return;
   after_read_.mark(piece_id);
-  run_after_reads();
+  if (const auto next = after_read_.take())
+    owner_.run_detached("checks after reads", check_after_reads(next));
 }
 
 void prompt_checks::keep_failed_range(const cid& piece_id, const event& e) {
@@ -50,47 +51,46 @@ void prompt_checks::add_failed_range(const cid& piece_id, std::vector<probe>& pr
     probes.insert(probes.begin(), failed->second);
 }
 
-void prompt_checks::run_after_reads() {
-  while (const auto next = after_read_.take()) {
-    const auto release = [this, piece_id = *next] {
-      after_read_.done(piece_id);
-      run_after_reads();
-    };
-    const auto done = [this, release](const status&) {
-      run_after(self_, domain_.commits.timer, read_check_gap, release);
-    };
-    run_({*next, active_deals_of(*domain_.look(), *next).value_or({}), done});
+/// Continues with the queue.
+task<nothing> prompt_checks::check_after_reads(std::optional<cid> piece_id) {
+  for (; piece_id; piece_id = after_read_.take()) {
+    auto deals = active_deals_of(*owner_.newest(), *piece_id).value_or({});
+    WEIR_AWAIT_RESULT(std::ignore, run_(*piece_id, std::move(deals), {})); // the round records and reports its outcome
+    WEIR_AWAIT_CHECK(owner_.delay(read_check_gap));
+    after_read_.done(*piece_id);
   }
+  co_return nothing{};
 }
 
-void prompt_checks::request(const cid& piece_id, const content_id& own, response answer) {
-  if (requests_.size() >= max_waiting_checks) {
-    answer.deliver(to_caf(fail(errc::overloaded, "Too many retrieval checks are waiting. Try again.", {},
-                               std::to_string(max_waiting_checks))));
-    return;
-  }
-  requests_.push_back({piece_id, own, std::move(answer)});
-  run_requests();
+task<nothing> prompt_checks::request(const cid& piece_id, const content_id& own) {
+  if (requests_.size() >= max_waiting_checks)
+    return fail(errc::overloaded, "Too many retrieval checks are waiting. Try again.", {},
+                std::to_string(max_waiting_checks));
+  auto answer = requests_.emplace_back(waiting_request{piece_id, own, {}}).answer.get_task();
+  if (running_requests_ < max_running_checks)
+    owner_.run_detached("requested checks", serve_requests());
+  return answer;
 }
 
-void prompt_checks::run_requests() {
-  while (running_requests_ < max_running_checks && !requests_.empty()) {
-    const auto next = std::make_shared<waiting_request>(std::move(requests_.front()));
+task<nothing> prompt_checks::serve_requests() {
+  ++running_requests_;
+  while (!requests_.empty()) {
+    const auto next = std::move(requests_.front());
     requests_.pop_front();
-    ++running_requests_;
-    const auto finish = [this, next](const status& outcome) {
-      if (std::exchange(next->is_answered, true))
-        return;
-      outcome ? next->answer.deliver(nothing{}) : next->answer.deliver(to_caf(outcome.error()));
-      --running_requests_;
-      run_after(self_, domain_.commits.timer, {}, [this] { run_requests(); });
-    };
-    const auto on_pass = [this, finish](const check_results&) {
-      run_after(self_, domain_.commits.timer, slow_provider_timeout, [finish] { finish(status{}); });
-    };
-    const auto deals = active_deals_of(*domain_.look(), next->piece).value_or({});
-    run_({next->piece, deals_for(next->own, deals), finish, on_pass});
+    WEIR_AWAIT_RESULT(const auto outcome, check_requested(next.piece, next.own));
+    next.answer(outcome);
   }
+  --running_requests_;
+  co_return nothing{};
+}
+
+/// Ends with the round, or `slow_provider_timeout` after the first provider has passed.
+task<nothing> prompt_checks::check_requested(const cid& piece_id, const content_id& own) {
+  const task_promise<nothing> decided;
+  const auto on_pass = [this, decided](const check_results&) { owner_.delay(slow_provider_timeout).then(decided); };
+  WEIR_TRY(const auto deals, active_deals_of(*owner_.newest(), piece_id));
+  run_(piece_id, deals_for(own, deals), on_pass).then(decided);
+  return decided.get_task();
 }
 
 } // namespace weir

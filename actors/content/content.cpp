@@ -2,6 +2,7 @@
 
 #include "actors/accounts/limits.hpp"
 #include "actors/catalog/content_versions.hpp"
+#include "actors/checks/requests.hpp"
 #include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/changes.hpp"
 #include "actors/content/locked_copies.hpp"
@@ -10,6 +11,7 @@
 #include "actors/pieces/borrowed.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/directory.hpp"
 #include "actors/support/timer.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
@@ -156,13 +158,17 @@ struct content_actor_state {
         return to_caf(unlocked.error());
       return commit(build);
     }
-    if (!checker)
+    if (!d.directory->handle_of(confirm_copies::service))
       return to_caf(fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can "
                                            "be run. `weir offload --force` drops it anyway."));
     auto promise = self->make_response_promise<content>();
-    self->request(checker, release_check_timeout, atom::status_v, wanted.id)
-        .then([this, build, promise](nothing) { commit(build, promise); },
-              [promise](const caf::error& e) mutable { promise.deliver(e); });
+    d.directory->ask(self, confirm_copies::service, {}, confirm_copies{wanted.id})
+        .then([this, build, promise](const result<nothing>& confirmed) mutable {
+          if (confirmed)
+            commit(build, promise);
+          else
+            promise.deliver(to_caf(confirmed.error()));
+        });
     return promise;
   }
 
@@ -178,7 +184,6 @@ struct content_actor_state {
   domain d;
   std::shared_ptr<block_ledger> ledger;
   restorer_actor restorer;
-  copy_checker_actor checker;
   content_options options;
   struct open_one {
     upload_actor worker;
@@ -192,13 +197,12 @@ struct content_actor_state {
 
 content_actor::behavior_type content_behavior(self_of<content_actor, content_actor_state> self, domain d,
                                               std::shared_ptr<block_ledger> ledger, restorer_actor restorer,
-                                              copy_checker_actor checker, content_options options) {
+                                              content_options options) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
   state.ledger = std::move(ledger);
   state.restorer = std::move(restorer);
-  state.checker = std::move(checker);
   state.options = options;
   self->set_down_handler([self](const caf::down_msg& down) { self->state.ended(down); });
   // Uploads end with their parent.
@@ -235,14 +239,13 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
 } // namespace
 
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, copy_checker_actor checker, content_options options) {
+                            restorer_actor restorer, content_options options) {
   // This runs before the actors that are spawned later can begin an upload, which would look like an abandoned one. In
   // a cluster that is behind, the records of the uploads may still arrive, and a later start removes the rest.
   if (!d.cluster || d.cluster->caught_up)
     if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
       d.health().report("cannot remove the blocks of abandoned uploads", dropped.error());
-  return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), std::move(checker),
-                      options);
+  return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), options);
 }
 
 } // namespace weir

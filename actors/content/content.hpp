@@ -19,8 +19,8 @@
 
 namespace weir {
 
-/// `restorer` and `checker` are null in a node without a network.
+/// `restorer` is null in a node without a network.
 content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, copy_checker_actor checker, content_options options = {});
+                            restorer_actor restorer, content_options options = {});
 
 } // namespace weir

@@ -2,7 +2,7 @@
 
 #include "actors/catalog/content_versions.hpp"
 #include "actors/catalog/piece_records.hpp"
-#include "actors/checks/options.hpp"
+#include "actors/checks/requests.hpp"
 #include "actors/content/local_copy_changes.hpp"
 #include "actors/pieces/files/shelf.hpp"
 #include "actors/support/types.hpp"
@@ -144,10 +144,8 @@ result<transaction_builder> build_step(const records::reader& state, const chang
 
 class local_copy_service final : public service {
 public:
-  local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker, restorer_actor restorer,
-                     service_parts parts)
-      : shelf_{std::move(shelf)}, checker_{std::move(checker)}, restorer_{std::move(restorer)}, parts_{
-                                                                                                    std::move(parts)} {
+  local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer, service_parts parts)
+      : shelf_{std::move(shelf)}, restorer_{std::move(restorer)}, parts_{std::move(parts)} {
     serve(&local_copy_service::change);
   }
 
@@ -186,11 +184,11 @@ private:
 
   task<nothing> offload(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!request.force && !checker_)
+    if (!request.force && !env().directory->handle_of(confirm_copies::service))
       co_return fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can be "
                                        "run. `weir offload --force` drops it anyway.");
     if (!request.force) {
-      WEIR_AWAIT_CHECK(ask(release_check_timeout, checker_, atom::status_v, work.ids.front()));
+      WEIR_AWAIT_CHECK(ask(confirm_copies{work.ids.front()}));
       WEIR_CO_TRY(const auto checked, newest()->get<content>(work.ids.front()));
       WEIR_CO_TRY(const auto piece_id, common_piece(*newest(), {.sample = checked.value}));
       if (piece_id != work.piece) // the check may have been that of another piece
@@ -239,7 +237,6 @@ private:
   }
 
   std::shared_ptr<piece_shelf> shelf_;
-  copy_checker_actor checker_;
   restorer_actor restorer_;
   service_parts parts_;
 };
@@ -259,10 +256,9 @@ void local_copy_outcome::add(const local_copy_outcome& other) {
   next = other.next;
 }
 
-std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker,
-                                                 restorer_actor restorer, service_parts parts) {
-  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), std::move(checker), std::move(restorer),
-                                                            std::move(parts));
+std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer,
+                                                 service_parts parts) {
+  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), std::move(restorer), std::move(parts));
 }
 
 } // namespace weir

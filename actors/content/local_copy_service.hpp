@@ -41,7 +41,7 @@ struct change_local_copies {
 };
 
 /// The handles are null in a node without a network.
-std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, copy_checker_actor checker,
-                                                 restorer_actor restorer, service_parts parts);
+std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer,
+                                                 service_parts parts);
 
 } // namespace weir

@@ -7,12 +7,6 @@
 namespace weir {
 
 using alert_log_actor = caf::typed_actor<follows_log>;
-/// `status` checks every piece of the content now. Errors: precondition (too few operators passed; the message has each
-/// provider's reason), overloaded (1,000 requests are waiting).
-/// `start` checks every provider of the piece now, and answers when the results are recorded. The content id selects
-/// the deals on a content's own terms. Errors: unreachable (no provider passed), overloaded.
-using copy_checker_actor = caf::typed_actor<caf::replies_to<atom::status, content_id>::with<nothing>,
-                                            caf::replies_to<atom::start, cid, content_id>::with<nothing>>;
 using transfer_monitor_actor = caf::typed_actor<follows_log, caf::reacts_to<tick>>;
 /// `wake`: this block was found damaged, in this file of a user's or in the store. `commit`: this is its good copy.
 using mender_actor =

@@ -48,9 +48,10 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
   start();
   EXPECT_EQ(names_without_services(),
             (std::vector<std::string>{"timer", "ticker", "alert_log", "warm_fetcher", "piece_fetcher", "restorer",
-                                      "block_repairer", "copy_checker", "chain_watcher", "retriever", "block_importer",
-                                      "keeper", "content", "object_store", "dataset_reader", "eraser"}));
-  for (const char* name : {"wallet", "accounts", "credentials", "collections", "pins", "deletions", "evictor"})
+                                      "block_repairer", "chain_watcher", "retriever", "block_importer", "keeper",
+                                      "content", "object_store", "dataset_reader", "eraser"}));
+  for (const char* name :
+       {"wallet", "copy_checker", "accounts", "credentials", "collections", "pins", "deletions", "evictor"})
     EXPECT_TRUE(runs(name)) << name;
   for (const char* name : {"replicator", "auctions"})
     EXPECT_FALSE(runs(name)) << name;

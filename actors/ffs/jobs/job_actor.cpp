@@ -1,11 +1,13 @@
 #include "actors/ffs/jobs/job_actor.hpp"
 
+#include "actors/checks/requests.hpp"
 #include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/job_state.hpp"
 #include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -135,15 +137,17 @@ void job_state_of::check_before_release() {
   const bool local = c->value.local;
   if (!local && !(*e && (*e)->value.hot.enabled))
     return release();
-  self->request(parts.checker, release_check_timeout, atom::status_v, c->value.id)
-      .then([this](nothing) { release(); },
-            [this, local](const caf::error& why) { release_refused(from_caf(why), local); });
+  d.directory->ask(self, confirm_copies::service, {}, confirm_copies{c->value.id})
+      .then([this, local](const result<nothing>& confirmed) {
+        confirmed ? release() : release_refused(confirmed.error(), local);
+      });
 }
 
 /// The job is done, keeps the content's blocks and says why. If the hot copy is the only local one, the job fails
 /// instead, which leaves that copy in place.
 void job_state_of::release_refused(const error& why, bool local) {
-  if (is_restarting(why))
+  // The checker starts after the jobs, and stops before them.
+  if (is_restarting(why) || why.code == errc::not_leader || why.code == errc::outcome_unknown)
     return run_after(self, d.commits.timer, retries.delay_after(++failures), [this] { check_before_release(); });
   if (why.code == errc::shutting_down)
     return;

@@ -22,7 +22,6 @@ struct job_parts {
   content_actor contents;
   scheduler_actor scheduler;
   scheduler_options options;
-  copy_checker_actor checker; ///< null without a network, where no job gets deals
 };
 
 using job_actor = caf::typed_actor<caf::reacts_to<atom::start>>;

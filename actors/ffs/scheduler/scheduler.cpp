@@ -177,7 +177,7 @@ void scheduler_state::launch(const job_queue::entry& what) {
 
 void scheduler_state::run_it(const job& what) {
   auto& r = running.at(what.id);
-  job_parts given{parts.layers, parts.cold, parts.contents, scheduler_actor{self}, options, parts.checker};
+  job_parts given{parts.layers, parts.cold, parts.contents, scheduler_actor{self}, options};
   r.actor = spawn_job(self->system(), d, std::move(given), what);
   actors[r.actor.address()] = what.id;
   self->monitor(r.actor);

@@ -17,7 +17,6 @@ struct scheduler_parts {
   cold_layer_actor cold;
   content_actor contents;
   std::vector<std::string> known; ///< schedulers that run, itself among them
-  copy_checker_actor checker;
 };
 
 scheduler_actor spawn_scheduler(caf::actor_system& system, domain d, scheduler_parts parts, scheduler_options options);

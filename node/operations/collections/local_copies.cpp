@@ -1,4 +1,5 @@
 // Offloads and restores the files of a collection or of one of its folders.
+#include "actors/checks/requests.hpp"
 #include "actors/content/local_copy_service.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
 
@@ -137,7 +138,7 @@ operations table() {
           "collections.offload", "POST /collections/{id}/offload", allow::writer,
           "Delete the local copies of the fully replicated files of a collection or a folder.",
           {.description = "Without `asOf`, old versions are included. Each piece must pass a retrieval check first."})
-          .owned_by(placement_of::copy_checker),
+          .owned_by(service_ids::copy_checker),
       define<restore>("collections.restore", "POST /collections/{id}/restore", allow::writer,
                       "Retrieve the local copies of the files of a collection or a folder from providers."),
   };

@@ -2,6 +2,7 @@
 #include "node/operations/contents/contents.hpp"
 
 #include "actors/catalog/old_place.hpp"
+#include "actors/checks/requests.hpp"
 #include "actors/cluster/context.hpp"
 #include "actors/content/local_copy_service.hpp"
 #include "actors/queue/offload_policy.hpp"
@@ -77,7 +78,7 @@ task<piece_check> check_piece(const context& c, const check_request& q) {
       && (!places.old || places.old->piece != q.piece))
     co_return fail(errc::not_found, "The content is not in this piece.", q.piece.text());
   const auto own = found.terms.own ? found.id : content_id{};
-  WEIR_AWAIT_RESULT(const auto checked, c.ask(slow_ask_time, c.node->actors.copy_checker, atom::start_v, q.piece, own));
+  WEIR_AWAIT_RESULT(const auto checked, c.ask(check_piece_copies{q.piece, own}));
   if (!checked && checked.error().code != errc::unreachable)
     co_return checked.error();
   WEIR_CO_TRY(const auto after, find_content(c.who, *c.newest(), q.id));
@@ -141,11 +142,11 @@ operations table() {
       define<offload>("contents.offload", "POST /contents/{id}/offload", allow::writer,
                       "Delete the local copy of a fully replicated content.",
                       {.description = "Two operators, or the only one, must pass a retrieval check first."})
-          .owned_by(placement_of::copy_checker),
+          .owned_by(service_ids::copy_checker),
       define<check_piece>("contents.check", "POST /contents/{id}/pieces/{piece}/check", allow::reader,
                           "Run a retrieval check of one piece of a content with each of its providers.",
                           {.description = "The results are recorded, and the response has the content's new verdict."})
-          .owned_by(placement_of::copy_checker),
+          .owned_by(service_ids::copy_checker),
       define<reclaim>("contents.reclaim", "POST /contents/reclaim", allow::admin,
                       "Offload the oldest replicated contents until enough space is free."),
       define<send<restore_request, restore_content>>("contents.restore", "POST /contents/{id}/restore", allow::writer,

@@ -98,6 +98,20 @@ TEST_F(failing_deal_work, a_payment_is_not_called_refused_while_a_restart_would_
   EXPECT_EQ(chain->landed.size(), 1U);
 }
 
+TEST_F(failing_deal_work, the_checker_fails_for_its_own_commit_and_not_for_a_provider) {
+  options.checks.scheduled = true;
+  packed(6);
+  settle();
+  refused = event_kind::deal_checked;
+  providers->all.begin()->second.hides = true;
+  pass(epochs_per_day);
+  EXPECT_TRUE(failing_services(*this).contains("copy_checker"));
+  refused.reset();
+  pass(epochs_per_day);
+  EXPECT_TRUE(std::ranges::any_of(all<deal>(), [](const deal& x) { return x.check_problem.any(); }));
+  EXPECT_EQ(failing_services(*this), std::set<std::string>{});
+}
+
 TEST_F(failing_deal_work, waiting_for_escrow_and_providers_is_no_failure) {
   add_providers(4);
   providers->all.at(address::from_id(1000)).offline = true;
