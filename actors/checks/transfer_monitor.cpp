@@ -89,8 +89,8 @@ struct transfer_monitor_state {
   void update(const deal& x, bool interrupted) {
     if (!awaits_download(x)) {
       if (d.cluster && d.cluster->leading)
-        d.commits.commit(self, std::bind(cluster::delete_transfer_claim, std::placeholders::_1, x.uuid),
-                         [](const status&) {});
+        d.commits.commit_or_report(self, "cannot delete the claim of a transfer",
+                                   std::bind(cluster::delete_transfer_claim, std::placeholders::_1, x.uuid));
       if (open.erase(x.uuid) == 0 && interrupted)
         return; // one of the many finished deals that a start reads
       if (auto counts = meter->progress(x.uuid); counts && count_to_record(*counts) != x.bytes_served)
@@ -237,7 +237,7 @@ struct transfer_monitor_state {
     if (!planned || planned->empty() || !meter->revoke(id, served))
       return;
     auto build = [this, id, w](const records::reader& newest) { return end_stalled(newest, id, w); };
-    d.commits.commit(self, build, [this, id](const status&) {
+    d.commits.commit_or_report(self, "cannot abandon a stalled transfer", build, [this, id] {
       auto x = d.look()->get<deal>(id);
       if (!x || !x->value.transfer_stalled)
         return meter->reinstate(id);
