@@ -4,7 +4,7 @@ set -euo pipefail
 root=$(dirname "$(readlink -f "$0")")/../..
 folder=$1
 shift
-compiled_in=(librust-blake3-dev nlohmann-json3-dev)
+compiled_in=(librust-blake3-dev nlohmann-json3-dev libprotozero-dev)
 [ ! -d /usr/share/llhttp ] || compiled_in+=(node-llhttp) # Debian 13 has a shared library instead of these sources
 
 for package in "${compiled_in[@]}" "$@"; do

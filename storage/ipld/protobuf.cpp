@@ -16,28 +16,8 @@ std::optional<std::uint64_t> take_fixed(bytes_view& in, std::size_t size) {
 
 } // namespace
 
-reader reader::lenient(bytes_view data) {
-  reader made{data};
-  made.lenient_ = true;
-  return made;
-}
-
-std::optional<std::uint64_t> reader::take_number() {
-  if (!lenient_)
-    return take_varint(rest_);
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-    const std::uint64_t byte = rest_.front();
-    rest_ = rest_.subspan(1);
-    value |= (byte & 0x7f) << shift;
-    if (byte < 0x80)
-      return value;
-  }
-  return std::nullopt;
-}
-
 std::optional<field> reader::next() {
-  auto tag = take_number();
+  auto tag = take_varint(rest_);
   if (!tag || *tag >> 3 == 0 || *tag >> 3 > 0x1fffffff)
     return std::nullopt;
   field f;
@@ -47,7 +27,7 @@ std::optional<field> reader::next() {
   switch (f.type) {
   case wire::varint:
   case wire::bytes:
-    value = take_number();
+    value = take_varint(rest_);
     break;
   case wire::fixed64:
     value = take_fixed(rest_, 8);

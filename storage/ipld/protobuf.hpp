@@ -1,6 +1,6 @@
 #pragma once
-// The wire format of Protocol Buffers, for DAG-PB, UnixFS and libp2p.
-// https://protobuf.dev/programming-guides/encoding
+// The little of Protocol Buffers that DAG-PB and UnixFS need: varints and
+// length-delimited fields. https://protobuf.dev/programming-guides/encoding
 #include "messages/types/bytes.hpp"
 #include "messages/types/varint.hpp"
 
@@ -19,36 +19,21 @@ struct field {
 class reader {
 public:
   explicit reader(bytes_view data) : rest_{data} {}
-  /// Also accepts varints that are not in their shortest form. Only data that is hashed has to be canonical.
-  static reader lenient(bytes_view data);
   bool done() const { return rest_.empty(); }
   /// Nothing when the message is malformed (groups and over-long varints included).
   std::optional<field> next();
 
 private:
-  std::optional<std::uint64_t> take_number();
-
   bytes_view rest_;
-  bool lenient_ = false;
 };
 
-inline void put_tag(bytes& out, std::uint32_t number, wire type) {
-  put_varint(out, number << 3 | static_cast<unsigned>(type));
-}
-
-inline void put_fixed64_field(bytes& out, std::uint32_t number, std::uint64_t value) {
-  put_tag(out, number, wire::fixed64);
-  for (unsigned shift = 0; shift < 64; shift += 8)
-    out.push_back(static_cast<std::uint8_t>(value >> shift));
-}
-
 inline void put_varint_field(bytes& out, std::uint32_t number, std::uint64_t value) {
-  put_tag(out, number, wire::varint);
+  put_varint(out, number << 3 | static_cast<unsigned>(wire::varint));
   put_varint(out, value);
 }
 
 inline void put_bytes_field(bytes& out, std::uint32_t number, bytes_view data) {
-  put_tag(out, number, wire::bytes);
+  put_varint(out, number << 3 | static_cast<unsigned>(wire::bytes));
   put_varint(out, data.size());
   out.insert(out.end(), data.begin(), data.end());
 }

@@ -1,5 +1,5 @@
 #pragma once
-// Reads and writes libp2p's messages with the codec of storage/ipld/protobuf.hpp.
+// Protocol Buffers through protozero, with `status` in place of exceptions and of its assertions on wire types.
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
 
