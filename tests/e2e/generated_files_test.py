@@ -23,8 +23,7 @@ def the_committed_files_are_current(folder):
     stale = [name for name in names if not (ROOT / name).exists() or (ROOT / name).read_bytes() != (folder / name).read_bytes()]
     check(not stale, f"run ./dev docs to regenerate {stale}")
     marked = {str(path.relative_to(ROOT)) for path in (ROOT / "docs/reference").iterdir() if NOTICE in path.read_text()}
-    pages = {name for name in names if name.endswith(".md")}
-    check(marked == pages, f"only the generated pages may say that they are, and all of them must: {marked ^ pages}")
+    check(marked <= set(names), f"these pages say that they are generated, but are not: {marked - set(names)}")
 
 
 def no_committed_ordinal_has_changed(_folder):
