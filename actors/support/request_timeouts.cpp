@@ -5,6 +5,7 @@
 #include <caf/sec.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace weir {
 
@@ -31,9 +32,15 @@ void request_timeouts::add(clock::time_point due, caf::weak_actor_ptr who, caf::
     std::lock_guard guard{lock_};
     if (over_)
       return;
+    auto [list, fresh] = due_.try_emplace(at);
+    constexpr int max_searched = 8;
+    for (auto& earlier : list->second | std::views::reverse | std::views::take(max_searched))
+      if (earlier.who == who && earlier.id.integer_value() + earlier.count == id.integer_value()) {
+        ++earlier.count;
+        return;
+      }
     if (++size_ > sweep_at_)
       sweep();
-    auto [list, fresh] = due_.try_emplace(at);
     first = fresh && list == due_.begin();
     list->second.push_back({std::move(who), id});
   }
@@ -81,7 +88,8 @@ void request_timeouts::run() {
     guard.unlock();
     for (auto& one : list)
       if (auto who = one.who.lock())
-        who->get()->eq_impl(one.id, who, nullptr, caf::sec::request_timeout);
+        for (std::uint64_t i = 0; i < one.count; ++i)
+          who->get()->eq_impl(caf::message_id{one.id.integer_value() + i}, who, nullptr, caf::sec::request_timeout);
     list.clear();
     guard.lock();
   }

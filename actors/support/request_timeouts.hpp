@@ -8,6 +8,8 @@
 // each, and the thread sleeps until the first list is due. A request thus ends
 // up to a quarter of a second after its time. Those of actors that are no more
 // are let go of whenever what is held has doubled: a job may wait for days.
+// Consecutive requests of one actor share an entry, because a busy listener sends
+// millions within one timeout.
 #include <caf/actor_control_block.hpp>
 #include <caf/message_id.hpp>
 
@@ -35,12 +37,14 @@ public:
   /// Any thread. At `due` the actor hears sec::request_timeout in place of the answer, if that has not come.
   void add(clock::time_point due, caf::weak_actor_ptr who, caf::message_id id);
   void clear();
+  /// The number of entries.
   std::size_t size();
 
 private:
   struct waiting {
     caf::weak_actor_ptr who;
     caf::message_id id;
+    std::uint64_t count = 1; ///< of requests, whose ids follow `id` without a gap
   };
   void run();
   void sweep();

@@ -128,6 +128,18 @@ TEST_F(scheduler_test, what_actors_that_are_no_more_waited_for_is_let_go_of) {
   EXPECT_LE(all.size(), request_timeouts::smallest_sweep + 1);
 }
 
+TEST_F(scheduler_test, consecutive_requests_share_an_entry_and_each_times_out) {
+  const caf::scoped_actor self{start(2)};
+  request_timeouts all;
+  const std::vector<std::uint64_t> sent{1, 2, 3, 5, 6};
+  for (const auto id : sent)
+    all.add({}, caf::actor_cast<caf::weak_actor_ptr>(self.address()), caf::make_message_id(id).response_id());
+  EXPECT_EQ(all.size(), 2);
+  all.start();
+  for (const auto id : sent)
+    EXPECT_EQ(self->dequeue()->mid, caf::make_message_id(id).response_id());
+}
+
 TEST_F(scheduler_test, the_end_does_not_wait_for_what_is_not_yet_due) {
   auto& sys = start(2);
   auto nobody = sys.spawn(silent);
