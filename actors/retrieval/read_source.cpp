@@ -102,7 +102,8 @@ status read_source::find(const cid& id, bytes& out) {
     return {};
   }
   if (plan_ != nullptr && plan_->take(id, out)) {
-    cache_.put(id, out); // for a step that is repeated
+    if (id != current_root_ || id.codec() != codec::raw) // a step that is repeated may read it again
+      cache_.put(id, out);
     return {};
   }
   auto problem = block_not_found(id);

@@ -100,14 +100,18 @@ public:
 private:
   status read(const cid& id, bytes& out) override { return blocks_->get(id, out); }
 
-  /// Skips the file at which the step fails.
+  /// Skips the file at which the step fails. After several failures it skips the file's piece, or else ends.
   task<nothing> run(status (content_files::*step)()) {
     const auto work = [me = shared_from_this(), step](block_source&) { return (*me.*step)(); };
     WEIR_AWAIT_RESULT(auto outcome, blocks_->run(work));
     if (outcome || ends_stream(outcome.error()))
       co_return outcome;
-    ++failures_;
-    ++next_;
+    const auto piece = files_[next_++].wanted.place.piece;
+    if (failures_ + 1 < max_failures || piece.empty())
+      ++failures_;
+    else
+      while (!at_end() && files_[next_].wanted.place.piece == piece)
+        ++next_;
     opened_.reset();
     co_return nothing{};
   }
@@ -338,8 +342,8 @@ operations file_stream_operations() {
                    "Both bodies are records: a number and a length as unsigned LEB128 varints, then that many bytes. "
                    "The request, of at most 4 MiB, has each file's size and its name, which is `ID` or `ID/PATH` as in "
                    "`files.batch`. The response has each file's zero-based position in the request and its bytes, in "
-                   "any order. It leaves out what is not a readable file of that size and of at most 4 MiB, and the "
-                   "remaining files after eight failed reads. Offloaded neighbours share a request to a provider.",
+                   "any order. It leaves out what is not a readable file of that size and of at most 4 MiB, and maybe "
+                   "other files after eight failed reads. Offloaded neighbours share a request to a provider.",
                .consumes = octet_stream,
                .produces = octet_stream})
               .local()};

@@ -146,6 +146,27 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
   return {};
 }
 
+/// A file without a name changes its folder once, where a temporary name does so three times. It needs a recorded mode,
+/// because Linux before 6.0 may ignore the umask for it.
+bool tree_download::save_prefetched(client& node, const tree_entry& file, const fs::path& out) {
+  if (!file.prefetched || force_ || !file.attributes.mode || extra_of(file).is_sparse)
+    return false;
+  const file_descriptor unnamed{::open(out.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
+  if (unnamed.get() < 0
+      || !reader_.read(node, file, [&](bytes_view data) { return write_all(unnamed.get(), data, out); }))
+    return false;
+  attributes_.apply(unnamed.get(), file);
+  const auto handle = "/proc/self/fd/" + std::to_string(unnamed.get()); // the first call may need a privilege
+  if (::linkat(unnamed.get(), "", AT_FDCWD, out.c_str(), AT_EMPTY_PATH) != 0
+      && ::linkat(AT_FDCWD, handle.c_str(), AT_FDCWD, out.c_str(), AT_SYMLINK_FOLLOW) != 0)
+    return false;
+  note_written(file, out);
+  const std::lock_guard lock{mutex_};
+  bar_.update(bytes_ += file.prefetched->size());
+  ++files_;
+  return true;
+}
+
 status tree_download::write_link(const tree_entry& link, const fs::path& out) {
   WEIR_TRY(const auto target, reader_.link_target(c_.node(), link));
   if (target.empty() || target.find('\0') != std::string::npos)
@@ -241,7 +262,7 @@ void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder)
 void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
   workers.add([this, files = std::move(files), out](client& node) {
     for (const auto& file : files)
-      if (record(node, file, {}))
+      if (record(node, file, {}) && !save_prefetched(node, file, out / file.path))
         (void)record(node, file, save(node, file, out / file.path, false, {}));
   });
 }

@@ -46,6 +46,8 @@ private:
   status write_further_name(const tree_entry& entry, const std::filesystem::path& out);
   void note_written(const tree_entry& entry, const std::filesystem::path& out);
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
+  /// The fast path for a new file whose bytes have arrived. If it returns false, it has left nothing behind.
+  bool save_prefetched(client& node, const tree_entry& file, const std::filesystem::path& out);
   /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
   result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
