@@ -1,4 +1,5 @@
 // A bucket that takes a first, a middle and a last transaction to complete.
+#include "storage/records/group_expansion.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {
@@ -16,7 +17,10 @@ TEST_F(bucket_completion, every_content_of_a_large_bucket_is_placed_once_and_the
   ASSERT_TRUE(close_global());
   run();
   EXPECT_EQ(all<placement>().size(), count);
-  EXPECT_EQ(events(event_kind::content_packed).size(), count);
+  std::size_t announced = 0;
+  for (const auto& of_group : events(event_kind::content_packed))
+    announced += records::subjects_of(*records, of_group, records->head())->size();
+  EXPECT_EQ(announced, count);
   EXPECT_EQ(events(event_kind::piece_built).size(), 1U);
   EXPECT_EQ(events(event_kind::bucket_complete).size(), 1U);
   for (const auto& c : all<content>())
