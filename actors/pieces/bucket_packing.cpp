@@ -111,23 +111,20 @@ result<std::vector<packing_group>> sort_contents(const packing_context& context,
   for (auto& c : std::exchange(order.contents, {}))
     WEIR_CHECK(sort(c, false, false));
   auto ids = std::exchange(order.ids, {});
-  std::ranges::sort(ids); // neighbouring records are read together
   const auto is_unique = find_unique_contents(context.state, ids);
-  std::vector<packing_group*> known(ids.size()); // from another member of the content's batch
+  std::vector<content_id> batch; // of the last content that was read; its members follow each other
+  packing_group* of_batch = nullptr;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (is_unique[i] && known[i] != nullptr) {
-      known[i]->ids.push_back(std::move(ids[i]));
+    if (is_unique[i] && std::ranges::binary_search(batch, ids[i])) {
+      of_batch->ids.push_back(std::move(ids[i]));
       continue;
     }
     WEIR_TRY(auto c, context.state.find<content>(ids[i]));
     if (!c || c->value.state == content_state::removed)
       continue;
     if (is_unique[i] && !c->value.group.value.empty()) {
-      auto& group = groups.group_of(c->value);
-      WEIR_TRY(const auto members, records::ids_in_group(context.state, c->value.group));
-      for (const auto& member : members)
-        for (const auto& same : std::ranges::equal_range(std::span{ids}.subspan(i), member))
-          known[&same - ids.data()] = &group;
+      of_batch = &groups.group_of(c->value);
+      WEIR_TRY(batch, records::ids_in_group(context.state, c->value.group));
     }
     WEIR_CHECK(sort(c->value, true, is_unique[i]));
   }

@@ -11,6 +11,7 @@
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/pieces/piece_privacy.hpp"
 #include "actors/pieces/piece_sizes.hpp"
+#include "actors/pieces/written_plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -32,37 +33,6 @@ namespace {
 constexpr std::size_t blocks_together = 64;
 constexpr std::uint64_t bytes_together = 16 << 20;
 
-/// Every entry of the index that a piece's segments give.
-std::vector<block_index::entry> index_entries(const planned_piece& plan, const written_piece& written) {
-  std::vector<block_index::entry> entries;
-  entries.reserve(plan[0].blocks.size());
-  for (std::size_t i = 0; i < plan.size(); ++i) {
-    auto at = written.segments[i].offset + car_header(header_roots(plan[i])).size();
-    for (auto& b : plan[i].blocks) {
-      at += b.follows_spacer ? car_spacer_size : 0;
-      auto before = car_frame_prefix_size(b.id, b.size);
-      entries.push_back({b.id, at + before, b.size});
-      at += before + b.size;
-    }
-  }
-  return entries;
-}
-
-/// Takes the ids and roots out of the plan.
-void add_placements(planned_piece plan, const written_piece& written, std::vector<placement>& out) {
-  std::size_t count = 0;
-  for (auto& s : plan) {
-    s.blocks = std::vector<planned_block>{};
-    count += s.contents.size();
-  }
-  if (out.empty())
-    out.reserve(count);
-  for (std::size_t i = 0; i < plan.size(); ++i)
-    for (auto& part : plan[i].contents)
-      out.push_back({std::move(part.content), part.part, part.parts, written.id, static_cast<std::uint32_t>(i),
-                     written.segments[i].offset, written.segments[i].length, std::move(part.root)});
-}
-
 /// What a content contributes to the record of its piece.
 struct packing_settings {
   owner_id owner;
@@ -79,13 +49,21 @@ std::string packing_order_key(const content& c, const std::string& first_path) {
                             : '1' + first_path;
 }
 
+bool is_one_leaf(const cid& root) {
+  return root.codec() == codec::raw && root.hash_code() != hash_code::identity;
+}
+
+content_blocks unmeasured_leaf(const content& c) {
+  return {c.id, c.cid, {{c.cid, c.dag_size}}, c.owner};
+}
+
 /// A block is not here, or not what it was.
 bool is_lack(const error& e) {
   return e.code == errc::not_found || e.code == errc::corrupt;
 }
 
-error lack_of(const content& c, const error& e) {
-  return fail(e.code, "A block of the content is missing or damaged (" + e.value + ").", c.id.value);
+error lack_of(const content_id& id, const error& e) {
+  return fail(e.code, "A block of the content is missing or damaged (" + e.value + ").", id.value);
 }
 
 } // namespace
@@ -173,7 +151,7 @@ result<content_blocks> piece_packer::list(const content& c) {
   auto walked = walk_dag(c.cid, open);
   if (walked)
     return found;
-  return is_lack(walked.error()) ? lack_of(c, walked.error()) : walked.error();
+  return is_lack(walked.error()) ? lack_of(c.id, walked.error()) : walked.error();
 }
 
 /// The damaged block was put aside: whose it is cannot be listed any more.
@@ -183,7 +161,7 @@ error piece_packer::blame(const job& work, const error& e) {
   const auto searched = work.each_page([&](std::span<const content> page, bool) -> status {
     for (const auto& c : page)
       if (const auto listed = list(c); !listed && is_lack(listed.error()))
-        return lack_of(c, e);
+        return lack_of(c.id, e);
     return {};
   });
   return searched ? e : searched.error();
@@ -194,16 +172,30 @@ result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
   std::string keys; // in one allocation, which is returned whole
   std::vector<std::size_t> key_starts{0};
   contents.reserve(work.order.contents.size() + work.order.ids.size());
+  WEIR_TRY(auto names, find_names(*work.state, work.order.ids));
+  std::size_t next = 0; // in the ids, of which the pages leave some out
   WEIR_CHECK(work.each_page([&](std::span<const content> page, bool is_from_state) -> status {
     WEIR_CHECK(work.from_members.borrow(page));
-    WEIR_TRY(const auto names, find_names(*work.state, page));
     for (const auto& c : page) {
-      WEIR_TRY(contents.emplace_back(), list(c));
-      WEIR_TRY(const auto path, work.add(contents.back(), c, names[&c - page.data()], is_from_state));
+      WEIR_TRY(contents.emplace_back(), is_one_leaf(c.cid) ? unmeasured_leaf(c) : list(c));
+      while (is_from_state && work.order.ids[next] != c.id)
+        ++next;
+      WEIR_TRY(const auto own,
+               is_from_state ? std::vector{std::move(names[next])} : find_names(*work.state, {&c.id, 1}));
+      WEIR_TRY(const auto path, work.add(contents.back(), c, own[0], is_from_state));
       key_starts.push_back(keys.append(packing_order_key(c, path)).size());
     }
     return {};
   }));
+  std::ranges::sort(contents, {}, &content_blocks::root); // the order of the block index
+  for (auto& c : contents)
+    if (is_one_leaf(c.root)) {
+      WEIR_CHECK(go_on());
+      const auto size = shelf_.blocks().size_of(c.root);
+      if (!size)
+        return is_lack(size.error()) ? lack_of(c.content, size.error()) : size.error();
+      c.blocks[0].size = *size;
+    }
   std::ranges::sort(contents, {}, [&](const content_blocks& c) {
     return std::pair{std::string_view{keys}.substr(0, key_starts[c.number + 1]).substr(key_starts[c.number]), c.number};
   });

@@ -80,12 +80,12 @@ status write_list_line(const result<std::string>& line, const byte_sink& out) {
 
 } // namespace
 
-result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content> contents) {
-  std::vector<std::size_t> order(contents.size());
+result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content_id> ids) {
+  std::vector<std::size_t> order(ids.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::sort(order, {}, [&](std::size_t i) { return std::string_view{contents[i].id.value}; });
-  const auto prefix = [&](std::size_t i) { return records::encode_prefix(contents[order[i]].id); };
-  std::vector<indexed_names> found(contents.size());
+  std::ranges::sort(order, {}, [&](std::size_t i) { return std::string_view{ids[i].value}; });
+  const auto prefix = [&](std::size_t i) { return records::encode_prefix(ids[order[i]]); };
+  std::vector<indexed_names> found(ids.size());
   for (const auto table : {records::content_entries::id, records::content_versions::id}) {
     const auto scan = [&](const records::scan_range& range, const auto& visit) {
       return state.scan_raw(table, range, [&](std::string_view key, std::string_view, revision) { return visit(key); });

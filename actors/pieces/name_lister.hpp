@@ -17,8 +17,8 @@ struct indexed_names {
   bool is_one_entry = false; ///< it has no other name than that entry
 };
 
-/// One for each of the contents, which must be distinct. It is fastest if their ids are close together.
-result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content> contents);
+/// One for each of the contents, which must be distinct.
+result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content_id> ids);
 
 class name_lister {
 public:
