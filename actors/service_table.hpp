@@ -9,13 +9,13 @@
 #ifndef WEIR_SERVICE
 
 // The ids that no header below declares
-#include "actors/cluster/copies/cluster_waits.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/ffs_settings/requests.hpp"
 #include "actors/ipfs/routing/name_requests.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/model/warm/requests.hpp"
 #include "actors/queue/job_requests.hpp"
-#include "actors/warm/records/requests.hpp"
 
 // Accounts and credentials
 #include "actors/credentials/credential_service.hpp"
@@ -46,11 +46,10 @@
 #include "actors/collections/version_expiry.hpp"
 
 // Encryption
-#include "actors/encryption/service/encryption_service.hpp"
+#include "actors/encryption/encryption_service.hpp"
 
 // IPFS
 #include "actors/cluster/data/user_blocks.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/collections/pending_entries.hpp"
 #include "actors/ipfs/auto_retrieve.hpp"
 #include "actors/ipfs/pins/pin_queue.hpp"
@@ -59,6 +58,7 @@
 #include "actors/ipfs/routing/announcer.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
 #include "actors/ipfs/swarm/swarm_service.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 
 // The cluster
 #include "actors/cluster/data/index_copier.hpp"

@@ -1,8 +1,8 @@
 #include "actors/buckets/checker.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"

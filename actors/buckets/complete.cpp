@@ -1,11 +1,11 @@
 #include "actors/buckets/complete.hpp"
 
-#include "actors/buckets/rules.hpp"
 #include "actors/buckets/twins.hpp"
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/piece_records.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/buckets/rules.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/piece_records.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "storage/records/group_tables.hpp"
 

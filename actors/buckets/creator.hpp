@@ -4,7 +4,7 @@
 // in:  content.stored, content.requeued, content.wanted, the requests of requests.hpp, ticks
 // out: content.assigned, bucket.created, bucket.filled, bucket.ready
 #include "actors/buckets/requests.hpp"
-#include "actors/buckets/rules.hpp"
+#include "actors/model/buckets/rules.hpp"
 
 namespace weir {
 

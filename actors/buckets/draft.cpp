@@ -1,13 +1,13 @@
 #include "actors/buckets/draft.hpp"
 
-#include "actors/accounts/limits.hpp"
-#include "actors/buckets/warm_wait.hpp"
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
-#include "actors/encryption/encryption_rules.hpp"
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/accounts/limits.hpp"
+#include "actors/model/buckets/warm_wait.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/options.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {

@@ -3,7 +3,7 @@
 // buckets are made, closed and found ready, all against one state of the
 // records. Plain logic: tested without actors.
 #include "actors/buckets/open_buckets.hpp"
-#include "actors/buckets/rules.hpp"
+#include "actors/model/buckets/rules.hpp"
 #include "actors/support/committer.hpp"
 #include "storage/records/content_groups.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/buckets/gc.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/records/content_groups.hpp"
 

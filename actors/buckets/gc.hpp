@@ -5,8 +5,8 @@
 // - A content that never got a copy fails (content.failed). Its bytes go only if its owner allowed that.
 // - A failed content that providers still keep is taken up again (content.degraded).
 #include "actors/buckets/requests.hpp"
-#include "actors/buckets/rules.hpp"
-#include "actors/catalog/clock_reading.hpp"
+#include "actors/model/buckets/rules.hpp"
+#include "actors/model/contents/clock_reading.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {

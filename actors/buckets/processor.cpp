@@ -1,7 +1,7 @@
 #include "actors/buckets/processor.hpp"
 
-#include "actors/deals/records/requests.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 #include "actors/pieces/freed_pages.hpp"
 #include "actors/support/service/service.hpp"

@@ -1,8 +1,8 @@
 #include "actors/buckets/twins.hpp"
 
-#include "actors/catalog/same_cid.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/contents/same_cid.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/salvage.hpp"
 
 namespace weir {

@@ -13,8 +13,8 @@
 // one check a day, and one a week for each deal. A read whose outcome contradicts
 // the provider's last check starts a check of the piece at once.
 // Survives a restart: the results, in the deal records.
-#include "actors/checks/options.hpp"
 #include "actors/checks/requests.hpp"
+#include "actors/model/checks/options.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/fetch.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/checks/probe.hpp"
 
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/age/payload.hpp"
 #include "storage/car/car_parser.hpp"

@@ -1,6 +1,6 @@
 #include "actors/checks/prompt_checks.hpp"
 
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/types/units.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // The retrieval checks that do not wait for the schedule: those that a read starts, and those that a caller requests.
 // Part of the copy checker, on its thread. Survives a restart: nothing.
-#include "actors/checks/copy_health.hpp"
 #include "actors/checks/probe.hpp"
+#include "actors/model/checks/copy_health.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/work_queue.hpp"
 

@@ -12,9 +12,9 @@
 // or paused is kept; the deal tracker asks for that status.
 // Survives a restart: the counts. The hour begins again, and the provider of a
 // transfer that the restart interrupted is not blamed.
-#include "actors/checks/options.hpp"
-#include "actors/checks/transfer_meter.hpp"
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/checks/options.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 

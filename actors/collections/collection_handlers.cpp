@@ -1,11 +1,11 @@
 // The requests that create, change, remove and commit a collection.
-#include "actors/accounts/user_limits.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
 #include "actors/collections/policy_changes.hpp"
-#include "actors/encryption/encryption_rules.hpp"
 #include "actors/holdings/pins.hpp"
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

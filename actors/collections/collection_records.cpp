@@ -1,10 +1,10 @@
 // Collections themselves and their names.
-#include "actors/accounts/limits.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/content/upload.hpp"
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/accounts/limits.hpp"
+#include "actors/model/credentials/credentials.hpp"
 
 namespace weir::collections {
 

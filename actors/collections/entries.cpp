@@ -1,7 +1,7 @@
 #include "actors/collections/entries.hpp"
 
 #include "actors/collections/version_changes.hpp"
-#include "actors/content/unverified.hpp"
+#include "actors/model/contents/unverified.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>

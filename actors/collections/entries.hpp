@@ -1,8 +1,8 @@
 #pragma once
 // Reads and transactions of collections, as plain functions of the records. The caller has checked who may use the
 // collection. Every change to entries also rewrites the collection's record, which orders concurrent changes.
-#include "actors/catalog/content_entries.hpp"
-#include "actors/catalog/entry_attributes.hpp"
+#include "actors/model/contents/content_entries.hpp"
+#include "actors/model/contents/entry_attributes.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/support/service/access.hpp"
 #include "messages/actors/collections.hpp"

@@ -1,9 +1,9 @@
 #include "actors/collections/multipart_store.hpp"
 
-#include "actors/accounts/limits.hpp"
-#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
-#include "actors/collections/expiry_rules.hpp"
+#include "actors/model/accounts/limits.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"

@@ -1,6 +1,6 @@
 #include "actors/collections/object_import.hpp"
 
-#include "actors/catalog/entry_attributes.hpp"
+#include "actors/model/contents/entry_attributes.hpp"
 #include "storage/ipld/dag_pb.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_builder.hpp"

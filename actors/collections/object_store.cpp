@@ -1,7 +1,7 @@
 #include "actors/collections/object_store.hpp"
 
-#include "actors/accounts/limits.hpp"
 #include "actors/collections/object_writer.hpp"
+#include "actors/model/accounts/limits.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/hash/md5.hpp"

@@ -1,7 +1,7 @@
 #include "actors/collections/pending_entries.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/collections/tables.hpp"
+#include "actors/model/collections/tables.hpp"
 
 namespace weir::collections {
 

@@ -1,8 +1,8 @@
 #include "actors/collections/policy_changes.hpp"
 
-#include "actors/accounts/user_limits.hpp"
-#include "actors/collections/expiry_rules.hpp"
 #include "actors/content/locked_copies.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/transaction_batch.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/collections/policy_requests.hpp"
 
-#include "actors/content/options.hpp"
+#include "actors/model/contents/options.hpp"
 #include "messages/types/units.hpp"
 
 namespace weir::schema {

@@ -1,6 +1,6 @@
 #pragma once
 // The parts of requests and responses that concern a collection's policy.
-#include "actors/catalog/entry_attributes.hpp"
+#include "actors/model/contents/entry_attributes.hpp"
 #include "actors/support/schema/records.hpp"
 
 namespace weir::collections {

@@ -1,7 +1,7 @@
 #include "actors/collections/pruning.hpp"
 
-#include "actors/collections/expiry_rules.hpp"
-#include "actors/content/version_release.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
+#include "actors/model/gate/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>

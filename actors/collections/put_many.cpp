@@ -1,8 +1,8 @@
 #include "actors/collections/put_many.hpp"
 
-#include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/holdings/reservation.hpp"
+#include "actors/model/collections/append_only.hpp"
 #include "messages/actors/roles.hpp"
 
 namespace weir::collections {

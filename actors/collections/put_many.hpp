@@ -1,7 +1,7 @@
 #pragma once
 // Uploads many small files into a collection with one request.
-#include "actors/collections/put_many_limits.hpp"
 #include "actors/collections/requests.hpp"
+#include "actors/model/collections/put_many_limits.hpp"
 #include "actors/support/service/task.hpp"
 
 namespace weir {

@@ -1,8 +1,8 @@
 #include "actors/collections/requests.hpp"
 
-#include "actors/collections/expiry_rules.hpp"
 #include "actors/collections/version_reads.hpp"
 #include "actors/folder_sync/planned_file.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "storage/import/extra_attributes.hpp"
 
 namespace weir::collections {

@@ -1,9 +1,9 @@
 #include "actors/collections/sync_runs.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/collections/append_only.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/holdings/usage.hpp"
+#include "actors/model/collections/append_only.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "messages/types/text.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/records/content_groups.hpp"

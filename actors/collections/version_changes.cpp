@@ -1,11 +1,11 @@
 #include "actors/collections/version_changes.hpp"
 
-#include "actors/accounts/user_limits.hpp"
 #include "actors/content/changes.hpp"
-#include "actors/content/release_gate.hpp"
-#include "actors/credentials/credentials.hpp"
 #include "actors/credentials/shared_entries.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/credentials/credentials.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {

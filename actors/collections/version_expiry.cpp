@@ -1,7 +1,7 @@
 #include "actors/collections/version_expiry.hpp"
 
 #include "actors/collections/pruning.hpp"
-#include "actors/content/release_gate.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "actors/support/subscription.hpp"
 
 #include <algorithm>

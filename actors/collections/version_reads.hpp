@@ -1,8 +1,8 @@
 #pragma once
 // Reads of the versions of a collection, as plain functions of the records. They also work for a collection that keeps
 // no versions, where each path has the one version "null".
-#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
+#include "actors/model/contents/content_versions.hpp"
 
 namespace weir::collections {
 

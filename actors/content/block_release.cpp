@@ -1,7 +1,7 @@
 #include "actors/content/block_release.hpp"
 
 #include "actors/content/local_copy_changes.hpp"
-#include "actors/content/release_gate.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "actors/support/held_releases.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/support/crash_point.hpp"

@@ -3,8 +3,8 @@
 //
 // A local table lists the groups that have been released, so that a start does not read their members again. A missing
 // row costs only time.
-#include "actors/catalog/placed_sets.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/contents/placed_sets.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {

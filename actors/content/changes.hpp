@@ -1,10 +1,10 @@
 #pragma once
 // What owners ask of their contents, as transactions.
-#include "actors/catalog/clock_reading.hpp"
-#include "actors/checks/options.hpp"
-#include "actors/content/options.hpp"
 #include "actors/holdings/ledger.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/checks/options.hpp"
+#include "actors/model/contents/clock_reading.hpp"
+#include "actors/model/contents/options.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/types.hpp"

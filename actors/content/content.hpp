@@ -7,11 +7,11 @@
 // Survives a restart: contents are records. What an unfinished upload wrote is
 // taken back when the actor starts. The bytes of removed and offloaded
 // contents are dropped by the dropper, which finds them in the records.
-#include "actors/catalog/clock_reading.hpp"
-#include "actors/checks/options.hpp"
-#include "actors/content/options.hpp"
 #include "actors/holdings/ledger.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/checks/options.hpp"
+#include "actors/model/contents/clock_reading.hpp"
+#include "actors/model/contents/options.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/types.hpp"

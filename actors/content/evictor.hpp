@@ -5,12 +5,12 @@
 //   block store's own packs.
 // - It makes piece files packs of the block store, and deletes those that nothing needs (piece_eviction.hpp).
 // - It records missing piece files, and asks the restorer for the blocks that were lost with them.
-// - It offloads borrowed contents again (actors/pieces/borrowed.hpp).
+// - It offloads borrowed contents again (actors/model/pieces/borrowed.hpp).
 //
 // A start examines every set and every piece. What the gate holds back is tried again after a retrieval check, and
 // every hour.
-#include "actors/deals/records/plan.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/service/service.hpp"
 

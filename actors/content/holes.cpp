@@ -1,8 +1,8 @@
 #include "actors/content/holes.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
-#include "actors/catalog/unpacked_contents.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/contents/unpacked_contents.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

@@ -3,7 +3,7 @@
 // copy: who added them may still have it, and is told now, not when packing
 // fails. What is packed has the problems of its pieces (rollup). Part of the
 // mender, on its thread. Survives a restart: the problem in the content's record.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 #include <map>

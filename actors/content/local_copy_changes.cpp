@@ -1,7 +1,7 @@
 #include "actors/content/local_copy_changes.hpp"
 
 #include "actors/content/changes.hpp"
-#include "actors/pieces/borrowed.hpp"
+#include "actors/model/pieces/borrowed.hpp"
 
 #include <algorithm>
 

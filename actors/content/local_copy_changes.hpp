@@ -1,7 +1,7 @@
 #pragma once
 // The transactions that offload or restore many contents. A whole group takes one write. If only some of its members
 // are meant, those move to a new group.
-#include "actors/catalog/placed_sets.hpp"
+#include "actors/model/contents/placed_sets.hpp"
 #include "actors/support/committer.hpp"
 
 namespace weir {

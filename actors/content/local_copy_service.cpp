@@ -1,10 +1,10 @@
 #include "actors/content/local_copy_service.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/piece_records.hpp"
 #include "actors/checks/requests.hpp"
 #include "actors/content/local_copy_changes.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/piece_records.hpp"
 #include "actors/support/types.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/content/locked_copies.hpp"
 
-#include "actors/catalog/content_versions.hpp"
+#include "actors/model/contents/content_versions.hpp"
 
 #include <set>
 

@@ -11,8 +11,8 @@
 // mends it, else one of the providers that have its piece. One block after the
 // other. Survives a restart: nothing; what could not be mended is met again
 // when somebody reads it.
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/fetch.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The steps of the evictor's pass over one piece file. They run one after another, and most of them block.
-#include "actors/content/release_gate.hpp"
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "actors/pieces/losses.hpp"
 #include "actors/support/handles.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/content/piece_file_users.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/content/sparse_pieces.hpp"
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "storage/blocks/read_leases.hpp"
 

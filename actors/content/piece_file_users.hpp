@@ -1,6 +1,6 @@
 #pragma once
 // Protects the contents and the open reads that still use a piece's file before it is deleted.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 
 namespace weir {
 

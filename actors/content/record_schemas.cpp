@@ -1,6 +1,6 @@
 #include "actors/support/schema/records.hpp"
 
-#include "actors/content/verdict_fields.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "storage/records/codec.hpp"
 
 namespace weir::schema {

@@ -1,6 +1,6 @@
 #include "actors/content/upload.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/ipld/utf8.hpp"
 #include "storage/support/steady_file.hpp"

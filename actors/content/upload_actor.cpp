@@ -1,8 +1,8 @@
 #include "actors/content/upload_actor.hpp"
 
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/content/changes.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

@@ -5,8 +5,8 @@
 // in:  files, folders, symlinks of this upload; commit or abort, after which it ends
 // out: the transaction {content, content.stored} once the blocks are durable
 // Survives a restart: nothing; the ledger's list takes the blocks back.
-#include "actors/content/options.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/model/contents/options.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {

@@ -1,7 +1,7 @@
 // The tokens of the node and of FFS instances. A token is shown once and stored as a hash.
 #include "actors/credentials/credential_service.hpp"
 #include "actors/credentials/lookup.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 
 namespace weir::schema {
 WEIR_DEFINE_SCHEMA_TYPE(credentials::scope_name, enumeration("read store wallet admin", "Scope"))

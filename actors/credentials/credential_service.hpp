@@ -1,8 +1,8 @@
 #pragma once
 // The credentials service. It creates and revokes tokens, API keys, sessions, S3 keys and share links.
-#include "actors/accounts/options.hpp"
-#include "actors/credentials/credentials.hpp"
 #include "actors/credentials/requests.hpp"
+#include "actors/model/accounts/options.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Finds the credentials of each kind. The lists read a whole table, so keep them off a loop thread.
-#include "actors/credentials/credentials.hpp"
-#include "actors/credentials/tables.hpp"
+#include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/tables.hpp"
 #include "messages/types/collections.hpp"
 
 namespace weir::credentials {

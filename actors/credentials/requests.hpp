@@ -1,8 +1,8 @@
 #pragma once
 // The requests of the credentials service, and their responses. A secret is in the response that creates it, and
 // nowhere else.
-#include "actors/accounts/users.hpp"
-#include "actors/credentials/tables.hpp"
+#include "actors/model/accounts/users.hpp"
+#include "actors/model/credentials/tables.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "messages/types/collections.hpp"

@@ -1,8 +1,8 @@
 #include "actors/credentials/shared_entries.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/credentials/credentials.hpp"
 #include "actors/credentials/requests.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/credentials/credentials.hpp"
 
 namespace weir::credentials {
 

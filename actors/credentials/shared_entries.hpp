@@ -1,6 +1,6 @@
 #pragma once
 // Share links follow their file when it is moved, and end when it is deleted.
-#include "actors/credentials/tables.hpp"
+#include "actors/model/credentials/tables.hpp"
 #include "storage/records/transaction_builder.hpp"
 
 namespace weir::credentials {

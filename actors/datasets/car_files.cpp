@@ -1,6 +1,6 @@
 #include "actors/datasets/car_files.hpp"
 
-#include "actors/pieces/files/car_states.hpp"
+#include "actors/holdings/pieces/car_states.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_cid.hpp"

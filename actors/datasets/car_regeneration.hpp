@@ -3,7 +3,7 @@
 // manifests. The result replaces the piece's file only if it has the recorded piece CID. All functions block.
 #include "actors/datasets/encrypted_cars.hpp"
 #include "actors/datasets/preparation_task.hpp"
-#include "actors/datasets/records/dataset_options.hpp"
+#include "actors/model/datasets/dataset_options.hpp"
 #include "actors/support/release_permit.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_writer.hpp"

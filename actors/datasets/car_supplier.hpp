@@ -7,7 +7,7 @@
 // out: files in the folder of pieces, or in a cache of two CARs; whether a source still gives its CAR
 // Survives a restart: nothing; the cache is emptied.
 
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"

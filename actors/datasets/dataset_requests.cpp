@@ -1,7 +1,7 @@
 #include "actors/datasets/dataset_requests.hpp"
 
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/datasets/records/dataset_records.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 
 namespace weir::schema {
 

@@ -1,6 +1,6 @@
 #pragma once
 // The requests of the service `datasets`, and how its records are shown.
-#include "actors/datasets/records/dataset_options.hpp"
+#include "actors/model/datasets/dataset_options.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/directory.hpp"
 #include "actors/support/service/service_id.hpp"

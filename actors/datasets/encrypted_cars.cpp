@@ -1,7 +1,7 @@
 #include "actors/datasets/encrypted_cars.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/pieces/files/car_states.hpp"
+#include "actors/holdings/pieces/car_states.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "storage/encrypted/piece_writer.hpp"
 #include "storage/support/file.hpp"
 

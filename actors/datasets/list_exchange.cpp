@@ -1,8 +1,8 @@
 #include "actors/datasets/list_exchange.hpp"
 
-#include "actors/cluster/copies/member_reads.hpp"
 #include "actors/datasets/preparation_leases.hpp"
-#include "actors/datasets/records/dataset_records.hpp"
+#include "actors/member_copies/member_reads.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"

@@ -1,6 +1,6 @@
 // Records why a step of a preparation has failed, with what the user can do about it.
 #include "actors/datasets/preparation_task.hpp"
-#include "actors/datasets/records/dataset_records.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "storage/datasets/source_folder.hpp"
 
 namespace weir::datasets {

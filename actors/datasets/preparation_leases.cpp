@@ -1,7 +1,7 @@
 #include "actors/datasets/preparation_leases.hpp"
 
-#include "actors/cluster/copies/piece_copies.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 
 namespace weir::datasets {
 

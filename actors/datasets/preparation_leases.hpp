@@ -4,9 +4,9 @@
 //
 // A generation stays leased until enough members have its CAR. The member that takes such a lease over generates the
 // CAR again if no member that is up has it.
-#include "actors/cluster/context.hpp"
 #include "actors/datasets/car_files.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/types/datasets.hpp"
 

@@ -1,12 +1,12 @@
 #include "actors/datasets/preparation_service.hpp"
 
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
 #include "actors/datasets/dataset_rules.hpp"
 #include "actors/datasets/first_of.hpp"
 #include "actors/datasets/list_exchange.hpp"
-#include "actors/datasets/records/dataset_records.hpp"
 #include "actors/datasets/step_planner.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,14 +1,14 @@
 #include "actors/datasets/preparation_task.hpp"
 
-#include "actors/content/release_gate.hpp"
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
-#include "actors/datasets/records/dataset_cleanup.hpp"
-#include "actors/datasets/records/dataset_records.hpp"
-#include "actors/datasets/records/replications.hpp"
-#include "actors/pieces/files/car_states.hpp"
+#include "actors/holdings/pieces/car_states.hpp"
+#include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>

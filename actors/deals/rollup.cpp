@@ -1,7 +1,7 @@
 #include "actors/deals/rollup.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
-#include "actors/deals/rollup_records.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 #include "actors/support/piece_throttle.hpp"
 #include "actors/support/subscription.hpp"
 

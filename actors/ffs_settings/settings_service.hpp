@@ -1,7 +1,7 @@
 #pragma once
 // The service `ffs_settings`. Its requests are in requests.hpp.
 #include "actors/ffs/instances/eraser.hpp"
-#include "actors/ffs/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/ffs.hpp"
 

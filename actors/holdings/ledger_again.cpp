@@ -1,10 +1,10 @@
 // The rows of the ledger are in local tables, which no journal can give back.
 // What is in no piece yet lives by them alone: when they are lost, their lack
 // must not be taken for "nobody needs it".
-#include "actors/catalog/placed_sets.hpp"
-#include "actors/cluster/objects/pins.hpp"
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/ledger.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/local_mark.hpp"

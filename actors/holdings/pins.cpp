@@ -1,10 +1,10 @@
 #include "actors/holdings/pins.hpp"
 
-#include "actors/cluster/objects/pins.hpp"
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/holdings/unpinned_usage.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/varint.hpp"

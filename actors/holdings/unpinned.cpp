@@ -1,8 +1,8 @@
 #include "actors/holdings/unpinned.hpp"
 
-#include "actors/accounts/limits.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/unpinned_usage.hpp"
+#include "actors/model/accounts/limits.hpp"
 
 #include <algorithm>
 #include <set>

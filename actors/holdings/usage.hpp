@@ -6,7 +6,7 @@
 //
 // Transactions that would exceed a quota together must conflict. The free part of a user's quota is divided among 16
 // `quota_share` records, so that parallel uploads rarely do. An instance's transactions rewrite the instance's record.
-#include "actors/accounts/limits.hpp"
+#include "actors/model/accounts/limits.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/types/records.hpp"
 

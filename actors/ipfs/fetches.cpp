@@ -1,7 +1,7 @@
 #include "actors/ipfs/fetches.hpp"
 
-#include "actors/ffs/instances.hpp"
 #include "actors/ipfs/swarm/swarm_host.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "storage/records/usage.hpp"
 
 namespace weir {

@@ -1,6 +1,6 @@
 #pragma once
 // Transactions on the pin queue. Committing one is enough, because the queue follows their events.
-#include "actors/ipfs/records/tables.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/access.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/ipfs/public_blocks.hpp"
 
 #include "actors/ipfs/public_links.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/public_entries.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "storage/ipld/links.hpp"
 
 namespace weir {

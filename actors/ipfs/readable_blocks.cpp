@@ -1,7 +1,7 @@
 #include "actors/ipfs/readable_blocks.hpp"
 
+#include "actors/holdings/pieces/block_index.hpp"
 #include "actors/holdings/unpinned.hpp"
-#include "actors/pieces/files/block_index.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/blocks/block_store.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // The pin objects of the Pinning Service API. Each is a fetch (fetches.hpp) that ends as a public content, and all
 // three have one id. The pin object keeps only what the client sent; its status follows from the other two records.
-#include "actors/catalog/clock_reading.hpp"
-#include "actors/ipfs/records/service_pin_tables.hpp"
+#include "actors/model/contents/clock_reading.hpp"
+#include "actors/model/ipfs/service_pin_tables.hpp"
 #include "actors/support/committer.hpp"
 
 namespace weir {

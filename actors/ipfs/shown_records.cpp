@@ -1,7 +1,7 @@
 #include "actors/support/schema/shown_records.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
-#include "actors/ipfs/records/tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
+#include "actors/model/ipfs/tables.hpp"
 
 namespace weir {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The part of the store check that covers data sets and replicated CAR files.
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/maintenance/store_report.hpp"
-#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/replication.hpp"

@@ -9,8 +9,8 @@
 // are here has its blocks in these, which go when no content and no running
 // deal needs them (dropper). Long work is done beside the actor.
 // Survives a restart: pins (pins.hpp).
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/holdings/pins.hpp"
-#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/maintenance/pin_claims.hpp"
 
-#include "actors/cluster/objects/replicas.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/holdings/usage.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "messages/support/log.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/support/crash_point.hpp"

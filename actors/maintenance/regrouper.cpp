@@ -1,7 +1,7 @@
 #include "actors/maintenance/regrouper.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
 #include "actors/maintenance/regrouping.hpp"
+#include "actors/model/contents/placed_sets.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/maintenance/regrouping.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
+#include "actors/model/contents/placed_sets.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/set_counts.hpp"

@@ -1,10 +1,10 @@
 #include "actors/maintenance/store_report.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/cluster/objects/pins.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
 #include "actors/holdings/holdings.hpp"
 #include "actors/maintenance/car_check.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "actors/pieces/examiner.hpp"
 #include "actors/pieces/losses.hpp"
 #include "storage/ipld/links.hpp"

@@ -2,7 +2,7 @@
 // What a check of everything found: every copy of every block, the records with
 // their journal, and whether contents have all their blocks. For the node and for the tool that works
 // on a stopped one.
-#include "actors/pieces/files/piece_keys.hpp"
+#include "actors/holdings/pieces/piece_keys.hpp"
 #include "messages/types/records.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/records/store.hpp"

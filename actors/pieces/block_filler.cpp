@@ -1,7 +1,7 @@
 #include "actors/pieces/block_filler.hpp"
 
 #include "actors/holdings/pin_holders.hpp"
-#include "actors/retrieval/sources.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "messages/support/log.hpp"
 #include "storage/hash/block_cid.hpp"
 

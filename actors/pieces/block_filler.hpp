@@ -2,8 +2,8 @@
 // Fetches blocks that a content holds and that are not here any more: they lay
 // in a piece that was lost, and other contents had them first. Any provider of
 // any piece with the block can give it. Part of the restorer, on its thread.
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/fetch.hpp"

@@ -1,6 +1,6 @@
 #include "actors/pieces/bucket_packing.hpp"
 
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "storage/filecoin/provider_filter.hpp"

@@ -2,8 +2,8 @@
 // Packs the contents of a bucket. Contents with different provider lists go into different pieces, and so do encrypted
 // and plain ones. Pieces of the same bucket name that wait for approval are packed again with the new contents, so that
 // small uploads fill one piece.
+#include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/pieces/piece_packer.hpp"
-#include "actors/pieces/piece_sizes.hpp"
 
 namespace weir {
 

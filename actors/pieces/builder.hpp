@@ -9,11 +9,11 @@
 // piece of them, the dropper takes it away. Until the asker has committed the
 // answer's claims keep the files, also from a drop of the same piece that was
 // needed no longer. An encrypted piece has a new CID on every try.
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/files/rehashed_blocks.hpp"
-#include "actors/pieces/files/shelf.hpp"
-#include "actors/pieces/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/holdings/pieces/rehashed_blocks.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/pieces/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 

@@ -1,10 +1,10 @@
 #pragma once
 // Writes the local files of an encrypted piece: the plain CAR with its attachments, and the list of its outer CIDs.
-#include "actors/encryption/archive_keys.hpp"
-#include "actors/encryption/catalog_supplier.hpp"
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/files/shelf.hpp"
-#include "actors/pieces/options.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/encryption/archive_keys.hpp"
+#include "actors/model/encryption/catalog_supplier.hpp"
+#include "actors/model/pieces/options.hpp"
 #include "storage/pieces/piece_file.hpp"
 
 namespace weir {

@@ -1,9 +1,9 @@
 #include "actors/pieces/examiner.hpp"
 
-#include "actors/cluster/copies/piece_copies.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/deals/records/other_bytes.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/other_bytes.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/commit_steps.hpp"
 #include "actors/support/prepare.hpp"

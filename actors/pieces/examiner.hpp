@@ -9,7 +9,7 @@
 //      leave it (salvage.hpp), content.requeued
 // Minutes for a large piece, one after the other. Survives a restart: nothing;
 // the shelf remembers what was found until then.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir {

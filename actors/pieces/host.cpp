@@ -1,9 +1,9 @@
 #include "actors/pieces/host.hpp"
 
-#include "actors/cluster/copies/piece_copies.hpp"
-#include "actors/cluster/objects/transfer_claims.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/pieces/files/plain_packs.hpp"
+#include "actors/holdings/pieces/plain_packs.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/replicas/transfer_claims.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

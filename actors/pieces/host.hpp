@@ -2,8 +2,8 @@
 // Decides who may download which piece file: whoever shows the token of one of
 // its deals that is still alive. Nothing of its own survives or needs to: the
 // answer is in the records and in the folder.
-#include "actors/checks/transfer_meter.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/pieces.hpp"

@@ -14,7 +14,7 @@
 // until the new ones are active, and count as long (rollup). Their blocks are
 // held here; the restorer finds what is missing with the old providers.
 // Survives a restart: it is asked again.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 #include <set>

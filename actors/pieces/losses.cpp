@@ -1,7 +1,7 @@
 #include "actors/pieces/losses.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 // records are put right, so that the piece is fetched like any other that is
 // not here. Which contents lost their copy by it is noted in a local table:
 // they have it again as soon as the file is back, wherever it comes from.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/support/domain.hpp"
 

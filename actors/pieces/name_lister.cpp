@@ -1,9 +1,9 @@
 #include "actors/pieces/name_lister.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/encryption/archive_records.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "storage/records/prefix_scan.hpp"
 
 #include <algorithm>

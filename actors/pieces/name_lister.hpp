@@ -1,8 +1,8 @@
 #pragma once
 // Produces the name lists of one packing from one snapshot. It reads and encodes the names of each content once, and
 // keeps the lines in a spool. Every call blocks.
+#include "actors/model/pieces/plan.hpp"
 #include "actors/pieces/line_spool.hpp"
-#include "actors/pieces/plan.hpp"
 #include "actors/support/domain.hpp"
 #include "storage/encrypted/name_list.hpp"
 

@@ -1,10 +1,10 @@
 #include "actors/pieces/packed_before.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/catalog/same_cid.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/contents/same_cid.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 
 #include <algorithm>
 #include <unordered_map>

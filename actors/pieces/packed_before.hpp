@@ -3,7 +3,7 @@
 // the rest no second time, also when he removed it before: what lies in pieces
 // that have their deals, or are here and get them, is placed there once more
 // instead of being packed anew. Part of the piece builder.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "messages/actors/pieces.hpp"
 
 #include <map>

@@ -2,8 +2,8 @@
 // Brings one piece back: the file that is here, if its bytes are the piece, else
 // a download from one provider after the other until the commitment is right.
 // Part of the restorer, on its thread.
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/pieces/examiner.hpp"
-#include "actors/pieces/files/shelf.hpp"
 #include "actors/pieces/losses.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"

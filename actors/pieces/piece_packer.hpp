@@ -1,10 +1,10 @@
 #pragma once
 // Writes the pieces of one order, for the piece builder and for repacking.
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/pieces/files/rehashed_blocks.hpp"
-#include "actors/pieces/files/shelf.hpp"
-#include "actors/pieces/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/holdings/pieces/rehashed_blocks.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/pieces/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 #include "storage/pieces/piece_file.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // Blocks out of the piece files that are here, through the local index; every
 // block is checked against its CID. For one thread at a time.
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
 #include "storage/blocks/block_io.hpp"
 
 #include <filesystem>

@@ -1,6 +1,6 @@
 #include "actors/pieces/prover.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

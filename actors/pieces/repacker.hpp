@@ -4,9 +4,9 @@
 //
 // The contents stay in the old piece, whose file serves their blocks, until one transaction records the new pieces,
 // moves the placements and retires the old piece. A crash before that commit leaves only a file without a record.
-#include "actors/pieces/files/shelf.hpp"
-#include "actors/pieces/options.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/pieces/options.hpp"
+#include "actors/model/providers/select.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
 #include "storage/records/content_groups.hpp"

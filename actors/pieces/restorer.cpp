@@ -1,8 +1,8 @@
 #include "actors/pieces/restorer.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/piece_records.hpp"
 #include "actors/holdings/pin_holders.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/piece_records.hpp"
 #include "actors/pieces/block_filler.hpp"
 #include "actors/pieces/piece_fetching.hpp"
 #include "actors/pieces/salvage.hpp"

@@ -9,7 +9,7 @@
 // commitment is right, and is a pack of the block store from then on.
 // Survives a restart: what was downloaded stays and is resumed; the records
 // change only when everything is here.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/content.hpp"

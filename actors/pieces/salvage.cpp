@@ -1,13 +1,13 @@
 #include "actors/pieces/salvage.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/pieces/files/rehashed_blocks.hpp"
-#include "actors/pieces/remaining_contents.hpp"
+#include "actors/holdings/pieces/rehashed_blocks.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/pieces/remaining_contents.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // deals any more, and neither can the contents in it that are whole. So these
 // leave it and are packed anew; what is damaged stays, until its owner adds
 // the same bytes again. Long, synchronous; part of the examiner.
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/committer.hpp"
 
 #include <set>

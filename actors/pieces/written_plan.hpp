@@ -1,6 +1,6 @@
 #pragma once
 // Where the blocks and the contents of a plan lie once its piece is written.
-#include "actors/pieces/encrypted_plan.hpp"
+#include "actors/model/pieces/encrypted_plan.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/pieces/car_spacer.hpp"

@@ -1,7 +1,7 @@
 #include "actors/providers/provider_service.hpp"
 
-#include "actors/providers/approval.hpp"
-#include "actors/providers/selection/operators.hpp"
+#include "actors/model/providers/approval.hpp"
+#include "actors/model/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 

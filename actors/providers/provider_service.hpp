@@ -1,7 +1,7 @@
 #pragma once
 // The service `provider_settings`: what the operator decides about storage providers, pieces and retrieval servers.
 // Asks and deal results are written by the selector and the deal actors.
-#include "actors/accounts/tables.hpp"
+#include "actors/model/accounts/tables.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"

@@ -1,9 +1,9 @@
 #include "actors/providers/selector.hpp"
 
-#include "actors/deals/records/provider_record.hpp"
+#include "actors/model/deals/provider_record.hpp"
+#include "actors/model/providers/endpoint.hpp"
+#include "actors/model/providers/provider_choices.hpp"
 #include "actors/providers/newcomers.hpp"
-#include "actors/providers/provider_choices.hpp"
-#include "actors/providers/selection/endpoint.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/filecoin/address_text.hpp"
 

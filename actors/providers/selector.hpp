@@ -7,10 +7,10 @@
 // with back-off; nothing is asked while the chain is quiet.
 // Survives a restart: the provider records. A selection waits until the
 // providers were looked at once, or for some epochs if enough were found.
-#include "actors/deals/records/provider_rules.hpp"
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/provider_rules.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/model/providers/select.hpp"
 #include "actors/providers/ask_times.hpp"
-#include "actors/providers/selection/select.hpp"
 
 namespace weir {
 

@@ -1,8 +1,8 @@
 #include "actors/queue/backups.hpp"
 
-#include "actors/cluster/objects/pins.hpp"
-#include "actors/pieces/files/block_index.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/support/data_folder.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The backups that the job kind `backup` writes. A backup is a folder JOB.TIME that opens as a record store. Besides
 // the shared records it has the block index, and in `files` the data folder's `network` and `datasets`.
-#include "actors/queue/job_records.hpp"
+#include "actors/model/queue/job_records.hpp"
 
 #include <filesystem>
 

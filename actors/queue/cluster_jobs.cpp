@@ -1,6 +1,6 @@
 #include "actors/queue/cluster_jobs.hpp"
 
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/records/transaction_batch.hpp"
 

@@ -1,11 +1,11 @@
 // The kind folder: makes a collection follow a folder. It plans as `weir sync` does, and stores a batch at a time.
 #include "actors/collections/objects.hpp"
-#include "actors/collections/put_many_limits.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
-#include "actors/content/verdict.hpp"
 #include "actors/folder_sync/folder_planner.hpp"
+#include "actors/model/collections/put_many_limits.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/service/ask.hpp"

@@ -1,6 +1,6 @@
 #include "actors/queue/job_requests.hpp"
 
-#include "actors/cluster/objects/pins.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 
 namespace weir::queue {

@@ -1,7 +1,7 @@
 #pragma once
 // The requests of the service `jobs`, and how it shows a job. Every member answers them, because they only write
 // records.
-#include "actors/queue/job_records.hpp"
+#include "actors/model/queue/job_records.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"

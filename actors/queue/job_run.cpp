@@ -1,6 +1,6 @@
 #include "actors/queue/job_run.hpp"
 
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // One run of a job, on an actor of its own. The run commits its own end.
+#include "actors/model/queue/job_records.hpp"
 #include "actors/queue/job_queue.hpp"
-#include "actors/queue/job_records.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/actors/consensus.hpp"

@@ -1,7 +1,7 @@
 #include "actors/queue/job_service.hpp"
 
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/queue/folder_watcher.hpp"

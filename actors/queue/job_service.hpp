@@ -1,5 +1,5 @@
 #pragma once
-// Runs the jobs of the job queue (actors/queue/job_records.hpp) when they are due, and records each run.
+// Runs the jobs of the job queue (actors/model/queue/job_records.hpp) when they are due, and records each run.
 //
 // in:  job_requests.hpp; queue.changed; triggers from the watchers of events and folders
 // out: queue.started, queue.done, queue.failed, queue.cancelled

@@ -1,11 +1,11 @@
 // The kinds gc, check, backup and offload.
-#include "actors/catalog/placed_sets.hpp"
 #include "actors/content/local_copy_service.hpp"
-#include "actors/content/sparse_pieces.hpp"
 #include "actors/maintenance/store_report.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/gate/offload_policy.hpp"
+#include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/job_run.hpp"
-#include "actors/queue/offload_policy.hpp"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
 // The kind pin: keeps what an IPNS name or a DNSLink points to as a content.
-#include "actors/accounts/user_limits.hpp"
-#include "actors/catalog/content_versions.hpp"
 #include "actors/content/changes.hpp"
-#include "actors/content/version_release.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/requests.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/gate/version_release.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/queue/job_run.hpp"
-#include "actors/warm/records/storage_rules.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::queue {

@@ -1,8 +1,8 @@
 #include "actors/replication/auction_follower.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/datasets/records/replications.hpp"
-#include "actors/deals/records/deal_events.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/deal_events.hpp"
 #include "actors/replication/chain_deals.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"

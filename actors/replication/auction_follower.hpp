@@ -8,7 +8,7 @@
 // the auctioneer, whose API has no idempotency key. If this node hosts the CAR, the job is submitted again with a new
 // token, which locks the first one out. If another server does, it waits until the operator resumes the replication.
 
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "messages/actors/chain.hpp"

@@ -2,7 +2,7 @@
 // The CAR files that a replication takes from a path, and the entries that it leaves out. Those are recorded as
 // `skipped_path` under the replication's id.
 
-#include "actors/datasets/records/replications.hpp"
+#include "actors/model/datasets/replications.hpp"
 #include "messages/actors/replication.hpp"
 
 #include <set>

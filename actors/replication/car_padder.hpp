@@ -4,7 +4,7 @@
 // One transaction records the new piece, moves the placement and retires the old piece. A crash before it leaves only a
 // file without a record. A data set's index keeps naming the old piece, from which the new CID can be computed.
 
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir::datasets {

@@ -1,12 +1,12 @@
 #include "actors/replication/dataset_publisher.hpp"
 
 #include "actors/datasets/car_files.hpp"
-#include "actors/datasets/records/dataset_options.hpp"
-#include "actors/datasets/records/replications.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/holdings/pieces/car_states.hpp"
+#include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
-#include "actors/pieces/files/car_states.hpp"
-#include "actors/pieces/files/plain_packs.hpp"
+#include "actors/model/datasets/dataset_options.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
 

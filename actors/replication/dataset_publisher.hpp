@@ -6,8 +6,8 @@
 // out: exported_car, dataset_publication, public roots, IPNS records; dataset.published
 // Survives a restart: what was recorded. The step that was running is repeated, which does no harm.
 
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/ipfs/routing/routing_parts.hpp"
-#include "actors/pieces/files/shelf.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "messages/actors/dataset_backends.hpp"

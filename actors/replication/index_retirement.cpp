@@ -1,8 +1,8 @@
 #include "actors/replication/index_retirement.hpp"
 
-#include "actors/datasets/records/dataset_cleanup.hpp"
-#include "actors/encryption/archive_records.hpp"
-#include "actors/recovery/catalog/part_chain.hpp"
+#include "actors/model/catalog/part_chain.hpp"
+#include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 
 namespace weir::datasets {
 

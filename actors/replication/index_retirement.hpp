@@ -1,6 +1,6 @@
 #pragma once
 // Ends the replication of the indexes that rescans have replaced, when the release gate allows it.
-#include "actors/content/release_gate.hpp"
+#include "actors/model/gate/release_gate.hpp"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 #include "actors/replication/metric_collector.hpp"
 
-#include "actors/datasets/records/ranking.hpp"
+#include "actors/model/datasets/ranking.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"

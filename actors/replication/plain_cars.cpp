@@ -1,7 +1,7 @@
 #include "actors/replication/plain_cars.hpp"
 
-#include "actors/datasets/records/dataset_options.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/datasets/dataset_options.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 
 namespace weir::datasets {
 

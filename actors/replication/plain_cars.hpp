@@ -1,6 +1,6 @@
 #pragma once
 // A node that encrypts sends a plain CAR to providers only if the request says so.
-#include "actors/encryption/archive_context.hpp"
+#include "actors/model/encryption/archive_context.hpp"
 #include "messages/types/replication.hpp"
 #include "storage/records/reader.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/replication/provider_limits.hpp"
 
-#include "actors/datasets/records/ranking.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/records/needs.hpp"
+#include "actors/model/datasets/ranking.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/needs.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>

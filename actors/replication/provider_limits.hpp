@@ -2,8 +2,8 @@
 // Which providers a replication may ask now: those that meet its criteria, are not backed off after a rejection, and
 // are below its limits on pending deals and on bytes per day. The deal maker calls these functions.
 
-#include "actors/datasets/records/replications.hpp"
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/plan.hpp"
 
 #include <map>
 

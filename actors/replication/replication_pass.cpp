@@ -1,9 +1,9 @@
 #include "actors/replication/replication_pass.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/content/release_gate.hpp"
-#include "actors/datasets/records/dataset_cleanup.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "storage/records/codec.hpp"
 
 #include <algorithm>

@@ -2,8 +2,8 @@
 // One transaction that brings a replication up to date: the deal terms of its CARs, its counts and its problem. A pass
 // reads only the CARs that were marked since the last one, so a deal costs the same in a data set of any size.
 
-#include "actors/datasets/records/replications.hpp"
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "messages/actors/dataset_backends.hpp"
 
 #include <map>

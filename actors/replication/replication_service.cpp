@@ -1,14 +1,14 @@
 #include "actors/replication/replication_service.hpp"
 
-#include "actors/accounts/user_limits.hpp"
 #include "actors/datasets/dataset_requests.hpp"
-#include "actors/datasets/records/ranking.hpp"
 #include "actors/datasets/sources.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/datasets/ranking.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/replication/auction_follower.hpp"
 #include "actors/replication/metric_collector.hpp"
 #include "actors/replication/plain_cars.hpp"
 #include "actors/replication/replication_pass.hpp"
-#include "actors/warm/records/storage_rules.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/crash_point.hpp"
 

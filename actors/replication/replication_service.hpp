@@ -5,7 +5,7 @@
 // in:  replication_requests.hpp
 // out: replication.created, replication.changed, replication.removed, client.tracked
 
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/replication/replication_requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/dataset_backends.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // A replication as the API shows it.
 
-#include "actors/content/verdict_fields.hpp"
-#include "actors/datasets/records/replications.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 
 namespace weir::schema {
 WEIR_SCHEMA_TYPE(replication_state)

@@ -5,7 +5,7 @@
 // out: inspect_car; contents and their terms; replication.progress
 // Survives a restart: everything is in the records. A CAR file that was being read is read again.
 
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "messages/actors/dataset_backends.hpp"

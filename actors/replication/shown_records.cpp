@@ -1,5 +1,5 @@
 #include "actors/support/schema/shown_records.hpp"
-#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
 
 namespace weir {
 

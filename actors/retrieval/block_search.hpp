@@ -4,7 +4,7 @@
 // Pins and unpacked contents have a row in the ledger for each block. For a packed block the index names only the
 // piece, in which contents of several owners share one CAR. The caller's contents in that piece are therefore searched
 // by their links, starting with the nodes that lie closest before the block.
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
 #include "messages/types/records.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/store.hpp"

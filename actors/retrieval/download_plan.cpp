@@ -1,6 +1,6 @@
 #include "actors/retrieval/download_plan.hpp"
 
-#include "actors/cluster/objects/replicas.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_node.hpp"

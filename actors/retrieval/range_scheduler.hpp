@@ -1,7 +1,7 @@
 #pragma once
 // Requests the ranges of one download from several providers at once. A range goes to another provider if one fails or
 // returns wrong bytes, and also if the reader has waited too long for it. Runs in the turns of one actor.
-#include "actors/retrieval/sources.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "actors/support/domain.hpp"
 
 #include <caf/actor_clock.hpp>

@@ -1,6 +1,6 @@
 #include "actors/retrieval/retriever.hpp"
 
-#include "actors/content/unverified.hpp"
+#include "actors/model/contents/unverified.hpp"
 #include "actors/retrieval/readable_content.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/prepare.hpp"

@@ -8,7 +8,7 @@
 // one is. A local block that turns out damaged is fetched and put back.
 // Survives a restart: nothing; reads are opened again.
 #include "actors/content/mender.hpp"
-#include "actors/content/options.hpp"
+#include "actors/model/contents/options.hpp"
 #include "actors/retrieval/read_source.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/fetch.hpp"

@@ -1,6 +1,6 @@
 // How the retriever gets a block that is not here: by range, from one provider
 // after the other, until the bytes are what the CID says.
-#include "actors/cluster/copies/member_reads.hpp"
+#include "actors/member_copies/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/self.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,12 +1,12 @@
 #pragma once
 // The retriever's logic (internal to actors/retrieval; see retriever.hpp).
 #include "actors/encryption/reading/block_offsets_loader.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "actors/retrieval/download_plan.hpp"
 #include "actors/retrieval/read_ahead.hpp"
 #include "actors/retrieval/retrieval_queue.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/retrieval/segment_scans.hpp"
-#include "actors/retrieval/sources.hpp"
 #include "messages/actors/attributes.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/ipld/links.hpp"

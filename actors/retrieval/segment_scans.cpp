@@ -1,8 +1,8 @@
 #include "actors/retrieval/segment_scans.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/same_cid.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/same_cid.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/hash/cid_names.hpp"
 

@@ -2,7 +2,7 @@
 // Block offsets in pieces that the block index lacks, as after a restore or an import of the records. They are rebuilt
 // on demand by skimming a provider's copy of the segment. Nothing proves that a provider's offsets are right, so they
 // are used with that provider only and never enter the block index. For one thread.
-#include "actors/retrieval/sources.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "storage/car/car_skimmer.hpp"
 
 #include <list>

@@ -1,6 +1,6 @@
 #pragma once
 // How a step of `run_read_step` announces what it will read, so that offloaded blocks are retrieved in few requests.
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
 #include "storage/ipld/block_io.hpp"
 
 namespace weir {

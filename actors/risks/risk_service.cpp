@@ -1,12 +1,12 @@
 #include "actors/risks/risk_service.hpp"
 
-#include "actors/catalog/placed_sets.hpp"
-#include "actors/content/verdict.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/datasets/records/source_failures.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/encryption/archive_context.hpp"
-#include "actors/risks/risk_survey.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/datasets/source_failures.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/verdict/risk_survey.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "actors/support/subscription.hpp"
 
 #include <algorithm>

@@ -56,11 +56,11 @@ struct domain {
   bool detach = true;
   /// Set when the node stops: work in slices is left at the next one.
   std::shared_ptr<std::atomic<bool>> stopping = std::make_shared<std::atomic<bool>>(false);
-  /// Null on a node that is alone. See actors/cluster/context.hpp.
+  /// Null on a node that is alone. See actors/model/cluster/context.hpp.
   std::shared_ptr<cluster::cluster_context> cluster = {};
   std::shared_ptr<blocking_pool> pool = {};
   std::shared_ptr<service_directory> directory = {};
-  /// See actors/encryption/archive_context.hpp. Set in every tree.
+  /// See actors/model/encryption/archive_context.hpp. Set in every tree.
   std::shared_ptr<archive_context> archive = {};
   std::shared_ptr<held_releases> held = {}; ///< null shows nothing
 

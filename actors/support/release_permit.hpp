@@ -1,6 +1,6 @@
 #pragma once
-// The proof that the release gate (actors/content/release_gate.hpp) has allowed a copy to be given up. Every function
-// that gives up a copy takes one, and only the gate can construct it.
+// The proof that the release gate (actors/model/gate/release_gate.hpp) has allowed a copy to be given up. Every
+// function that gives up a copy takes one, and only the gate can construct it.
 #include <cstdint>
 
 namespace weir {

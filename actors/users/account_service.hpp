@@ -1,7 +1,7 @@
 #pragma once
 // The accounts service. It owns users with their passwords and budgets, invitations, provider profiles and serial
 // numbers. A user who is marked for deletion is left to the `deletion_service`.
-#include "actors/accounts/options.hpp"
+#include "actors/model/accounts/options.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/users/login_limiter.hpp"
 #include "actors/users/provider_requests.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // Reads, changes and shows the budgets of users.
-#include "actors/deals/budget/user_budgets.hpp"
+#include "actors/model/budgets/user_budgets.hpp"
 #include "actors/support/schema/type.hpp"
 
 namespace weir {

@@ -1,10 +1,10 @@
 #include "actors/users/deletion_service.hpp"
 
-#include "actors/accounts/users.hpp"
 #include "actors/content/changes.hpp"
-#include "actors/content/release_gate.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/accounts/users.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

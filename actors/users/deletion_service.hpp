@@ -5,7 +5,7 @@
 //
 // in:  user.changed, `await_deletion`
 // out: content.removed, bucket.collected, user.deleted
-#include "actors/accounts/deletion.hpp"
+#include "actors/model/accounts/deletion.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir::accounts {

@@ -1,6 +1,6 @@
 #pragma once
 // An invitation is stored under the hash of its code. One of an earlier release is stored under the code itself.
-#include "actors/accounts/users.hpp"
+#include "actors/model/accounts/users.hpp"
 
 namespace weir::accounts {
 

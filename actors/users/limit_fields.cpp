@@ -1,7 +1,7 @@
 #include "actors/users/limit_fields.hpp"
 
-#include "actors/accounts/user_limits.hpp"
-#include "actors/content/options.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/contents/options.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>

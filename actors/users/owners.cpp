@@ -1,13 +1,13 @@
 #include "actors/users/owners.hpp"
 
-#include "actors/cluster/objects/tables.hpp"
-#include "actors/collections/tables.hpp"
-#include "actors/datasets/records/replication_tables.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "actors/queue/job_records.hpp"
+#include "actors/model/collections/tables.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/queue/job_records.hpp"
+#include "actors/model/replicas/tables.hpp"
 #include "storage/records/content_groups.hpp"
 
 namespace weir::accounts {

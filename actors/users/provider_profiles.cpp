@@ -1,9 +1,9 @@
 // What people decide about providers: claims by their operators, suspensions, and deals with a named provider.
-#include "actors/accounts/tables.hpp"
 #include "actors/content/changes.hpp"
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/deals/records/requests.hpp"
-#include "actors/providers/provider_choices.hpp"
+#include "actors/model/accounts/tables.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/model/providers/provider_choices.hpp"
 #include "actors/users/account_service.hpp"
 #include "messages/actors/signing.hpp"
 #include "messages/types/text.hpp"

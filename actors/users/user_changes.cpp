@@ -1,8 +1,8 @@
 // Creates and changes users, and marks them for deletion.
-#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/credentials/api_keys.hpp"
 #include "actors/credentials/credential_service.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/users/account_service.hpp"
 #include "actors/users/passwords.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,6 +1,6 @@
 #include "actors/wallet/wallet.hpp"
 
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/wallet/wallet_state.hpp"
 
 namespace weir {

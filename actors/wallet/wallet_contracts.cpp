@@ -1,7 +1,7 @@
 // Messages from the Ethereum account of the seed. They share the outbox with all others, and differ in their signature.
+#include "actors/model/warm/payer.hpp"
 #include "actors/support/service/ask_warm.hpp"
 #include "actors/wallet/wallet_state.hpp"
-#include "actors/warm/records/payer.hpp"
 #include "storage/ethereum/transaction.hpp"
 
 namespace weir {

@@ -1,6 +1,6 @@
 // The market escrow: enough for every deal that is promised and not yet
 // locked by the chain, filled by message when it runs low.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"

@@ -1,6 +1,6 @@
 // The first funds of new instances' addresses: the node's default address sends them, one after the other, as soon as
 // it has them. See `first_funds`.
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "storage/filecoin/address_text.hpp"
 

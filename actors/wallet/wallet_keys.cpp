@@ -1,5 +1,5 @@
 // Keys, signatures and balances of the wallet, and which address is the default one.
-#include "actors/deals/secret_text.hpp"
+#include "actors/model/deals/secret_text.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "messages/actors/signing.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,9 +1,9 @@
 // The seed that keys come from: shown, and brought back from its words.
-#include "actors/deals/secret_text.hpp"
-#include "actors/encryption/archive_keys.hpp"
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/deals/secret_text.hpp"
+#include "actors/model/encryption/archive_keys.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "actors/wallet/wallet_state.hpp"
-#include "actors/warm/records/payer.hpp"
 #include "storage/ethereum/account.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"

@@ -1,7 +1,7 @@
 // Frees the escrow of deals that were published and never activated. The market does that itself only at the deal's
 // turn, up to 30 days after its start; SettleDealPayments does it at once.
-#include "actors/deals/records/plan.hpp"
-#include "actors/deals/tracker/judge.hpp"
+#include "actors/model/deals/judge.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/wallet/wallet_state.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"

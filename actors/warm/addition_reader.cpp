@@ -1,7 +1,7 @@
 #include "actors/warm/addition_reader.hpp"
 
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/warm/records/copies.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/warm/copies.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "storage/hash/digest.hpp"
 

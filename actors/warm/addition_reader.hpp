@@ -1,8 +1,8 @@
 #pragma once
 // Finds out with which nonce each waiting copy of a data set may be sent, so that no piece is added twice.
 // See docs/internals/warm-copies.md.
+#include "actors/model/warm/tables.hpp"
 #include "actors/support/service/ask_warm.hpp"
-#include "actors/warm/records/tables.hpp"
 
 #include <map>
 #include <set>

@@ -1,11 +1,11 @@
 #include "actors/warm/copy_planner.hpp"
 
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/encryption/encryption_rules.hpp"
-#include "actors/providers/provider_choices.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
-#include "actors/warm/records/copies.hpp"
-#include "actors/warm/records/payer.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/providers/provider_choices.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "actors/model/warm/payer.hpp"
 
 #include <algorithm>
 

@@ -1,11 +1,11 @@
 #pragma once
 // Chooses the providers of new warm copies, within the budgets and the funds. Plain logic; it reads every deal, so it
 // blocks.
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/warm/funds.hpp"
+#include "actors/model/warm/requests.hpp"
 #include "actors/support/domain.hpp"
-#include "actors/warm/budget_usage.hpp"
-#include "actors/warm/funds.hpp"
-#include "actors/warm/records/requests.hpp"
 
 namespace weir::warm {
 

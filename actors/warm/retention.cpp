@@ -1,7 +1,7 @@
 #include "actors/warm/retention.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_events.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_events.hpp"
 
 namespace weir::warm {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Ends the warm copies that the release gate gives up.
-#include "actors/content/release_gate.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/release_gate.hpp"
 
 namespace weir::warm {
 

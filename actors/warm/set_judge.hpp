@@ -1,8 +1,8 @@
 #pragma once
 // Moves a data set and its deals to what the chain shows. Plain logic.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/support/domain.hpp"
-#include "actors/warm/records/tables.hpp"
 #include "messages/types/warm.hpp"
 
 #include <map>

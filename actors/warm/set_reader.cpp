@@ -1,6 +1,6 @@
 #include "actors/warm/set_reader.hpp"
 
-#include "actors/warm/records/copies.hpp"
+#include "actors/model/warm/copies.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/encryption/archive_records.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/warm/warm_services.hpp"
 

@@ -1,9 +1,9 @@
 // The service that owns the account of Warm Storage, its budgets and the records of its providers.
-#include "actors/datasets/records/replication_tables.hpp"
-#include "actors/encryption/archive_records.hpp"
-#include "actors/warm/account_rules.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/warm/account_rules.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/warm/copy_planner.hpp"
-#include "actors/warm/records/storage_rules.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "actors/warm/warm_services.hpp"
 #include "messages/support/log.hpp"

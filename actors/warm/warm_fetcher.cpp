@@ -1,6 +1,6 @@
 #include "actors/warm/warm_fetcher.hpp"
 
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/ask.hpp"

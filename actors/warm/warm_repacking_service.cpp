@@ -1,6 +1,6 @@
 // The service that moves the live contents out of mostly dead warm pieces. An item is a piece.
-#include "actors/catalog/old_place.hpp"
-#include "actors/pieces/borrowed.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/pieces/borrowed.hpp"
 #include "actors/pieces/leftovers.hpp"
 #include "actors/warm/repacking.hpp"
 #include "actors/warm/warm_service_base.hpp"

@@ -1,13 +1,13 @@
 #pragma once
 // What the services of Warm Storage share.
-#include "actors/cluster/consensus/consensus_records.hpp"
-#include "actors/encryption/archive_context.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "actors/support/service/ask_warm.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/wallet/requests.hpp"
-#include "actors/warm/records/copies.hpp"
-#include "actors/warm/records/payer.hpp"
 #include "actors/warm/warm_services.hpp"
 #include "storage/ethereum/warm_calls.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // The services of Warm Storage. On a node that has never used it they ask nothing of the chain.
 // See docs/internals/warm-copies.md.
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "actors/support/service/service_id.hpp"
 #include "messages/actors/replication.hpp"
 

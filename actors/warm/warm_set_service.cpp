@@ -1,8 +1,8 @@
 // The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
-#include "actors/content/release_gate.hpp"
-#include "actors/encryption/archive_records.hpp"
-#include "actors/warm/records/requests.hpp"
-#include "actors/warm/removal_batch.hpp"
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/warm/removal_batch.hpp"
+#include "actors/model/warm/requests.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"

@@ -1,5 +1,6 @@
 #pragma once
-// The shared records that say who is in a cluster and who leads it. Their tables are in actors/cluster/tables.hpp.
+// The shared records that say who is in a cluster and who leads it. Their tables are in
+// actors/model/cluster/tables.hpp.
 #include "messages/types/ids.hpp"
 
 #include <algorithm>

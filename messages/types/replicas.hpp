@@ -1,6 +1,6 @@
 #pragma once
 // The shared records that say what a cluster replicates and where the copies are.
-// Their tables are in actors/cluster/objects/tables.hpp.
+// Their tables are in actors/model/replicas/tables.hpp.
 #include "messages/types/cluster.hpp"
 #include "messages/types/records.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // Parses the settings of the catalog and of warm storage.
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/options.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/config/job_settings.hpp"
 
-#include "actors/queue/job_records.hpp"
+#include "actors/model/queue/job_records.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/values.hpp"

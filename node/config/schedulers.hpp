@@ -12,7 +12,7 @@
 //   least-size = "1MiB"                   # smaller DAGs are not stored cold
 //
 // One is always there: `default`, what new instances are wired to.
-#include "actors/ffs/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "messages/types/result.hpp"
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "node/config/spending_limits.hpp"
 
-#include "actors/encryption/archive_records.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>

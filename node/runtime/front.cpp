@@ -1,6 +1,6 @@
 #include "node/runtime/front.hpp"
 
-#include "actors/content/options.hpp"
+#include "actors/model/contents/options.hpp"
 #include "actors/records/watch_hub.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/loop/hosted.hpp"

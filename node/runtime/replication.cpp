@@ -1,6 +1,6 @@
 #include "node/runtime/replication.hpp"
 
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "adapters/cluster/kubo_backend.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/process_figures.hpp"

@@ -1,9 +1,9 @@
 #include "node/runtime/runtime.hpp"
 
+#include "actors/model/warm/payer.hpp"
 #include "actors/records/record_store.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/service/blocking_pool.hpp"
-#include "actors/warm/records/payer.hpp"
 #include "messages/support/log.hpp"
 #include "node/config/spending_limits.hpp"
 #include "node/config/tree_settings.hpp"

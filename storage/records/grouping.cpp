@@ -9,7 +9,7 @@ namespace weir::records {
 namespace {
 
 constexpr std::uint64_t first_level_with_groups = 5;
-constexpr std::uint32_t old_place_part = UINT32_MAX; ///< `old_part` in actors/catalog/old_place.hpp
+constexpr std::uint32_t old_place_part = UINT32_MAX; ///< `old_part` in actors/model/contents/old_place.hpp
 
 /// The piece of a content's group, which is empty before packing. Nothing if the content must stay loose.
 result<std::optional<cid>> piece_for_group(const reader& state, const content& c) {
@@ -210,7 +210,7 @@ private:
 
 } // namespace
 
-// The records are `cluster_level` and `cluster_identity` of actors/cluster/consensus/consensus_records.hpp.
+// The records are `cluster_level` and `cluster_identity` of actors/model/cluster/consensus_records.hpp.
 result<bool> groups_available(const reader& state) {
   WEIR_TRY(const auto level, state.find_raw(table_id::cluster_state, "level"));
   if (level) {

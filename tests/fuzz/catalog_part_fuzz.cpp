@@ -1,5 +1,5 @@
 // The input is the stream of items, and also the plaintext of a part's age file.
-#include "actors/recovery/format/part_items.hpp"
+#include "actors/model/catalog/part_items.hpp"
 #include "storage/age/stream.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/deals/secret_text.hpp"
+#include "actors/model/deals/secret_text.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/tools/csv.hpp"

@@ -5,7 +5,7 @@
 // In:  "join" from any peer; this member's description, once after its start.
 // Out: member records; the cluster's secret, to the peer that presented the invitation.
 // Survives a restart: invitations and members, in their records.
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/consensus.hpp"
 

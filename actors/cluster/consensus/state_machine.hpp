@@ -2,7 +2,7 @@
 // Applies the replicated log to the record store. Every member evaluates the preconditions itself and assigns the same
 // revisions. A local fault never becomes a transaction's answer: the machine stops there, and resumes when called
 // again.
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "messages/actors/replicated_log.hpp"
 #include "storage/replication/state_copy.hpp"
 

@@ -1,11 +1,11 @@
 #include "actors/cluster/data/block_copies.hpp"
 
-#include "actors/cluster/copies/dag_copy.hpp"
-#include "actors/cluster/copies/release_check.hpp"
-#include "actors/cluster/copies/small_dags.hpp"
-#include "actors/cluster/objects/batches.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/content/release_gate.hpp"
+#include "actors/member_copies/dag_copy.hpp"
+#include "actors/member_copies/release_check.hpp"
+#include "actors/member_copies/small_dags.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/replicas/batches.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::cluster {

@@ -3,8 +3,8 @@
 //
 // in:  the peer calls of member_reads.hpp
 // Survives a restart: nothing.
-#include "actors/cluster/context.hpp"
-#include "actors/pieces/files/shelf.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir::cluster {

@@ -1,9 +1,9 @@
 #include "actors/cluster/data/index_copier.hpp"
 
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/copies/member_reads.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/member_copies/member_reads.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

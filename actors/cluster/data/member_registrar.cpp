@@ -1,11 +1,11 @@
 // Registers the contents and pieces that this member has and that no object replicates, and releases the blocks of
 // contents that no longer need an object.
-#include "actors/cluster/copies/cluster_waits.hpp"
-#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/cluster/data/block_copies.hpp"
 #include "actors/cluster/data/replica_registrar.hpp"
-#include "actors/cluster/objects/batches.hpp"
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/replicas/batches.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/support/crash_point.hpp"

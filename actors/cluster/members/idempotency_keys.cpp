@@ -1,6 +1,6 @@
 #include "actors/cluster/members/idempotency_keys.hpp"
 
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::cluster {

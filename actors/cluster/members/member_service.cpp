@@ -2,8 +2,8 @@
 
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/members/removal_check.hpp"
-#include "actors/cluster/objects/components.hpp"
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 

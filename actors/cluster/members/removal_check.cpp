@@ -1,8 +1,8 @@
 #include "actors/cluster/members/removal_check.hpp"
 
-#include "actors/cluster/copies/release_check.hpp"
-#include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/batches.hpp"
+#include "actors/member_copies/release_check.hpp"
+#include "actors/model/replicas/allocation.hpp"
+#include "actors/model/replicas/batches.hpp"
 
 namespace weir::cluster {
 

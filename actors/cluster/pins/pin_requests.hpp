@@ -1,6 +1,6 @@
 #pragma once
 // The requests of the service that owns the cluster's pins. On a node that is alone they fail with errc::precondition.
-#include "actors/cluster/objects/pins.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "actors/support/schema/type.hpp"
 #include "actors/support/service/access.hpp"
 #include "actors/support/service/service_id.hpp"

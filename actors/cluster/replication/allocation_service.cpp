@@ -1,10 +1,10 @@
 #include "actors/cluster/replication/allocation_service.hpp"
 
-#include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/components.hpp"
-#include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
+#include "actors/model/replicas/allocation.hpp"
+#include "actors/model/replicas/components.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

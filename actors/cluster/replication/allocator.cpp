@@ -1,5 +1,5 @@
-#include "actors/cluster/objects/allocation.hpp"
 #include "actors/cluster/replication/component_actors.hpp"
+#include "actors/model/replicas/allocation.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 

@@ -1,6 +1,6 @@
 #pragma once
 // Starts the replication actors of one member.
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 
 namespace weir::cluster {
 

@@ -1,7 +1,7 @@
 // The IPFS connector. It runs each request on the pool, against the node's store or a Kubo daemon.
-#include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/respond.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "actors/support/prepare.hpp"
 
 #include <sstream>

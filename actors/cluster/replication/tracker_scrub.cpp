@@ -1,7 +1,7 @@
 // Scrubbing: passes over this member's copies, one copy at a time. A copy that fails is recorded as lost, which makes
 // the tracker fetch it again.
-#include "actors/cluster/objects/pins.hpp"
 #include "actors/cluster/replication/tracker_state.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "messages/support/log.hpp"
 
 #include <charconv>

@@ -5,9 +5,9 @@
 // overflows, and at each start, it reads its table in slices instead. Memory does not grow with the number of objects.
 // Survives a restart: the replica records, a local table of the fetches that may have left bytes behind, and the
 // position of the scrub.
-#include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/components.hpp"
 #include "actors/cluster/replication/due_timer.hpp"
+#include "actors/model/replicas/allocation.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "actors/support/release_permit.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/subscription.hpp"

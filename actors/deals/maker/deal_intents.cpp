@@ -1,7 +1,7 @@
 // Deals that are about to be made: the transactions of a plan, and what keeps one from being made.
-#include "actors/deals/records/deal_events.hpp"
-#include "actors/deals/records/deal_records.hpp"
 #include "actors/holdings/quota.hpp"
+#include "actors/model/deals/deal_events.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/replication/provider_limits.hpp"
 #include "storage/records/belongings.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/deals/maker/deal_maker.hpp"
 
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/records/needs.hpp"
+#include "actors/model/deals/needs.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/content_groups.hpp"
 

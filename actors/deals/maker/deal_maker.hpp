@@ -9,12 +9,12 @@
 // Survives a restart: every intent with all that is signed. Whether it arrived
 // is not known then: the provider is asked by the deal's UUID, and the same
 // bytes are sent again only if it does not know them.
-#include "actors/checks/transfer_meter.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/deals/records/requests.hpp"
-#include "actors/pieces/files/shelf.hpp"
-#include "actors/pieces/options.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/model/pieces/options.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/replication.hpp"

@@ -1,12 +1,12 @@
 #include "actors/deals/maker/estimate.hpp"
 
-#include "actors/encryption/encryption_rules.hpp"
-#include "actors/pieces/by_copies.hpp"
-#include "actors/pieces/encrypted_plan.hpp"
-#include "actors/pieces/piece_room.hpp"
-#include "actors/providers/provider_choices.hpp"
-#include "actors/warm/records/copies.hpp"
-#include "actors/warm/records/costs.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/pieces/by_copies.hpp"
+#include "actors/model/pieces/encrypted_plan.hpp"
+#include "actors/model/pieces/piece_room.hpp"
+#include "actors/model/providers/provider_choices.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "actors/model/warm/costs.hpp"
 #include "storage/encrypted/outer_layout.hpp"
 
 #include <set>

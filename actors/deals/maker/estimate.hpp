@@ -1,7 +1,7 @@
 #pragma once
 // What storing contents would cost at the recorded asks. Uses the rules of packing and selection, with CAR sizes
 // derived from each content's `dag_size` and `blocks` instead of its bytes. Gas is not included.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/pieces/bucket_packing.hpp"
 
 #include <span>

@@ -1,8 +1,8 @@
 // How the deal maker keeps to the node's budget and to those of users.
-#include "actors/deals/budget/budget.hpp"
-#include "actors/deals/budget/user_budgets.hpp"
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/holdings/quota.hpp"
+#include "actors/model/budgets/budget.hpp"
+#include "actors/model/budgets/user_budgets.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // Planning of the deal maker where it is about the bytes of the piece: whether they are here, good, and worth new
 // deals.
-#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/deals/records/other_bytes.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/other_bytes.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

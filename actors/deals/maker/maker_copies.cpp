@@ -1,6 +1,6 @@
 // What the deal maker does in a cluster so that its deals survive this member.
-#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/member_copies/piece_copies.hpp"
 
 namespace weir {
 

@@ -1,6 +1,6 @@
 // The deal maker's limits on what a piece may cost: its size and the approval of padding.
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/providers/approval.hpp"
+#include "actors/model/providers/approval.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

@@ -1,10 +1,10 @@
 // Deliveries of the deal maker: from a committed intent to the provider's
 // answer. What may have arrived is asked for by its UUID before it is sent.
-#include "actors/cluster/copies/piece_copies.hpp"
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/deals/uuid_bytes.hpp"
-#include "actors/providers/selection/endpoint.hpp"
+#include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/uuid_bytes.hpp"
+#include "actors/model/providers/endpoint.hpp"
 #include "actors/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"

@@ -1,9 +1,9 @@
 // Planning of the deal maker: from a piece to committed intents.
-#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/deals/records/needs.hpp"
-#include "actors/providers/selection/select.hpp"
-#include "actors/warm/records/copies.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,11 +1,11 @@
 // What the deal maker does differently for the CARs of a replication.
-#include "actors/catalog/old_place.hpp"
 #include "actors/datasets/car_supplier.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/datasets/records/replications.hpp"
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/pieces/piece_sizes.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/pieces/piece_sizes.hpp"
+#include "actors/model/providers/select.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>

@@ -4,23 +4,23 @@
 // An item is a replication target: that of a piece, or of a content with its own terms. Its pass is `make_plan`.
 // Plans of one paying address run one at a time, from the selection to the commit of their intents, so that two never
 // count on the same escrow. Restores and deliveries run outside the passes.
-#include "actors/deals/budget/piece_shares.hpp"
-#include "actors/deals/budget/piece_splitter.hpp"
-#include "actors/deals/budget/running_totals.hpp"
-#include "actors/deals/budget/tables.hpp"
-#include "actors/deals/budget/upkeep.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/maker/payers.hpp"
+#include "actors/deals/maker/piece_splitter.hpp"
 #include "actors/deals/maker/room_queues.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/budgets/piece_shares.hpp"
+#include "actors/model/budgets/running_totals.hpp"
+#include "actors/model/budgets/tables.hpp"
+#include "actors/model/budgets/upkeep.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/warm/requests.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/pieces/leftovers.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "actors/replication/car_padder.hpp"
 #include "actors/replication/provider_limits.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
-#include "actors/warm/records/requests.hpp"
-#include "actors/warm/records/tables.hpp"
 
 namespace weir {
 

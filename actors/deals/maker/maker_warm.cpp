@@ -1,8 +1,8 @@
 // What the deal maker does differently for warm copies. The services in actors/warm choose their providers, deliver
 // them and follow them.
 #include "actors/deals/maker/maker_state.hpp"
-#include "actors/providers/selection/select.hpp"
-#include "actors/warm/records/requests.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/warm/requests.hpp"
 
 namespace weir {
 

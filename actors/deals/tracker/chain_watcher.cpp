@@ -1,7 +1,7 @@
 #include "actors/deals/tracker/chain_watcher.hpp"
 
-#include "actors/cluster/context.hpp"
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/cluster/context.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -9,8 +9,8 @@
 // finality decides about it; otherwise every five minutes, or once a day if it is active. Never more than a few at a
 // time. A deal without an id whose time could not be read gets `fate_unknown` (deal.unresolved) and is not replaced.
 // Survives a restart: the deals, and how far the market's events were read.
-#include "actors/deals/records/plan.hpp"
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/deals/requests.hpp"
 
 namespace weir {
 

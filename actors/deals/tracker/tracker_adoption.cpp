@@ -1,8 +1,8 @@
 // After a recovery, providers can still publish what the lost node has signed. The deal tracker adopts those deals, so
 // that the deal maker does not buy the same copies again.
-#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/deals/tracker/tracker_state.hpp"
-#include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/deals/unrecorded_deals.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // How the deal tracker reads the market's events, and remembers across a restart how far it came.
 #include "actors/deals/tracker/tracker_state.hpp"
-#include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/model/deals/unrecorded_deals.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
 

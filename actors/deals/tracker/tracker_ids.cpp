@@ -1,8 +1,8 @@
 // How the deal tracker finds the id of a deal: events of the market first, the
 // provider's word as a hint; the chain's own entry decides.
 #include "actors/deals/tracker/tracker_state.hpp"
-#include "actors/deals/uuid_bytes.hpp"
-#include "actors/providers/selection/endpoint.hpp"
+#include "actors/model/deals/uuid_bytes.hpp"
+#include "actors/model/providers/endpoint.hpp"
 #include "actors/wallet/requests.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -3,10 +3,10 @@
 //
 // An item is a deal's UUID, and its pass compares the record with the chain. Events, candidate ids and providers are
 // read outside the passes. Whatever fails is retried with the next head.
-#include "actors/deals/records/deal_records.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
-#include "actors/deals/tracker/event_cursor.hpp"
-#include "actors/deals/tracker/judge.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/event_cursor.hpp"
+#include "actors/model/deals/judge.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/encryption/reading/block_offsets_loader.hpp"
 
-#include "actors/datasets/records/dataset_contents.hpp"
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "messages/support/log.hpp"

@@ -1,6 +1,6 @@
 #include "actors/encryption/reading/decrypting_fetcher.hpp"
 
-#include "actors/pieces/files/piece_keys.hpp"
+#include "actors/holdings/pieces/piece_keys.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/ask.hpp"

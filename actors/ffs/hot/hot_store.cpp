@@ -1,8 +1,8 @@
 #include "actors/ffs/hot/hot_store.hpp"
 
 #include "actors/ffs/hot/tenant_access.hpp"
-#include "actors/ffs/instances.hpp"
 #include "actors/ffs/patience.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/actors/chain.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The hot layers of a scheduler: its own, and those where CIDs may still be
 // that were kept hot before their instance was moved to it.
-#include "actors/ffs/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "messages/actors/ffs_layers.hpp"
 
 #include <map>

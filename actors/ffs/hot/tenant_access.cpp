@@ -1,9 +1,9 @@
 #include "actors/ffs/hot/tenant_access.hpp"
 
-#include "actors/ffs/options.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/public_blocks.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/retrieval/block_search.hpp"
 #include "messages/types/accounts.hpp"
 #include "messages/types/ffs.hpp"

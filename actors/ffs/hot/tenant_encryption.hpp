@@ -1,7 +1,7 @@
 #pragma once
 // Keeps an FFS instance from making deals, which may be plain, for data that another owner stores encrypted. An
 // instance that has the bytes can always stage them. All functions may be called from any thread.
-#include "actors/encryption/archive_context.hpp"
+#include "actors/model/encryption/archive_context.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/blocks/block_io.hpp"
 #include "storage/records/store.hpp"

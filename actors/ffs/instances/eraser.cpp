@@ -1,7 +1,7 @@
 #include "actors/ffs/instances/eraser.hpp"
 
-#include "actors/cluster/context.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/cluster/context.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/subscription.hpp"

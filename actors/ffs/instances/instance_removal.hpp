@@ -1,6 +1,6 @@
 #pragma once
 // The transactions that delete an FFS instance, one slice at a time.
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 
 namespace weir::ffs {
 

@@ -1,7 +1,7 @@
 #include "actors/ffs/cold/old_promises.hpp"
-#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/deleter.hpp"
 #include "actors/ffs/instances/powergate.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

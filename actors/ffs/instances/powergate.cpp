@@ -1,11 +1,11 @@
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/hot/tenant_encryption.hpp"
-#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/powergate_state.hpp"
-#include "actors/ffs/instances/push_rules.hpp"
+#include "actors/model/ffs/disowned.hpp"
+#include "actors/model/ffs/instances.hpp"
+#include "actors/model/ffs/push_rules.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
-#include "actors/warm/records/storage_rules.hpp"
 #include "messages/types/datacap.hpp"
 
 namespace weir::ffs {

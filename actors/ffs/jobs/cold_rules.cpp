@@ -1,11 +1,11 @@
 #include "actors/ffs/jobs/cold_rules.hpp"
 
-#include "actors/deals/records/deal_records.hpp"
 #include "actors/ffs/jobs/cold_timeouts.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
-#include "actors/pieces/plain_copies.hpp"
-#include "actors/providers/selection/select.hpp"
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/pieces/plain_copies.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <set>

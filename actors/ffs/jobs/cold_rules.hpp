@@ -1,7 +1,7 @@
 #pragma once
 // ColdFil's decisions, without an actor: what the deals of a content mean for
 // the job that asked for them, and what its config means for the deal engine.
-#include "actors/ffs/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/actors/ffs_layers.hpp"
 

@@ -9,7 +9,7 @@
 //      newest of a CID that is kept, or the one that a CID's state comes from.
 //      Of a CID that was removed everything goes once its last job is old
 // Survives a restart: what is too much is seen in the records.
-#include "actors/ffs/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 

@@ -5,10 +5,10 @@
 // out: the job's steps, log lines and end (records); `job_ended`
 // Survives a restart: nothing but the records. It begins at the front, and
 // each step finds done what is done.
-#include "actors/checks/options.hpp"
 #include "actors/ffs/hot/layers.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
-#include "actors/ffs/options.hpp"
+#include "actors/model/checks/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/types.hpp"

@@ -1,7 +1,7 @@
 #include "actors/ffs/jobs/job_due.hpp"
 
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/cold_rules.hpp"
+#include "actors/model/ffs/disowned.hpp"
 
 namespace weir::ffs {
 

@@ -1,7 +1,7 @@
 // How jobs end, and what their end means for the entry of the CID.
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/job_due.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
+#include "actors/model/ffs/disowned.hpp"
 
 #include <algorithm>
 

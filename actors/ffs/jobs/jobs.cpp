@@ -1,9 +1,9 @@
 #include "actors/ffs/jobs/jobs.hpp"
 
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/enqueue.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
 #include "actors/holdings/quota.hpp"
+#include "actors/model/ffs/disowned.hpp"
 
 #include <algorithm>
 

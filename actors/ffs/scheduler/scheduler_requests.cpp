@@ -1,8 +1,8 @@
 // What ends jobs and lets go of CIDs on request.
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
+#include "actors/model/ffs/disowned.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "actors/ffs/webhooks/webhook_sender.hpp"
 
-#include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/timer.hpp"

@@ -1,7 +1,7 @@
 #include "actors/ipfs/pins/requests.hpp"
 
 #include "actors/ipfs/fetches.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 
 #include <array>
 

@@ -1,7 +1,7 @@
 #include "actors/ipfs/routing/announcer.hpp"
 
-#include "actors/ipfs/records/public_roots.hpp"
 #include "actors/ipfs/routing/public_entries.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "messages/support/log.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/digest.hpp"

@@ -1,6 +1,6 @@
 #include "actors/ipfs/routing/public_entries.hpp"
 
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "storage/ipld/dag_pb.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/data.hpp"

@@ -1,6 +1,6 @@
 #include "actors/recovery/catalog/catalog_renewal.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Keeps the catalog for as long as the data that it describes. Its pieces are renewed like any other, but at their own
 // time: a node that is lost in between would leave data that outlives its names by a whole term.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 
 namespace weir::recovery {

@@ -1,11 +1,11 @@
 #include "actors/recovery/catalog/catalog_review.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/recovery/catalog/catalog_marker.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
-#include "actors/warm/records/tables.hpp"
 #include "storage/records/content_order.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #pragma once
 // The condition of the catalog, and what has to be done about it. The service and the status both read it.
-#include "actors/encryption/archive_records.hpp"
-#include "actors/recovery/catalog/part_chain.hpp"
+#include "actors/model/catalog/part_chain.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 

@@ -1,11 +1,11 @@
 #include "actors/recovery/catalog/catalog_service.hpp"
 
-#include "actors/content/release_gate.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "actors/recovery/catalog/catalog_marker.hpp"
 #include "actors/recovery/catalog/catalog_renewal.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
 #include "messages/support/log.hpp"
 
 #include <set>

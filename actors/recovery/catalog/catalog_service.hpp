@@ -1,7 +1,7 @@
 #pragma once
 // The services of the catalog.
-#include "actors/deals/records/plan.hpp"
 #include "actors/holdings/ledger.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/support/service/service.hpp"
 

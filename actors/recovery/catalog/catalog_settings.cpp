@@ -1,4 +1,4 @@
-#include "actors/encryption/archive_records.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/recovery/catalog/catalog_service.hpp"
 
 namespace weir::recovery {

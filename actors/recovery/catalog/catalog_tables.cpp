@@ -1,8 +1,8 @@
 #include "actors/recovery/catalog/catalog_tables.hpp"
 
-#include "actors/datasets/records/replication_tables.hpp"
 #include "actors/ipfs/service_pins.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
 #include "messages/types/queue.hpp"
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/group_expansion.hpp"

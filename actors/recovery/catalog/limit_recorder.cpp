@@ -1,7 +1,7 @@
 #include "actors/recovery/catalog/limit_recorder.hpp"
 
-#include "actors/encryption/archive_records.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 
 #include <algorithm>
 

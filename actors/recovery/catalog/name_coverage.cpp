@@ -1,6 +1,6 @@
 #include "actors/recovery/catalog/name_coverage.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // Writes records into a part of the catalog, each with the file that belongs to it.
-#include "actors/recovery/format/part_format.hpp"
+#include "actors/model/catalog/part_format.hpp"
 #include "storage/records/store.hpp"
 
 #include <atomic>

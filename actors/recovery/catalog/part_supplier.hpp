@@ -1,7 +1,7 @@
 #pragma once
 // Decides which part of the catalog a new piece carries, and writes that part to a temporary file.
-#include "actors/encryption/archive_context.hpp"
-#include "actors/encryption/catalog_supplier.hpp"
+#include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/encryption/catalog_supplier.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
 #include "storage/records/store.hpp"
 

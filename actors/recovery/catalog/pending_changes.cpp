@@ -1,7 +1,7 @@
 #include "actors/recovery/catalog/pending_changes.hpp"
 
+#include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
 
 namespace weir::recovery {
 

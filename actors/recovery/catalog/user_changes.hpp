@@ -1,6 +1,6 @@
 #pragma once
 // Dates the newest change by a user in chain epochs. The journal has only the times of the node's clock.
-#include "actors/recovery/catalog/part_chain.hpp"
+#include "actors/model/catalog/part_chain.hpp"
 #include "storage/records/store.hpp"
 
 #include <atomic>

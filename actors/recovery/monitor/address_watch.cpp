@@ -1,10 +1,10 @@
 #include "actors/recovery/monitor/address_watch.hpp"
 
-#include "actors/deals/tracker/event_cursor.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/deals/event_cursor.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/recovery/rebuild/remote_pieces.hpp"
-#include "actors/warm/records/copies.hpp"
-#include "actors/warm/records/tables.hpp"
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #pragma once
 // Finds foreign pieces: those that the node's addresses pay for, but that it has no record
 // of. Another node with the same words has stored them, or this one did before its data folder was put back.
-#include "actors/recovery/format/catalog_check.hpp"
+#include "actors/model/catalog/catalog_check.hpp"
 #include "actors/recovery/monitor/outside_calls.hpp"
 
 namespace weir::recovery {

@@ -1,7 +1,7 @@
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 
+#include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
 #include "actors/recovery/monitor/address_watch.hpp"
 #include "actors/recovery/monitor/part_read_back.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/recovery/monitor/part_read_back.hpp"
 
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/providers/selection/endpoint.hpp"
-#include "actors/recovery/format/part_format.hpp"
+#include "actors/model/catalog/part_format.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/providers/endpoint.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "storage/encrypted/piece_reader.hpp"
 #include "storage/filecoin/address_text.hpp"

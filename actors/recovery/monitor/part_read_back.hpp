@@ -1,6 +1,6 @@
 #pragma once
 // Reads the node's own parts of the catalog from providers, and opens them with nothing but the keys of the seed.
-#include "actors/encryption/archive_keys.hpp"
+#include "actors/model/encryption/archive_keys.hpp"
 #include "actors/recovery/monitor/outside_calls.hpp"
 
 #include <set>

@@ -1,8 +1,8 @@
 // Brings records that were restored from a backup up to date with the chain.
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/recovery/rebuild/node_choice.hpp"
 #include "actors/recovery/rebuild/warm_adoption.hpp"
-#include "actors/warm/records/tables.hpp"
 #include "storage/records/facts.hpp"
 
 namespace weir::recovery {

@@ -1,7 +1,7 @@
 #pragma once
 // Decides where the replayed catalog outranks a name list. Up to its first missing part, the catalog is exact. Each
 // part after that knows only the rows that it has or deletes.
-#include "actors/recovery/format/part_format.hpp"
+#include "actors/model/catalog/part_format.hpp"
 #include "storage/encrypted/name_list.hpp"
 #include "storage/records/version_tables.hpp"
 

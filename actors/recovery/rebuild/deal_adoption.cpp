@@ -2,10 +2,10 @@
 // maker would buy that copy again.
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/provider_rules.hpp"
-#include "actors/deals/tracker/judge.hpp"
-#include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/judge.hpp"
+#include "actors/model/deals/provider_rules.hpp"
+#include "actors/model/deals/unrecorded_deals.hpp"
 
 #include <algorithm>
 

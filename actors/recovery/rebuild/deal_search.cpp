@@ -1,6 +1,6 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/tables.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/recovery/rebuild/gap_repair.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/rollup_rules.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/sync_run_table.hpp"
 

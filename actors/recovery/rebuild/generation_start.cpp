@@ -1,12 +1,12 @@
 // Resets the records that refer to the lost machine's disk or journal, and commits the recovery itself.
-#include "actors/cluster/consensus/consensus_records.hpp"
-#include "actors/ffs/options.hpp"
-#include "actors/ipfs/records/tables.hpp"
-#include "actors/queue/job_records.hpp"
-#include "actors/recovery/format/catalog_state.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/catalog/catalog_state.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/ffs/options.hpp"
+#include "actors/model/ipfs/tables.hpp"
+#include "actors/model/queue/job_records.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
-#include "actors/warm/budget_usage.hpp"
-#include "actors/warm/records/payer.hpp"
 #include "storage/records/facts.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // Records what the name lists of the chosen history have and the catalog lacks. docs/internals/recovery.md has the
 // rules.
-#include "actors/accounts/users.hpp"
-#include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/accounts/users.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 #include "actors/recovery/rebuild/gap_repair.hpp"
 #include "actors/recovery/rebuild/name_merger.hpp"
 #include "actors/recovery/rebuild/steps.hpp"

@@ -1,6 +1,6 @@
 #include "actors/recovery/rebuild/name_merger.hpp"
 
-#include "actors/catalog/content_versions.hpp"
+#include "actors/model/contents/content_versions.hpp"
 
 namespace weir::recovery {
 

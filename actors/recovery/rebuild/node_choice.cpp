@@ -1,7 +1,7 @@
 #include "actors/recovery/rebuild/node_choice.hpp"
 
-#include "actors/warm/records/copies.hpp"
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "actors/model/warm/tables.hpp"
 
 namespace weir::recovery {
 

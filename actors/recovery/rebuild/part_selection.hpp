@@ -1,6 +1,6 @@
 #pragma once
 // Chooses the parts of the catalog to apply, by what the parts themselves say. Pure functions.
-#include "actors/recovery/format/part_format.hpp"
+#include "actors/model/catalog/part_format.hpp"
 
 namespace weir::recovery {
 

@@ -1,8 +1,8 @@
 // A part cannot name the piece that carries it, nor the pieces that were built after it. For those without a usable
 // name list, the records are made here from the chain, from the part's header and from the roots of their CARs.
-#include "actors/catalog/old_place.hpp"
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/recovery/rebuild/piece_listing.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/support/service/access.hpp"

@@ -1,8 +1,8 @@
 #include "actors/recovery/rebuild/provider_pool.hpp"
 
-#include "actors/deals/records/provider_rules.hpp"
-#include "actors/providers/selection/endpoint.hpp"
-#include "actors/warm/account_rules.hpp"
+#include "actors/model/deals/provider_rules.hpp"
+#include "actors/model/providers/endpoint.hpp"
+#include "actors/model/warm/account_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "actors/recovery/rebuild/rebuild.hpp"
 
-#include "actors/deals/tracker/unrecorded_deals.hpp"
+#include "actors/model/deals/unrecorded_deals.hpp"
 #include "actors/recovery/rebuild/history_choice.hpp"
 #include "actors/recovery/rebuild/node_choice.hpp"
 #include "actors/recovery/rebuild/part_replay.hpp"

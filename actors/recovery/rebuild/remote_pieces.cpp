@@ -1,6 +1,6 @@
 #include "actors/recovery/rebuild/remote_pieces.hpp"
 
-#include "actors/recovery/format/catalog_hooks.hpp"
+#include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"

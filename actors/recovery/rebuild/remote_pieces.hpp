@@ -2,8 +2,8 @@
 // The pieces that have live deals, and what can be read of them by range. Paying for a piece proves nothing about it:
 // an encrypted piece counts only if it opens with a key of the seed and matches its deal's label, and a part of the
 // catalog only if it opens with the catalog's own key.
-#include "actors/encryption/archive_keys.hpp"
-#include "actors/recovery/format/part_format.hpp"
+#include "actors/model/catalog/part_format.hpp"
+#include "actors/model/encryption/archive_keys.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "actors/recovery/rebuild/provider_pool.hpp"
 #include "storage/encrypted/attachments.hpp"

@@ -1,9 +1,9 @@
 #include "actors/recovery/rebuild/warm_adoption.hpp"
 
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/tracker/unrecorded_deals.hpp"
-#include "actors/warm/account_rules.hpp"
-#include "actors/warm/records/copies.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/unrecorded_deals.hpp"
+#include "actors/model/warm/account_rules.hpp"
+#include "actors/model/warm/copies.hpp"
 
 #include <algorithm>
 

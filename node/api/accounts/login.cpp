@@ -1,7 +1,7 @@
 #include "node/api/accounts/login.hpp"
 
 #include "actors/credentials/api_keys.hpp"
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "actors/users/requests.hpp"
 #include "node/operations/core/forwarding.hpp"
 

@@ -1,6 +1,6 @@
 // ipfs-cluster's IPFS proxy: Kubo's RPC, in which the commands that pin act on the cluster.
 // The other commands go to the member's Kubo daemon if it has one, and otherwise to its own implementation of the RPC.
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "adapters/cluster/forward.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/api/cluster/server.hpp"

@@ -1,7 +1,7 @@
 // /id, /peers, /health, /monitor and /ipfs/gc.
 #include "actors/cluster/members/member_service.hpp"
-#include "actors/cluster/objects/components.hpp"
 #include "actors/ipfs/swarm/requests.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/cluster/rest.hpp"
 #include "node/operations/core/call.hpp"

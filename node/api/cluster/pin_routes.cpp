@@ -1,5 +1,5 @@
 // /pins and /allocations. They see only the caller's own pins.
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"

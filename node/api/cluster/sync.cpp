@@ -1,6 +1,6 @@
 #include "node/api/cluster/sync.hpp"
 
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/core/forwarding.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/api/core/open_requests.hpp"
 
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 

@@ -1,5 +1,5 @@
 // /admin: the wallet, totals, users and invitations.
-#include "actors/ipfs/records/tables.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "actors/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"

@@ -1,7 +1,7 @@
 // /admin/cm: the contents of all users, offloading and garbage collection.
-#include "actors/deals/records/deal_records.hpp"
-#include "actors/ipfs/records/tables.hpp"
-#include "actors/queue/offload_policy.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/offload_policy.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/contents/files.hpp"

@@ -1,7 +1,7 @@
 #include "node/api/estuary/objects.hpp"
 
-#include "actors/ipfs/records/public_roots.hpp"
-#include "actors/ipfs/records/tables.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/collections/collections.hpp"

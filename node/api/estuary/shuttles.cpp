@@ -1,6 +1,6 @@
 #include "node/api/estuary/shuttles.hpp"
 
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 
 namespace weir::api::estuary {

@@ -1,6 +1,6 @@
 #include "node/api/estuary/totals.hpp"
 
-#include "actors/accounts/users.hpp"
+#include "actors/model/accounts/users.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 // The routes that add a content: from a form, a CAR or the IPFS network.
 #include "node/operations/contents/uploads.hpp"
-#include "actors/accounts/user_limits.hpp"
-#include "actors/catalog/content_versions.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "adapters/http/multipart.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/estuary/objects.hpp"

@@ -1,6 +1,6 @@
 // /register, /login, /viewer and /user.
-#include "actors/credentials/credentials.hpp"
-#include "actors/providers/provider_choices.hpp"
+#include "actors/model/credentials/credentials.hpp"
+#include "actors/model/providers/provider_choices.hpp"
 #include "messages/types/multibase.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/accounts/login.hpp"

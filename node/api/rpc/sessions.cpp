@@ -1,5 +1,5 @@
 // Finds the caller of a token, and notices when the token ends.
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "node/api/rpc/capabilities.hpp"
 #include "node/api/rpc/http_thread.hpp"
 #include "node/api/streams/watch.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/rpc/state_watch.hpp"
 
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "node/api/rpc/outlet.hpp"
 #include "node/api/rpc/watch.hpp"
 

@@ -1,7 +1,7 @@
 #include "node/api/s3/admission.hpp"
 
-#include "actors/accounts/users.hpp"
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/accounts/users.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/core/routes.hpp"

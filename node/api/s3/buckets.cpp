@@ -1,5 +1,5 @@
 // Buckets and their listings.
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/s3/settings.hpp"

@@ -1,5 +1,5 @@
 // Multipart uploads.
-#include "actors/collections/expiry_rules.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/s3/multipart_checksum.hpp"

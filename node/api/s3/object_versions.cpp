@@ -1,5 +1,5 @@
 // Finds the version that a request names, and describes new versions.
-#include "actors/collections/expiry_rules.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "adapters/http/ranges.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/settings.hpp"

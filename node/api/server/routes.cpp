@@ -1,6 +1,6 @@
 #include "node/api/core/routes.hpp"
 
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "node/api/accounts/login.hpp"
 #include "node/api/archives/archive_download.hpp"
 #include "node/api/core/idempotency.hpp"

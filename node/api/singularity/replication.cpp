@@ -1,5 +1,5 @@
 // The routes of Singularity's deal making, replication and ranking services, with its JSON.
-#include "actors/datasets/records/ranking.hpp"
+#include "actors/model/datasets/ranking.hpp"
 #include "adapters/json/build.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/core/routes.hpp"

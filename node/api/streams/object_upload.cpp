@@ -1,8 +1,8 @@
 #include "node/api/streams/object_upload.hpp"
 
-#include "actors/collections/append_only.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
+#include "actors/model/collections/append_only.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/batch_body.hpp"
 #include "node/api/streams/bytes.hpp"

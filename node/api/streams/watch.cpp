@@ -1,6 +1,6 @@
 #include "node/api/streams/watch.hpp"
 
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"

@@ -1,6 +1,6 @@
 #include "node/cli/commands/resolved_name.hpp"
 
-#include "actors/collections/expiry_rules.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "messages/types/cid_text.hpp"
 #include "node/cli/commands/names.hpp"

@@ -1,5 +1,5 @@
 // user: accounts, their API keys and invitations.
-#include "actors/accounts/user_limits.hpp"
+#include "actors/model/accounts/user_limits.hpp"
 #include "actors/users/invitations.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"

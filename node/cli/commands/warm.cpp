@@ -1,6 +1,6 @@
 #include "node/cli/commands/warm.hpp"
 
-#include "actors/warm/records/payer.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
 
 namespace weir::cli {

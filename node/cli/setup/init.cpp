@@ -1,6 +1,6 @@
 #include "node/cli/setup/init.hpp"
 
-#include "actors/warm/records/payer.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"

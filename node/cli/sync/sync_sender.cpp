@@ -1,6 +1,6 @@
 #include "node/cli/sync/sync_sender.hpp"
 
-#include "actors/collections/put_many_limits.hpp"
+#include "actors/model/collections/put_many_limits.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"

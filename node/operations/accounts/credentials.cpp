@@ -1,6 +1,6 @@
 // The operations on tokens, API keys, S3 keys and share links.
 #include "actors/credentials/lookup.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/collections/collections.hpp"
 

@@ -1,5 +1,5 @@
 // The operations on provider profiles and on deal making.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "node/operations/accounts/requests.hpp"
 
 namespace weir::api::provider_profile_ops {

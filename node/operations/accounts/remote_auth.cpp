@@ -1,7 +1,7 @@
 #include "node/operations/accounts/remote_auth.hpp"
 
 #include "actors/credentials/api_keys.hpp"
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "actors/users/requests.hpp"
 #include "adapters/http/client.hpp"
 #include "messages/support/log.hpp"

@@ -1,5 +1,5 @@
 // The operations on users, logins and invitations.
-#include "actors/catalog/content_versions.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/users/invitations.hpp"
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/contents/content_paths.hpp"

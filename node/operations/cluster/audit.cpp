@@ -1,6 +1,6 @@
 // Who held a CID at a past moment, and why that changed. The journal keeps the state at every revision, so the
 // revisions that changed an object are found by bisection and no separate trail is written.
-#include "actors/cluster/objects/data_replicas.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"

@@ -1,6 +1,6 @@
 #include "node/operations/cluster/condition.hpp"
 
-#include "actors/cluster/objects/batches.hpp"
+#include "actors/model/replicas/batches.hpp"
 #include "node/operations/cluster/copy_status.hpp"
 
 #include <charconv>

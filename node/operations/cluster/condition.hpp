@@ -1,6 +1,6 @@
 #pragma once
 // The condition of the cluster as this member sees it. Metrics, `weir doctor` and the summary all report this.
-#include "actors/cluster/objects/components.hpp"
+#include "actors/model/replicas/components.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api {

@@ -1,6 +1,6 @@
 #pragma once
 // Which members hold a replicated object, according to the records of one revision. Any thread.
-#include "actors/cluster/objects/allocation.hpp"
+#include "actors/model/replicas/allocation.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
 
 namespace weir::api {

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/hash_comparison.hpp"
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/digest.hpp"
 

@@ -1,7 +1,7 @@
 // The members of a cluster, its leader and its invitations.
-#include "actors/cluster/consensus/consensus_records.hpp"
-#include "actors/cluster/context.hpp"
 #include "actors/cluster/members/member_service.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api::member_ops {

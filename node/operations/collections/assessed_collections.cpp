@@ -1,6 +1,6 @@
 #include "node/operations/collections/assessed_collections.hpp"
 
-#include "actors/content/entry_content.hpp"
+#include "actors/model/contents/entry_content.hpp"
 
 #include <algorithm>
 

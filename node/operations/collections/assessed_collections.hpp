@@ -2,7 +2,7 @@
 // Collections with their verdicts. A verdict reads every group of its collection, so these run in the background.
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_reads.hpp"
-#include "actors/content/verdict_fields.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "node/operations/collections/collections.hpp"
 #include "node/operations/core/evidence.hpp"
 

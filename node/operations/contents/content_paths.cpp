@@ -1,7 +1,7 @@
 #include "node/operations/contents/content_paths.hpp"
 
-#include "actors/catalog/content_versions.hpp"
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 
 #include <algorithm>
 

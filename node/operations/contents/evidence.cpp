@@ -1,7 +1,7 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
-#include "actors/catalog/old_place.hpp"
-#include "actors/content/explain.hpp"
-#include "actors/pieces/piece_privacy.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/pieces/piece_privacy.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"

@@ -1,7 +1,7 @@
 // What is inside a content: folder listings and the size of a DAG.
 #include "node/operations/contents/files.hpp"
 
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/retrieval/readable_content.hpp"
 #include "adapters/http/url.hpp"
 #include "node/operations/contents/views.hpp"

@@ -1,6 +1,6 @@
 #include "node/operations/contents/views.hpp"
 
-#include "actors/pieces/piece_privacy.hpp"
+#include "actors/model/pieces/piece_privacy.hpp"
 
 #include <algorithm>
 

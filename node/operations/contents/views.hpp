@@ -1,6 +1,6 @@
 #pragma once
 // Contents together with their pieces and deals, as far as the caller may see them.
-#include "actors/content/verdict_fields.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/records/belongings.hpp"

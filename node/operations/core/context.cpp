@@ -1,6 +1,6 @@
 #include "node/operations/core/context.hpp"
 
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 
 namespace weir::api {
 

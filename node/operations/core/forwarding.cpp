@@ -1,8 +1,8 @@
 #include "node/operations/core/forwarding.hpp"
 
-#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/replication/respond.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "adapters/loop/hosted.hpp"
 #include "messages/support/retry.hpp"
 #include "node/operations/core/hot_reads.hpp"

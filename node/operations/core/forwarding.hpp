@@ -3,7 +3,7 @@
 //
 // The member that was called authorizes the caller. Before the leader runs the operation it applies what that member
 // had applied, and before that member answers it applies what the leader had. So a client reads its own writes.
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::loop {

@@ -1,7 +1,7 @@
 #include "node/operations/core/hot_reads.hpp"
 
-#include "actors/ffs/disowned.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/disowned.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/core/instance_actors.hpp"
 #include "node/operations/core/known_cid.hpp"

@@ -1,7 +1,7 @@
 #include "node/operations/core/known_cid.hpp"
 
-#include "actors/ffs/disowned.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
+#include "actors/model/ffs/disowned.hpp"
 #include "storage/hash/cid_names.hpp"
 
 #include <set>

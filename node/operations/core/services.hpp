@@ -1,6 +1,6 @@
 #pragma once
 // The parts of the node that operations use. One object serves all transports.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "actors/support/committer.hpp"
 #include "actors/tree.hpp"
 #include "messages/support/latency.hpp"

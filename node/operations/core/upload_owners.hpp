@@ -2,7 +2,7 @@
 // Who opened an upload: the content actor does not know callers. It
 // ends uploads that nobody sends to; what is left of them here is forgotten
 // some hours later. Loop thread only.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 
 #include <map>
 #include <string>

@@ -1,11 +1,11 @@
 #include "node/operations/dag/caller_blocks.hpp"
 
-#include "actors/catalog/same_cid.hpp"
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/pins/requests.hpp"
+#include "actors/model/contents/same_cid.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"

@@ -1,6 +1,6 @@
 #include "node/operations/datasets/dataset_details.hpp"
 
-#include "actors/datasets/records/dataset_cleanup.hpp"
+#include "actors/model/datasets/dataset_cleanup.hpp"
 #include "node/operations/core/evidence.hpp"
 
 namespace weir::api {

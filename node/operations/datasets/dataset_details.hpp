@@ -1,6 +1,6 @@
 #pragma once
 // One data set with its settings, its publication and its indexes.
-#include "actors/datasets/records/replications.hpp"
+#include "actors/model/datasets/replications.hpp"
 #include "node/operations/datasets/preparations.hpp"
 
 namespace weir::api {

@@ -1,6 +1,6 @@
 #include "node/operations/datasets/index_reads.hpp"
 
-#include "actors/datasets/records/dataset_contents.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
 

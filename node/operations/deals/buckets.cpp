@@ -1,10 +1,10 @@
 // Buckets: the global ones, and those that users create.
 #include "node/operations/deals/buckets.hpp"
-#include "actors/accounts/user_limits.hpp"
 #include "actors/buckets/requests.hpp"
-#include "actors/buckets/rules.hpp"
-#include "actors/buckets/warm_wait.hpp"
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/buckets/rules.hpp"
+#include "actors/model/buckets/warm_wait.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/contents/views.hpp"
 

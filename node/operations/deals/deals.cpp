@@ -1,5 +1,5 @@
 // Deals, by piece, provider and state.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "node/operations/contents/views.hpp"
 
 namespace weir::api::deal_ops {

@@ -1,6 +1,6 @@
 // Storage providers, and why they were or were not selected.
+#include "actors/model/providers/operators.hpp"
 #include "actors/providers/provider_service.hpp"
-#include "actors/providers/selection/operators.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,5 +1,5 @@
 // The journal in pages: transactions with their events.
-#include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "node/operations/events/transactions.hpp"
 #include "storage/records/group_expansion.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/operations/events/transactions.hpp"
 
-#include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "actors/shown_records.hpp"
 #include "node/operations/schema/input.hpp"
 

@@ -1,8 +1,8 @@
 // The CIDs of an FFS instance: their configs and storage status, pushing, replacing and removing.
 #include "node/operations/core/hot_reads.hpp"
 
-#include "actors/ffs/disowned.hpp"
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/disowned.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/core/instance_actors.hpp"

@@ -1,9 +1,9 @@
 // The default storage configs of the node and of each instance.
 #include "node/operations/ffs/configs.hpp"
 
-#include "actors/ffs/instances.hpp"
-#include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
+#include "actors/model/ffs/instances.hpp"
+#include "actors/model/ffs/push_rules.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/ffs/powergate_config.hpp"
 #include "node/operations/schema/json.hpp"

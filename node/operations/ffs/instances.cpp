@@ -1,5 +1,5 @@
 // FFS instances, their quotas, and the schedulers that they can use.
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 
 #include "actors/ffs_settings/requests.hpp"
 #include "actors/holdings/quota.hpp"

@@ -1,6 +1,6 @@
 // The addresses of an FFS instance. No instance can use another's address or the node's.
-#include "actors/ffs/instances.hpp"
 #include "actors/ffs_settings/requests.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "actors/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/filecoin/keys.hpp"

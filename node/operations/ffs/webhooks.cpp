@@ -1,6 +1,6 @@
 // Webhooks deliver the events of an FFS instance by HTTP POST.
-#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "node/operations/core/instance_actors.hpp"

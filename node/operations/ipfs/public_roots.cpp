@@ -1,5 +1,5 @@
 // Public roots: the contents and pins that every peer may fetch.
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 
 #include "node/operations/ipfs/requests.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/operations/node/catalog_status.hpp"
 
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "messages/types/times.hpp"

@@ -1,6 +1,6 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
-#include "actors/cluster/context.hpp"
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/cluster/context.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/wallet/requests.hpp"
 #include "adapters/chain/rpc_client.hpp"

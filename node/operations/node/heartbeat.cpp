@@ -1,8 +1,8 @@
 #include "node/operations/node/heartbeat.hpp"
 
-#include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/replicas.hpp"
-#include "actors/queue/job_records.hpp"
+#include "actors/model/queue/job_records.hpp"
+#include "actors/model/replicas/allocation.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "actors/support/chain_view.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/cluster/condition.hpp"

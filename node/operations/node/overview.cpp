@@ -1,5 +1,5 @@
 // The overview: totals by replication status, what needs attention, and the recent flow of data.
-#include "actors/queue/job_records.hpp"
+#include "actors/model/queue/job_records.hpp"
 #include "node/operations/cluster/attention.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/core/pages.hpp"

@@ -1,7 +1,7 @@
 #include "node/operations/node/setup_checks.hpp"
 
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "adapters/json/value.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"

@@ -1,10 +1,10 @@
 #include "node/operations/node/warm_checks.hpp"
 
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
+#include "actors/model/warm/payer.hpp"
+#include "actors/model/warm/requests.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/service/ask_warm.hpp"
-#include "actors/warm/records/payer.hpp"
-#include "actors/warm/records/requests.hpp"
-#include "actors/warm/records/storage_rules.hpp"
 #include "storage/ethereum/text.hpp"
 
 namespace weir::api {

@@ -1,5 +1,5 @@
 // Looking up providers by their metrics, and the sources of those metrics.
-#include "actors/datasets/records/ranking.hpp"
+#include "actors/model/datasets/ranking.hpp"
 #include "actors/replication/metric_collector.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"

@@ -1,5 +1,5 @@
 // The operations on single deals and tracked clients.
-#include "actors/datasets/records/dataset_records.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/replication/client_tracker.hpp"
 #include "actors/replication/replicator.hpp"
 #include "messages/types/text.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/collections/version_reads.hpp"
 #include "actors/datasets/dataset_requests.hpp"
-#include "actors/datasets/records/dataset_cleanup.hpp"
+#include "actors/model/datasets/dataset_cleanup.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/content_paths.hpp"
 #include "node/operations/resolve/candidate_search.hpp"

@@ -1,8 +1,8 @@
 #include "node/operations/resolve/name_recovery.hpp"
 
-#include "actors/content/collection_sets.hpp"
-#include "actors/content/entry_content.hpp"
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/model/contents/entry_content.hpp"
+#include "actors/model/verdict/collection_sets.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "storage/datasets/name_escape.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // The request that resolves NAME[@TIME][/PATH], and its response.
-#include "actors/content/verdict_fields.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api {

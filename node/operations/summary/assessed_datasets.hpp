@@ -1,7 +1,7 @@
 #pragma once
 // A data set with its verdict.
-#include "actors/content/verdict_fields.hpp"
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 
 namespace weir::api {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What the summary knows beyond the records of contents: the risks of pieces, the age of the chain's head, and when the
 // deals end. It is kept for each piece, as the records change.
-#include "actors/content/piece_risks.hpp"
+#include "actors/model/verdict/piece_risks.hpp"
 #include "actors/support/chain_view.hpp"
 #include "node/operations/summary/deal_counts.hpp"
 #include "node/operations/summary/views.hpp"

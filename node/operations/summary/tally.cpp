@@ -1,6 +1,6 @@
 #include "node/operations/summary/tally.hpp"
 
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/records/group_tables.hpp"

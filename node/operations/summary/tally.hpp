@@ -6,11 +6,11 @@
 // Only groups and the contents of FFS are kept in memory. When another content changes, what it was before comes from
 // a bounded cache or from the history of the records. A large store starts from a checkpoint and its groups.
 //
-// `health` counts the contents by their verdict (actors/content/verdict.hpp). The older totals divide the same
+// `health` counts the contents by their verdict (actors/model/verdict/verdict.hpp). The older totals divide the same
 // contents: *safe* has those whose verdict is safe, *on their way* those in a piece whose deals are being made or
 // replaced, and *none* all others.
-#include "actors/content/verdict.hpp"
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/operations/summary/deal_counts.hpp"

@@ -1,5 +1,5 @@
 // How the totals start: from a checkpoint and the journal, or from a pass over the records.
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "storage/records/content_groups.hpp"

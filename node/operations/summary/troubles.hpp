@@ -1,7 +1,7 @@
 #pragma once
 // What needs somebody, by cause: a piece that lacks providers holds up hundreds
 // of contents, and is one problem. Kept as it changes; the worst is told first.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "messages/types/records.hpp"
 
 #include <map>

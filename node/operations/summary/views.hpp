@@ -1,6 +1,6 @@
 #pragma once
 // The responses of GET /summary and GET /flow.
-#include "actors/content/verdict_fields.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "node/operations/summary/troubles.hpp"
 
 #include <array>

@@ -1,5 +1,5 @@
 // The seed that the node's keys come from, and the secrets that can leave the node.
-#include "actors/encryption/service/encryption_service.hpp"
+#include "actors/encryption/encryption_service.hpp"
 #include "actors/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 

@@ -1,10 +1,10 @@
 // Warm Storage: the account, its data sets, deposits, withdrawals and the budgets for rent.
-#include "actors/accounts/users.hpp"
-#include "actors/ffs/instances.hpp"
-#include "actors/warm/budget_usage.hpp"
-#include "actors/warm/records/payer.hpp"
-#include "actors/warm/records/requests.hpp"
-#include "actors/warm/records/storage_rules.hpp"
+#include "actors/model/accounts/users.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/ffs/instances.hpp"
+#include "actors/model/warm/payer.hpp"
+#include "actors/model/warm/requests.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/ethereum/text.hpp"
 

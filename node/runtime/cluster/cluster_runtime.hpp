@@ -1,6 +1,6 @@
 #pragma once
 // The running cluster side of a member: the network between the members, and the actors below the actor tree.
-#include "actors/cluster/context.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/support/timer.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/cluster/member_file.hpp"

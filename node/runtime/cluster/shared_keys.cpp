@@ -1,6 +1,6 @@
 #include "node/runtime/cluster/shared_keys.hpp"
 
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/file.hpp"

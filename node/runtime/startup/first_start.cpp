@@ -1,6 +1,6 @@
 #include "node/runtime/startup/first_start.hpp"
 
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "actors/support/service/directory.hpp"
 #include "actors/wallet/requests.hpp"
 #include "node/runtime/startup/ask.hpp"

@@ -1,6 +1,6 @@
 // Batches on their way through a bucket into the groups of a piece.
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/ipfs/records/tables.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/records/content_groups.hpp"
 #include "tests/actors/support/bucket_requests.hpp"

@@ -1,5 +1,5 @@
 // Scheduled checks of copies, the replacement rules, and the guard on offloading.
-#include "actors/content/explain.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

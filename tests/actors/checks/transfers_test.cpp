@@ -1,5 +1,5 @@
 // Transfers to providers: counted for each token, given up when they stand still, limited by the rate.
-#include "actors/checks/transfer_meter.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

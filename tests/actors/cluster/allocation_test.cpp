@@ -1,4 +1,4 @@
-#include "actors/cluster/objects/allocation.hpp"
+#include "actors/model/replicas/allocation.hpp"
 
 #include "actors/cluster/replication/phi_detector.hpp"
 

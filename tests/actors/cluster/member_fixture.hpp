@@ -1,8 +1,8 @@
 #pragma once
 // The member "self" of a cluster of two. Its consensus is the plain record store, and the member "other" is a stand-in.
-#include "actors/cluster/objects/allocation.hpp"
-#include "actors/cluster/objects/components.hpp"
-#include "actors/cluster/objects/pins.hpp"
+#include "actors/model/replicas/allocation.hpp"
+#include "actors/model/replicas/components.hpp"
+#include "actors/model/replicas/pins.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 

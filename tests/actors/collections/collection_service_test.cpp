@@ -1,8 +1,8 @@
 // The collections service on a whole node.
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
-#include "actors/collections/tables.hpp"
-#include "actors/ipfs/records/tables.hpp"
+#include "actors/model/collections/tables.hpp"
+#include "actors/model/ipfs/tables.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::collections {

@@ -1,5 +1,5 @@
 // What is said of a content fits together.
-#include "actors/content/explain.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

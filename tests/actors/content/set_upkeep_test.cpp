@@ -1,11 +1,11 @@
 // The rollup, offloading, regrouping, the release gate and the invariants, on groups of contents.
-#include "actors/catalog/invariants.hpp"
 #include "actors/content/local_copy_changes.hpp"
-#include "actors/content/release_gate.hpp"
-#include "actors/deals/records/plan.hpp"
 #include "actors/deals/rollup.hpp"
-#include "actors/deals/rollup_records.hpp"
 #include "actors/maintenance/regrouping.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/invariants/invariants.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 #include "storage/records/group_tables.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 

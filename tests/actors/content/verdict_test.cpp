@@ -1,6 +1,6 @@
-#include "actors/content/verdict.hpp"
+#include "actors/model/verdict/verdict.hpp"
 
-#include "actors/datasets/records/replication_tables.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"

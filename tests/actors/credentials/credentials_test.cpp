@@ -1,4 +1,4 @@
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 
 #include "tests/support/temp_dir.hpp"
 

@@ -1,7 +1,7 @@
 // What keeps the bill predictable: piece sizes, padding approval, the budget, estimates and named providers.
 #include "actors/deals/maker/estimate.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/approval.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/approval.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/bucket_requests.hpp"

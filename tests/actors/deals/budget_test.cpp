@@ -1,8 +1,8 @@
 // Whom the budgets charge, and what goes first in the node's.
-#include "actors/deals/budget/budget.hpp"
-#include "actors/deals/budget/user_budgets.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/budgets/budget.hpp"
+#include "actors/model/budgets/user_budgets.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

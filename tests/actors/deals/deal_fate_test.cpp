@@ -1,5 +1,5 @@
 // A deal is replaced only when it is known not to be on chain.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 #include "tests/support/log_lines.hpp"

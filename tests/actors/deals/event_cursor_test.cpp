@@ -1,4 +1,4 @@
-#include "actors/deals/tracker/event_cursor.hpp"
+#include "actors/model/deals/event_cursor.hpp"
 
 #include <functional>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What the services of deals report to `weir doctor`, and how they continue when the cause is gone.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

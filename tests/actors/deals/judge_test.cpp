@@ -1,5 +1,5 @@
 // What the chain can show of a deal, and what its record may become.
-#include "actors/deals/tracker/judge.hpp"
+#include "actors/model/deals/judge.hpp"
 
 #include <gtest/gtest.h>
 

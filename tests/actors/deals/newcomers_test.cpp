@@ -1,6 +1,6 @@
 // A network as large as the real one, most of whose miners have long been abandoned, and years in which nothing
 // changes.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 

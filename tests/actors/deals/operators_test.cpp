@@ -1,5 +1,5 @@
 // Which providers are one operator, and what selection makes of operators, faults and retrieval checks.
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/providers/select.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

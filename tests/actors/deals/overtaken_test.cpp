@@ -1,5 +1,5 @@
 // The deal maker while something else happens: what it plans for is gone, or whom it asks dies.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/bucket_requests.hpp"

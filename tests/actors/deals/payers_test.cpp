@@ -1,5 +1,5 @@
 // Several addresses pay for deals: each waits for its own money, and spends it once.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

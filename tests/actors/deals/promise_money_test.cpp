@@ -1,7 +1,7 @@
 // The promise of deals where money is short, or providers want more of it.
-#include "actors/content/explain.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

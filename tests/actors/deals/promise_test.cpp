@@ -1,8 +1,8 @@
 // The promise of six good deals on distinct providers, kept through refusals,
 // silence, slashing, reorganisations, ends and empty wallets.
-#include "actors/content/explain.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {

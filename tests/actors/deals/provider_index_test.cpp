@@ -1,6 +1,6 @@
 // X1: what the node knows of providers, from the chain and from themselves.
-#include "actors/deals/records/provider_rules.hpp"
-#include "actors/providers/selection/select.hpp"
+#include "actors/model/deals/provider_rules.hpp"
+#include "actors/model/providers/select.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

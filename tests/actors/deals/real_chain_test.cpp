@@ -1,5 +1,5 @@
 // What is otherwise on the main network than on a devnet.
-#include "actors/deals/records/requests.hpp"
+#include "actors/model/deals/requests.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

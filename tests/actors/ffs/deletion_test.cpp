@@ -3,8 +3,8 @@
 #include "actors/content/changes.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
 #include "actors/ffs/instances/instance_removal.hpp"
-#include "actors/ffs/webhooks/webhook_rules.hpp"
 #include "actors/holdings/pins.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "tests/actors/ffs/layers_fixture.hpp"
 
 #include <fstream>

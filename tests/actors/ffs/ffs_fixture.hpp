@@ -1,7 +1,7 @@
 #pragma once
 // FFS over the whole domain on the deterministic scheduler: two instances, four
 // providers, and what a test does with them.
-#include "actors/ffs/instances.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

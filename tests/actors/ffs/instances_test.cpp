@@ -1,5 +1,5 @@
-#include "actors/ffs/instances.hpp"
 #include "actors/ffs/instances/instance_removal.hpp"
+#include "actors/model/ffs/instances.hpp"
 #include "storage/records/store.hpp"
 #include "tests/support/temp_dir.hpp"
 

@@ -1,8 +1,8 @@
 // FFS over the whole domain on the deterministic scheduler: configs become
 // jobs, jobs become pins and deals, whatever happens in between.
-#include "actors/content/explain.hpp"
 #include "actors/ffs/jobs/job_queue.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {

@@ -1,6 +1,6 @@
 // Data that was promised to last: deals near their end, renewals that fail, and
 // what the entry says when nothing is left.
-#include "actors/content/explain.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/ffs/layers_fixture.hpp"
 
 namespace weir::test {

@@ -1,7 +1,7 @@
 // A job whose deals need the operator's approval or more budget waits, says why, and then finishes.
-#include "actors/content/explain.hpp"
-#include "actors/deals/records/plan.hpp"
-#include "actors/providers/approval.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/approval.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 
 namespace weir::test {

@@ -1,6 +1,6 @@
 // Webhooks over the whole domain: what concerns an instance is delivered in
 // order and at least once, whatever the receiver and the node do.
-#include "actors/ffs/webhooks/webhook_rules.hpp"
+#include "actors/model/ffs/webhook_rules.hpp"
 #include "messages/actors/webhook_retry.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 

@@ -1,8 +1,8 @@
 // The service that owns FFS instances, their default configs and addresses, and their webhooks.
-#include "actors/credentials/tokens.hpp"
-#include "actors/ffs/instances.hpp"
-#include "actors/ffs/instances/push_rules.hpp"
 #include "actors/ffs_settings/requests.hpp"
+#include "actors/model/credentials/tokens.hpp"
+#include "actors/model/ffs/instances.hpp"
+#include "actors/model/ffs/push_rules.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::test {

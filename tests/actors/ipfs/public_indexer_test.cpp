@@ -1,7 +1,7 @@
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/public_links.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

@@ -1,5 +1,5 @@
 // The same bytes are added again: while they are safe, and after all copies of them were lost.
-#include "actors/content/explain.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

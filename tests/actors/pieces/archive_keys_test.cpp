@@ -1,6 +1,6 @@
-#include "actors/encryption/archive_keys.hpp"
+#include "actors/model/encryption/archive_keys.hpp"
 
-#include "actors/encryption/encryption_rules.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"

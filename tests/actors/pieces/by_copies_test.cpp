@@ -1,6 +1,6 @@
 // One content that is promised many copies does not give them to all others in its bucket.
-#include "actors/content/explain.hpp"
-#include "actors/pieces/by_copies.hpp"
+#include "actors/model/pieces/by_copies.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 

@@ -1,5 +1,5 @@
 // A byte of a piece's file changes on the disk: no provider is sent to it, and none is blamed.
-#include "actors/content/explain.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>

@@ -1,4 +1,4 @@
-#include "actors/pieces/dense_plan.hpp"
+#include "actors/model/pieces/dense_plan.hpp"
 
 #include "storage/car/car_writer.hpp"
 #include "storage/filecoin/cbor.hpp"

@@ -1,4 +1,4 @@
-#include "actors/pieces/encrypted_plan.hpp"
+#include "actors/model/pieces/encrypted_plan.hpp"
 
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"

@@ -1,6 +1,6 @@
 // A piece of which hardly anything is wanted is not renewed: what is left of it is packed anew.
-#include "actors/catalog/old_place.hpp"
-#include "actors/content/explain.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/verdict/explain.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "actors/pieces/plan.hpp"
+#include "actors/model/pieces/plan.hpp"
 
 #include "storage/hash/block_cid.hpp"
 #include "storage/pieces/piece_file.hpp"

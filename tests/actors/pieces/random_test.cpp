@@ -3,8 +3,8 @@
 // read as long as somebody has it, and no piece has more deals than it needs. In the end everything is safe.
 //
 // WEIR_OPERATIONS says how many steps, WEIR_SEED from which seed.
-#include "actors/catalog/rollup_rules.hpp"
-#include "actors/deals/records/deal_records.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <cstdlib>

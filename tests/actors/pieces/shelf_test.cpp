@@ -1,6 +1,6 @@
 // Piece files that nobody needs any more go; those that somebody needs stay,
 // whatever comes in between.
-#include "actors/pieces/files/block_index.hpp"
+#include "actors/holdings/pieces/block_index.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 

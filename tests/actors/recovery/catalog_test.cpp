@@ -1,4 +1,4 @@
-#include "actors/providers/approval.hpp"
+#include "actors/model/providers/approval.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/users/requests.hpp"
 #include "storage/datasets/file_list.hpp"

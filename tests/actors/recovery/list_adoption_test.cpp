@@ -1,6 +1,6 @@
 // Recovers from pieces that the test writes itself, for the cases that a node cannot be made to produce on demand.
-#include "actors/catalog/old_place.hpp"
 #include "actors/collections/version_reads.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/rebuild/rebuild.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "storage/car/car_header.hpp"

@@ -1,4 +1,4 @@
-#include "actors/recovery/format/part_items.hpp"
+#include "actors/model/catalog/part_items.hpp"
 #include "storage/age/stream.hpp"
 #include "tests/support/noise.hpp"
 

@@ -1,7 +1,7 @@
 // The rules of the accounts service, and the deletion of users.
-#include "actors/accounts/deletion.hpp"
-#include "actors/credentials/tokens.hpp"
-#include "actors/providers/provider_choices.hpp"
+#include "actors/model/accounts/deletion.hpp"
+#include "actors/model/credentials/tokens.hpp"
+#include "actors/model/providers/provider_choices.hpp"
 #include "actors/users/provider_requests.hpp"
 #include "actors/users/requests.hpp"
 #include "actors/users/serial_numbers.hpp"

@@ -1,5 +1,5 @@
 // FIL comes back out of the market's escrow, but for what deals need of it.
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

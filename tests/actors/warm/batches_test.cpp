@@ -1,5 +1,5 @@
+#include "actors/model/warm/removal_batch.hpp"
 #include "actors/warm/addition_reader.hpp"
-#include "actors/warm/removal_batch.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::warm {

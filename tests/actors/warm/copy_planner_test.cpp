@@ -1,9 +1,9 @@
 // The providers, sets and nonces of new warm copies, and the budgets and funds that limit them.
 #include "actors/warm/copy_planner.hpp"
 
-#include "actors/catalog/old_place.hpp"
-#include "actors/deals/budget/tables.hpp"
-#include "actors/ipfs/records/public_roots.hpp"
+#include "actors/model/budgets/tables.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/ipfs/public_roots.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 #include <algorithm>

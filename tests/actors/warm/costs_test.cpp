@@ -1,7 +1,7 @@
 // What changes take from the funds, the forecast of fees, and the account's date and alerts.
-#include "actors/warm/account_rules.hpp"
-#include "actors/warm/forecast.hpp"
-#include "actors/warm/records/payer.hpp"
+#include "actors/model/warm/account_rules.hpp"
+#include "actors/model/warm/forecast.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {

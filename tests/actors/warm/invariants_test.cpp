@@ -1,5 +1,5 @@
-#include "actors/catalog/content_versions.hpp"
-#include "actors/catalog/invariants.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/invariants/invariants.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 #include "tests/support/invariant_listener.hpp"

@@ -1,5 +1,5 @@
-#include "actors/content/release_gate.hpp"
-#include "actors/deals/records/plan.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {

@@ -1,6 +1,6 @@
 #include "actors/warm/repacking.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {

@@ -1,7 +1,7 @@
 // Which warm copies are removed, and above all which are not.
 #include "actors/warm/retention.hpp"
 
-#include "actors/catalog/old_place.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 #include <functional>

@@ -1,9 +1,9 @@
 #pragma once
 // A record store with one warm piece, for the rules that decide about its copies.
-#include "actors/catalog/rollup_rules.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/warm/copies.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/held_releases.hpp"
-#include "actors/warm/records/copies.hpp"
 #include "messages/types/warm.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "tests/support/temp_dir.hpp"

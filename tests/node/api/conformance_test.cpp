@@ -1,6 +1,6 @@
 // The table of endpoints against a running node: who may call what, and what
 // comes back. Without a network, so nothing here waits for a chain.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/cli/help.hpp"

@@ -1,4 +1,4 @@
-#include "actors/deals/secret_text.hpp"
+#include "actors/model/deals/secret_text.hpp"
 #include "messages/types/base64.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"

@@ -1,8 +1,8 @@
 // What a member may write at an earlier feature level, and the journal entries that only level 2 has.
-#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/cluster/consensus/feature_gate.hpp"
-#include "actors/datasets/records/replication_tables.hpp"
-#include "actors/warm/records/tables.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/records/version_tables.hpp"

@@ -1,6 +1,6 @@
 // What a cluster stores stays readable, and forwarded operations can be encoded.
-#include "actors/cluster/consensus/consensus_records.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "adapters/raft/raft_format.hpp"
 #include "node/operations/core/hot_reads.hpp"
 #include "node/operations/core/operation.hpp"

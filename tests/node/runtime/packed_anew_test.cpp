@@ -1,5 +1,5 @@
 // What the API says of a content that was packed anew while the deals of its old piece run.
-#include "actors/catalog/old_place.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "node/cli/program/run.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/records/store.hpp"

@@ -1,5 +1,5 @@
 // What a start does with a data folder that another one left.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "adapters/devnet/devnet.hpp"
 #include "node/config/listeners.hpp"
 #include "storage/records/store.hpp"

@@ -1,5 +1,5 @@
 // An event stream and the token that it was opened with.
-#include "actors/credentials/tokens.hpp"
+#include "actors/model/credentials/tokens.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/records/store.hpp"
 #include "storage/records/transaction_builder.hpp"

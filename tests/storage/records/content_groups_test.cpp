@@ -1,6 +1,6 @@
 // Conflicts, limits and the stored form of groups. group_model_test.cpp compares their reads and events.
-#include "actors/catalog/old_place.hpp"
-#include "actors/cluster/consensus/consensus_records.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "tests/storage/records/group_fixture.hpp"

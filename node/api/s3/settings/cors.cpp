@@ -1,5 +1,5 @@
 // The CORS configuration of a bucket, and its effect on responses.
-#include "actors/credentials/credentials.hpp"
+#include "actors/model/credentials/credentials.hpp"
 #include "node/api/s3/settings.hpp"
 #include "node/api/s3/settings/cors_rules.hpp"
 

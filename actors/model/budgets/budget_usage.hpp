@@ -1,0 +1,44 @@
+#pragma once
+// What counts against the monthly budgets of warm storage. Plain logic; it reads every deal, so it blocks.
+#include "actors/model/budgets/piece_shares.hpp"
+#include "actors/model/warm/costs.hpp"
+#include "actors/support/committer.hpp"
+
+namespace weir::warm {
+
+/// A key cannot be empty, so the record of the whole node's budget has this owner, which is no valid user name.
+inline const owner_id node_budget_key{"/node"};
+
+inline owner_id budget_key(const owner_id& owner) {
+  return owner.value.empty() ? node_budget_key : owner;
+}
+
+/// The most that an owner's data may cost a month; none if there is no limit. An owner whose spending of FIL is limited
+/// has a limit of zero until the operator sets one, and so has an FFS instance on a node that uses the market.
+result<std::optional<token_amount>> rent_limit_of(const records::reader& state, const owner_id& owner,
+                                                  bool is_warm_node);
+
+/// What the owners of a new copy are charged for it. No budget stops a removal, so its fee is charged in advance.
+token_amount owner_fees_per_copy(const price_list& prices);
+
+struct budget_usage {
+  /// A month of rent and the fees of the last 30 days. The empty owner has the node's.
+  budgets::owner_amounts used;
+  std::set<std::string> rented_sets;
+  /// The rented sets that take pieces. The oldest `default_warm_copies` of them count only for the node. The price of a
+  /// further one is divided among its owners if all of them have a budget.
+  std::size_t open_sets = 0;
+};
+
+/// Without `by_owner` it gives only the node's usage, and reads no content.
+result<budget_usage> read_budget_usage(const records::reader& state, const price_list& prices, epoch now,
+                                       bool by_owner);
+
+/// For each owner of the piece, and under the empty owner for all of them: how many warm copies their contents had in
+/// the pieces from which they were repacked. That many copies of this piece are replacements.
+result<std::map<owner_id, std::uint32_t>> replaced_copies(const records::reader& state, const cid& piece_id);
+
+/// Deletes up to 1,000 charges that were made before `before`, of one owner or, with the empty owner, of all.
+result<transaction_builder> delete_charges(const records::reader& state, const owner_id& owner, epoch before);
+
+} // namespace weir::warm

@@ -1,0 +1,332 @@
+#include "actors/model/checks/copy_health.hpp"
+
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/providers/operators.hpp"
+#include "actors/model/warm/copies.hpp"
+#include "storage/filecoin/address_text.hpp"
+#include "storage/records/belongings.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+#include <tuple>
+
+namespace weir {
+
+using records::fact;
+
+namespace {
+
+/// The most that the time between two failed checks adds to a series, so that a node that was down does not take two
+/// failures for a week of them.
+constexpr epoch_delta max_counted_gap = 3 * epochs_per_day;
+
+std::string days_text(epoch_delta epochs) {
+  return std::to_string(epochs / epochs_per_day) + " days";
+}
+
+std::string fault_text(const deal& d) {
+  return d.is_warm() ? "The last proof is missing." : "The sector is faulty.";
+}
+
+void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoch now) {
+  if (!outcome.any()) {
+    d.check_failing_since = no_epoch;
+    d.check_failed_for = 0;
+  } else if (d.check_failing_since == no_epoch) {
+    d.check_failing_since = now;
+  } else if (others_answered) {
+    d.check_failed_for += std::clamp<epoch_delta>(now - d.checked_at, 0, max_counted_gap);
+  }
+  d.checked_at = now;
+  d.check_problem = outcome;
+}
+
+/// Builds the transaction of one round. `deals` holds every deal of the piece and is changed in place.
+struct health_update {
+  const records::reader& state;
+  const check_round& round;
+  const copy_check_options& options;
+  std::vector<deal> deals;
+  transaction_builder made;
+
+  const check_result* result_of(const deal& d) const {
+    auto found = round.results.find(d.uuid);
+    return found == round.results.end() || d.state != deal_state::active ? nullptr : &found->second;
+  }
+
+  bool passed_recently(const deal& d) const {
+    if (const auto* r = result_of(d); r && r->retrieval)
+      return !r->retrieval->any();
+    return d.checked_at != no_epoch && !d.check_problem.any() && round.now - d.checked_at < epochs_per_hour;
+  }
+
+  /// Tells a provider's failure from an outage of this node.
+  bool others_answered(const deal& failed) const {
+    bool alone = true;
+    for (const auto& d : deals) {
+      if (d.state != deal_state::active || d.provider == failed.provider)
+        continue;
+      if (passed_recently(d))
+        return true;
+      alone = false;
+    }
+    return alone && round.others_answered;
+  }
+
+  status update_provider(const address& id, bool passed) {
+    WEIR_TRY(auto before, state.find<provider>(id));
+    if (!before || (passed && before->value.checks_failing_since == no_epoch))
+      return {};
+    auto after = before->value;
+    after.check_failed_at = passed ? no_epoch : round.now;
+    if (passed || after.checks_failing_since == no_epoch)
+      after.checks_failing_since = after.check_failed_at;
+    made.update(*before, after);
+    return {};
+  }
+
+  status apply_results() {
+    std::map<address, bool> providers; // true if any of its deals passed
+    for (auto& d : deals) {
+      const auto* r = result_of(d);
+      if (r && r->faulty && *r->faulty != (d.faulty_since != no_epoch))
+        d.faulty_since = *r->faulty ? round.now : no_epoch;
+      if (!r || !r->retrieval)
+        continue;
+      bool passed = !r->retrieval->any();
+      bool counted = !passed && others_answered(d);
+      apply_retrieval(d, *r->retrieval, counted, round.now);
+      if (passed || (counted && d.keep_unsealed))
+        providers[d.provider] |= passed;
+    }
+    for (const auto& [id, passed] : providers)
+      WEIR_CHECK(update_provider(id, passed));
+    return {};
+  }
+
+  bool fails_for_long(const deal& d) const { return d.check_failed_for >= options.replace_after; }
+  bool faulty_for_long(const deal& d) const {
+    return d.faulty_since != no_epoch && round.now - d.faulty_since >= options.replace_after;
+  }
+  bool has_successor(const deal& d) const {
+    return std::ranges::any_of(deals, [&](const deal& x) { return is_good(x.state) && x.replaces == d.uuid; });
+  }
+
+  /// Of the copies that one operator holds for the same promise, the best counts and the others name its provider.
+  status mark_shared_operators() {
+    WEIR_TRY(auto operators, operators_of(state, deals));
+    auto rank = [&](const deal& d) {
+      return std::tuple{!fails_for_long(d) && !faulty_for_long(d), !d.written_off, d.end};
+    };
+    std::map<std::pair<content_id, address>, const deal*> best;
+    auto competes = [&](const deal& d) { return d.state == deal_state::active && !has_successor(d); };
+    for (const auto& d : deals) {
+      if (!competes(d))
+        continue;
+      auto& holder = best[{d.content, operators.of(d.provider)}];
+      if (holder == nullptr || rank(d) > rank(*holder))
+        holder = &d;
+    }
+    for (auto& d : deals) {
+      const auto* holder = competes(d) ? best.at({d.content, operators.of(d.provider)}) : &d;
+      d.same_operator_as = holder->provider == d.provider ? address{} : holder->provider;
+    }
+    return {};
+  }
+
+  bool replaced_recently() const {
+    return std::ranges::any_of(deals, [&](const deal& d) {
+      return d.written_off_at != no_epoch && round.now - d.written_off_at < options.replacement_gap;
+    });
+  }
+
+  /// The defect that has lasted long enough to be reported.
+  problem defect_of(const deal& d) const {
+    auto name = "Provider " + filecoin::to_text(d.provider);
+    auto duration = " for " + days_text(options.replace_after) + " or more.";
+    if (d.is_warm() && d.end != open_end)
+      return warm::termination_notice(d);
+    if (!d.same_operator_as.empty())
+      return {errc::precondition, name + " has the same operator as " + filecoin::to_text(d.same_operator_as)
+                                      + ", so their copies count as one."};
+    if (faulty_for_long(d))
+      return {errc::chain_error,
+              name + " has not proven " + (d.is_warm() ? "" : "the sector of ") + "this copy" + duration};
+    if (d.check_failing_since != no_epoch && d.checked_at - d.check_failing_since >= options.replace_after)
+      return {errc::unreachable, name + " has failed retrieval checks" + duration};
+    return {};
+  }
+
+  /// Writes the deal off if the rules allow it. Returns the sentence that says what was decided.
+  std::string decide(deal& d) {
+    if (!d.written_off && !d.replaceable)
+      return "The deal was imported or made before Weir checked copies, so it is not replaced automatically.";
+    if (!d.written_off && !d.keep_unsealed)
+      return "The deal is sealed-only, so it is not replaced automatically.";
+    if (!d.written_off && d.same_operator_as.empty()) {
+      if (!fails_for_long(d) && !faulty_for_long(d))
+        return "It is not replaced yet, because no other provider answered for part of that time.";
+      if (replaced_recently() && !(d.is_warm() && faulty_for_long(d)))
+        return "It is not replaced yet, because another copy of the piece was replaced in the last "
+               + days_text(options.replacement_gap) + ".";
+      d.written_off_at = round.now;
+    }
+    d.written_off = true;
+    return "The deal no longer counts as a copy.";
+  }
+
+  void evaluate(deal& d) {
+    if (auto defect = defect_of(d); defect.any()) {
+      d.alert = {defect.code, defect.message + " " + decide(d)};
+    } else if (!d.written_off || (!d.check_problem.any() && d.faulty_since == no_epoch)) {
+      d.alert = {};
+      d.written_off = false;
+    }
+  }
+
+  status emit(event_kind kind, const deal& d, records::facts::value_type verdict, const std::string& message) {
+    records::facts fields{fact("piece", d.piece), fact("provider", filecoin::to_text(d.provider)),
+                          fact("dealId", d.id),   fact("start", d.start),
+                          fact("end", d.end),     std::move(verdict)};
+    if (!message.empty())
+      fields.push_back(fact("message", message));
+    WEIR_TRY(auto owner, records::owner_of(state, d));
+    made.say(kind, d.uuid.value, std::move(owner), std::move(fields));
+    return {};
+  }
+
+  status write(const deal& d) {
+    auto health = [](const deal& x) {
+      return std::tuple{x.checked_at == no_epoch, x.check_problem.any(), x.faulty_since,
+                        x.same_operator_as,       x.written_off,         x.alert.any()};
+    };
+    WEIR_TRY(auto before, state.get<deal>(d.uuid));
+    const auto& old = before.value;
+    bool changed = health(old) != health(d);
+    bool new_alert = d.alert.any() && d.alert.message != old.alert.message;
+    if (!changed && !new_alert && old.checked_at == d.checked_at)
+      return {};
+    made.update(before, d);
+    if (new_alert)
+      return emit(event_kind::deal_unhealthy, d, fact("writtenOff", d.written_off), d.alert.message);
+    if (!changed)
+      return {};
+    bool faulty = d.faulty_since != no_epoch;
+    bool healthy = !faulty && !d.check_problem.any() && !d.alert.any();
+    return emit(event_kind::deal_checked, d, fact("healthy", healthy),
+                faulty ? fault_text(d) : d.check_problem.message);
+  }
+};
+
+/// Why the deal does not show that the data can be fetched back; empty if it does.
+std::string objection_to(const deal& d, const check_results& results) {
+  if (!d.keep_unsealed)
+    return "The deal is sealed-only.";
+  if (d.faulty_since != no_epoch)
+    return fault_text(d);
+  if (d.is_warm() && (d.warm.unpaid || d.end != open_end))
+    return d.warm.unpaid ? "The rent is not paid." : "The data set was terminated.";
+  auto found = results.find(d.uuid);
+  if (found == results.end() || !found->second.retrieval)
+    return "The check could not be run; try again.";
+  return found->second.retrieval->message;
+}
+
+} // namespace
+
+bool is_local_failure(errc code) {
+  return code == errc::overloaded || code == errc::shutting_down || code == errc::cancelled || code == errc::internal
+         || code == errc::precondition;
+}
+
+problem as_check_problem(const error& e) {
+  auto text = e.message.empty() ? std::string{info(e.code).title} : e.message;
+  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+  return {e.code, text.ends_with('.') ? text : text + "."};
+}
+
+result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
+  return deals;
+}
+
+result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
+                                          const copy_check_options& options) {
+  WEIR_TRY(auto deals, deals_of_piece(state, round.piece));
+  health_update update{state, round, options, std::move(deals), {}};
+  WEIR_CHECK(update.apply_results());
+  WEIR_CHECK(update.mark_shared_operators());
+  for (auto& d : update.deals) {
+    if (d.state != deal_state::active)
+      continue;
+    update.evaluate(d);
+    WEIR_CHECK(update.write(d));
+  }
+  return std::move(update.made);
+}
+
+bool is_decided(const deal& d) {
+  return d.alert.any() && (d.written_off || !d.replaceable || !d.keep_unsealed);
+}
+
+epoch next_check_at(const deal& d, const copy_check_options& options) {
+  if (d.checked_at == no_epoch)
+    return no_epoch;
+  if (!d.check_problem.any() || is_decided(d))
+    return d.checked_at + options.interval;
+  // A first failure is often transient: Curio serves a piece only once it has indexed it.
+  return d.checked_at + (d.check_failing_since == d.checked_at ? epochs_per_hour : epochs_per_day);
+}
+
+bool needs_retrieval(const records::reader& state, const deal& x, epoch now,
+                     const std::map<address, epoch>& last_probed, const copy_check_options& options) {
+  if (next_check_at(x, options) <= now)
+    return true;
+  if (now - x.checked_at < epochs_per_day)
+    return false;
+  auto last = last_probed.find(x.provider);
+  if (last == last_probed.end() || now - last->second >= epochs_per_day)
+    return true;
+  auto p = state.find<provider>(x.provider);
+  return !is_decided(x) && p && *p && (*p)->value.checks_failing_since != no_epoch;
+}
+
+status check_readable(std::span<const deal> deals, const check_results& results, const std::string& local_failure) {
+  std::string reasons = local_failure.empty() ? "" : " " + local_failure;
+  for (const auto& d : deals) {
+    const auto found = results.find(d.uuid);
+    const auto outcome = found == results.end() ? std::nullopt : found->second.retrieval;
+    if (outcome && !outcome->any())
+      return {};
+    if (outcome)
+      reasons += " " + filecoin::to_text(d.provider) + ": " + outcome->message;
+  }
+  return fail(errc::unreachable, deals.empty() ? "No provider has an active deal for the piece."
+                                               : "No provider returned the piece." + reasons);
+}
+
+status check_retrievable(const records::reader& state, std::span<const deal> deals, const check_results& results) {
+  WEIR_TRY(auto operators, operators_of(state, deals));
+  std::set<address> holding, passed;
+  std::string reasons;
+  for (const auto& d : deals) {
+    holding.insert(operators.of(d.provider));
+    if (auto why = objection_to(d, results); why.empty())
+      passed.insert(operators.of(d.provider));
+    else
+      reasons += " " + filecoin::to_text(d.provider) + ": " + why;
+  }
+  auto needed = std::clamp<std::size_t>(holding.size(), 1, 2);
+  if (passed.size() >= needed)
+    return {};
+  auto have = std::to_string(passed.size());
+  return fail(errc::precondition,
+              "The local copy is kept: " + std::string{needed == 1 ? "its only operator" : "two operators"}
+                  + " must pass a retrieval check first, and " + have + " did." + reasons
+                  + " `weir offload --force` drops it anyway, at the risk of losing the data.",
+              have, std::to_string(needed));
+}
+
+} // namespace weir

@@ -1,0 +1,57 @@
+#include "actors/model/collections/append_only.hpp"
+
+#include "actors/model/contents/content_versions.hpp"
+
+#include <set>
+
+namespace weir::collections {
+
+status check_may_write(const caller& who, const records::reader& state, const collection_id& id) {
+  if (!is_append_only(who))
+    return {};
+  WEIR_TRY(const auto policy, policy_of(state, id));
+  if (policy.versioning == versioning_state::on)
+    return {};
+  return fail(errc::forbidden, "An append-only key can write only to a collection that keeps versions. Turn them on "
+                               "with a key that has full access.");
+}
+
+status check_may_remove_version(const caller& who) {
+  return is_append_only(who) ? fail(errc::forbidden, "An append-only key cannot remove a version.") : status{};
+}
+
+status enforce_append_only(const caller& who, const records::reader& state, transaction_builder& t) {
+  if (!is_append_only(who))
+    return {};
+  auto edit = t.take();
+  std::set<collection_id> written;
+  std::set<records::table_of<collection_entry>::key_type> with_history;
+  for (auto& m : edit.mutations) {
+    if (m.table != table_id::entry_versions)
+      continue;
+    if (!m.value)
+      return check_may_remove_version(who);
+    WEIR_TRY(auto old, records::decode<entry_version>(*m.value));
+    written.insert(old.entry.collection);
+    with_history.emplace(old.entry.collection, old.entry.path);
+    old.delete_marker ? set_protects_previous(old.entry) : protect_from_rules(old);
+    m.value = records::encode(old);
+  }
+  for (auto& m : edit.mutations) {
+    if (m.table != table_id::collection_entries)
+      continue;
+    const auto key = records::decode_key<records::table_of<collection_entry>::key_type>(m.key);
+    written.insert(key ? std::get<0>(*key) : collection_id{});
+    if (key && m.value && with_history.contains(*key)) {
+      WEIR_TRY(auto entry, records::decode<collection_entry>(*m.value));
+      set_protects_previous(entry);
+      m.value = records::encode(entry);
+    }
+  }
+  for (const auto& id : written)
+    WEIR_CHECK(check_may_write(who, state, id));
+  t = transaction_builder{std::move(edit)};
+  return {};
+}
+
+} // namespace weir::collections

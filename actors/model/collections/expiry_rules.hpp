@@ -1,0 +1,33 @@
+#pragma once
+// When the retention rule and the lifecycle rules of a collection remove something. Pure functions; none of them
+// considers locks.
+#include "actors/model/contents/entry_attributes.hpp"
+
+namespace weir::collections {
+
+/// When the rule stops keeping a version that was current from `written` until `replaced`, apart from `rule.last`.
+unix_ms retention_end(const retention_rule& rule, unix_ms written, unix_ms replaced);
+
+/// The longest time that the policy's `keep.within_s` can mean. It is longer than that if the rule was given with a
+/// bare "m", or if an earlier release stored a value that looks as if it was.
+std::uint64_t longest_within(const collection_policy& policy);
+/// Sets `keep.within_s`. `longest` is the same text with each bare "m" as months.
+void set_within(collection_policy& policy, std::uint64_t seconds, std::uint64_t longest);
+/// The warning for a duration that has two readings; empty if both are the same.
+std::string within_warning(std::uint64_t seconds, std::uint64_t longest);
+
+struct lifecycle_expiry {
+  unix_ms time;
+  std::string rule; ///< its id
+};
+/// When a lifecycle rule deletes a current entry.
+std::optional<lifecycle_expiry> expiry_of(const collection_policy& policy, const collection_entry& entry);
+/// When a lifecycle rule removes an old version, of whose path `newer` old versions are newer.
+std::optional<unix_ms> noncurrent_expiry(const collection_policy& policy, const entry_version& old, std::size_t newer);
+/// When a lifecycle rule removes a delete marker that is the only version of its path.
+std::optional<unix_ms> marker_expiry(const collection_policy& policy, const collection_entry& marker);
+/// When a lifecycle rule aborts a multipart upload.
+std::optional<lifecycle_expiry> upload_expiry(const collection_policy& policy, const std::string& path,
+                                              unix_ms created);
+
+} // namespace weir::collections

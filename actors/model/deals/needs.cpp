@@ -1,0 +1,43 @@
+#include "actors/model/deals/needs.hpp"
+
+#include "storage/records/loose_contents.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+bool awaits_bytes(const deal& d) {
+  return is_good(d.state) && d.state < deal_state::activated;
+}
+
+result<bool> wants_deals(const records::reader& state, const piece& p, const deal_policy& policy, epoch now) {
+  WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
+  if (plan_deals(p, deals_for({}, deals), policy, now).wanted > 0)
+    return true;
+  WEIR_TRY(auto contents, records::loose_keys_of_piece(state, p.cid));
+  for (auto& key : contents) {
+    WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
+    if (c && c->value.terms.own && plan_deals(c->value, deals_for(c->value.id, deals), policy, now).wanted > 0)
+      return true;
+  }
+  return false;
+}
+
+result<bool> is_wanted(const records::reader& state, const deal& d, const deal_policy& policy, epoch now) {
+  WEIR_TRY(auto deals, deals_of_piece(state, d.piece));
+  std::erase_if(deals, [](const deal& x) { return x.state == deal_state::intended; });
+  auto taken = deals_for(d.content, deals);
+  if (d.content.value.empty()) {
+    WEIR_TRY(auto p, state.find<piece>(d.piece));
+    return p && plan_deals(p->value, taken, policy, now).wanted > 0;
+  }
+  WEIR_TRY(auto c, state.find<content>(d.content));
+  return c && plan_deals(c->value, taken, policy, now).wanted > 0;
+}
+
+result<bool> is_with_nobody(const records::reader& state, const cid& piece) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece));
+  return std::none_of(deals.begin(), deals.end(), [](const deal& x) { return is_good(x.state); });
+}
+
+} // namespace weir

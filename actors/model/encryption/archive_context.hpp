@@ -1,0 +1,28 @@
+#pragma once
+// What the actors of one tree share for encryption and the catalog. They reach it as `domain::archive`.
+#include "messages/types/encryption.hpp"
+#include "messages/types/result.hpp"
+
+#include <memory>
+
+namespace weir {
+
+namespace filecoin {
+class keystore;
+}
+namespace records {
+class reader;
+}
+class catalog_supplier;
+
+struct archive_context {
+  archive_options options;
+  /// Only read, through actors/model/encryption/archive_keys.hpp. Its files are replaced atomically, so any thread may.
+  std::shared_ptr<const filecoin::keystore> keys;
+  /// Set before the first actor starts. If it is null, pieces carry no catalog.
+  std::shared_ptr<catalog_supplier> catalog = {};
+  /// Reads the cluster's feature level. Null on a node that is alone.
+  result<std::uint64_t> (*feature_level)(const records::reader&) = nullptr;
+};
+
+} // namespace weir

@@ -1,0 +1,129 @@
+// The gate's rules for the files of pieces and the blocks of contents.
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/gate/sparse_pieces.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir {
+
+namespace {
+
+/// Twice the interval of retrieval checks.
+constexpr epoch_delta max_check_age = 14 * epochs_per_day;
+/// The most verified copies that the release of a local copy needs. A content that has one copy needs only that.
+constexpr std::uint32_t max_verified_copies = 2;
+
+constexpr const char* chain_not_current = "The node has no current view of the chain, so its deals are no evidence.";
+
+bool is_given_up(const content& c) {
+  return c.state == content_state::removed || (c.state == content_state::failed && c.may_be_dropped);
+}
+
+/// What the contents of a piece need of its deals before the local file goes.
+struct remote_need {
+  std::uint32_t copies = 0;     ///< 0 if no content needs the piece
+  epoch_delta renew_before = 0; ///< a deal that ends within this time is due for renewal
+  bool is_generated = false;    ///< the owner chose not to store this CAR, which is made from its source
+};
+
+result<remote_need> remote_need_of(const records::reader& state, const cid& piece_id, const deal_policy& policy) {
+  remote_need need{.is_generated = datasets::has_car_source(state, piece_id)};
+  WEIR_CHECK(each_placed_set(state, piece_id, [&](const content_set& set, std::uint32_t part) {
+    const auto& c = set.sample;
+    if (part != old_part && !is_given_up(c)) { // one that has left holds its blocks itself, or is in another piece
+      need.copies = std::max(need.copies, std::clamp(c.copies, 1U, max_verified_copies));
+      need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
+    }
+    return true;
+  }));
+  return need;
+}
+
+/// Returns why the deals cannot stand in for the local file, or nothing if they can.
+std::string missing_evidence(const std::vector<deal>& deals, const remote_need& need, epoch now) {
+  std::set<address> verified, lasting;
+  for (const auto& d : deals) {
+    // A sealed-only deal passes no check, so CARs that were generated for such deals would fill the disk.
+    const bool is_sealed_as_asked = need.is_generated && !d.keep_unsealed && tally({&d, 1}).active == 1;
+    if (!is_verified_copy(d, now) && !is_sealed_as_asked)
+      continue;
+    verified.insert(d.provider);
+    if (d.end - need.renew_before > now)
+      lasting.insert(d.provider);
+  }
+  if (lasting.size() >= need.copies)
+    return {};
+  if (verified.size() >= need.copies)
+    return "Its deals are due for renewal.";
+  return std::to_string(verified.size()) + " of the " + std::to_string(need.copies)
+         + " copies that it needs have recently passed a retrieval check.";
+}
+
+} // namespace
+
+bool is_verified_copy(const deal& d, epoch now) {
+  return tally({&d, 1}).sound == 1 && d.end > now && d.checked_at != no_epoch && now - d.checked_at <= max_check_age;
+}
+
+result<release_decision> release_gate::piece_file(const cid& piece_id, const deal_policy& policy, bool forced,
+                                                  bool is_own_build) const {
+  const auto name = piece_id.text();
+  WEIR_TRY(const auto p, state_.find<piece>(piece_id));
+  if (!p)
+    return is_own_build ? allow("piece", name, release_reason::unwanted)
+                        : hold("piece", name,
+                               "No record names this file, as after restoring older records. It stays in the folder "
+                               "`pieces` until you delete it.");
+  WEIR_TRY(const bool is_needed_here, is_needed_locally(state_, piece_id));
+  WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
+  if (is_needed_here || std::ranges::any_of(deals, awaits_bytes))
+    return keep("piece", name);
+  const auto now = env_.clock->now();
+  WEIR_TRY(const auto need, remote_need_of(state_, piece_id, policy));
+  WEIR_TRY(const bool lacks_deals, wants_deals(state_, p->value, policy, now));
+  if (need.copies == 0)
+    return lacks_deals ? keep("piece", name) : allow("piece", name, release_reason::unwanted);
+  if (lacks_deals)
+    return hold("piece", name,
+                p->value.problem.any() ? "It needs new deals, which are blocked. " + p->value.problem.message
+                                       : "It needs new deals, which are made from this file.");
+  if (std::ranges::none_of(deals, [](const deal& d) { return d.state == deal_state::active; }))
+    return hold("piece", name, "No provider has a copy.");
+  if (forced)
+    return allow("piece", name, release_reason::forced);
+  if (!env_.is_chain_current())
+    return hold("piece", name, chain_not_current);
+  auto missing = missing_evidence(deals, need, now);
+  return missing.empty() ? allow("piece", name, release_reason::redundant) : hold("piece", name, std::move(missing));
+}
+
+result<release_decision> release_gate::content_blocks(const content& c) const {
+  const auto& name = c.id.value;
+  if (c.local)
+    return keep("content", name);
+  if (is_given_up(c))
+    return allow("content", name, release_reason::unwanted);
+  WEIR_TRY(const auto places, places_of(state_, c.id));
+  const auto parts = places.readable();
+  if (parts.empty())
+    return hold("content", name, "It is in no piece.");
+  for (const auto& at : parts) {
+    WEIR_TRY(const auto p, state_.get<piece>(at.piece));
+    if (p.value.local && !env_.cluster) // the gate judges that file too
+      continue;
+    if (!env_.is_chain_current())
+      return hold("content", name, chain_not_current);
+    WEIR_TRY(const auto deals, deals_of_piece(state_, at.piece));
+    const auto now = env_.clock->now();
+    if (std::ranges::none_of(deals, [now](const deal& d) { return tally({&d, 1}).active == 1 && d.end > now; }))
+      return hold("content", name, "No provider has a copy of piece " + at.piece.text() + ".");
+  }
+  return allow("content", name, release_reason::redundant);
+}
+
+} // namespace weir

@@ -1,0 +1,161 @@
+// The release gate's decisions about the CARs and indexes of data sets, and about the parts of the catalog.
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/release_gate.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+constexpr const char* awaits_current_chain = "The node's view of the chain is not current.";
+
+/// The copies that providers have of a data set's content.
+struct replicated_copies {
+  std::uint32_t live = 0;  ///< of its best part, including those in progress
+  std::uint32_t sound = 0; ///< of its worst part
+};
+
+result<replicated_copies> replicated_copies_of(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto places, places_of(state, id));
+  replicated_copies found{0, places.parts.empty() ? 0 : UINT32_MAX};
+  for (const auto& at : places.parts) {
+    WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+    const auto counted = tally(deals_for(id, deals));
+    found = {std::max(found.live, counted.good + counted.written_off), std::min(found.sound, counted.sound)};
+  }
+  return found;
+}
+
+/// Whether `newer`, and the CARs that were added between the two indexes, have `copies` sound copies. Until then the
+/// earlier versions of changed files, which only `old` names, are the only ones with providers.
+result<bool> is_index_as_safe(const records::reader& state, const std::string& dataset_id, const content& old,
+                              const content& newer, std::uint32_t copies) {
+  WEIR_TRY(const auto of_index, replicated_copies_of(state, newer.id));
+  if (of_index.sound < copies)
+    return false;
+  WEIR_TRY(const auto generations, datasets::generations_of(state, dataset_id));
+  for (const auto& g : generations) {
+    if (!g.value.done())
+      continue;
+    WEIR_TRY(const auto car, state.find<content>(g.value.content));
+    if (!car || car->value.created <= old.created || car->value.created > newer.created)
+      continue;
+    WEIR_TRY(const auto of_car, replicated_copies_of(state, car->value.id));
+    if (of_car.sound < std::min(copies, car->value.copies))
+      return false;
+  }
+  return true;
+}
+
+} // namespace
+
+// An index's `dataset_content` is written when it becomes the current one, so its revision orders the indexes and tells
+// whether a part of the catalog names it. Any later index can stand in, or frequent rescans would keep them all.
+result<release_decision> release_gate::replaced_index(const content_id& id, std::span<const content_id> indexes,
+                                                      const catalog_evidence& catalog) const {
+  constexpr const char* kind = "index";
+  WEIR_TRY(const auto old, state_.get<content>(id));
+  WEIR_TRY(const auto old_mark, state_.get<dataset_content>(id));
+  WEIR_TRY(const auto set, state_.find<dataset>(old_mark.value.dataset));
+  if (!set || set->value.index_content == id || old.value.state == content_state::removed
+      || old.value.terms.round.empty())
+    return keep(kind, id.value);
+  WEIR_TRY(const auto has, replicated_copies_of(state_, id));
+  if (has.live == 0)
+    return allow(kind, id.value, release_reason::replaced);
+  if (!env_.is_chain_current())
+    return hold(kind, id.value, awaits_current_chain);
+
+  const auto copies = std::min(has.live, std::max(old.value.copies, 1U));
+  const bool may_be_in_catalog = catalog.is_on || (catalog.newest.exists() && old.value.created <= catalog.newest.time);
+  bool lacks_copies = true;
+  for (const auto& other : indexes) {
+    WEIR_TRY(const auto newer, state_.get<content>(other));
+    WEIR_TRY(const auto mark, state_.get<dataset_content>(other));
+    // A recovery renumbers the revisions, so the times must agree with them.
+    const bool is_later =
+        other == set->value.index_content || (mark.rev > old_mark.rev && newer.value.created > old.value.created);
+    const bool is_in_catalog = !may_be_in_catalog || (catalog.is_current && mark.rev <= catalog.newest.through);
+    if (!is_later || newer.value.copies == 0 || (!is_in_catalog && !lacks_copies))
+      continue;
+    WEIR_TRY(const bool is_as_safe, is_index_as_safe(state_, set->value.id, old.value, newer.value, copies));
+    if (is_as_safe && is_in_catalog)
+      return allow(kind, id.value, release_reason::replaced);
+    lacks_copies = lacks_copies && !is_as_safe;
+  }
+  return hold(kind, id.value,
+              lacks_copies ? "The new index of " + set->value.name + " and its new CARs have fewer sound copies."
+                           : "A recovery would need this index of " + set->value.name
+                                 + ", because no retrievable part of the catalog names a newer one.");
+}
+
+result<release_decision> release_gate::replaced_marker(const content_id& id, bool is_obsolete,
+                                                       std::span<const cid> replacements) const {
+  constexpr const char* kind = "catalog-part";
+  if (!is_obsolete)
+    return keep(kind, id.value);
+  WEIR_TRY(const auto at, state_.find<placement>({id, 0}));
+  if (!at)
+    return allow(kind, id.value, release_reason::unwanted);
+  WEIR_TRY(const auto deals, deals_of_piece(state_, at->value.piece));
+  const auto old = tally(deals);
+  if (old.good + old.written_off == 0)
+    return allow(kind, id.value, release_reason::unwanted);
+  if (!env_.is_chain_current())
+    return hold(kind, id.value, awaits_current_chain);
+  if (replacements.empty())
+    return hold(kind, id.value, "No newer part of the catalog is retrievable.");
+  for (const auto& piece_id : replacements) {
+    WEIR_TRY(const auto p, state_.get<piece>(piece_id));
+    WEIR_TRY(const auto its_deals, deals_of_piece(state_, piece_id));
+    if (p.value.state == piece_state::retired)
+      return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " is no longer renewed.");
+    if (tally(its_deals).sound < std::max(std::min(old.sound, p.value.copies), 1U))
+      return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " has fewer sound copies.");
+  }
+  return allow(kind, id.value, release_reason::replaced);
+}
+
+result<release_decision> release_gate::lost_car(const std::string& dataset_id, const cid& piece_id, bool is_forced,
+                                                bool is_damaged) const {
+  WEIR_TRY(const auto p, state_.get<piece>(piece_id));
+  WEIR_TRY(const bool lacks_deals, is_with_nobody(state_, piece_id));
+  WEIR_TRY(const auto exported, state_.find<exported_car>({dataset_id, piece_id}));
+  if (!lacks_deals || (p.value.local && !is_damaged) || (exported && !is_forced))
+    return release_decision{};
+  return release_decision{release_permit{is_forced ? release_reason::forced : release_reason::replaced}};
+}
+
+result<release_decision> release_gate::generated_car(const std::string& dataset_id, bool is_empty) const {
+  if (is_empty)
+    return release_decision{release_permit{release_reason::unwanted}};
+  WEIR_TRY(const auto publication, state_.find<dataset_publication>(dataset_id));
+  if (!publication || !publication->value.no_store)
+    return release_decision{};
+  return release_decision{release_permit{release_reason::forced}};
+}
+
+result<release_decision> release_gate::removed_dataset(const std::string& id) const {
+  WEIR_TRY(const auto set, state_.find<dataset>(id));
+  WEIR_TRY(const auto files, state_.find<replication>(id));
+  if (files)
+    return ended_replication(files->value);
+  if (set && set->value.state != dataset_state::removed)
+    return release_decision{};
+  return release_decision{release_permit{release_reason::unwanted}};
+}
+
+release_decision release_gate::ended_replication(const replication& r) {
+  const bool has_ended =
+      r.state == replication_state::removed || (r.single_deal && r.state == replication_state::failed);
+  return has_ended && r.dataset.empty() ? release_decision{release_permit{release_reason::unwanted}}
+                                        : release_decision{};
+}
+
+} // namespace weir

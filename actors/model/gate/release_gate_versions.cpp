@@ -1,0 +1,164 @@
+// The decisions of the release gate on versions of files.
+#include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/entry_content.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/version_release.hpp"
+#include "actors/model/verdict/verdict.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+/// How well a version would survive. Unlike the order of the verdicts, copies at risk count for more than no copies.
+enum class version_safety : std::uint8_t { lost, unprotected, in_progress, at_risk, safe };
+
+struct rated_version {
+  version_safety safety = version_safety::lost;
+  bool local = false;
+  unix_ms kept_until{};     ///< by providers
+  bool is_verified = false; ///< each of its pieces has a copy that has recently passed a retrieval check
+
+  /// A version that is not safe itself may be unreadable unless it is on this node, and may have fewer deals.
+  bool replaces(const rated_version& old) const {
+    return (safety == version_safety::safe && (local || is_verified))
+           || (safety >= old.safety && local && kept_until >= old.kept_until);
+  }
+};
+
+version_safety version_safety_of(data_verdict verdict) {
+  switch (verdict) {
+  case data_verdict::safe:
+    return version_safety::safe;
+  case data_verdict::at_risk:
+    return version_safety::at_risk;
+  case data_verdict::in_progress:
+    return version_safety::in_progress;
+  case data_verdict::unprotected:
+    return version_safety::unprotected;
+  default:
+    return version_safety::lost;
+  }
+}
+
+/// After a long stop the records still call a version safe whose providers have gone meanwhile.
+result<bool> has_verified_pieces(const domain& env, const records::reader& state, const content_id& id) {
+  if (!env.is_chain_current())
+    return false;
+  WEIR_TRY(const auto places, places_of(state, id));
+  for (const auto& at : places.readable()) {
+    WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+    if (std::ranges::none_of(deals, [&env](const deal& d) { return is_verified_copy(d, env.clock->now()); }))
+      return false;
+  }
+  return true;
+}
+
+result<bool> has_safe_successor(const domain& env, const records::reader& state, const expiring_version& version) {
+  if (version.newer.empty() || std::ranges::find(version.newer, version.entry.content) != version.newer.end())
+    return true;
+  assessor assess_content{state, evidence_of(env.world)};
+  const auto rate = [&](const content_id& id) -> result<rated_version> {
+    WEIR_TRY(const auto record, content_of_entry(state, id));
+    WEIR_TRY(const auto found, assess_content(record));
+    WEIR_TRY(const bool is_verified, record.local ? result<bool>{false} : has_verified_pieces(env, state, id));
+    return rated_version{version_safety_of(found.verdict), record.local, found.dates.kept_until, is_verified};
+  };
+  WEIR_TRY(const auto old, rate(version.entry.content));
+  if (old.safety == version_safety::lost)
+    return true;
+  for (const auto& id : version.newer) {
+    WEIR_TRY(const auto newer, rate(id));
+    if (newer.replaces(old))
+      return true;
+  }
+  return false;
+}
+
+/// Returns nothing once the rule, the lock and the protection from append-only keys have passed by both clocks.
+std::optional<version_decision> wait_for_time(const expiring_version& version, unix_ms locked_until,
+                                              const clock_reading& now) {
+  const auto protection_end = collections::protected_until(version.entry);
+  if (const auto due = std::max({version.due, locked_until, protection_end}); now.time < due)
+    return version_decision{.retry_at = due};
+  if (now.time < version.latest_due)
+    return version_decision{{.held_because = "The rule's duration can mean minutes or months. Restate it with min, "
+                                             "or in days."},
+                            version.latest_due};
+  const auto rule_end = std::max({version.due, version.latest_due, protection_end});
+  if (rule_end.value == 0 && locked_until.value == 0)
+    return std::nullopt;
+  if (now.awaits_chain())
+    return version_decision{{.held_because = "The node has not seen the chain since it started, so it cannot confirm "
+                                             "the time."},
+                            unix_ms{},
+                            unix_ms{1}};
+  const auto on_this_clock = [&now](unix_ms time, std::int64_t lead) {
+    return time.value == 0 ? 0 : time.value + now.gain_since(lead);
+  };
+  const unix_ms confirmed{std::max(on_this_clock(rule_end, version.lead),
+                                   on_this_clock(locked_until, collections::lead_when_written(version.entry)))};
+  if (!now.head || confirmed <= now.time)
+    return std::nullopt;
+  return version_decision{{.held_because = "The time has passed by the node's clock, but not by the chain's. Check "
+                                           "the clock and the connection to the chain."},
+                          confirmed,
+                          unix_ms{now.head->value + confirmed.value - now.time.value}};
+}
+
+/// While versions are suspended, the delete marker of an expired file takes the place of the old version "null".
+result<std::optional<entry_version>> overwritten_by_expiry(const records::reader& state,
+                                                           const expiring_version& version) {
+  std::optional<entry_version> found;
+  if (!version.is_current)
+    return found;
+  WEIR_TRY(const auto policy, collections::policy_of(state, version.entry.collection));
+  auto visit = [&found](stored<entry_version> old) {
+    if (collections::version_id_of(old.value.entry) == collections::null_version)
+      found = std::move(old.value);
+    return !found;
+  };
+  if (policy.versioning == versioning_state::suspended)
+    WEIR_CHECK(state.each<entry_version>(visit, {records::encode_prefix(policy.collection, version.entry.path), {}}));
+  return found;
+}
+
+} // namespace
+
+result<release_permit> release_gate::remove_version(const collection_entry& entry, const clock_reading& now,
+                                                    bool bypass_governance) {
+  WEIR_CHECK(collections::check_unlocked(entry, now, bypass_governance));
+  return release_permit{bypass_governance ? release_reason::forced : release_reason::unwanted};
+}
+
+result<release_permit> release_gate::remove_versions_of(const records::reader& state, const content_id& id,
+                                                        const clock_reading& now) {
+  WEIR_CHECK(collections::check_no_locks(state, id, now));
+  return release_permit{release_reason::unwanted};
+}
+
+result<version_decision> release_gate::expire_version(const expiring_version& version, const clock_reading& now) const {
+  const auto lock = version.is_current ? collections::version_lock{} : collections::lock_of(version.entry.headers);
+  if (lock.legal_hold)
+    return version_decision{};
+  if (auto wait = wait_for_time(version, lock.until, now))
+    return *std::move(wait);
+  WEIR_TRY(const auto overwritten, overwritten_by_expiry(state_, version));
+  if (overwritten)
+    if (auto wait = wait_for_time(
+            {.entry = overwritten->entry, .lead = collections::head_when_replaced(*overwritten).lead}, {}, now))
+      return *std::move(wait);
+  WEIR_TRY(const bool is_superseded, has_safe_successor(env_, state_, version));
+  if (!is_superseded)
+    return version_decision{.release = {.held_because = "No newer version is as safe as this one yet."},
+                            .waits_for_copies = true};
+  return version_decision{{.permit = release_permit{release_reason::expired}}};
+}
+
+void release_gate::list_held_versions(const std::string& subject, std::string because) const {
+  hold("version", subject, std::move(because));
+}
+
+} // namespace weir

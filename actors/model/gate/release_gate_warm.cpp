@@ -1,0 +1,222 @@
+// The gate's rules for warm storage. A market deal runs out by itself, but rent runs until its piece is removed.
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/warm/tables.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir {
+
+namespace {
+
+/// What the contents of a piece need of the deals that were made on the same terms.
+struct warm_need {
+  std::uint32_t copies = 0;
+  std::string keeps_all;               ///< why no copy may go; empty if some may
+  bool has_offloaded = false;          ///< a content is only with providers
+  std::vector<content_set> unpromised; ///< live contents that will be left with their local copy alone
+};
+using warm_needs = std::map<content_id, warm_need>;
+
+/// Whether a content that wants no copies has given up those that exist. That is so for an FFS config without cold
+/// storage and for a removed replication. It is not so for a content that a recovery found without a record, nor for a
+/// CAR that a replication leaves out.
+bool has_given_up_copies(const content& c) {
+  return c.terms.own ? datasets::replication_of(c.terms.round).empty() : !ffs::instance_of(c.owner).value.empty();
+}
+
+const char* why_all_copies_stay(const content& c, std::uint32_t part) {
+  if (part == old_part)
+    return "A content is being repacked, and its new copies are not yet as safe and as recoverable as these.";
+  if (c.unverified)
+    return "A content was imported and never read.";
+  if (c.state == content_state::failed)
+    return "A content has failed, and these may be its last copies.";
+  return c.copies == 0 && !has_given_up_copies(c) ? "A content has no replication target, and was not removed."
+                                                  : nullptr;
+}
+
+result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, bool has_read_local_copy,
+                                 surplus_copies& found) {
+  warm_needs needs;
+  const auto add = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    const auto& value = set.sample;
+    if (value.state == content_state::removed)
+      return true;
+    auto& need = needs[value.terms.own ? value.id : content_id{}];
+    if (part != old_part) // so that the copies of a piece that all have left are listed as held
+      need.copies = std::max(need.copies, value.copies);
+    WEIR_TRY(const auto old, state.find<placement>({value.id, old_part}));
+    if (old && old->value.piece == p.cid) // it may have been packed into the same piece again
+      part = old_part;
+    found.is_waiting = found.is_waiting || part == old_part;
+    need.has_offloaded = need.has_offloaded || (!value.local && !p.local && !has_read_local_copy);
+    if (const auto* const why = why_all_copies_stay(value, part)) {
+      need.keeps_all = why;
+    } else if (value.copies == 0 && !has_read_local_copy) {
+      need.keeps_all = "They are the only copies that can be read. They go when the data is removed, or when its local "
+                       "copy or its source can be read again.";
+      found.needs_local_copy = true;
+    } else if (value.copies == 0) {
+      need.unpromised.push_back(set);
+    }
+    return true;
+  };
+  WEIR_CHECK(each_placed_set(state, p.cid, add));
+  return needs;
+}
+
+/// The deals that stay: the best `copies` verified ones at distinct providers. Empty if there are fewer.
+std::vector<deal> copies_to_keep(std::vector<deal> deals, const provider_filter& filter, std::uint32_t copies,
+                                 epoch now) {
+  std::erase_if(deals, [&](const deal& d) { return !is_verified_copy(d, now) || !admits(filter, d.provider); });
+  // A market deal is paid for already, so it comes first.
+  std::ranges::sort(deals, {}, [](const deal& d) { return std::tuple{d.is_warm(), d.created, d.uuid}; });
+  std::set<address> providers;
+  std::erase_if(deals,
+                [&](const deal& d) { return providers.size() == copies || !providers.insert(d.provider).second; });
+  return deals.size() == copies ? deals : std::vector<deal>{};
+}
+
+bool has_verified_copy(const std::vector<deal>& deals, epoch now) {
+  return std::ranges::any_of(deals, [now](const deal& d) { return is_verified_copy(d, now); });
+}
+
+/// A content may be readable only through the deals of other terms, so those stay until it has a verified copy.
+bool has_content_without_copy(const warm_needs& needs, const std::vector<deal>& deals, epoch now) {
+  return std::ranges::any_of(needs, [&](const auto& entry) {
+    return entry.second.has_offloaded && !has_verified_copy(deals_for(entry.first, deals), now);
+  });
+}
+
+bool is_releasable_copy(const deal& d) {
+  return d.is_warm() && (d.state == deal_state::activated || d.state == deal_state::active);
+}
+
+status require_evidence(const records::reader& state, const std::vector<deal>& kept, const warm_need& need,
+                        transaction_builder& t) {
+  for (const auto& d : kept) {
+    WEIR_TRY(const auto present, state.get<deal>(d.uuid));
+    t.must_be_unchanged(present);
+  }
+  if (need.copies == 0) // so that an offload which has counted these copies conflicts
+    for (const auto& set : need.unpromised)
+      records::update_set(t, set, set.sample);
+  return {};
+}
+
+/// Returns why the surplus among the deals of one need must stay, or nothing.
+std::string why_surplus_stays(const warm_need& need, std::size_t kept, bool carries_catalog, bool is_relied_on) {
+  if (!need.keeps_all.empty())
+    return need.keeps_all;
+  if (need.copies == 0 && carries_catalog)
+    return "A recovery needs the part of the catalog that the piece carries.";
+  if (need.copies == 0 && is_relied_on)
+    return "Another content can be read only from these copies.";
+  return kept < need.copies ? "Too few of the other copies have recently passed a retrieval check." : "";
+}
+
+} // namespace
+
+result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm_evidence& evidence,
+                                                 transaction_builder& t) const {
+  surplus_copies found;
+  const auto now = env_.clock->now();
+  WEIR_TRY(const auto p, state_.get<piece>(piece_id));
+  WEIR_TRY(auto deals, deals_of_piece(state_, piece_id));
+  // A market deal that is about to be renewed stands in for no warm copy.
+  std::erase_if(deals, [now](const deal& d) { return !d.is_warm() && d.end - deal_policy{}.renew_before <= now; });
+  WEIR_TRY(auto needs, warm_needs_of(state_, p.value, evidence.has_read_local_copy, found));
+  const bool is_relied_on = has_content_without_copy(needs, deals, now);
+  std::set<content_id> terms;
+  for (const auto& d : deals)
+    if (is_releasable_copy(d))
+      terms.insert(d.content);
+  std::string held;
+  for (const auto& own : terms) {
+    auto& need = needs[own];
+    // The piece's record follows its contents a moment later, and leads them while its bucket is being completed.
+    if (own.value.empty() && p.value.state != piece_state::retired && p.value.copies > need.copies) {
+      need.copies = p.value.copies;
+      found.is_waiting = true;
+    }
+    auto surplus = deals_for(own, deals);
+    std::erase_if(surplus,
+                  [](const deal& d) { return d.state != deal_state::activated && d.state != deal_state::active; });
+    if (surplus.size() <= need.copies)
+      continue;
+    const auto kept =
+        copies_to_keep(surplus, own.value.empty() ? p.value.providers : provider_filter{}, need.copies, now);
+    auto why = why_surplus_stays(need, kept.size(), evidence.carries_catalog, is_relied_on);
+    if (why.empty() && need.copies > 0 && !env_.is_chain_current())
+      why = "The node has no current view of the chain, so its other copies are no evidence.";
+    if (!why.empty()) {
+      found.is_waiting = found.is_waiting || need.keeps_all.empty();
+      held = std::move(why);
+      continue;
+    }
+    const release_permit permit{need.copies == 0 ? release_reason::unwanted : release_reason::redundant};
+    const auto before = found.permits.size();
+    for (const auto& d : surplus)
+      if (d.is_warm() && std::ranges::find(kept, d.uuid, &deal::uuid) == kept.end())
+        found.permits.emplace_back(d.uuid, permit);
+    if (found.permits.size() > before)
+      WEIR_CHECK(require_evidence(state_, kept, need, t));
+  }
+  hold("warm-copy", piece_id.text(), std::move(held));
+  if (!found.permits.empty()) // so that a content which joins the piece, or the dropping of its file, conflicts
+    t.update(p, p.value);
+  return found;
+}
+
+result<release_decision> release_gate::repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
+                                                      bool keeps_recovery, transaction_builder& t) const {
+  WEIR_TRY(const auto p, state_.get<piece>(replacement));
+  WEIR_TRY(auto deals, deals_of_piece(state_, replacement));
+  std::erase_if(deals, [](const deal& d) { return d.is_warm() && d.end != open_end; }); // its set was terminated
+  const auto kept = copies_to_keep(deals_for({}, deals), p.value.providers, std::max(copies, 1U), env_.clock->now());
+  if (kept.empty() || p.value.state == piece_state::retired || !env_.is_chain_current()
+      || (!keeps_recovery && old != replacement))
+    return release_decision{}; // `warm_copies` lists the old piece as held
+  t.must_be_unchanged(p);
+  WEIR_CHECK(require_evidence(state_, kept, {}, t));
+  return release_decision{.permit = release_permit{release_reason::replaced}};
+}
+
+result<release_decision> release_gate::rented_piece(const deal& ended) const {
+  const auto& name = ended.uuid.value;
+  WEIR_TRY(const auto p, state_.find<piece>(ended.piece));
+  WEIR_TRY(const auto deals, deals_of_piece(state_, ended.piece));
+  if (!p || p->value.local || has_verified_copy(deals, env_.clock->now()))
+    return allow("warm-copy", name, release_reason::redundant);
+  const auto can_do_without = [](const content_set& set, std::uint32_t) {
+    return set.sample.state == content_state::removed || set.sample.copies == 0 || set.sample.local;
+  };
+  WEIR_TRY(const bool is_unwanted, each_placed_set(state_, ended.piece, can_do_without));
+  if (!is_unwanted)
+    return hold("warm-copy", name,
+                "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
+  return allow("warm-copy", name, release_reason::unwanted);
+}
+
+result<release_decision> release_gate::warm_set(const warm::set_record& set, const std::vector<deal>& deals) const {
+  if (set.unknown_pieces != 0 && set.is_open())
+    return release_decision{};
+  for (const auto& d : deals) {
+    if (is_good(d.state))
+      return release_decision{};
+    if (!d.warm.rented)
+      continue;
+    WEIR_TRY(auto decision, rented_piece(d));
+    if (!decision.permit)
+      return decision;
+  }
+  return release_decision{.permit = release_permit{release_reason::unwanted}};
+}
+
+} // namespace weir

@@ -1,0 +1,262 @@
+// The transaction that moves a piece and its contents along their life lines.
+#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/datasets/replications.hpp"
+#include "actors/model/datasets/source_failures.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "messages/types/ffs.hpp"
+
+namespace weir {
+
+using records::fact;
+
+namespace {
+
+/// A promise may be given up after months in which no provider took it. Where the money was missing none was asked.
+bool is_refused(const problem& p) {
+  return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
+         && p.code != errc::over_budget && p.code != errc::no_network;
+}
+
+/// Its piece file is damaged, and no provider has the piece.
+bool is_damaged(const content& c) {
+  return c.state == content_state::packed && c.problem.code == errc::corrupt;
+}
+
+/// A piece's state depends only on which kinds of contents it has, and a list of all could take over 100 MiB.
+struct distinct_contents {
+  void add(content c, std::uint64_t members) {
+    count += static_cast<std::uint32_t>(members);
+    if (kinds.emplace(c.state, c.copies, c.terms.own).second)
+      one_of_each.push_back(std::move(c));
+  }
+
+  std::uint32_t count = 0;
+  std::set<std::tuple<content_state, std::uint32_t, bool>> kinds;
+  std::vector<content> one_of_each;
+};
+
+struct rolling {
+  const records::reader& state;
+  epoch now;
+  unix_ms time;
+  transaction_builder made;
+  std::map<std::pair<cid, content_id>, deal_tally> tallies; ///< a content is named where it has terms of its own
+  std::map<cid, bool> with_copy;
+
+  result<deal_tally> tally_of(const cid& piece_id, const content_id& own) {
+    auto known = tallies.find({piece_id, own});
+    if (known != tallies.end())
+      return known->second;
+    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    return tallies[{piece_id, own}] = tally(deals_for(own, deals));
+  }
+
+  /// Of what is packed anew the deals of the old piece count beside those of the new one.
+  result<deal_tally> tally_with(const cid& piece_id, const cid& old) {
+    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    WEIR_TRY(auto more, deals_of_piece(state, old));
+    deals.insert(deals.end(), more.begin(), more.end());
+    return tally(deals_for({}, deals));
+  }
+
+  result<std::vector<deal_tally>> tallies_of(const content& c, const content_places& places) {
+    auto own = c.terms.own ? c.id : content_id{};
+    std::vector<deal_tally> parts;
+    for (auto& at : places.readable()) {
+      WEIR_TRY(auto t, places.old ? tally_with(at.piece, places.old->piece) : tally_of(at.piece, own));
+      parts.push_back(t);
+    }
+    return parts;
+  }
+
+  /// Its new piece keeps it alone by now, or the old one has nothing left to keep it with.
+  result<bool> has_moved(const content& c, const content_places& places) {
+    if (!places.old || places.parts.empty())
+      return false;
+    WEIR_TRY(auto left, tally_of(places.old->piece, {}));
+    WEIR_TRY(auto deals, deals_of_piece(state, places.old->piece));
+    // Warm copies would be removed at once, so the release gate decides: see actors/warm/repacking.hpp.
+    if (std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::active; }))
+      return false;
+    WEIR_TRY(auto parts, tallies_of(c, {places.parts, {}}));
+    return left.activated + left.written_off == 0
+           || station(content_state::packed, std::max(c.copies, 1U), parts) == content_state::active;
+  }
+
+  void move_piece(const stored<piece>& before, const distinct_contents& all, const deal_tally& t) {
+    const auto& contents = all.one_of_each;
+    auto after = before.value;
+    after.contents = all.count; // the same bytes may have been added again
+    auto copies = promised_copies(contents);
+    if (is_needed(contents))
+      after.copies = copies;
+    after.state = copies != 0 ? station(after.state, copies, t) : station(after.state, contents);
+    bool failing = after.state == piece_state::degraded || is_refused(after.problem);
+    after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
+    if (after.state == before.value.state && after.copies == before.value.copies
+        && after.failing_since == before.value.failing_since && after.contents == before.value.contents)
+      return;
+    made.update(before, after);
+    if (after.state == before.value.state)
+      return;
+    auto kind = after.state == piece_state::placed    ? event_kind::piece_placed
+                : after.state == piece_state::retired ? event_kind::piece_retired
+                                                      : event_kind::piece_degraded;
+    made.say(kind, after.cid.text(), {}, {fact("active", t.active), fact("copies", after.copies)});
+  }
+
+  /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
+  bool is_elsewhere(const content& c, const cid& piece_id) const {
+    return !datasets::replication_of(c.terms.round).empty()
+           && (c.state != content_state::degraded || datasets::has_working_source(state, piece_id));
+  }
+
+  /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
+  problem loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
+    bool held = c.state != content_state::degraded || c.local || p.local
+                || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off > 0; });
+    if (held || is_elsewhere(c, p.cid))
+      return {};
+    auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
+    if (!entry || (*entry && (*entry)->value.hot.enabled))
+      return {};
+    return {errc::not_found, "The content's deals have ended, and there is no local copy. Add it again."};
+  }
+
+  /// Whether the piece is here or with a provider, under any tenant's deal.
+  result<bool> has_copy(const cid& piece_id) {
+    if (auto known = with_copy.find(piece_id); known != with_copy.end())
+      return known->second;
+    WEIR_TRY(auto p, state.get<piece>(piece_id));
+    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    auto t = tally(deals);
+    // Without a deal, the intact contents of a damaged piece are packed again, and so leave it.
+    const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
+    return with_copy[piece_id] = is_here || t.published + t.written_off > 0;
+  }
+
+  /// A data set's CAR that cannot be generated again can be lost even before it has a replication.
+  bool is_only_in_piece(const content& c, const content_places& places) const {
+    const auto mark = datasets::managed_content(state, c.id).value_or({});
+    return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
+           && !datasets::has_working_source(state, places.parts[0].piece);
+  }
+
+  result<bool> is_lost(const content& c, const content_places& places) {
+    const bool only_in_piece = !c.local && is_only_in_piece(c, places);
+    const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
+    if (is_here || (c.copies == 0 && !only_in_piece))
+      return false;
+    bool missing = false;
+    for (auto& at : places.readable()) {
+      WEIR_TRY(bool held, has_copy(at.piece));
+      missing = missing || (!held && (only_in_piece || !is_elsewhere(c, at.piece)));
+    }
+    if (missing && places.old) {
+      WEIR_TRY(bool held, has_copy(places.old->piece));
+      missing = !held;
+    }
+    if (!missing)
+      return false;
+    WEIR_TRY(auto entry, state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid}));
+    return !entry || !entry->value.hot.enabled;
+  }
+
+  /// What keeps it from its next station; an old piece says nothing of that.
+  problem problem_of(const content& c, const piece& p, bool is_old, std::span<const deal_tally> parts) const {
+    if (c.state == content_state::active || c.copies == 0)
+      return {};
+    if (is_old)
+      return c.problem;
+    return c.terms.own ? loss(c, p, parts) : p.problem;
+  }
+
+  /// True when it changed.
+  result<bool> move_set(const content_set& before, const piece& p, content& after) {
+    WEIR_TRY(auto places, places_of(state, after.id));
+    bool is_old = places.old && places.old->piece == p.cid;
+    WEIR_TRY(bool arrived, has_moved(after, places));
+    if (arrived) {
+      WEIR_TRY(auto old, state.get<placement>({after.id, old_part}));
+      made.remove(old);
+      places.old.reset();
+    }
+    WEIR_TRY(auto parts, tallies_of(after, places));
+    auto s = station(after.state, after.copies, parts);
+    if (s != after.state)
+      reach(after, s, now, time);
+    after.problem = problem_of(after, p, is_old, parts);
+    bool failing = !after.terms.own && (s == content_state::degraded || is_refused(after.problem));
+    after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
+    WEIR_TRY(after.lost, is_lost(after, places));
+    after.at_risk =
+        s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; });
+    bool other_health = after.lost != before.sample.lost || after.at_risk != before.sample.at_risk;
+    bool moved = after.state != before.sample.state;
+    bool other_problem = after.problem.message != before.sample.problem.message;
+    if (!moved && !arrived && !other_problem && !other_health && after.failing_since == before.sample.failing_since)
+      return false;
+    records::update_set(made, before, after);
+    say_station(before, after, p, moved, arrived);
+    if ((after.lost || is_damaged(after)) && !before.sample.lost && !is_damaged(before.sample))
+      records::say_for_set(made, before, event_kind::content_lost, {fact("name", after.name), fact("cid", after.cid)});
+    if (other_problem)
+      records::say_for_set(made, before, event_kind::content_problem, {fact("message", after.problem.message)});
+    return true;
+  }
+
+  /// Where no copy is promised any more, no promise is kept or broken.
+  void say_station(const content_set& before, const content& c, const piece& p, bool moved, bool arrived) {
+    if (c.copies != 0 && (moved || (arrived && c.state == content_state::active)))
+      records::say_for_set(made, before, event_of(c.state), {fact("piece", p.cid), fact("cid", c.cid)});
+    else if (moved)
+      records::say_for_set(made, before, event_kind::content_changed, {fact("name", c.name), fact("copies", c.copies)});
+  }
+};
+
+} // namespace
+
+result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
+                                    std::size_t limit, content_id& after) {
+  // The piece moves only in a call that has read all its sets. That also finds contents that were regrouped meanwhile.
+  const content_id from_start{"*"};
+  const auto from = std::exchange(after, {});
+  const bool reads_all = from.value.empty() || from == from_start;
+  rolling r{state, now, time, {}, {}, {}};
+  WEIR_TRY(auto p, state.find<piece>(piece_id));
+  if (!p)
+    return std::move(r.made);
+  distinct_contents staying;
+  std::size_t moved_sets = 0, moved_contents = 0;
+  auto last = from_start;
+  const auto visit = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    if (moved_sets >= limit || moved_contents >= records::max_contents_per_transaction)
+      return false;
+    auto value = set.sample;
+    if (value.state >= content_state::packed && value.state != content_state::removed
+        && value.state != content_state::failed) {
+      WEIR_TRY(const bool changed, r.move_set(set, p->value, value));
+      moved_sets += changed;
+      moved_contents += changed ? set.count : 0;
+    }
+    if (!set.is_group())
+      last = value.id;
+    if (part != old_part) // its deals keep such a content, but it has no target for it
+      staying.add(std::move(value), set.count);
+    return true;
+  };
+  WEIR_TRY(const bool has_ended,
+           reads_all ? each_placed_set(state, piece_id, visit) : each_loose_content(state, piece_id, from, visit));
+  if (has_ended && reads_all) {
+    WEIR_TRY(const auto deals, r.tally_of(piece_id, {}));
+    r.move_piece(*p, staying, deals);
+  } else {
+    after = has_ended ? from_start : last;
+  }
+  return std::move(r.made);
+}
+
+} // namespace weir

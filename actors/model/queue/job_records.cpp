@@ -1,0 +1,283 @@
+#include "actors/model/queue/job_records.hpp"
+
+#include "messages/support/retry.hpp"
+#include "storage/records/content_groups.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+#include <algorithm>
+
+namespace weir::queue {
+
+using records::fact;
+
+namespace {
+
+constexpr std::array built_in_kinds{"backup", "check", "gc"};
+constexpr retry_policy run_retries{std::chrono::seconds{1}, std::chrono::days{4}};
+
+queue_job built_in_job(const std::string& kind) {
+  return {node_owner, kind, "built-in", {.kind = kind}, true};
+}
+
+bool is_built_in(const job_key& key) {
+  return std::get<0>(key) == node_owner && std::ranges::count(built_in_kinds, std::get<1>(key)) > 0;
+}
+
+status write_job(const records::reader& state, const queue_job& job, transaction_builder& t) {
+  WEIR_TRY(const auto before, state.find<queue_job>({job.owner, job.name}));
+  before ? t.update(*before, job) : t.create(job);
+  return {};
+}
+
+result<transaction_builder> changed_job(const records::reader& state, const queue_job& job) {
+  transaction_builder t;
+  WEIR_CHECK(write_job(state, job, t));
+  t.say(event_kind::queue_changed, job.name, job.owner, {fact("kind", job.settings.kind)});
+  return t;
+}
+
+/// Keeps an earlier time.
+void make_due(queue_job& job, std::int64_t at_ms, const std::string& trigger) {
+  if (job.due.value == 0 || at_ms < job.due.value) {
+    job.due = unix_ms{at_ms};
+    job.trigger = trigger;
+  }
+}
+
+void schedule_next(queue_job& job, unix_ms now) {
+  if (job.settings.every != 0)
+    make_due(job, now.value + static_cast<std::int64_t>(job.settings.every) * 1000, "schedule");
+}
+
+status check_kind_settings(const job_settings& s) {
+  const bool has_source = s.kind == "pin" || s.kind == "folder";
+  for (const auto& [name, given, allowed] : {std::tuple{"source", !s.source.empty(), has_source},
+                                             {"target", !s.target.empty(), s.kind == "backup" || s.kind == "folder"},
+                                             {"keep", s.keep != 0, s.kind == "backup" || s.kind == "pin"},
+                                             {"olderThan", s.older_than != 0, s.kind == "offload"},
+                                             {"minSize", s.min_size != 0, s.kind == "offload"},
+                                             {"repair", s.repair, s.kind == "check"},
+                                             {"exclude", !s.exclude.empty(), s.kind == "folder"},
+                                             {"links", s.links, s.kind == "folder"},
+                                             {"folders", s.folders, s.kind == "folder"},
+                                             {"delete", s.deletes, s.kind == "folder"},
+                                             {"allowEmpty", s.allow_empty, s.kind == "folder"}})
+    if (given && !allowed)
+      return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");
+  if (has_source && s.source.empty())
+    return fail(errc::invalid_argument, "A job of the kind " + s.kind + " needs `source`.");
+  if (s.kind == "folder" && (!s.source.starts_with('/') || s.target.empty()))
+    return fail(errc::invalid_argument,
+                "A folder job needs an absolute path as `source`, and a collection as `target`.");
+  if (s.kind == "backup" && !s.target.empty() && !s.target.starts_with('/'))
+    return fail(errc::invalid_argument, "`target` must be an absolute path.", s.target);
+  if (s.exclude.size() > 256 || std::ranges::any_of(s.exclude, [](const auto& text) { return text.size() > 1024; }))
+    return fail(errc::invalid_argument, "`exclude` can have 256 patterns of up to 1024 bytes.");
+  return {};
+}
+
+/// Adds the alert if `t`, which ends a run, makes the job's failure a lasting one, and its end likewise.
+result<transaction_builder> with_failure_alert(const records::reader& state, const queue_job& job,
+                                               transaction_builder t) {
+  records::transaction_batch batch{state};
+  batch.add(std::move(t));
+  WEIR_TRY(const auto before, lasting_failure(state, job));
+  WEIR_TRY(const auto after, lasting_failure(batch, job));
+  WEIR_TRY(const bool is_upgraded, records::groups_available(state)); // earlier members may lack these events
+  auto joined = std::move(batch).take();
+  const auto cause = fact("cause", std::string{"job-failing"});
+  if (is_upgraded && after && !before)
+    joined.say(event_kind::risk_raised, "job/" + job.name, job.owner, {cause, fact("message", after->message)});
+  if (is_upgraded && before && !after)
+    joined.say(event_kind::risk_cleared, "job/" + job.name, job.owner, {cause});
+  return joined;
+}
+
+} // namespace
+
+status check_job(const queue_job& job) {
+  constexpr std::uint64_t max_seconds = 3650ULL * 24 * 3600, min_user_interval = 60;
+  const auto& s = job.settings;
+  if (job.name.empty() || job.name.size() > 64
+      || job.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
+    return fail(errc::invalid_argument, "A job's name must have 1 to 64 of a-z, 0-9 and -.", job.name.substr(0, 100));
+  if (std::ranges::count(std::array{"gc", "check", "backup", "offload", "pin", "folder"}, s.kind) == 0)
+    return fail(errc::invalid_argument, "`kind` must be gc, check, backup, offload, pin or folder.",
+                s.kind.substr(0, 100));
+  if (!job.by_operator && s.kind != "offload" && s.kind != "pin")
+    return fail(errc::forbidden, "Only the operator may have a job of this kind.", s.kind);
+  if (is_built_in({job.owner, job.name}) && s.kind != job.name)
+    return fail(errc::invalid_argument, "The kind of a built-in job cannot be changed.", job.name);
+  if (s.every > max_seconds || s.older_than > max_seconds || s.retries > 10 || s.keep > 1000 || s.source.size() > 1024
+      || s.target.size() > 1024)
+    return fail(errc::invalid_argument,
+                "The limits are 10 years for durations, 10 for `retries`, 1000 for `keep` and 1024 bytes for texts.");
+  if (!job.by_operator && s.every != 0 && s.every < min_user_interval)
+    return fail(errc::invalid_argument, "`every` must be at least one minute.");
+  if (!s.on.empty() && (!event_kind_from_name(s.on) || s.on.starts_with("queue.")))
+    return fail(errc::invalid_argument, "`on` must be the name of an event, other than those of the queue itself.",
+                s.on.substr(0, 100));
+  return check_kind_settings(s);
+}
+
+result<queue_job> find_job(const records::reader& state, const job_key& key) {
+  WEIR_TRY(auto found, state.find<queue_job>(key));
+  if (found)
+    return std::move(found->value);
+  if (is_built_in(key))
+    return built_in_job(std::get<1>(key));
+  return fail(errc::not_found, "There is no such job.", std::get<1>(key));
+}
+
+result<std::vector<queue_job>> list_jobs(const records::reader& state, const std::optional<owner_id>& owner) {
+  std::vector<queue_job> jobs;
+  WEIR_CHECK(state.each<queue_job>([&](stored<queue_job> job) { jobs.push_back(std::move(job.value)); },
+                                   {owner ? records::encode_prefix(*owner) : "", {}}));
+  for (const char* kind : built_in_kinds)
+    if (owner.value_or(node_owner) == node_owner && !state.get<queue_job>({node_owner, kind}))
+      jobs.push_back(built_in_job(kind));
+  std::ranges::sort(jobs, {}, records::table_of<queue_job>::key);
+  return jobs;
+}
+
+result<std::vector<queue_run>> runs_of(const records::reader& state, const job_key& key, std::size_t limit) {
+  std::vector<queue_run> runs;
+  auto take = [&](stored<queue_run> run) {
+    runs.push_back(std::move(run.value));
+    return runs.size() < limit;
+  };
+  WEIR_CHECK(state.each<queue_run>(take, {records::encode_prefix(std::get<0>(key), std::get<1>(key)), {}}));
+  return runs;
+}
+
+result<std::optional<queue_run>> lasting_failure(const records::reader& state, const queue_job& job) {
+  const std::size_t needed = std::min(job.settings.retries, 3U) + 1;
+  std::vector<queue_run> failed;
+  const auto take = [&](const stored<queue_run>& run) {
+    if (run.value.state == "failed")
+      failed.push_back(run.value);
+    return run.value.state != "done" && failed.size() < needed;
+  };
+  WEIR_CHECK(state.each<queue_run>(take, {records::encode_prefix(job.owner, job.name), {}}));
+  return failed.size() == needed && !job.paused ? std::optional{std::move(failed.front())} : std::nullopt;
+}
+
+result<std::vector<queue_run>> lasting_failures(const records::reader& state, const owner_id& owner) {
+  WEIR_TRY(const auto jobs, list_jobs(state, owner));
+  std::vector<queue_run> runs;
+  for (const auto& job : jobs) {
+    WEIR_TRY(auto run, job.runs == 0 ? std::optional<queue_run>{} : lasting_failure(state, job));
+    if (run)
+      runs.push_back(*std::move(run));
+  }
+  return runs;
+}
+
+result<transaction_builder> put_job(const records::reader& state, const queue_job& wanted, unix_ms now) {
+  WEIR_CHECK(check_job(wanted));
+  const auto known = find_job(state, {wanted.owner, wanted.name});
+  WEIR_TRY(const auto others, list_jobs(state, wanted.owner));
+  if (!known && others.size() >= max_jobs_per_owner)
+    return fail(errc::too_large, "The owner has too many jobs. Remove one first.", {},
+                std::to_string(max_jobs_per_owner));
+  auto job = known.value_or({wanted.owner, wanted.name});
+  const auto origin = is_built_in({job.owner, job.name}) && wanted.origin == "api" ? "built-in" : wanted.origin;
+  if (job.settings == wanted.settings && job.origin == origin)
+    return transaction_builder{};
+  const bool new_source = job.settings.source != wanted.settings.source;
+  if (new_source)
+    job.versions.clear();
+  job.origin = origin;
+  job.settings = wanted.settings;
+  job.by_operator = wanted.by_operator;
+  job.seen = state.at();
+  job.failures = 0;
+  if (job.trigger == "schedule")
+    job.due = {};
+  if (new_source && !job.settings.source.empty())
+    make_due(job, now.value, "request");
+  schedule_next(job, now);
+  return changed_job(state, job);
+}
+
+result<transaction_builder> set_paused(const records::reader& state, const job_key& key, bool paused) {
+  WEIR_TRY(auto job, find_job(state, key));
+  return std::exchange(job.paused, paused) == paused ? transaction_builder{} : changed_job(state, job);
+}
+
+result<transaction_builder> request_run(const records::reader& state, const job_key& key, const std::string& trigger,
+                                        unix_ms now) {
+  WEIR_TRY(auto job, find_job(state, key));
+  if (job.due.value != 0 && job.due <= now)
+    return transaction_builder{};
+  make_due(job, now.value, trigger);
+  return changed_job(state, job);
+}
+
+result<transaction_builder> start_run(const records::reader& state, const job_key& key, unix_ms now) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, state.find<queue_job>(key));
+  if (!before || before->value.running || before->value.paused || before->value.due.value == 0
+      || before->value.due > now)
+    return t;
+  auto job = before->value;
+  const queue_run run{job.owner, job.name, ++job.runs, std::exchange(job.trigger, {}), "running", now};
+  job.due = {};
+  job.running = true;
+  job.seen = state.at();
+  t.update(*before, job).put(run);
+  if (run.number > kept_runs)
+    t.erase(queue_run{job.owner, job.name, run.number - kept_runs});
+  t.say(event_kind::queue_started, job.name, job.owner, {fact("run", run.number), fact("trigger", run.trigger)});
+  return t;
+}
+
+result<transaction_builder> finish_run(const records::reader& state, const job_key& key, std::uint64_t number,
+                                       const std::string& outcome, const std::string& message, unix_ms now) {
+  constexpr std::size_t max_message = 2000;
+  transaction_builder t;
+  WEIR_TRY(const auto before, state.find<queue_job>(key));
+  if (!before || !before->value.running || before->value.runs != number)
+    return t;
+  auto job = before->value;
+  WEIR_TRY(auto run, state.get<queue_run>({job.owner, job.name, ~number}));
+  run.value.state = outcome;
+  run.value.finished = now;
+  run.value.message = message.substr(0, max_message);
+  job.running = false;
+  job.failures = outcome == "failed" && run.value.trigger == "retry" ? job.failures + 1 : outcome == "failed" ? 1 : 0;
+  if (job.failures > 0 && job.failures <= job.settings.retries) // every second delay: 1 s, 4 s, 16 s and so on
+    make_due(job, now.value + run_retries.delay_after(2 * job.failures - 1).count(), "retry");
+  schedule_next(job, now);
+  t.update(*before, job).put(run.value);
+  t.say(outcome == "done"     ? event_kind::queue_done
+        : outcome == "failed" ? event_kind::queue_failed
+                              : event_kind::queue_cancelled,
+        job.name, job.owner, {fact("run", number), fact("message", run.value.message)});
+  return with_failure_alert(state, job, std::move(t));
+}
+
+result<transaction_builder> remove_job(const records::reader& state, const job_key& key) {
+  transaction_builder t;
+  WEIR_TRY(const auto job, state.find<queue_job>(key));
+  WEIR_TRY(const auto runs, runs_of(state, key));
+  for (const auto& run : runs)
+    t.erase(run);
+  if (job)
+    t.remove(*job).say(event_kind::queue_changed, job->value.name, job->value.owner, {fact("removed", true)});
+  return t;
+}
+
+result<transaction_builder> apply_configuration(const records::reader& state, const std::vector<queue_job>& configured,
+                                                unix_ms now) {
+  records::transaction_batch batch{state};
+  WEIR_TRY(const auto jobs, list_jobs(state, node_owner));
+  for (const auto& job : jobs)
+    if (job.origin == "config" && std::ranges::count(configured, job.name, &queue_job::name) == 0)
+      WEIR_CHECK(batch.add(remove_job(batch, {job.owner, job.name})));
+  for (const auto& job : configured)
+    WEIR_CHECK(batch.add(put_job(batch, job, now)));
+  return std::move(batch).take();
+}
+
+} // namespace weir::queue

@@ -1,0 +1,38 @@
+#pragma once
+// The records of the account and of the warm providers, from what the chain shows. Plain logic.
+#include "actors/model/warm/funds.hpp"
+#include "actors/support/committer.hpp"
+
+namespace weir::warm {
+
+/// `warm.problem` is raised this long before the funds run out.
+inline constexpr epoch_delta funds_warning = 30 * epochs_per_day;
+
+struct account_reading {
+  address payer;
+  std::string new_tag; ///< used if there is no record. The tag names the node, so it outlasts a change of seed.
+  epoch at = no_epoch;
+  account seen;
+  price_list prices;
+  std::string contract_version;
+  set_balances balances{};
+  epoch_delta proving_period = epochs_per_day;
+  bool has_sent = false; ///< a message of the account has ended since the last reading
+};
+
+/// The account after this reading, with its costs and its problem.
+result<funds_snapshot> assess_account(const records::reader& state, const account_reading& reading);
+result<transaction_builder> record_account(const records::reader& state, const account_record& after);
+
+/// The allowance that goes with a deposit. It is finite: the service may charge a month's rent, and lock an amount, of
+/// at most the funds after the deposit, besides what it uses now. An allowance that is higher already stays.
+allowance allowance_after(const account& before, const token_amount& deposit, const price_list& prices);
+
+/// `ping` is the error of asking the provider, or errc::none.
+result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
+                                            epoch now);
+
+/// The multiaddress of an http or https URL without a path; empty for any other.
+std::string multiaddr_of(std::string_view url);
+
+} // namespace weir::warm

@@ -1,0 +1,37 @@
+#pragma once
+// Which providers can give a piece, and what we keep of how they did.
+// Plain logic over the records, shared by the retriever and the restorer.
+#include "actors/holdings/pieces/block_index.hpp"
+#include "actors/support/committer.hpp"
+#include "messages/actors/deals.hpp"
+#include "messages/actors/fetch.hpp"
+
+#include <map>
+#include <set>
+
+namespace weir {
+
+/// Providers with an active deal of the piece (activated ones last), best record first.
+result<std::vector<provider_endpoint>> sources_of(const records::reader& state, const cid& piece);
+
+/// Keeps the results of `sources_of` until the records change. A read of many small blocks needs them for each.
+class piece_sources_cache {
+public:
+  result<std::vector<provider_endpoint>> get(const records::reader& state, const cid& piece);
+
+private:
+  static constexpr std::size_t max_pieces = 256;
+  revision revision_;
+  std::map<cid, std::vector<provider_endpoint>> sources_;
+};
+
+/// Where providers have a block: a range of a piece for each place and provider, but for those in `avoid`.
+result<std::vector<fetch_range>> ranges_of(const records::reader& state, const block_index& index, const cid& block,
+                                           const std::set<address>& avoid = {}, piece_sources_cache* cache = nullptr);
+
+/// A retrieval went well, or did not: counted, with retrieval.done or retrieval.failed. `details` are added to the
+/// event.
+result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece,
+                                            const error& problem, const records::facts& details = {});
+
+} // namespace weir
