@@ -15,7 +15,7 @@ endfunction()
 # which unlike -O0 can use the precompiled header of -O1. GCC's -Wmaybe-uninitialized is unreliable at that level.
 set(WEIR_COLD_FOLDERS
   "actors/(ffs_settings|providers|queue|recovery/rebuild|replication|users|wallet|warm)"
-  "actors/model/(providers|queue|warm)"
+  "actors/model/providers|actors/model/queue|actors/model/warm" # CMake allows only nine groups in all
   "adapters/(chain|market|port_mapping|warm|webhooks)"
   "node/(config|runtime/(recovery|startup))"
   "node/api/(accounts|estuary|pinning|reference|s3/settings|singularity)"
