@@ -66,7 +66,7 @@ public:
   }
 
   void Schedule(void (*function)(void*), void* argument) override {
-    update([&] { job_ = [=] { function(argument); }; });
+    update([&] { job_ = [function, argument] { function(argument); }; });
   }
   /// Each write buffer has a log of its own.
   leveldb::Status NewWritableFile(const std::string& path, leveldb::WritableFile** made) override {
