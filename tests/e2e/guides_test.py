@@ -23,6 +23,7 @@ PREPARE_SURVEY = ["weir prep start --name survey --path ~/data/survey --deal-siz
 DEVNET = "weir devnet --data ~/devnet --port 3010"
 CHAIN = "http://127.0.0.1:3010/rpc/v1"
 FUND = "weir devnet fund $(weir wallet new --json | jq -r .addr) 100FIL --control http://127.0.0.1:3010"
+SAVE_WORDS = "weir wallet seed show --yes --json | jq -r .words > words"
 SWARM = "--swarm /ip4/127.0.0.1/tcp/0"
 PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09012": "f01002", "f09999": "f01002"}
 A_CID = r"baf[yk]\w+"
@@ -70,19 +71,16 @@ GUIDES = {
     "api.md": Guide(),
     "backup-and-recovery.md": Guide(
         node=None, setup=[DEVNET],
-        values={"URL": CHAIN, "…": f"--chain {CHAIN}", "ID": "$(weir status $CID --json | jq -r .id)", **PROVIDERS,
+        values={"URL": CHAIN, "ID": "$(weir status $CID --json | jq -r .id)",
                 "/backup/backup.20260101T000000.000Z": "~/backups/backup.*"},
-        before={"weir wallet seed show": steps(FUND, "weir wallet seed show --yes --json | jq -r .words > words"),
-                "weir recover --dry-run": steps(*STORE_PHOTOS, copy_piece), "weir recover --data": stop_node,
+        before={"weir wallet seed show": steps(FUND, SAVE_WORDS),
+                "weir recover --dry-run": steps(*STORE_PHOTOS), "weir recover --data": stop_node,
                 "weir store restore": steps("weir queue set backup --every 1d --target ~/backups", "weir queue run backup",
-                                            await_backup, stop_node),
-                "weir token rm": "weir token new admin --admin", "mv ": stop_node},
-        not_run={"weir car extract cars/": "needs the CARs of a data set"}),
+                                            await_backup, stop_node)}),
     "cars-and-pieces.md": Guide(
         setup=[ADD_PHOTOS, "weir car create photos -o photos.car", "weir bucket create photos", "mkdir cars",
                "weir car create films -o cars/films.car"],
         values={"CID": "$CID", "path": "2024"}, before={"weir dag export": "rm photos.car"}),
-    "catalog.md": Guide(node=None, setup=[DEVNET], values={"URL": CHAIN}),
     "cluster-pins.md": Guide(
         node=None, values={"CID": "$CID"},
         setup=[f"weir node --data ~/a {SWARM} --cluster", "weir cluster invite > token", f"weir node --data ~/b {SWARM} --join-file token",
@@ -93,6 +91,7 @@ GUIDES = {
         values={"URL": CHAIN, "DIR": "a", "192.0.2.1/tcp/4001": "127.0.0.1/tcp/0", "192.0.2.2/tcp/4001": "127.0.0.1/tcp/0"}),
     "collections.md": Guide(
         setup=["CID=$(weir add -q a.jpg)"], values={"bafy…": "$CID", "ID": first("/shares", "id"), **PROVIDERS}),
+    "concepts.md": Guide(setup=[ADD_PHOTOS]),
     "dashboard.md": Guide(setup=["weir sync Pictures photos"]),
     "datasets.md": Guide(node=None, values={"/data": "~/data"}),
     "deals.md": Guide(
@@ -105,16 +104,16 @@ GUIDES = {
         before={"weir wallet seed show": FUND, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
+        node="--devnet --private-webhooks --config ~/schedulers.toml",
         values={"weir_…": printed(r"weir_\S+"), "CID": "$(weir cid film.mp4 --json | jq -r .cid)",
-                "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB", "ID": "team-a"},
+                "JOB": "$JOB", "JOB1": "$JOB", "JOB2": "$JOB",
+                "https://example.org/hook": webhook_url, "ID": "$(weir ffs webhook ls --json | jq -r .id)"},
         before={"weir ffs job ": "JOB=$(weir ffs jobs --json | jq -r .id)", "weir ffs limit": "unset WEIR_TOKEN"},
         not_run={"weir ffs log CID --follow": "runs until it is interrupted", "weir ffs cancel": "needs a job that is still running",
                  "weir ffs push CID --import-deal": "needs deals from elsewhere"}),
     "gateway.md": Guide(setup=[ADD_PHOTOS],
                         values={"CID": lambda r: r.environment["CID"], "DIR": "~/weir", "/ipns/k51…": "/ipfs/$CID"}),
     "getting-started.md": Guide(node=None, not_run={"weir demo": "demo_test.py runs it"}),
-    "hot-layers.md": Guide(
-        node="--devnet --config ~/schedulers.toml", setup=["weir ffs create team-a"], values={"ID": "team-a"}),
     "ipfs-tools.md": Guide(node=None, values={"DIR": "~/weir", "tcp/4001": "tcp/0"}),
     "ipfs.md": Guide(
         node=None, values={"0.0.0.0/tcp/4001": "127.0.0.1/tcp/0", "0.0.0.0/udp/4001/quic-v1 --bootstrap public": "127.0.0.1/udp/0/quic-v1",
@@ -130,6 +129,11 @@ GUIDES = {
     "storing-data.md": Guide(
         values={"CID": "$(weir cid --hidden photos --json | jq -r .cid)", "/srv/films": "~/films"},
         before={"weir get CID/2024/a.jpg -o -": steps(*STORE_PHOTOS[1:])}),
+    "troubleshooting.md": Guide(
+        node=None, values={"…": f"--chain {CHAIN}", **PROVIDERS},
+        setup=[DEVNET, f"weir node --data ~/weir --chain {CHAIN} --encrypt --catalog", FUND, SAVE_WORDS, *STORE_PHOTOS, copy_piece],
+        before={"weir token rm": "weir token new admin --admin", "mv ": stop_node},
+        not_run={"weir car extract cars/": "needs the CARs of a data set"}),
     "versions.md": Guide(
         setup=["weir collection create logs", "mkdir -p records/2026", "echo signed > records/2026/contract.pdf"],
         values={"2026-03-01": "$(date -uI)", "VERSION": first("/collections/photos/versions", "version", path="2026/beach.jpg", exact="1")},
@@ -137,8 +141,7 @@ GUIDES = {
     "wallets.md": Guide(
         node=None,
         setup=["umask 077; echo the old secret > old; echo the new secret > new",
-               "weir node --data ~/weir --devnet --wallet-key-file ~/old", "weir ffs create team-a",
-               "weir wallet seed show --yes --json | jq -r .words > words"],
+               "weir node --data ~/weir --devnet --wallet-key-file ~/old", "weir ffs create team-a", SAVE_WORDS],
         before={"weir wallet passphrase": stop_node},
         not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
     "warm-storage.md": Guide(
@@ -146,9 +149,6 @@ GUIDES = {
         before={"weir wallet deposit": steps("ACCOUNT=$(weir warm --json | jq -r .ethAddress)", *(
             f"weir devnet fund $ACCOUNT {amount} --control http://127.0.0.1:3010" for amount in ("1FIL", "100USDFC"))),
                 "weir add": "weir devnet clock fast --control http://127.0.0.1:3010"}),
-    "webhooks.md": Guide(
-        node="--devnet --private-webhooks", setup=["WEIR_TOKEN=$(weir ffs create team-a | grep -o 'weir_[^ ]*')"],
-        values={"https://example.org/hook": webhook_url, "ID": "$(weir ffs webhook ls --json | jq -r .id)"}),
 }
 
 

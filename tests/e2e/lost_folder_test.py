@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The data folder is gone, and so is its backup: what docs/operating.md says then, step by step."""
+"""The data folder is gone, and so is its backup: what docs/troubleshooting.md says then, step by step."""
 import shutil
 import subprocess
 import urllib.request

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Every kind of event has its row in docs/events.md, with its meaning and the fields that the code gives it."""
+"""Every kind of event has its row in docs/reference/events.md, with its meaning and the fields that the code gives it."""
 import re
 
 from common import ROOT, finish, relative, tracked
 
-CATALOGUE, TABLE = "messages/types/event.cpp", "docs/events.md"
+CATALOGUE, TABLE = "messages/types/event.cpp", "docs/reference/events.md"
 
 
 def call(text, begin):

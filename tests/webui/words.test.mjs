@@ -161,7 +161,7 @@ test('a webhook stands as its record says', async () => {
 
 test('an alert says what happened and leads to where something can be done', async () => {
   const { alertKinds, alertRoute, alertsAmong, alertWords } = await load('words/alerts.ts')
-  const documented = readFileSync(join(webui, '../docs/events.md'), 'utf8').match(/The filter `alerts` matches(.*?)\.\n/s)[1]
+  const documented = readFileSync(join(webui, '../docs/reference/events.md'), 'utf8').match(/The filter `alerts` matches(.*?)\.\n/s)[1]
   assert.deepEqual([...alertKinds].sort(), documented.match(/[a-z]+\.[a-z]+/g).sort())
   assert.equal(new Set(alertKinds.map((kind) => alertWords({ kind, subject: 's', owner: '', fields: {} }).what)).size, alertKinds.length, 'each has its own text')
   const failed = { kind: 'job.failed', subject: 'j1', owner: 'ffs/i1', fields: { cid: 'bafybeibwzif4shmsvimqgvsrb7r6vkxk', message: 'No provider is left. t01: it is full.' } }
