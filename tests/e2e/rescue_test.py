@@ -147,7 +147,8 @@ def the_exported_identity_cannot_change_a_list(folder: pathlib.Path) -> None:
         check(replace_seed(api).returncode == 0, "the seed was not replaced")
         store(api, add(api, "honest"))
         identities, (piece,) = export_identities(api), download_pieces(api, folder)
-    check(re.search(r"AGE-SECRET-KEY-1\w+", (ROOT / "docs/reference/archive-format.md").read_text())[0] in identities, "the manual's key differs")
+    check(re.search(r"AGE-SECRET-KEY-1\w+", (ROOT / "docs/reference/archive-format.md").read_text())[0] in identities,
+          "the manual's key differs")
     plain = decrypt_with_age(folder, piece.read_bytes(), identities).read_bytes()
     honest = re.search(rb'{"list":.*{"hmac":"\w+"}\n', plain, re.S)[0]
     for text, complaint, expected in ((honest, "", "local/contents/honest"),
