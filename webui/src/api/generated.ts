@@ -1924,7 +1924,7 @@ export type ServiceStatus = {
 }
 
 export type Services = {
-  services: ServiceStatus[] // In the order in which they start.
+  services: ServiceStatus[] // In the order in which they start. Actors that are not services come first. They count no requests or due times, and their `failing` covers the last hour.
   lanes: PoolLane[] // The lanes of the pool that runs blocking work.
 }
 
