@@ -7,13 +7,13 @@ from doctor_test import LISTENERS, proxy, started
 from harness import Api, check, run_tests, weir
 
 REFUSAL = {"error": {"code": 1, "message": "the state is damaged"}}
-# In the order in which a deal needs them.
-CALLS = {"miner_selector": "StateListMiners", "deal_maker": "StateDealProviderCollateralBounds",
-         "wallet": "StateSearchMsg", "deal_tracker": "StateMarketStorageDeal"}
+CALLS = {"miner_selector": "StateListMiners", "wallet": "StateSearchMsg",
+         "deal_maker": "StateDealProviderCollateralBounds", "deal_tracker": "StateMarketStorageDeal"}
 
 
 def the_doctor_names_each_service_while_it_fails(folder: pathlib.Path) -> None:
     replies = dict.fromkeys([*CALLS.values(), "F3GetECPowerTable", "F3GetLatestCertificate"], REFUSAL)
+    replies["StateSearchMsg"] = {"result": "no receipt"}  # an error is how Lotus says that it lacks the message
     with (started(folder, "devnet", "devnet") as devnet, proxy(devnet["rpc"], replies) as chain,
           started(folder, "node", "node", *LISTENERS, "--chain", chain) as node):
         api, control = Api(node["api"]), Api(devnet["control"])
@@ -28,15 +28,19 @@ def the_doctor_names_each_service_while_it_fails(folder: pathlib.Path) -> None:
         def report() -> str:
             return next(one["detail"] for one in api.get("/api/v1/doctor")["checks"] if one["name"] == "services")
 
-        control.post("/devnet/fund", {"address": weir(api, "wallet", "new")[0]["addr"], "amount": "1000FIL"})
+        payer = weir(api, "wallet", "new")[0]["addr"]
+        control.post("/devnet/fund", {"address": payer, "amount": "1000FIL"})
         for service, call in CALLS.items():
+            if service == "wallet":
+                api.post(f"/api/v1/wallets/{payer}/escrow", {"amount": "1FIL"})
             if service == "deal_maker":
                 route = f"/api/v1/contents/{api.upload('file', {'': b'data' * 1000}, copies=1)['id']}"
                 bucket = eventually(lambda route=route: api.get(route)["bucket"], "the bucket")
                 api.post(f"/api/v1/buckets/{bucket}/close")
             advance_until(service, fails=True)
             detail = report()
-            check(f"The service {service} is retrying" in detail and "the state is damaged" in detail, detail)
+            cause = "last error: message" if service == "wallet" else "the state is damaged"
+            check(f"The service {service} is retrying" in detail and cause in detail, detail)
             del replies[call]
             advance_until(service, fails=False)
             check(service not in report(), f"{service} is still named")
