@@ -24,6 +24,8 @@ capnp = importlib.import_module("capnp")
 base, ops = (capnp.load(str(ROOT / f"messages/rpc/{name}.capnp"), imports=[capnp.__path__[0] + "/.."])
              for name in ("weir", "operations"))
 
+READING_POSTS = ("contents.check", "catalog.check", "files.stream", "ffs.configValidate", "ffs.verify")
+
 
 def on_a_node(test):
     """Runs a coroutine that takes a client, the HTTP API and the test's folder."""
@@ -150,7 +152,7 @@ async def every_method_checks_its_caller_as_http_does(client, api, _folder):
         check((await call(user) == "forbidden") == (rule == "For the operator"), f"{name} with a user's key: {rule}")
         if rule in ("For the operator", "For a user and the operator"):
             check(await call(tenant) == "forbidden", f"{name} takes an FFS token")
-        if verb != "GET" and name not in ("contents.check", "catalog.check"):  # `weir verify` needs only a read-only key
+        if verb != "GET" and name not in READING_POSTS:
             check(await call(reader) == "forbidden", f"{name} takes a read-only key")
         else:
             check((code := await call(operator)) not in ("forbidden", "internal"), f"{name} answers the operator with {code}")
@@ -168,6 +170,11 @@ async def requests_are_validated_and_absent_differs_from_zero(client, api, _fold
     check((await operator.collections.change({"id": "c", "name": "d"})).description == "text", "an absent text changed it")
     changed = await operator.collections.change({"id": "d", "description": ""})
     check(changed.description == "", "an empty text was ignored")
+    tenant = await client.open(api.post("/api/v1/ffs/instances", {"name": "north"})["token"])
+    await tenant.ffs.configSet({"config": '{"cold": {"repFactor": 3}}'})
+    config = await tenant.ffs.configSet({"config": '{"hot": {"allowUnfreeze": true}}'})
+    check((config.cold.repFactor, config.hot.allowUnfreeze) == (3, True), "a change reset a member that it did not name")
+    await refused("invalid-argument", tenant.ffs.configSet({"config": "[]"}))
     for bad in (operator.collections.create({}), operator.collections.get({}), operator.collections.list({"limit": 0}),
                 operator.blocks.put({"codec": "zip"}), operator.entries.download({"id": "d", "path": "x"}),
                 operator.entries.put({"id": "d", "path": "x"}, body=b"x", source=Source())):
