@@ -14,10 +14,10 @@ TEST(shared_block_cache, evicts_the_least_recently_used_block_and_counts_empty_o
   shared_block_cache cache{2 * shared_block_cache::entry_overhead + 1};
   bytes block;
   cache.put(numbered_block(1), as_bytes("1"));
-  cache.put(numbered_block(2), {});
+  cache.put(numbered_block(2), bytes_view{});
   ASSERT_TRUE(cache.get(cid::v0(numbered_block(1).digest()), block));
   EXPECT_EQ(as_text(block), "1");
-  cache.put(numbered_block(3), {});
+  cache.put(numbered_block(3), bytes_view{});
   EXPECT_TRUE(cache.contains(numbered_block(1)));
   EXPECT_FALSE(cache.contains(numbered_block(2)));
 }
