@@ -5,7 +5,8 @@ import re
 
 from cluster_fixture import eventually
 from ffs_tenant import BOTH, HOT, Tenant, sealing
-from harness import check, devnet_node, run_tests, run_weir, weir
+from harness import check, devnet_node, run_tests, weir
+from faults import run_weir
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LANES = ["read", "history", "file", "password", "transfer", "download"]
