@@ -47,7 +47,7 @@ void retriever_state::try_step(const std::shared_ptr<running_step>& running) {
         done(fetched ? block_not_found(block) : fetched.error());
     });
   };
-  retrievals.request(block, start, [this, running, block, outcome](const result<bytes>& data) {
+  const auto on_block = [this, running, block, outcome](const result<bytes>& data) {
     if (!data) {
       // An error that names a changed file of the user says more than the lack of a provider.
       const bool names_file = outcome.error().code == errc::corrupt && outcome.error().value != block.text();
@@ -56,7 +56,11 @@ void retriever_state::try_step(const std::shared_ptr<running_step>& running) {
     running->read->cache.put(block, *data);
     // A cached block arrives at once. The message keeps the stack flat and lets other reads run.
     post([this, running] { try_step(running); });
-  });
+  };
+  // The queue shares and caches blocks. A read that names its source must reach it, and a retrieval repairs damage.
+  if (read->from != read_from::local_or_provider || damaged)
+    return start(on_block);
+  retrievals.request(block, start, on_block);
 }
 
 } // namespace weir
