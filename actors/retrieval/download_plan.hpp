@@ -43,7 +43,7 @@ public:
 
   /// Copies a block that has arrived, and returns its provider. Taking a leaf drops the blocks before it.
   std::optional<address> take(const cid& id, bytes& out);
-  /// Calls `done` later, when the block has arrived or failed. Returns false instead if the block is not on its way.
+  /// Calls `done` later, when the block has arrived or failed. Returns false instead if no request for it is open.
   bool wait(const cid& id, std::function<void()> done);
   /// Tells the plan that the reader has the block from elsewhere. With `advances` it counts as taken.
   void supply(const cid& id, bytes_view block, bool advances);
