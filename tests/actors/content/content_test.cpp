@@ -1,5 +1,6 @@
 // Uploads, what they may be called, what is left of unfinished ones, and who
 // may download the pieces that they become.
+#include "actors/checks/requests.hpp"
 #include "actors/wallet/requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
@@ -325,6 +326,7 @@ TEST_F(contents, a_start_finds_thirty_thousand_offloaded_ones_in_one_piece) {
   const auto first = upload("one of many", data).id;
   ASSERT_TRUE(close_global());
   settle();
+  ASSERT_TRUE(ask_service(*this, confirm_copies{first})); // the release gate keeps the file without checked copies
   auto away = get<content>(first);
   auto place = all<placement>().at(0);
   fell();
