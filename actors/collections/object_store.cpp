@@ -5,8 +5,6 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/hash/md5.hpp"
-#include "storage/hash/sha256_many.hpp"
-#include "storage/support/crash_point.hpp"
 
 #include <deque>
 #include <map>
@@ -128,17 +126,13 @@ struct object_store_state {
   /// Makes the blocks of the first waiting objects durable.
   result<std::vector<finished_object>> write_first(std::size_t count) {
     std::vector<bytes_view> data(count);
-    for (std::size_t i = 0; i < count; ++i)
-      data[i] = *waiting[i].data;
-    std::vector<sha256_digest> digests(count);
-    sha2_256_many(data, digests);
     std::vector<content_id> ids(count);
-    std::vector<block_holding> held(count);
     for (std::size_t i = 0; i < count; ++i) {
+      data[i] = *waiting[i].data;
       ids[i] = content_id{services.d.world.uuid()};
-      held[i] = {ids[i], cid::v1(codec::raw, hash_code::sha2_256, digests[i])};
     }
-    if (const auto written = write_blocks(ids, held, data); !written) {
+    const auto written = upload_session::import_small(*services.ledger, ids, data);
+    if (!written) {
       for (const auto& id : ids)
         services.release(id);
       return written.error();
@@ -151,23 +145,9 @@ struct object_store_state {
         md5.update(data[i]);
         object.entry.etag = to_hex(md5.current());
       }
-      const auto size = data[i].size();
-      finished.push_back(services.finish(ids[i], {held[i].block, size, size, 1, 1}, std::move(object)));
+      finished.push_back(services.finish(ids[i], (*written)[i], std::move(object)));
     }
     return finished;
-  }
-
-  status write_blocks(const std::vector<content_id>& ids, const std::vector<block_holding>& held,
-                      const std::vector<bytes_view>& data) const {
-    auto& ledger = *services.ledger;
-    WEIR_CHECK(ledger.start_uploads(ids));
-    WEIR_CHECK(ledger.hold_all(held));
-    const auto writer = ledger.blocks().writer();
-    for (std::size_t i = 0; i < held.size(); ++i)
-      WEIR_CHECK(writer->put(held[i].block, data[i]));
-    crash_point("object.before_sync");
-    WEIR_CHECK(writer->commit());
-    return ledger.sync();
   }
 
   void answer(std::vector<open_request>& taken, object_outcomes all) {

@@ -1,7 +1,7 @@
 #include "actors/collections/object_writer.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/collections/object_import.hpp"
+#include "actors/collections/object_folders.hpp"
 #include "actors/collections/requests.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/dag_copy.hpp"
@@ -28,8 +28,8 @@ struct object_writer_state {
 
   status write(const chunk& data) {
     if (usable)
-      usable = file->write(data);
-    if (!usable && file)
+      usable = session->write(file, data);
+    if (!usable && session)
       release(); // before the sender is told, so that its next upload has the room
     return usable;
   }
@@ -37,7 +37,8 @@ struct object_writer_state {
   result<uploaded> finish_import() {
     if (!usable)
       return usable.error();
-    return file->finish();
+    WEIR_TRY([[maybe_unused]] const auto closed, session->close(file));
+    return session->finish();
   }
 
   caf::typed_response_promise<collection_entry> commit(const new_object& object) {
@@ -84,7 +85,7 @@ struct object_writer_state {
       if (current.empty() || current[0].cid != part.cid)
         return fail(errc::conflict, "A part was replaced while the upload was being completed.",
                     std::to_string(part.number));
-      WEIR_CHECK(file->append(part));
+      WEIR_CHECK(session->append(file, part.cid, part.size));
     }
     return {};
   }
@@ -135,7 +136,7 @@ struct object_writer_state {
   }
 
   void release() {
-    file.reset();
+    session.reset();
     room->release();
     services.release(id);
   }
@@ -145,7 +146,8 @@ struct object_writer_state {
   object_services services;
   content_id id;
   std::optional<accounts::reservation> room;
-  std::unique_ptr<object_import> file;
+  std::optional<upload_session> session;
+  std::uint32_t file = 0;                     ///< the only one of the session
   status usable;                              ///< the first error, which every later request gets
   std::optional<multipart_upload> completing; ///< the locked upload that the object is made of
   bool committing = false;
@@ -162,7 +164,8 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
     if (const auto writer = caf::actor_cast<object_writer_actor>(address))
       caf::anon_send(writer, atom::abort_v);
   });
-  state.file = std::make_unique<object_import>(*services.ledger, state.id, *state.room);
+  state.session.emplace(*services.ledger, state.id, *state.room);
+  state.file = state.session->open({})->file; // a new session always accepts its root file
   return {
       [self](const chunk& data) { return reply(self->state.write(data)); },
       [self](const finish_object& request) { return self->state.commit(request.object); },

@@ -2,7 +2,10 @@
 
 #include "actors/model/contents/rollup_rules.hpp"
 #include "messages/types/ffs.hpp"
+#include "storage/hash/sha256_many.hpp"
+#include "storage/ipld/links.hpp"
 #include "storage/ipld/utf8.hpp"
+#include "storage/support/crash_point.hpp"
 #include "storage/support/steady_file.hpp"
 
 #include <algorithm>
@@ -99,6 +102,27 @@ upload_session::upload_session(block_ledger& ledger, content_id id, accounts::re
     : ledger_{ledger}, id_{std::move(id)}, limits_{limits}, sink_{ledger, id_, limits.pack_after},
       reserved_{sink_, room}, tree_{reserved_} {}
 
+result<std::vector<uploaded>> upload_session::import_small(block_ledger& ledger, std::span<const content_id> ids,
+                                                           std::span<const bytes_view> files) {
+  std::vector<sha256_digest> digests(files.size());
+  sha2_256_many(files, digests);
+  std::vector<block_holding> held(files.size());
+  for (std::size_t i = 0; i < files.size(); ++i)
+    held[i] = {ids[i], cid::v1(codec::raw, hash_code::sha2_256, digests[i])};
+  WEIR_CHECK(ledger.start_uploads(ids));
+  WEIR_CHECK(ledger.hold_all(held));
+  const auto writer = ledger.blocks().writer();
+  std::vector<uploaded> made(files.size());
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    WEIR_CHECK(writer->put(held[i].block, files[i]));
+    made[i] = {std::move(held[i].block), files[i].size(), files[i].size(), 1, 1};
+  }
+  crash_point("object.before_sync");
+  WEIR_CHECK(writer->commit());
+  WEIR_CHECK(ledger.sync());
+  return made;
+}
+
 /// A content is one file (the empty path) or a folder, never both. Whether a file that came is sent again, `close`
 /// says.
 status upload_session::claim(const std::string& path) {
@@ -148,6 +172,32 @@ status upload_session::write(std::uint32_t file, const chunk& data) {
   size_ += size;
   entry->size += size;
   return entry->car ? entry->car->feed(*data) : entry->chunks->write(data);
+}
+
+status upload_session::append(std::uint32_t file, const cid& part, std::uint64_t size) {
+  WEIR_TRY(auto* entry, find(file));
+  reserved_.stop_reserving();
+  size_ += size;
+  entry->size += size;
+  return append_node(*entry->importer, part, size);
+}
+
+status upload_session::append_node(unixfs::file_importer& importer, const cid& id, std::uint64_t& left) {
+  if (id.codec() == codec::raw && left >= max_chunk && importer.size() % max_chunk == 0) {
+    WEIR_CHECK(sink_.hold_stored(id, max_chunk));
+    left -= max_chunk;
+    return importer.add_known({id, max_chunk, max_chunk});
+  }
+  WEIR_TRY(const auto block, ledger_.blocks().get(id));
+  if (id.codec() == codec::raw) {
+    left -= block.size();
+    return importer.write(block);
+  }
+  std::vector<cid> links;
+  WEIR_CHECK(links_of(id, block, links));
+  for (const auto& link : links)
+    WEIR_CHECK(append_node(importer, link, left));
+  return {};
 }
 
 /// What it holds can be read once it is committed.

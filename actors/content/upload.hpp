@@ -1,9 +1,7 @@
 #pragma once
-// One upload from its first file to the DAG: files are imported as they come,
-// several at a time, and become a tree. Plain logic over the importer; the
-// upload actor (upload_actor.hpp) gives it a thread. Memory: one chunk and the
-// open nodes for each open file, and what waits to be hashed (chunk_queue.hpp). Nothing survives a restart: the
-// ledger's list of unfinished uploads takes the blocks back.
+// The importer: turns the bytes of uploads, objects, multipart parts and batches into blocks in the store. It blocks,
+// so its callers are actors with a thread of their own. Memory: one chunk and the open nodes for each open file, and
+// what waits to be hashed (chunk_queue.hpp). A restart releases the blocks of the ledger's unfinished uploads.
 #include "actors/content/chunk_queue.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/holdings/reserved_sink.hpp"
@@ -39,10 +37,17 @@ class upload_session {
 public:
   upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits = {});
 
-  status start() { return ledger_.start_upload(id_); }
+  /// Imports each of `files`, of at most `max_chunk` bytes, as the content with the same index in `ids`. The result is
+  /// that of one session for each, but they share their ledger writes and syncs, and reserve no quota.
+  static result<std::vector<uploaded>> import_small(block_ledger& ledger, std::span<const content_id> ids,
+                                                    std::span<const bytes_view> files);
+
   /// With `car` the bytes are a CAR, and its root, or `root`, is the content.
   result<file_ticket> open(const std::string& path, bool car = false, const cid& root = {});
   status write(std::uint32_t file, const chunk& data);
+  /// Appends a stored part of `size` bytes. Its leaves are reused unread where they fall on the file's chunk
+  /// boundaries. Parts have their own reservation, so the session stops reserving. Not for a CAR or after `write`.
+  status append(std::uint32_t file, const cid& part, std::uint64_t size);
   result<imported_file> close(std::uint32_t file);
   /// A file that stays where it is: its first part, then the next ones. The
   /// last gives the file out as `close` does; after an error it is forgotten.
@@ -59,7 +64,6 @@ public:
   /// Takes back what was written.
   status drop();
 
-  std::uint64_t size() const { return size_; }
   /// The error of the owner's quota, once it has refused a block.
   const status& admitted() const { return reserved_.admitted(); }
 
@@ -73,6 +77,7 @@ private:
     std::shared_ptr<steady_file> referred{}; ///< where they stay
     std::string referred_name{};
   };
+  status append_node(unixfs::file_importer& importer, const cid& id, std::uint64_t& left);
   result<imported_file> close_car(car_intake& car);
   result<referred_file> read_referred(std::uint32_t file, open_file_entry& entry);
   status read_part(open_file_entry& entry);

@@ -21,6 +21,22 @@ def a_body_larger_than_the_window_gets_one_cid_through_every_api(folder: pathlib
         same(ann.s3("GET", "/bucket/s3").expect(200).body == body, True)
 
 
+def an_object_has_the_dag_of_an_upload_at_each_size_boundary(folder: pathlib.Path) -> None:
+    def dag_of(content: dict) -> list:
+        return [content[field] for field in ("cid", "size", "dagSize", "blocks", "files")]
+
+    with user_on_node(folder) as (_, ann):
+        for body in [data(size, size) for size in (0, 4096, MIB // 8, MIB // 8 + 1, MIB, MIB + 1)] + [bytes(3 * MIB)]:
+            path = f"joined-{len(body)}"
+            upload = f"{BUCKET}/uploads/" + ann.api.post(f"{BUCKET}/uploads", {"path": path})["id"]
+            for number, part in enumerate((body[:MIB], body[MIB:]), 1):
+                ann.api.request("PUT", f"{upload}/parts/{number}?path={path}", part)
+            entries = [ann.api.post(f"{upload}/complete?path={path}", {"parts": 2}),
+                       ann.api.request("PUT", f"{BUCKET}/data?path=plain-{len(body)}", body)]
+            expected = dag_of(ann.api.upload("file", {"": body}))
+            same([dag_of(ann.api.get("/api/v1/contents/" + entry["content"])) for entry in entries], [expected] * 2)
+
+
 def the_operations_on_several_entries_work_over_http(folder: pathlib.Path) -> None:
     with user_on_node(folder) as (_, ann):
         content = ann.api.upload("file", {"": b"bytes"})["id"]
@@ -34,4 +50,5 @@ def the_operations_on_several_entries_work_over_http(folder: pathlib.Path) -> No
 
 
 if __name__ == "__main__":
-    run_tests([a_body_larger_than_the_window_gets_one_cid_through_every_api, the_operations_on_several_entries_work_over_http])
+    run_tests([a_body_larger_than_the_window_gets_one_cid_through_every_api, an_object_has_the_dag_of_an_upload_at_each_size_boundary,
+               the_operations_on_several_entries_work_over_http])

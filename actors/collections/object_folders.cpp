@@ -1,43 +1,10 @@
-#include "actors/collections/object_import.hpp"
+#include "actors/collections/object_folders.hpp"
 
 #include "actors/model/contents/entry_attributes.hpp"
 #include "storage/ipld/dag_pb.hpp"
-#include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 
 namespace weir::collections {
-
-status object_import::append(const multipart_part& part) {
-  reserved_.stop_reserving();
-  auto left = part.size;
-  return append_node(part.cid, left);
-}
-
-status object_import::append_node(const cid& id, std::uint64_t& left) {
-  const std::uint64_t leaf_size = unixfs::unixfs_v1_2025().chunks.most;
-  if (id.codec() == codec::raw && left >= leaf_size && importer_.size() % leaf_size == 0) {
-    WEIR_CHECK(sink_.hold_stored(id, leaf_size));
-    left -= leaf_size;
-    return importer_.add_known({id, leaf_size, leaf_size});
-  }
-  WEIR_TRY(const auto block, ledger_.blocks().get(id));
-  if (id.codec() == codec::raw) {
-    left -= block.size();
-    return importer_.write(block);
-  }
-  std::vector<cid> links;
-  WEIR_CHECK(links_of(id, block, links));
-  for (const auto& link : links)
-    WEIR_CHECK(append_node(link, left));
-  return {};
-}
-
-result<uploaded> object_import::finish() {
-  WEIR_CHECK(chunks_.flush());
-  WEIR_TRY(const auto file, importer_.finish());
-  WEIR_CHECK(sink_.commit());
-  return uploaded{file.id, file.size, sink_.size(), sink_.blocks(), 1};
-}
 
 namespace {
 
