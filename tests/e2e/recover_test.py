@@ -5,9 +5,14 @@ WEIR_RECOVER_ALL=1, which `./dev test long` sets, also passes the renewal date a
 """
 import os
 import pathlib
+import random
 from typing import Any
 
+import ipld
+from accounts_test import As
 from cluster_fixture import Cluster, eventually, problem_of
+from datasets import fetch
+from encryption_test import piece_of, store
 from harness import check, run_tests, same_trees, test_tree, weir, write_tree
 from model_site import Site
 from model_test import Run
@@ -168,5 +173,44 @@ def a_cluster_comes_back_through_a_gateway_and_an_explorer(folder: pathlib.Path)
         check_upkeep(cluster, site)
 
 
+def recovered_contents_are_read_by_cid_by_their_owners_only(folder: pathlib.Path) -> None:
+    """The plain pieces stay out of the block index, and the encrypted one enters it during the first read."""
+    files = [random.Random(seed).randbytes(1_100_000) for seed in range(3)]
+    with Cluster(folder, 0, "--allow-padding", "--kubo-api", "127.0.0.1:0", "--catalog", "--catalog-interval", "10m") as cluster:
+        cluster.members.append(cluster.node("old").restart())
+        api = cluster.members[0].api
+        address = api.post("/api/v1/wallets", {"name": "default"})["addr"]
+        cluster.control.post("/devnet/fund", {"address": address, "amount": "1000FIL"})
+        ann, bob = (api.post("/api/v1/users", {"name": name})["token"] for name in ("ann", "bob"))
+        roots = []
+        for data in files:
+            if data is files[-1]:
+                cluster.members[0].arguments.append("--encrypt")
+                api = cluster.members[0].restart().api
+            content = As(api, ann).upload("tree", {"file": data, "other": data[:100]})
+            store(api, content, As(api, bob).upload("neighbour", {"file": data[-1000:]}))
+            roots.append(content["cid"])
+        check(list((folder / "old" / "pieces").glob(piece_of(api, content)["cid"] + ".plain")), "the last piece is not encrypted")
+        words = seed_words(api)
+        await_catalog(cluster, api, words, "mark")
+        lose(cluster)
+        recover(cluster, words, "--data", folder / "new")
+        node = start_recovered(cluster, "new")
+
+        def read(token: str, url: str, method: str = "GET") -> tuple[int, bytes]:
+            return fetch(url, method, **({"Authorization": f"Bearer {token}"} if token else {}))[::2]
+
+        cat = f"{node.addresses['kuboApi']}/api/v0/cat?offline=true" + "".join(f"&arg={root}/file" for root in roots)
+        blocks = f"{node.api.base}/api/v1/blocks/"
+        for token in ("", ann):
+            status, body = read(token, cat, "POST")
+            check(body == b"".join(files), f"cat gives {status}: {body[:200]!r}")
+            check(ipld.text(ipld.block(ipld.DAG_PB, read(token, blocks + roots[0])[1])[0]) == roots[0], "the root block differs")
+        check(read(bob, cat, "POST")[0] == 500, "another user reads the files")
+        for block in (*roots, ipld.text(ipld.block(ipld.RAW, files[0][:1 << 20])[0])):
+            check(read(bob, blocks + block)[0] == 404, f"another user reads {block}")
+
+
 if __name__ == "__main__":
-    run_tests([a_node_comes_back_from_its_words] + [a_cluster_comes_back_through_a_gateway_and_an_explorer] * RUN_ALL)
+    run_tests([a_node_comes_back_from_its_words, recovered_contents_are_read_by_cid_by_their_owners_only]
+              + [a_cluster_comes_back_through_a_gateway_and_an_explorer] * RUN_ALL)

@@ -6,6 +6,8 @@
 #include "actors/ipfs/fetch_worker.hpp"
 #include "actors/ipfs/pins/requests.hpp"
 #include "actors/model/contents/same_cid.hpp"
+#include "actors/retrieval/segment_scans.hpp"
+#include "actors/retrieval/wanted_block.hpp"
 #include "node/operations/dag/codecs.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -77,6 +79,8 @@ task<nothing> caller_blocks::run(context c, step work) {
 result<dag_position> caller_blocks::resolve(const cid& root, std::string_view path) {
   WEIR_TRY(root_kept_, scope_.all ? is_kept(root) : is_own_root(root));
   root_kept_ = root_kept_ || ipfs_->published->contains_dag(root);
+  if (root_kept_ && root.codec() != codec::raw) // a request can have several roots
+    begin_content(reader_->source(), root);
   const auto max_links = unixfs::tree_limits{}.depth;
   auto id = root;
   for (std::size_t links = 0; links <= max_links; ++links) {
@@ -125,7 +129,8 @@ result<bool> caller_blocks::is_own_root(const cid& id) const {
       return true;
     bool is_own = false;
     WEIR_CHECK(each_with_cid(*state, name, [&](const records::stored<content>& c) -> result<bool> {
-      is_own = c.value.owner == scope_.owner && c.value.state != content_state::removed && !c.value.unverified;
+      is_own = (scope_.all || c.value.owner == scope_.owner) && c.value.state != content_state::removed
+               && !c.value.unverified;
       return !is_own;
     }));
     if (is_own)
@@ -137,6 +142,11 @@ result<bool> caller_blocks::is_own_root(const cid& id) const {
 result<bool> caller_blocks::is_kept(const cid& id) {
   if (id.hash_code() == hash_code::identity)
     return false;
+  // The search needs the block index, which lacks the pieces of a recovered content. A read can add them at any time,
+  // so this test comes first.
+  if (!unindexed_segments(*records_->snapshot(), block_index{records_}, id).value_or({}).empty()
+      && is_own_root(id).value_or(false))
+    return true;
   if (!search_ || searched_ != id)
     search_.emplace(records_, scope_, searched_ = id);
   const auto searched = search_->run(*source_);
