@@ -1,6 +1,7 @@
 #include "actors/content/mender.hpp"
 
 #include "actors/content/holes.hpp"
+#include "actors/holdings/pieces/unlisted_blocks.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
@@ -131,6 +132,8 @@ struct mender_state {
   }
 
   void ask_providers(const cid& block) {
+    if (restorer && is_unlisted_block(d.commits.records, block))
+      return next(); // the store check has the restorer repair its piece, and the restorer reports a failure
     auto ranges = ranges_of(*d.look(), *index, block);
     if (!fetcher || !ranges || ranges->empty()) {
       report(block, fail(errc::not_found, "No provider has it."));

@@ -1,5 +1,6 @@
 #include "actors/maintenance/keeper.hpp"
 
+#include "actors/holdings/pieces/unlisted_blocks.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/quota.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
@@ -18,6 +19,7 @@
 #include "messages/support/log.hpp"
 #include "messages/types/accounts.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir {
@@ -35,6 +37,24 @@ std::function<status()> until_stopped(const domain& d) {
   };
 }
 
+void repair_pieces(const store_report& found, const restorer_actor& restorer) {
+  for (auto& file : found.blocks.unreadable)
+    if (auto piece = piece_named(file))
+      caf::anon_send(restorer, atom::wake_v, *piece);
+}
+
+/// Finds and repairs the pieces with damage that the block repairer cannot locate. It reads all pieces again, because
+/// the block store does not say in which file a damaged block is.
+status repair_unlisted_blocks(const domain& d, const block_store& blocks, const restorer_actor& restorer,
+                              store_report& found) {
+  if (std::ranges::none_of(found.blocks.damaged,
+                           [&d](const cid& id) { return is_unlisted_block(d.commits.records, id); }))
+    return {};
+  WEIR_CHECK(compare_pieces(blocks, *d.look(), {false, until_stopped(d)}, piece_keys_of(d), found));
+  repair_pieces(found, restorer);
+  return {};
+}
+
 /// Providers may have what no copy here can mend.
 void bring_missing(const store_report& found, const records::record_store& records, const restorer_actor& restorer) {
   auto pins = pin_holders(records);
@@ -45,9 +65,7 @@ void bring_missing(const store_report& found, const records::record_store& recor
     incomplete.insert(block.content);
   for (auto& id : incomplete)
     caf::anon_send(restorer, restore_content{{}, id});
-  for (auto& file : found.blocks.unreadable)
-    if (auto piece = piece_named(file))
-      caf::anon_send(restorer, atom::wake_v, *piece);
+  repair_pieces(found, restorer);
 }
 
 /// One piece of long work, on a thread of its own; ends when it is done.
@@ -67,6 +85,9 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
                                        d.cluster ? &d : nullptr, piece_keys_of(d));
         if (found && wanted.repair && restorer)
           bring_missing(*found, d.records(), restorer);
+        if (found && !wanted.repair && restorer)
+          if (const auto started = repair_unlisted_blocks(d, ledger->blocks(), restorer, *found); !started)
+            found = started.error();
         return done(found ? result<store_report_ptr>{std::make_shared<store_report>(*std::move(found))}
                           : result<store_report_ptr>{found.error()});
       },

@@ -43,26 +43,6 @@ status find_missing(block_store& blocks, const content& c, const store_check_opt
   return {};
 }
 
-/// Blocks are not all of a piece: no provider takes one whose index, or what lies between the blocks, is damaged.
-status compare_pieces(const block_store& blocks, const records::reader& state, const store_check_options& o,
-                      const piece_keys& keys, store_report& out) {
-  auto& bad = out.blocks.unreadable;
-  for (auto& pack : blocks.packs()) {
-    auto id = piece_named(pack.file);
-    if (!id || std::find(bad.begin(), bad.end(), pack.file) != bad.end())
-      continue;
-    auto p = state.find<piece>(*id);
-    if (!p || !*p)
-      continue;
-    auto same = is_undamaged_piece(pack.file, (*p)->value, o.go_on, keys);
-    if (!same && same.error().code == errc::cancelled)
-      return same.error();
-    if (!same || !*same)
-      bad.push_back(pack.file);
-  }
-  return {};
-}
-
 /// A member of a cluster has only some of the local contents.
 bool is_on_this_member(const block_store& blocks, const records::record_store& records, const content& c) {
   const auto places = places_of(*records.snapshot(), c.id);
@@ -91,6 +71,26 @@ status find_lost(const records::record_store& records, store_report& out) {
 }
 
 } // namespace
+
+/// Blocks are not all of a piece: no provider takes one whose index, or what lies between the blocks, is damaged.
+status compare_pieces(const block_store& blocks, const records::reader& state, const store_check_options& o,
+                      const piece_keys& keys, store_report& out) {
+  auto& bad = out.blocks.unreadable;
+  for (auto& pack : blocks.packs()) {
+    auto id = piece_named(pack.file);
+    if (!id || std::find(bad.begin(), bad.end(), pack.file) != bad.end())
+      continue;
+    auto p = state.find<piece>(*id);
+    if (!p || !*p)
+      continue;
+    auto same = is_undamaged_piece(pack.file, (*p)->value, o.go_on, keys);
+    if (!same && same.error().code == errc::cancelled)
+      return same.error();
+    if (!same || !*same)
+      bad.push_back(pack.file);
+  }
+  return {};
+}
 
 bool store_report::whole() const {
   return missing.empty() && records.empty() && blocks.unreadable.empty()

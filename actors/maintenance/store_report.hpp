@@ -26,6 +26,10 @@ struct store_report {
   bool whole() const;
 };
 
+/// Reads every local piece file, and adds those that do not match their piece to the unreadable files of `out`.
+status compare_pieces(const block_store& blocks, const records::reader& state, const store_check_options& o,
+                      const piece_keys& keys, store_report& out);
+
 /// Long; with `repair` the commitments of all pieces are computed, too. Errors: those of the check; a content whose DAG
 /// cannot be read is named by its root among the missing. Contents behind a damaged record are not looked at.
 /// `member` is set on a running member of a cluster. Without `keys`, only the blocks of encrypted pieces are verified.

@@ -158,6 +158,29 @@ def the_store_check_finds_and_repairs_a_damaged_pack(folder: pathlib.Path) -> No
         check(weir(None, "store", "check", "--repair", "--data", node.folder)[0]["whole"], "the check of a stopped node")
 
 
+def a_check_without_repair_gets_a_damaged_name_list_from_a_provider(folder: pathlib.Path) -> None:
+    with devnet_node(folder, "--encrypt") as (node, api, _):
+        def failures() -> str:
+            services = next(c for c in api.get("/api/v1/doctor")["checks"] if c["name"] == "services")
+            return services["detail"] if services["status"] == "warning" else ""
+
+        content = add(api, "data", DATA)
+        store(api, content)
+        eventually(lambda: deals_of(api, content)[0]["check"] == "passed", "the retrieval check")
+        pack, provider = pack_of(node), deals_of(api, content)[0]["provider"]
+        intact = pack.read_bytes()
+        flip_byte(pack, intact.index(b'{"list":'))
+        weir(api, "devnet", "set", provider, "corrupt-retrieval=on")
+        check(not api.post("/api/v1/store/check", {})["whole"], "the check misses the damage")
+        reported = eventually(failures, "the failed repair")
+        check(pack.stem in reported and "No provider has it" not in reported, reported)
+        check(read(api, content) == DATA, "the data differs")
+        weir(api, "devnet", "set", provider, "corrupt-retrieval=off")
+        api.post("/api/v1/store/check", {})
+        eventually(lambda: pack.read_bytes() == intact and not failures(), "the repair")
+        check(api.post("/api/v1/store/check", {})["whole"], "the repaired pack counts as damaged")
+
+
 def the_block_offsets_come_from_the_piece(folder: pathlib.Path) -> None:
     files = {f"file{i}": random.Random(i).randbytes(5000) for i in range(20)}
     with devnet_node(folder, "--encrypt") as (node, api, watch):
@@ -202,4 +225,5 @@ if __name__ == "__main__":
     run_tests([offloaded_data_is_read_and_restored_despite_a_lying_provider, a_small_read_fetches_little,
                a_changed_pack_sends_nothing_and_a_lost_list_is_rebuilt, the_store_check_finds_and_repairs_a_damaged_pack,
                the_block_offsets_come_from_the_piece, a_member_serves_a_piece_that_it_did_not_build,
+               a_check_without_repair_gets_a_damaged_name_list_from_a_provider,
                an_offloaded_piece_is_repaired_and_renewed_from_a_provider])
