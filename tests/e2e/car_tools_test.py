@@ -206,8 +206,18 @@ def the_output_is_not_packed(folder):
     check(weir(None, "car", "verify", inside)[0]["roots"] == [expected], "standard output was packed")
 
 
+def a_path_may_be_longer_than_path_max(folder):
+    blocks = [A]
+    for _ in range(30):
+        blocks.append(directory({b"n" * 200: blocks[-1]}))
+    run("car", "extract", save(folder / "deep.car", car([blocks[-1][0]], blocks)), "-o", folder / "out")
+    found = subprocess.check_output(["find", folder / "out", "-type", "f", "-printf", "%d %s"], text=True)
+    check(found == f"30 {len(A[1])}", f"depth and size of the files: {found}")
+
+
 if __name__ == "__main__":
     run_tests([the_blocks_determine_the_root, an_unclear_root_lists_the_candidates, a_car_without_blocks_is_no_success,
                an_incomplete_set_of_pieces_fails, whole_files_are_salvaged, a_lost_shard_loses_only_its_own_names,
                a_bad_index_does_not_hide_the_blocks, a_manifest_has_the_piece_cid_of_a_version_2_payload,
-               a_piece_without_its_index_gives_all_contents, the_named_path_gives_its_data, the_output_is_not_packed])
+               a_piece_without_its_index_gives_all_contents, the_named_path_gives_its_data, the_output_is_not_packed,
+               a_path_may_be_longer_than_path_max])

@@ -40,37 +40,41 @@ result<std::unique_ptr<whole_output>> whole_output::open(const std::string& path
   }
   struct stat there {};
   if (::stat(path.c_str(), &there) != 0)
-    return errno == ENOENT ? begin(followed(path), force) : os_error(errno, "The output cannot be written.", path);
+    return errno == ENOENT ? begin({followed(path)}, force) : os_error(errno, "The output cannot be written.", path);
   if (S_ISDIR(there.st_mode))
     return fail(errc::already_exists, "The output path is a folder. Name a file in it.", path);
   const bool empty = S_ISREG(there.st_mode) && there.st_size == 0; // as `mktemp` makes it
   if (!force && !empty && (S_ISREG(there.st_mode) || S_ISBLK(there.st_mode)))
     return already_taken(path);
   if (S_ISREG(there.st_mode))
-    return begin(followed(path), force || empty);
+    return begin({followed(path)}, force || empty);
   WEIR_TRY(out->fd_, open_descriptor(path, O_WRONLY | O_NOCTTY));
   return out;
 }
 
 result<std::unique_ptr<whole_output>> whole_output::inside(const fs::path& path, bool force) {
   WEIR_CHECK(check_replaceable(path));
-  return begin(path, force);
+  return begin({path}, force);
 }
 
-result<std::unique_ptr<whole_output>> whole_output::begin(fs::path path, bool force) {
+result<std::unique_ptr<whole_output>> whole_output::begin(const output_path& at, bool force) {
   std::unique_ptr<whole_output> out{new whole_output};
-  out->path_ = std::move(path);
+  out->path_ = at.path;
+  out->folder_ = at.folder;
   out->force_ = force;
-  out->part_ = out->path_.parent_path() / unfinished_name();
-  out->undo_.emplace([part = out->part_] { ::unlink(part.c_str()); });
-  WEIR_TRY(out->fd_, open_descriptor(out->part_, O_WRONLY | O_CREAT | O_EXCL));
+  out->part_ = at.name().parent_path() / unfinished_name();
+  out->undo_.emplace([folder = at.folder, part = out->part_] { ::unlinkat(folder, part.c_str(), 0); });
+  out->fd_ = file_descriptor{::openat(at.folder, out->part_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)};
+  if (!out->fd_)
+    return at.folder == AT_FDCWD ? os_error(errno, "The file could not be opened.", out->part_)
+                                 : os_error(errno, "The file cannot be created.", at.path);
   (void)!::flock(out->fd_.get(), LOCK_EX | LOCK_NB); // `weir get --continue` deletes unfinished files without a lock
   return out;
 }
 
 whole_output::~whole_output() {
   if (!part_.empty())
-    ::unlink(part_.c_str());
+    ::unlinkat(folder_, part_.c_str(), 0);
 }
 
 status whole_output::write(bytes_view data) {
@@ -88,7 +92,7 @@ status whole_output::finish() {
 status whole_output::finish_soon() {
   if (part_.empty())
     return {};
-  WEIR_CHECK(give_name(AT_FDCWD, part_.string(), path_.string(), force_));
+  WEIR_CHECK(give_name(folder_, part_, output_path{path_, folder_}.name(), force_));
   part_.clear();
   undo_.reset();
   return {};
@@ -148,16 +152,6 @@ status give_name(int folder, const std::string& part, const std::string& name, b
     return {};
   return errno == EEXIST ? status{already_taken(name)}
                          : status{os_error(errno, "The finished file cannot be renamed.", name)};
-}
-
-status put_link(int folder, const std::string& target, const std::string& name, bool force) {
-  const auto part = unfinished_name();
-  if (::symlinkat(target.c_str(), folder, part.c_str()) != 0)
-    return os_error(errno, "The link cannot be created.", name);
-  auto named = give_name(folder, part, name, force);
-  if (!named)
-    ::unlinkat(folder, part.c_str(), 0);
-  return named;
 }
 
 } // namespace weir::cli

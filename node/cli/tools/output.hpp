@@ -12,9 +12,20 @@
 #include <memory>
 #include <optional>
 
+#include <fcntl.h>
+
 namespace weir::cli {
 
 inline const option force_option{"force", "", "overwrite existing files"};
+
+struct output_path {
+  std::filesystem::path path;
+  int folder = AT_FDCWD; ///< the parent, if it is open; the path may then be longer than PATH_MAX
+  bool is_named = false; ///< by the user, so it may be "-", a link or a device
+
+  /// Relative to `folder`.
+  std::filesystem::path name() const { return folder == AT_FDCWD ? path : path.filename(); }
+};
 
 class whole_output {
 public:
@@ -24,6 +35,8 @@ public:
   /// What something else named, in a folder that is filled: with `force` takes the
   /// place of a file or a link. errc::already_exists, of a file at `finish`.
   static result<std::unique_ptr<whole_output>> inside(const std::filesystem::path& path, bool force);
+  /// As `inside`, for a caller that has checked what is there. `part` is relative to the folder, which must stay open.
+  static result<std::unique_ptr<whole_output>> begin(const output_path& at, bool force);
   /// Without `finish` nothing is left.
   ~whole_output();
 
@@ -42,12 +55,12 @@ public:
 
 private:
   whole_output() = default;
-  static result<std::unique_ptr<whole_output>> begin(std::filesystem::path path, bool force);
 
   std::filesystem::path path_, part_;
   std::optional<when_interrupted> undo_;
   file_descriptor fd_;
   bool force_ = false;
+  int folder_ = AT_FDCWD;
 };
 
 /// What -o says; "-" also when that is called /dev/stdout.
@@ -67,7 +80,5 @@ std::string unfinished_name();
 /// Moves a finished file to its name in the same folder; both relative to an
 /// open folder (AT_FDCWD is the present one). errc::already_exists.
 status give_name(int folder, const std::string& part, const std::string& name, bool force);
-/// A link, whole under its name or not there; the same.
-status put_link(int folder, const std::string& target, const std::string& name, bool force);
 
 } // namespace weir::cli

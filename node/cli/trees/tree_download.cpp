@@ -2,14 +2,12 @@
 
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
-#include "node/cli/tools/target_check.hpp"
 #include "node/cli/trees/file_batch.hpp"
 
 #include <algorithm>
 #include <set>
 
-#include <fcntl.h>
-#include <sys/file.h>
+#include <sys/stat.h>
 
 namespace weir::cli {
 
@@ -20,46 +18,6 @@ namespace {
 constexpr std::size_t parallel_downloads = 8;
 constexpr std::uint64_t max_named_failures = 8;
 
-/// Each tree checks its names too. This check makes the promise of the header independent of them.
-status check_relative_path(const std::string& path) {
-  if (!is_safe_path(path))
-    return fail(errc::invalid_path, "The stored path is not a valid file name.", printable(path));
-  return {};
-}
-
-/// Refuses a link to a folder.
-status make_real_folder(const fs::path& at) {
-  WEIR_CHECK(target_check{false}.folder(at));
-  std::error_code code;
-  fs::create_directories(at, code);
-  return code ? fail(errc::io, "The folder cannot be created: " + code.message() + ".", at.string()) : status{};
-}
-
-result<file_descriptor> open_real_folder(const fs::path& at) {
-  return open_descriptor(at, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
-}
-
-/// Whether `unfinished_name` can have made the name.
-bool is_unfinished_name(std::string_view name) {
-  constexpr std::string_view prefix = ".weir-", suffix = ".part";
-  constexpr std::size_t digits = 12;
-  return name.size() == prefix.size() + digits + suffix.size() && name.starts_with(prefix) && name.ends_with(suffix)
-         && name.substr(prefix.size(), digits).find_first_not_of("0123456789abcdef") == std::string_view::npos;
-}
-
-/// Deletes the unfinished files that a killed command has left in a folder. A running command has a lock on its own.
-void remove_unfinished_files(const fs::path& folder) {
-  std::error_code code;
-  for (fs::directory_iterator next{folder.empty() ? "." : folder, code}; !code && next != fs::directory_iterator{};
-       next.increment(code)) {
-    if (!is_unfinished_name(next->path().filename().native()))
-      continue;
-    const auto file = open_descriptor(next->path(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-    if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
-      ::unlink(next->path().c_str());
-  }
-}
-
 error differs_from_stored(const fs::path& at) {
   return fail(errc::already_exists, "The local file differs. Pass --force to overwrite it.", at.string());
 }
@@ -67,23 +25,17 @@ error differs_from_stored(const fs::path& at) {
 } // namespace
 
 tree_download::tree_download(context& c, stored_tree& tree, progress& bar)
-    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")}, continues_{c.given().has("continue")},
-      attributes_{c.given().has("all-attributes")}, bar_{bar} {}
-
-tree_download::~tree_download() {
-  for (const auto& warning : attributes_.warnings())
-    c_.note(warning);
-}
+    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")},
+      continues_{c.given().has("continue")}, writer_{c, write_style::download}, bar_{bar} {}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
-  if (continues_ && out != "-")
-    remove_unfinished_files(fs::path{out}.parent_path());
+  if (out != "-")
+    writer_.remove_unfinished_files(fs::path{out}.parent_path());
   return save(c_.node(), file, out, true, range);
 }
 
 status tree_download::write_file(const tree_entry& file, const fs::path& out, byte_range range) {
-  if (continues_)
-    remove_unfinished_files(out.parent_path());
+  writer_.remove_unfinished_files(out.parent_path());
   return save(c_.node(), file, out, false, range);
 }
 
@@ -114,73 +66,44 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
     ++skipped_;
     return {};
   }
-  if (!is_named)
-    WEIR_CHECK(target_check{force_}.file(out, 0));
-  std::error_code ignored;
-  const bool replaces = fs::exists(out, ignored);
-  WEIR_TRY(const auto output, is_named ? whole_output::open(out.string(), force_) : whole_output::inside(out, force_));
-  const bool keeps_attributes =
-      !output->part().empty() && range.offset == 0 && range.max_length >= file.size.value_or(0);
-  if (keeps_attributes) // a private file is private while it is written
-    attribute_restorer::protect(output->descriptor(), file);
-  const bool is_sparse = keeps_attributes && extra_of(file).is_sparse;
-  std::uint64_t written = 0;
-  const auto write = [&](bytes_view data) -> status {
-    WEIR_CHECK(is_sparse ? write_sparse(output->descriptor(), data, written, out) : output->write(data));
-    written += data.size();
-    const std::lock_guard lock{mutex_};
-    bar_.update(bytes_ += data.size());
-    return {};
+  const auto read = [&](const byte_sink& write) {
+    const auto write_and_count = [&](bytes_view data) -> status {
+      WEIR_CHECK(write(data));
+      const std::lock_guard lock{mutex_};
+      bar_.update(bytes_ += data.size());
+      return {};
+    };
+    return reader_.read(node, file, write_and_count, range);
   };
-  WEIR_CHECK(reader_.read(node, file, write, range));
-  if (keeps_attributes)
-    attributes_.apply(output->descriptor(), file);
-  WEIR_CHECK(replaces ? output->finish() : output->finish_soon()); // a power loss must not cost the old file
+  const bool is_whole = range.offset == 0 && range.max_length >= file.size.value_or(0);
+  WEIR_CHECK(writer_.write_file(file, {.path = out, .is_named = is_named}, read, is_whole));
   note_written(file, out);
   const std::lock_guard lock{mutex_};
   if (!file.is_unixfs)
     c_.note((file.path.empty() ? file.cid : file.path)
             + " is not UnixFS, so only its own block is written. `weir dag export` also writes the blocks that it "
               "links to.");
-  ++files_;
   return {};
 }
 
-/// A file without a name changes its folder once, where a temporary name does so three times. It needs a recorded mode,
-/// because Linux before 6.0 may ignore the umask for it.
 bool tree_download::save_prefetched(client& node, const tree_entry& file, const fs::path& out) {
-  if (!file.prefetched || force_ || !file.attributes.mode || extra_of(file).is_sparse)
-    return false;
-  const file_descriptor unnamed{::open(out.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
-  if (unnamed.get() < 0
-      || !reader_.read(node, file, [&](bytes_view data) { return write_all(unnamed.get(), data, out); }))
-    return false;
-  attributes_.apply(unnamed.get(), file);
-  const auto handle = "/proc/self/fd/" + std::to_string(unnamed.get()); // the first call may need a privilege
-  if (::linkat(unnamed.get(), "", AT_FDCWD, out.c_str(), AT_EMPTY_PATH) != 0
-      && ::linkat(AT_FDCWD, handle.c_str(), AT_FDCWD, out.c_str(), AT_SYMLINK_FOLLOW) != 0)
+  const auto read = [&](const byte_sink& write) { return reader_.read(node, file, write); };
+  if (!file.prefetched || !writer_.try_write_new_file(file, out, std::cref(read)))
     return false;
   note_written(file, out);
   const std::lock_guard lock{mutex_};
   bar_.update(bytes_ += file.prefetched->size());
-  ++files_;
   return true;
 }
 
 status tree_download::write_link(const tree_entry& link, const fs::path& out) {
   WEIR_TRY(const auto target, reader_.link_target(c_.node(), link));
-  if (target.empty() || target.find('\0') != std::string::npos)
-    return fail(errc::invalid_path, "The target of the symbolic link is empty or contains NUL.", out.string());
-  if (std::error_code missing; continues_ && fs::read_symlink(out, missing).native() == target) {
+  if (std::error_code missing; continues_ && fs::read_symlink(out, missing).native() == target && !missing) {
     ++skipped_;
     return {};
   }
-  WEIR_CHECK(check_replaceable(out));
-  WEIR_TRY(const auto folder, open_descriptor(out.has_parent_path() ? out.parent_path() : ".", O_RDONLY | O_DIRECTORY));
-  WEIR_CHECK(put_link(folder.get(), target, out.filename().string(), force_));
-  attributes_.apply_to_link(out, link);
+  WEIR_CHECK(writer_.write_link(link, {out}, target));
   note_written(link, out);
-  ++files_;
   return {};
 }
 
@@ -198,46 +121,11 @@ status tree_download::write_further_name(const tree_entry& entry, const fs::path
       first != linkable_.end() && continues_
       && (force_ ? fs::equivalent(first->second, out, missing) : fs::exists(fs::symlink_status(out, missing)));
   if (first != linkable_.end() && !may_stay) {
-    WEIR_CHECK(target_check{force_}.file(out, 0));
-    const auto part = out.parent_path() / unfinished_name();
-    if (entry.type == entry_type::file && fs::exists(out, missing)) // a power loss must not cost the old file
-      if (const auto file = open_descriptor(first->second, O_RDONLY | O_NOFOLLOW))
-        WEIR_CHECK(sync_file(file->get(), first->second));
-    if (::linkat(AT_FDCWD, first->second.c_str(), AT_FDCWD, part.c_str(), 0) == 0) {
-      auto named = give_name(AT_FDCWD, part, out, force_);
-      ::unlink(part.c_str()); // it stays if `out` was the same file already
-      files_ += named ? 1 : 0;
-      return named;
-    }
-    attributes_.note_dropped("hard links", entry);
+    WEIR_TRY(const bool is_linked, writer_.write_hard_link(entry, first->second, out));
+    if (is_linked)
+      return {};
   }
   return entry.type == entry_type::link ? write_link(entry, out) : save(c_.node(), entry, out, false, {});
-}
-
-status tree_download::check_folder(const fs::path& out) {
-  target_check places{force_};
-  std::set<std::string> linked;
-  WEIR_CHECK(places.folder(out));
-  const auto listed = tree_.walk(c_.node(), [&](const tree_entry& entry) -> result<bool> {
-    if (!entry.problem)
-      return false;
-    WEIR_CHECK(check_relative_path(entry.path));
-    const auto to = out / entry.path;
-    if (entry.type == entry_type::folder)
-      return places.folder(to);
-    if (entry.type == entry_type::link && !entry.target && entry.size)
-      WEIR_CHECK(check_target_size(*entry.size, to));
-    const auto key = hard_link_key(entry);
-    const bool needs_room =
-        entry.type == entry_type::file && !extra_of(entry).is_sparse && (key.empty() || linked.insert(key).second);
-    if (std::error_code missing; !continues_ || !fs::exists(fs::symlink_status(to, missing)))
-      WEIR_CHECK(places.file(to, needs_room ? entry.size.value_or(0) : 0));
-    return false;
-  });
-  if (!listed && places.needs_force() && can_continue())
-    return fail(errc::already_exists, listed.error().message + " --continue writes only what is missing.",
-                listed.error().value);
-  return listed ? places.room(out) : listed;
 }
 
 status tree_download::make_folders(const fs::path& out, const std::string& path) {
@@ -245,7 +133,7 @@ status tree_download::make_folders(const fs::path& out, const std::string& path)
     return {};
   for (std::size_t end = 0; end != std::string::npos;) {
     end = path.find('/', end + 1);
-    WEIR_CHECK(make_real_folder(out / path.substr(0, end)));
+    WEIR_CHECK(writer_.make_folder({out / path.substr(0, end)}));
   }
   last_folder_ = path;
   return {};
@@ -253,10 +141,9 @@ status tree_download::make_folders(const fs::path& out, const std::string& path)
 
 /// Runs before anything is written into the folder, so that a private folder is private from the start.
 void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder) const {
-  if (const auto opened = open_real_folder(at))
+  if (const auto opened = tree_writer::open_folder({at}))
     attribute_restorer::protect(opened->get(), folder);
-  if (continues_)
-    remove_unfinished_files(at);
+  writer_.remove_unfinished_files(at);
 }
 
 void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
@@ -271,18 +158,18 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   std::vector<tree_entry> links, folders{top};
   std::set<std::string> linked;
   if (std::error_code missing; fs::exists(out, missing)) {
-    WEIR_CHECK(check_folder(out));
+    WEIR_CHECK(writer_.check_folder(out, [&](const auto& visit) { return tree_.walk(c_.node(), visit); }));
     if (!fs::is_empty(out, missing)) { // it has other files too, as the home folder does
       auto& own = folders.front();
       if (own.attributes.mode && *own.attributes.mode != static_cast<unsigned>(fs::status(out, missing).permissions()))
-        attributes_.note_dropped("the mode, because the folder already had files", top);
+        writer_.attributes().note_dropped("the mode, because the folder already had files", top);
       else if (!extra_of(own).xattrs.empty())
-        attributes_.note_dropped("attributes, because the folder already had files", top);
+        writer_.attributes().note_dropped("attributes, because the folder already had files", top);
       own.attributes.mode.reset();
       own.extra.clear();
     }
   }
-  WEIR_CHECK(make_real_folder(out));
+  WEIR_CHECK(writer_.make_folder({out}));
   prepare_folder(out, folders.front());
   crew workers{c_.node(), parallel_downloads};
   file_batch batch{tree_.batch_dataset()};
@@ -330,8 +217,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     WEIR_CHECK(record(c_.node(), link, write_further_name(link, out / link.path)));
   // Last and from the inside, because writing into a folder changes its time, and its mode can forbid entering it.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
-    if (const auto opened = open_real_folder(out / folder->path))
-      attributes_.apply(opened->get(), *folder);
+    if (const auto opened = tree_writer::open_folder({out / folder->path}))
+      writer_.attributes().apply(opened->get(), *folder);
   return outcome();
 }
 
@@ -360,7 +247,7 @@ status tree_download::outcome() const {
     return {};
   return fail(first_failure_.code,
               counted(failures_, "path") + " could not be retrieved; the others were written."
-                  + (can_continue() ? " --continue retries only what is missing." : "") + failed_paths_
+                  + (writer_.can_continue() ? " --continue retries only what is missing." : "") + failed_paths_
                   + (failures_ > max_named_failures ? " …" : ""),
               first_failure_.value);
 }

@@ -1,13 +1,8 @@
 #pragma once
-// Writes a stored tree to the disk, several files at a time.
-//
-// A file gets its name only when it is complete and checked. Nothing is written outside the target folder: every folder
-// on a path is created or checked without following links, and links are created last and never replace a folder.
-#include "node/cli/context.hpp"
+// Reads a stored tree, several files at a time, and passes its entries to a `tree_writer`.
 #include "node/cli/progress.hpp"
-#include "node/cli/tools/output.hpp"
-#include "node/cli/trees/attribute_restorer.hpp"
 #include "node/cli/trees/tree_reads.hpp"
+#include "node/cli/trees/tree_writer.hpp"
 
 #include <mutex>
 
@@ -21,8 +16,6 @@ class tree_download {
 public:
   /// Follows --force, --continue and --all-attributes. The arguments outlive it.
   tree_download(context& c, stored_tree& tree, progress& bar);
-  /// Reports the attributes that were not restored, also after an error.
-  ~tree_download();
 
   /// To a path that the user named, which may be "-", a link or a device.
   status write_named_file(const tree_entry& file, const std::string& out, byte_range range = {});
@@ -33,20 +26,17 @@ public:
   /// and is named in the error.
   status write_folder(const tree_entry& top, const std::filesystem::path& out);
 
-  std::uint64_t files() const { return files_; }
+  std::uint64_t files() const { return writer_.files(); }
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t skipped() const { return skipped_; }
 
 private:
-  bool can_continue() const { return !continues_ && c_.which().find_option("continue") != nullptr; }
-  status check_folder(const std::filesystem::path& out);
   status make_folders(const std::filesystem::path& out, const std::string& path);
   void prepare_folder(const std::filesystem::path& at, const tree_entry& folder) const;
   /// Makes a hard link if another name of the file has been written, and otherwise writes it.
   status write_further_name(const tree_entry& entry, const std::filesystem::path& out);
   void note_written(const tree_entry& entry, const std::filesystem::path& out);
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
-  /// The fast path for a new file whose bytes have arrived. If it returns false, it has left nothing behind.
   bool save_prefetched(client& node, const tree_entry& file, const std::filesystem::path& out);
   /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
@@ -59,12 +49,12 @@ private:
   stored_tree& tree_;
   entry_reader reader_;
   const bool force_, continues_;
-  attribute_restorer attributes_;
+  tree_writer writer_;
   std::string last_folder_; ///< the path that `make_folders` checked last
 
   std::mutex mutex_; ///< of the members below, and of standard error
   progress& bar_;
-  std::uint64_t files_ = 0, bytes_ = 0, skipped_ = 0, failures_ = 0;
+  std::uint64_t bytes_ = 0, skipped_ = 0, failures_ = 0;
   status fatal_;
   error first_failure_;
   std::string failed_paths_;

@@ -1,0 +1,199 @@
+#include "node/cli/trees/tree_writer.hpp"
+
+#include "node/cli/tools/target_check.hpp"
+#include "node/cli/trees/tree_reads.hpp"
+
+#include <cerrno>
+#include <set>
+
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+/// Whether `unfinished_name` can have made the name.
+bool is_unfinished_name(std::string_view name) {
+  constexpr std::string_view prefix = ".weir-", suffix = ".part";
+  constexpr std::size_t digits = 12;
+  return name.size() == prefix.size() + digits + suffix.size() && name.starts_with(prefix) && name.ends_with(suffix)
+         && name.substr(prefix.size(), digits).find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+/// A few blocks can make a file of any size.
+status check_free_space(int file, std::uint64_t size, const fs::path& path) {
+  struct statvfs disk {};
+  if (::fstatvfs(file, &disk) != 0)
+    return os_error(errno, "The folder cannot be read.", path);
+  const std::uint64_t free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
+  if (size <= free)
+    return {};
+  return fail(errc::disk_full, "The disk has too little free space for this file: " + path.string(),
+              std::to_string(size), std::to_string(free));
+}
+
+} // namespace
+
+status check_relative_path(const std::string& path) {
+  if (!is_safe_path(path))
+    return fail(errc::invalid_path, "The stored path is not a valid file name.", printable(path));
+  return {};
+}
+
+tree_writer::tree_writer(context& c, write_style style)
+    : c_{c}, is_download_{style == write_style::download}, force_{c.given().has("force")},
+      continues_{c.given().has("continue")}, attributes_{c.given().has("all-attributes")} {}
+
+tree_writer::~tree_writer() {
+  if (is_download_)
+    for (const auto& warning : attributes_.warnings())
+      c_.note(warning);
+}
+
+status tree_writer::check_folder(const fs::path& out, const std::function<status(const stored_tree::visitor&)>& walk) {
+  target_check places{force_};
+  std::set<std::string> linked;
+  WEIR_CHECK(places.folder(out));
+  const auto listed = walk([&](const tree_entry& entry) -> result<bool> {
+    if (!entry.problem)
+      return false;
+    WEIR_CHECK(check_relative_path(entry.path));
+    const auto to = out / entry.path;
+    if (entry.type == entry_type::folder)
+      return places.folder(to);
+    if (entry.type == entry_type::link && !entry.target && entry.size)
+      WEIR_CHECK(check_target_size(*entry.size, to));
+    const auto key = hard_link_key(entry);
+    const bool needs_room =
+        entry.type == entry_type::file && !extra_of(entry).is_sparse && (key.empty() || linked.insert(key).second);
+    if (std::error_code missing; !continues_ || !fs::exists(fs::symlink_status(to, missing)))
+      WEIR_CHECK(places.file(to, needs_room ? entry.size.value_or(0) : 0));
+    return false;
+  });
+  if (!listed && places.needs_force() && can_continue())
+    return fail(errc::already_exists, listed.error().message + " --continue writes only what is missing.",
+                listed.error().value);
+  return listed ? places.room(out) : listed;
+}
+
+status tree_writer::make_folder(const output_path& at) const {
+  if (is_download_) {
+    WEIR_CHECK(target_check{false}.folder(at.path)); // refuses a link to a folder
+    if (std::error_code code; !fs::create_directories(at.path, code) && code)
+      return fail(errc::io, "The folder cannot be created: " + code.message() + ".", at.path.string());
+  } else if (::mkdirat(at.folder, at.name().c_str(), 0755) != 0 && (errno != EEXIST || at.is_named)) {
+    return os_error(errno, "The folder cannot be created.", at.path);
+  }
+  return {};
+}
+
+result<file_descriptor> tree_writer::open_folder(const output_path& at) {
+  if (at.is_named)
+    return open_descriptor(at.path.empty() ? "." : at.path, O_RDONLY | O_DIRECTORY);
+  file_descriptor folder{::openat(at.folder, at.name().c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+  if (!folder)
+    return os_error(errno, "A file is in the way of this folder.", at.path);
+  return folder;
+}
+
+void tree_writer::remove_unfinished_files(const fs::path& folder) const {
+  if (!continues_)
+    return;
+  std::error_code code;
+  for (fs::directory_iterator next{folder.empty() ? "." : folder, code}; !code && next != fs::directory_iterator{};
+       next.increment(code)) {
+    if (!is_unfinished_name(next->path().filename().native()))
+      continue;
+    const auto file = open_descriptor(next->path(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
+      ::unlink(next->path().c_str());
+  }
+}
+
+status tree_writer::write_file(const tree_entry& file, const output_path& out, const byte_source& read, bool is_whole) {
+  if (is_download_ && !out.is_named)
+    WEIR_CHECK(target_check{force_}.file(out.path, 0));
+  struct stat existing {};
+  const bool replaces = ::fstatat(out.folder, out.name().c_str(), &existing, AT_SYMLINK_NOFOLLOW) == 0;
+  if (replaces && !force_ && !out.is_named)
+    return already_taken(out.path);
+  WEIR_TRY(const auto output, out.is_named ? whole_output::open(out.path, force_) : whole_output::begin(out, force_));
+  const bool is_regular = !output->part().empty(), keeps_attributes = is_regular && is_whole;
+  if (is_regular && !is_download_)
+    WEIR_CHECK(check_free_space(output->descriptor(), file.size.value_or(0), out.path));
+  if (keeps_attributes) // a private file is private while it is written
+    attribute_restorer::protect(output->descriptor(), file);
+  const bool is_sparse = keeps_attributes && extra_of(file).is_sparse;
+  std::uint64_t written = 0;
+  WEIR_CHECK(read([&](bytes_view data) {
+    const auto offset = std::exchange(written, written + data.size());
+    return is_sparse ? write_sparse(output->descriptor(), data, offset, out.path) : output->write(data);
+  }));
+  if (keeps_attributes)
+    attributes_.apply(output->descriptor(), file);
+  // A power loss must not cost the old file.
+  WEIR_CHECK(replaces && is_download_ ? output->finish() : output->finish_soon());
+  ++files_;
+  return {};
+}
+
+/// A file without a name changes its folder once, where a temporary name does so three times. It needs a recorded mode,
+/// because Linux before 6.0 may ignore the umask for it.
+bool tree_writer::try_write_new_file(const tree_entry& file, const fs::path& out, const byte_source& read) {
+  if (force_ || !file.attributes.mode || extra_of(file).is_sparse)
+    return false;
+  const file_descriptor unnamed{::open(out.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
+  if (unnamed.get() < 0 || !read([&](bytes_view data) { return write_all(unnamed.get(), data, out); }))
+    return false;
+  attributes_.apply(unnamed.get(), file);
+  const auto handle = "/proc/self/fd/" + std::to_string(unnamed.get()); // the first call may need a privilege
+  if (::linkat(unnamed.get(), "", AT_FDCWD, out.c_str(), AT_EMPTY_PATH) != 0
+      && ::linkat(AT_FDCWD, handle.c_str(), AT_FDCWD, out.c_str(), AT_SYMLINK_FOLLOW) != 0)
+    return false;
+  ++files_;
+  return true;
+}
+
+status tree_writer::write_link(const tree_entry& link, const output_path& out, const std::string& target) {
+  if (is_download_ && (target.empty() || target.find('\0') != std::string::npos))
+    return fail(errc::invalid_path, "The target of the symbolic link is empty or contains NUL.", out.path.string());
+  WEIR_CHECK(is_download_ ? check_replaceable(out.path) : check_target_size(target.size(), out.path));
+  WEIR_TRY(const auto parent, out.folder == AT_FDCWD ? open_folder({.path = out.path.parent_path(), .is_named = true})
+                                                     : file_descriptor{});
+  const int folder = parent ? parent.get() : out.folder;
+  const auto part = unfinished_name();
+  if (::symlinkat(target.c_str(), folder, part.c_str()) != 0)
+    return os_error(errno, "The link cannot be created.", out.path.filename());
+  WEIR_CHECK(name_link(folder, part, out.path.filename()));
+  if (is_download_)
+    attributes_.apply_to_link(out.path, link);
+  return {};
+}
+
+result<bool> tree_writer::write_hard_link(const tree_entry& entry, const fs::path& first, const fs::path& out) {
+  WEIR_CHECK(target_check{force_}.file(out, 0));
+  if (std::error_code missing; entry.type == entry_type::file && fs::exists(out, missing))
+    if (const auto file = open_descriptor(first, O_RDONLY | O_NOFOLLOW))
+      WEIR_CHECK(sync_file(file->get(), first)); // a power loss must not cost the old file
+  const auto part = out.parent_path() / unfinished_name();
+  if (::linkat(AT_FDCWD, first.c_str(), AT_FDCWD, part.c_str(), 0) != 0) {
+    attributes_.note_dropped("hard links", entry);
+    return false;
+  }
+  WEIR_CHECK(name_link(AT_FDCWD, part, out));
+  return true;
+}
+
+status tree_writer::name_link(int folder, const std::string& part, const std::string& name) {
+  auto named = give_name(folder, part, name, force_);
+  ::unlinkat(folder, part.c_str(), 0); // it also stays if both were names of one file
+  files_ += named ? 1 : 0;
+  return named;
+}
+
+} // namespace weir::cli

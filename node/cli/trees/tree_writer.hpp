@@ -1,0 +1,61 @@
+#pragma once
+// Writes the entries of an untrusted tree to the disk, for `get`, `retrieve` and `car extract`.
+//
+// A file gets its name only when it is complete. Nothing is written outside the target folder: names are checked,
+// folders are entered without following links, and a link never replaces a folder. The caller walks the tree, supplies
+// the bytes and reports what was lost. It writes the links of a folder after its other entries.
+#include "node/cli/context.hpp"
+#include "node/cli/tools/output.hpp"
+#include "node/cli/trees/attribute_restorer.hpp"
+
+#include <atomic>
+
+namespace weir::cli {
+
+/// Where the commands differ. A download creates missing parent folders, syncs a file that replaces another, restores
+/// the times of links and warns of lost attributes. An extraction checks the free space for each file.
+enum class write_style : std::uint8_t { download, extraction };
+
+/// errc::invalid_path for a path that could leave its folder. Each source checks its names too, to report them its way.
+status check_relative_path(const std::string& path);
+
+/// Files may be written on several threads.
+class tree_writer {
+public:
+  using byte_source = std::function<status(const byte_sink&)>;
+
+  /// Follows --force, --continue and --all-attributes. The context outlives it.
+  tree_writer(context& c, write_style style);
+  ~tree_writer();
+
+  /// Checks that all entries can be written into a folder that exists, so that none is replaced while another is not.
+  status check_folder(const std::filesystem::path& out, const std::function<status(const stored_tree::visitor&)>& walk);
+
+  status make_folder(const output_path& at) const;
+  static result<file_descriptor> open_folder(const output_path& at);
+  /// With --continue, deletes the unfinished files that a killed command has left. A running one has locked its own.
+  void remove_unfinished_files(const std::filesystem::path& folder) const;
+
+  /// A part of a file gets no attributes.
+  status write_file(const tree_entry& file, const output_path& out, const byte_source& read, bool is_whole = true);
+  /// The fast path for a new file whose bytes are in memory. If it returns false, it has left nothing behind.
+  bool try_write_new_file(const tree_entry& file, const std::filesystem::path& out, const byte_source& read);
+  status write_link(const tree_entry& link, const output_path& out, const std::string& target);
+  /// Returns false if the file system refuses it.
+  result<bool> write_hard_link(const tree_entry& entry, const std::filesystem::path& first,
+                               const std::filesystem::path& out);
+
+  attribute_restorer& attributes() { return attributes_; }
+  std::uint64_t files() const { return files_; }
+  bool can_continue() const { return !continues_ && c_.which().find_option("continue") != nullptr; }
+
+private:
+  status name_link(int folder, const std::string& part, const std::string& name);
+
+  context& c_;
+  const bool is_download_, force_, continues_;
+  attribute_restorer attributes_;
+  std::atomic<std::uint64_t> files_{0};
+};
+
+} // namespace weir::cli
