@@ -54,7 +54,6 @@ public:
   /// Keeps the DAGs that contain the block from being deleted. The first lease lasts as long as this object, and a
   /// later one until the next. The first block that is read after each `reset` is leased too.
   void lease(const cid& block);
-  void end_leases() { first_lease_ = latest_lease_ = nullptr; }
   /// The block of the first lease, which is normally the root of the read.
   const cid& first_block() const { return first_block_; }
   /// Null if the read may not use providers.

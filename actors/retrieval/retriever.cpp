@@ -21,14 +21,6 @@ std::string last_name(const std::string& path, const content& c) {
   return base.empty() ? c.name : base;
 }
 
-/// What is in one block: the target of a link, or a node that is no UnixFS.
-result<bytes> bytes_of_block(block_source& source, const directory_entry& entry) {
-  if (!entry.unixfs)
-    return source.get(entry.cid);
-  WEIR_TRY(auto info, unixfs::tree_reader{source}.stat(entry.cid));
-  return to_bytes(as_bytes(info.target));
-}
-
 } // namespace
 
 result<content> find_readable_content(const records::reader& state, const open_read& wanted) {
@@ -126,43 +118,6 @@ result<retriever_state::read_ptr> retriever_state::find(std::uint64_t number) co
   return found->second;
 }
 
-caf::typed_response_promise<chunk> retriever_state::read(const read_bytes& wanted) {
-  auto answer = self->make_response_promise<chunk>();
-  auto r = find(wanted.read);
-  if (!r) {
-    answer.deliver(to_caf(r.error()));
-    return answer;
-  }
-  if (wanted.length > max_chunk) {
-    answer.deliver(to_caf(fail(errc::too_large, "The requested length exceeds the maximum for one read.",
-                               std::to_string(wanted.length), std::to_string(max_chunk))));
-    return answer;
-  }
-  auto data = std::make_shared<chunk>(std::make_shared<const bytes>());
-  auto take = [read = *r, wanted, data]() -> status {
-    if (read->entry.type == directory_entry::kind::symlink || !read->entry.unixfs) {
-      WEIR_TRY(auto all, bytes_of_block(*read->source, read->entry));
-      auto rest = bytes_view{all}.subspan(std::min<std::size_t>(wanted.offset, all.size()));
-      auto part = rest.first(std::min<std::size_t>(wanted.length, rest.size()));
-      *data = std::make_shared<const bytes>(part.begin(), part.end());
-      return {};
-    }
-    if (wanted.offset >= read->entry.size)
-      return {};
-    if (!read->file) {
-      WEIR_TRY(read->file, unixfs::file_reader::open(*read->source, read->entry.cid));
-    }
-    WEIR_TRY(*data, read->file->read(wanted.offset, wanted.length));
-    return {};
-  };
-  with_blocks(*r, take, [answer, data, read = *r](const status& s) mutable {
-    if (!s) // the download is over, whether or not the caller closes the read
-      read->source->end_leases();
-    s ? answer.deliver(*data) : answer.deliver(to_caf(s.error()));
-  });
-  return answer;
-}
-
 void retriever_state::close(const close_read& which) {
   if (auto known = reads.extract(which.read))
     known.mapped()->closed = true;
@@ -184,7 +139,6 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
   state.plans = state.make_plan_context();
   return {
       [self](const open_read& wanted) { return self->state.open(wanted); },
-      [self](const read_bytes& wanted) { return self->state.read(wanted); },
       [self](const list_folder& wanted) { return self->state.list(wanted); },
       [self](const read_dag& wanted) { return self->state.read(wanted); },
       [self](const close_read& which) { self->state.close(which); },

@@ -1,7 +1,7 @@
 #pragma once
 // Gives contents out by path and range, every block verified.
 //
-// in:  open_read, read_bytes, list_folder, read_attributes, close_read (API); run_read_step (gateway)
+// in:  open_read, read_dag, list_folder, read_attributes, close_read (API); run_read_step (gateway)
 // out: ranges from providers for blocks that are not here (fetcher);
 //      retrieval.done, retrieval.failed; good copies of damaged blocks (mender)
 // A provider that lies or vanishes is not asked again in this read; the next

@@ -10,7 +10,6 @@
 #include "messages/actors/attributes.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/ipld/links.hpp"
-#include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
@@ -91,18 +90,16 @@ struct retriever_state {
     std::set<address> avoid; ///< lied or vanished during this read
     cid avoided_for;         ///< a read of many contents tries them again for the next one
     std::set<address> used;
-    std::string member;                        ///< of the cluster, which gave the last block
-    std::unique_ptr<unixfs::file_reader> file; ///< stays where the last part ended
-    std::unique_ptr<dag_reading> dag;          ///< once it was begun
-    bool closed = false;                       ///< nobody waits for it any more
-    caf::actor_clock::time_point touched;      ///< when something was last read
+    std::string member;                   ///< of the cluster, which gave the last block
+    std::unique_ptr<dag_reading> dag;     ///< once it was begun
+    bool closed = false;                  ///< nobody waits for it any more
+    caf::actor_clock::time_point touched; ///< when something was last read
   };
   using read_ptr = std::shared_ptr<open_one>;
   using attempt = std::function<status()>;
   using finish = std::function<void(const status&)>;
 
   caf::typed_response_promise<read_ticket> open(const open_read& wanted);
-  caf::typed_response_promise<chunk> read(const read_bytes& wanted);
   /// What takes long is read in parts: a page of a folder, attributes.
   template <class Page, class Answer>
   void go_on(const read_ptr& r, const std::shared_ptr<Page>& page, const Answer& answer);

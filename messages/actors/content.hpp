@@ -112,14 +112,9 @@ struct directory_entry {
 };
 /// What was found at the path.
 struct read_ticket {
-  std::uint64_t read = 0; ///< for `read_bytes` and `list_folder`; close it
+  std::uint64_t read = 0; ///< for `read_dag` and `list_folder`; close it
   directory_entry entry;
   bool local = true; ///< whether bytes come from the local copy
-};
-struct read_bytes {
-  std::uint64_t read = 0;
-  std::uint64_t offset = 0;
-  std::uint32_t length = 0; ///< at most max_chunk
 };
 struct list_folder {
   std::uint64_t read = 0;
@@ -181,7 +176,6 @@ WEIR_MESSAGE(weir_content, (weir::open_read))
 WEIR_MESSAGE(weir_content, (weir::directory_entry))
 WEIR_MESSAGE(weir_content, (std::vector<weir::directory_entry>))
 WEIR_MESSAGE(weir_content, (weir::read_ticket))
-WEIR_MESSAGE(weir_content, (weir::read_bytes))
 WEIR_MESSAGE(weir_content, (weir::list_folder))
 WEIR_MESSAGE(weir_content, (weir::close_read))
 WEIR_MESSAGE(weir_content, (weir::read_dag))
@@ -217,8 +211,6 @@ using content_actor =
 /// actors/retrieval (`retriever`): from the local store, or from a provider
 /// by range, only what is asked for.
 using retriever_actor = caf::typed_actor<caf::replies_to<open_read>::with<read_ticket>,
-                                         // Shorter than asked only at the end.
-                                         caf::replies_to<read_bytes>::with<chunk>,
                                          caf::replies_to<list_folder>::with<std::vector<directory_entry>>,
                                          caf::replies_to<read_dag>::with<dag_part>, caf::reacts_to<close_read>>;
 

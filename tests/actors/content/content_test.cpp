@@ -60,9 +60,7 @@ TEST_F(contents, a_folder_is_listed_and_read_by_path) {
   ASSERT_EQ(entries->size(), 3u);
   EXPECT_EQ(entries->at(0).name, "b.txt");
   EXPECT_EQ(entries->at(2).type, directory_entry::kind::symlink);
-  auto one = ask<read_ticket>(domain_tree.retriever, open_read{{}, made->id, "docs/a.txt", read_from::local});
-  auto part = ask<chunk>(domain_tree.retriever, read_bytes{one->read, 6, 100});
-  EXPECT_EQ(as_text(**part), "weir");
+  EXPECT_EQ(as_text(*read_all(made->id, read_from::local, "docs/a.txt")).substr(6), "weir");
   auto none = ask<read_ticket>(domain_tree.retriever, open_read{{}, made->id, "docs/none", read_from::local});
   EXPECT_EQ(none.error().code, errc::not_found);
   auto theirs = ask<read_ticket>(domain_tree.retriever, open_read{owner_id{"eve"}, made->id, {}, read_from::local});

@@ -1,6 +1,7 @@
 // What readers are told when the node is busy, and folders whose blocks only
 // providers have.
 #include "actors/retrieval/read_ahead.hpp"
+#include "messages/actors/attributes.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -44,7 +45,11 @@ TEST_F(reading, who_lets_reads_stand_still_keeps_nobody_else_from_reading) {
   EXPECT_TRUE(open(his));
   EXPECT_TRUE(open(his));
   advance(std::chrono::seconds{3});
-  auto has_place = [&](std::uint64_t read) { return ask<chunk>(domain_tree.retriever, read_bytes{read, 0, 10}).ok(); };
+  auto has_place = [&](std::uint64_t read) {
+    return ask<std::vector<file_attributes>>(caf::actor_cast<attributes_actor>(domain_tree.retriever),
+                                             read_attributes{read, {}})
+        .ok();
+  };
   EXPECT_TRUE(has_place(still[0]));
   EXPECT_TRUE(open(hers)) << "in the place of one that stands still";
   EXPECT_FALSE(has_place(still[1]));
@@ -96,10 +101,7 @@ struct offloaded_files : reading {
   static bytes data_of(int i) { return bytes(4096, static_cast<std::uint8_t>(i)); }
 
   result<bytes> read_file(int i, read_from from = read_from::local_or_provider) {
-    WEIR_TRY(const auto ticket, open({{}, folder, name_of(i), from}));
-    WEIR_TRY(const auto data, ask<chunk>(domain_tree.retriever, read_bytes{ticket.read, 0, 4096}));
-    caf::anon_send(domain_tree.retriever, close_read{ticket.read});
-    return *data;
+    return read_all(folder, from, name_of(i));
   }
 
   content_id folder;

@@ -1,4 +1,6 @@
 #include "tests/actors/support/domain_fixture.hpp"
+#include "messages/actors/block_reads.hpp"
+#include "storage/unixfs/file_reader.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 
 namespace weir::test {
@@ -157,18 +159,29 @@ result<bucket> domain_fixture::close_global() {
   return fail(errc::not_found);
 }
 
-result<bytes> domain_fixture::read_all(const content_id& id, read_from from) {
-  WEIR_TRY(auto ticket, ask<read_ticket>(domain_tree.retriever, open_read{owner_id{"local"}, id, {}, from}));
-  bytes whole;
-  while (whole.size() < ticket.entry.size) {
-    WEIR_TRY(auto part, ask<chunk>(domain_tree.retriever, read_bytes{ticket.read, whole.size(), max_chunk}));
+result<bytes> domain_fixture::read_all(const content_id& id, read_from from, const std::string& path) {
+  WEIR_TRY(const auto ticket, ask<read_ticket>(domain_tree.retriever, open_read{owner_id{"local"}, id, path, from}));
+  caf::anon_send(domain_tree.retriever, close_read{ticket.read});
+  struct progress {
+    std::unique_ptr<unixfs::file_reader> file;
+    bytes data;
+  };
+  const auto read = std::make_shared<progress>();
+  auto step = [read, root = ticket.entry.cid](block_source& blocks) -> status {
+    if (!read->file) {
+      WEIR_TRY(read->file, unixfs::file_reader::open(blocks, root));
+    }
+    WEIR_TRY(const auto part, read->file->read(read->data.size(), max_chunk));
     if (part->empty())
       return fail(errc::protocol, "shorter than it said");
-    whole.insert(whole.end(), part->begin(), part->end());
-  }
-  caf::anon_send(domain_tree.retriever, close_read{ticket.read});
+    read->data.insert(read->data.end(), part->begin(), part->end());
+    return {};
+  };
+  const run_read_step request{step, from, std::make_shared<read_session>()};
+  while (read->data.size() < ticket.entry.size)
+    WEIR_CHECK(tell(caf::actor_cast<block_reader_actor>(domain_tree.retriever), request));
   run();
-  return whole;
+  return std::move(read->data);
 }
 
 std::map<deal_state, int> domain_fixture::deal_states() const {

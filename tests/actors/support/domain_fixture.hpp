@@ -91,7 +91,7 @@ struct domain_fixture : actor_fixture {
                  const owner_id& owner = owner_id{"local"});
   bytes random_bytes(std::size_t size);
   result<bucket> close_global();
-  result<bytes> read_all(const content_id& id, read_from from);
+  result<bytes> read_all(const content_id& id, read_from from, const std::string& path = {});
 
   // ---- records
 

@@ -21,7 +21,6 @@ retriever_actor::behavior_type fake_retriever(retriever_actor::stateful_pointer<
         self->state.reads[++self->state.last] = {car_of(*blocks, what.root), 0};
         return read_ticket{self->state.last, {}, true};
       },
-      [](const read_bytes&) -> caf::result<chunk> { return to_caf(fail(errc::unsupported)); },
       [](const list_folder&) -> caf::result<std::vector<directory_entry>> { return to_caf(fail(errc::unsupported)); },
       [self](const read_dag& what) -> caf::result<dag_part> {
         auto found = self->state.reads.find(what.read);
