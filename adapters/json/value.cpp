@@ -1,6 +1,7 @@
 #include "adapters/json/value.hpp"
 
 #include "adapters/json/external.hpp"
+#include "adapters/json/syntax.hpp"
 #include "adapters/json/writer.hpp"
 
 #include <algorithm>
@@ -45,12 +46,14 @@ public:
   }
 
   bool parse_error(std::size_t position, const std::string&, const nlohmann::detail::exception&) override {
+    syntax_error_ = position;
     if (problem_.code == errc::none)
       problem_ = fail(errc::malformed, "This is not valid JSON.", "at byte " + std::to_string(position));
     return false;
   }
 
   value root_;
+  std::optional<std::size_t> syntax_error_;
   error problem_{errc::none, {}, {}, {}};
 
 private:
@@ -206,6 +209,13 @@ result<value> parse(std::string_view text) {
   if (text.size() > max_text)
     return fail(errc::too_large, "The JSON is too large.", std::to_string(text.size()), std::to_string(max_text));
   return parse_with(builder{false}, text);
+}
+
+std::optional<std::size_t> find_syntax_error(std::string_view text) {
+  builder b{false};
+  if (text.size() <= max_text)
+    nlohmann::json::sax_parse(text.begin(), text.end(), &b);
+  return b.syntax_error_;
 }
 
 result<value> parse_external(std::string_view text) {

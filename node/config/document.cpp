@@ -1,9 +1,9 @@
 #include "node/config/document.hpp"
 
+#include "adapters/json/syntax.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace weir::json {
 
@@ -12,15 +12,13 @@ result<value> parse_document(std::string_view text, std::string_view file, std::
   if (parsed)
     return parsed;
   auto e = std::move(parsed).error();
-  constexpr std::string_view position = "at byte ";
-  if (!e.value.starts_with(position)) {
+  const auto byte = find_syntax_error(text);
+  if (!byte) {
     e.message = "In the " + std::string{file} + ", from line " + std::to_string(first_line) + ": " + e.message;
     return e;
   }
-  std::size_t byte = 1;
-  std::from_chars(e.value.data() + position.size(), e.value.data() + e.value.size(), byte);
   e.value.clear();
-  return at_line(e, first_line + static_cast<std::size_t>(std::ranges::count(text.substr(0, byte - 1), '\n')), file);
+  return at_line(e, first_line + static_cast<std::size_t>(std::ranges::count(text.substr(0, *byte - 1), '\n')), file);
 }
 
 status object_splitter::between_objects(char c, std::size_t number) {

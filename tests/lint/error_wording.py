@@ -19,6 +19,8 @@ FORBIDDEN = re.compile("|".join([
     rf'"\s*[=!]=\s*[\w.()>-]+{TEXT}',
     rf"\b(?:regex_search|regex_match|ranges::search|contains|strstr)\([\w.()>-]+{TEXT}",
     rf'\b(?:message|reason|why|value){SEARCH}"[^"\n]*\w \w',
+    rf"""(?:\be|\bwhy|error\(\))\.value{SEARCH}(?!'|"/|\w+::)""",  # a path or a shared constant is no wording
+    r'[=!]=\s*"(?:[Tt]he|[Aa]n?) \w',
 ]))
 
 complaints = []

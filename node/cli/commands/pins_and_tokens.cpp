@@ -61,21 +61,21 @@ result<int> remove_pin(context& c, const api_request& request) {
   const auto listed = pins.value_or({});
   const auto owner = c.given().get("owner", owner_of_caller(c.node()).value_or(""));
   std::vector<std::string> left;
-  std::string removed = "the pin";
+  std::string size;
   for (const auto& pin : listed["items"].items)
     if (pin["owner"].text == owner)
-      removed += fill(" of {blocks} blocks ({bytes:size})", pin);
+      size += fill(" of {blocks} blocks ({bytes:size})", pin);
     else
       left.push_back("a pin of " + pin["owner"].text);
   if (const auto contents = contents_of(c.node(), id))
     left.push_back(counted(contents->size(), "content") + " with this CID");
   if (!c.given().has("dry-run"))
     WEIR_CHECK(request.send(c));
-  else if (removed == "the pin")
+  else if (size.empty())
     return pins ? fail(errc::not_found, "You have no pin of this CID.", id) : pins.error();
   if (c.json() && !c.given().has("dry-run"))
     c.object(one_member("cid", id));
-  return report_removal(c, id, removed, left);
+  return report_removal(c, id, "the pin" + size, left);
 }
 
 /// Also says which access the token's owner keeps, because a token and a user can have the same name.

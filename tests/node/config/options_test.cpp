@@ -1,5 +1,7 @@
 #include "node/config/options.hpp"
 
+#include "node/config/document.hpp"
+
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -203,6 +205,11 @@ TEST(config, an_outside_address_needs_tls_in_front) {
   pieces.data = "x";
   pieces.pieces = "0.0.0.0:0";
   EXPECT_TRUE(check_options(pieces)) << "pieces have their deals' tokens";
+}
+
+TEST(config, a_member_name_is_not_taken_for_the_position_of_an_error) {
+  EXPECT_EQ(json::parse_document(R"({"at byte 3":1,"at byte 3":2})", "file", 1).error().value, "at byte 3");
+  EXPECT_NE(json::parse_document("{\n\n?", "file", 1).error().message.find("ine 3"), std::string::npos);
 }
 
 TEST(config, behind_a_proxy_loopback_needs_tokens_too) {
