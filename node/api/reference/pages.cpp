@@ -130,8 +130,10 @@ std::string typescript_types() {
 }
 
 std::string api_reference() {
-  std::string page = "# HTTP API reference\n\n[The HTTP API](../api.md) explains tokens, paging, errors and event "
-                     "streams. `GET /api/v1/openapi.json` has this page as OpenAPI 3.1.\n";
+  std::string page =
+      "# HTTP API reference\n\nThis page is generated from the program by `./dev docs`. Do not edit it.\n\n"
+      "[The HTTP API](../api.md) explains tokens, paging, errors and event "
+      "streams. `GET /api/v1/openapi.json` has this page as OpenAPI 3.1.\n";
   auto group_of = [](const operation& op) { return op.name.substr(0, op.name.find('.')); };
   std::vector<std::string_view> groups;
   for (const auto& op : all_operations())
@@ -147,11 +149,11 @@ std::string api_reference() {
 }
 
 std::string error_reference() {
-  std::string page =
-      "# Error codes\n\nEvery error of the command line, the HTTP API and the Cap'n Proto API has one of "
-      "these codes. Programs should match the code, because messages can change. Retry says whether the "
-      "same request can succeed later.\n\n"
-      "| Code | HTTP status | Exit status | Retry | Meaning |\n|---|---|---|---|---|\n";
+  std::string page = "# Error codes\n\nThis page is generated from the program by `./dev docs`. Do not edit it.\n\n"
+                     "Every error of the command line, the HTTP API and the Cap'n Proto API has one of "
+                     "these codes. Programs should match the code, because messages can change. Retry says whether the "
+                     "same request can succeed later.\n\n"
+                     "| Code | HTTP status | Exit status | Retry | Meaning |\n|---|---|---|---|---|\n";
   for (const auto& e : error_catalogue().subspan(1))
     page += fmt::format("| `{}` | {} | {} | {} | {} |\n", e.name, e.http, unsigned{e.exit}, e.retry ? "yes" : "no",
                         e.title);

@@ -273,7 +273,8 @@ std::string metrics_text(const services& node, const cluster_condition& cluster,
 }
 
 std::string metrics_reference() {
-  std::string page = "# Metrics\n\n`GET /metrics` on the API listener serves these in Prometheus' text format.\n\n"
+  std::string page = "# Metrics\n\nThis page is generated from the program by `./dev docs`. Do not edit it.\n\n"
+                     "`GET /metrics` on the API listener serves these in Prometheus' text format.\n\n"
                      "| Name | Type | Labels | Meaning |\n|---|---|---|---|\n";
   for (const auto& family : metric_families)
     page += fmt::format("| `{}` | {} | {} | {} |\n", family.name, family.type, family.labels, family.help);
