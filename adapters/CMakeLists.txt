@@ -6,7 +6,7 @@ add_subdirectory(rpc)
 
 # weir_net holds what the node's adapters share with the libp2p library.
 set(_net_sources loop/uv_loop.cpp loop/stall_watchdog.cpp http/public_address.cpp http/ws_frames.cpp)
-if(WEIR_UV_FOUND AND WEIR_QUIC_FOUND AND PROTOZERO_INCLUDE_DIR)
+if(WEIR_UV_FOUND AND WEIR_QUIC_FOUND)
   add_library(weir_net STATIC ${_net_sources})
   target_link_libraries(weir_net PUBLIC weir_types PkgConfig::WEIR_UV Threads::Threads PRIVATE OpenSSL::Crypto)
   add_subdirectory(libp2p)

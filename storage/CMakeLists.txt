@@ -31,7 +31,7 @@ list(TRANSFORM _blake3 PREPEND "${BLAKE3_SOURCE_DIR}/")
 set_source_files_properties(${_blake3} PROPERTIES SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS "BLAKE3_NO_SSE2;BLAKE3_NO_SSE41;BLAKE3_NO_AVX2;BLAKE3_NO_AVX512;BLAKE3_USE_NEON=0")
 target_sources(weir_storage PRIVATE ${_blake3})
-target_include_directories(weir_storage SYSTEM PRIVATE "${BLAKE3_SOURCE_DIR}")
+target_include_directories(weir_storage SYSTEM PRIVATE "${BLAKE3_SOURCE_DIR}" "${PROTOZERO_INCLUDE_DIR}")
 # The word list of BIP-39 (filecoin/bip39_english.txt, as the BIP publishes it) becomes string literals.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS filecoin/bip39_english.txt)
 file(STRINGS filecoin/bip39_english.txt _words)

@@ -1,53 +1,80 @@
 #include "storage/ipld/protobuf.hpp"
 
+#include <protozero/basic_pbf_writer.hpp>
+#include <protozero/pbf_reader.hpp>
+
+/// Lets protozero write into `weir::bytes`.
+template <>
+struct protozero::buffer_customization<weir::bytes> {
+  static std::size_t size(const weir::bytes* out) noexcept { return out->size(); }
+  static void append(weir::bytes* out, const char* data, std::size_t count) {
+    const auto added = weir::as_bytes({data, count});
+    out->insert(out->end(), added.begin(), added.end());
+  }
+  static void resize(weir::bytes* out, std::size_t size) { out->resize(size); }
+  static void reserve_additional(weir::bytes*, std::size_t) {} // an exact reserve would defeat geometric growth
+  static void erase_range(weir::bytes* out, std::size_t from, std::size_t to) {
+    out->erase(out->begin() + static_cast<std::ptrdiff_t>(from), out->begin() + static_cast<std::ptrdiff_t>(to));
+  }
+  static char* at_pos(weir::bytes* out, std::size_t at) { return reinterpret_cast<char*>(out->data()) + at; }
+  static void push_back(weir::bytes* out, char byte) { out->push_back(static_cast<std::uint8_t>(byte)); }
+};
+
 namespace weir::protobuf {
 
-namespace {
-
-std::optional<std::uint64_t> take_fixed(bytes_view& in, std::size_t size) {
-  if (in.size() < size)
+std::optional<field> reader::next_lenient() {
+  protozero::pbf_reader in{as_text(rest_).data(), rest_.size()};
+  try {
+    if (!in.next())
+      return std::nullopt;
+    field f{in.tag(), static_cast<wire>(in.wire_type())};
+    switch (f.type) {
+    case wire::varint:
+      f.value = in.get_uint64();
+      break;
+    case wire::fixed64:
+      f.value = in.get_fixed64();
+      break;
+    case wire::fixed32:
+      f.value = in.get_fixed32();
+      break;
+    case wire::bytes:
+      const auto view = in.get_view();
+      f.data = as_bytes({view.data(), view.size()});
+      f.value = view.size();
+    }
+    rest_ = rest_.last(in.length());
+    return f;
+  } catch (const protozero::exception&) {
     return std::nullopt;
-  std::uint64_t value = 0;
-  for (std::size_t i = size; i-- > 0;)
-    value = value << 8 | in[i];
-  in = in.subspan(size);
-  return value;
+  }
 }
 
-} // namespace
-
 std::optional<field> reader::next() {
-  auto tag = take_varint(rest_);
-  if (!tag || *tag >> 3 == 0 || *tag >> 3 > 0x1fffffff)
+  auto encoded = rest_;
+  const auto f = next_lenient();
+  // protozero accepts padded varints, and drops the bits that overflow.
+  if (!f || take_varint(encoded) != (f->number << 3 | static_cast<unsigned>(f->type)))
     return std::nullopt;
-  field f;
-  f.number = static_cast<std::uint32_t>(*tag >> 3);
-  f.type = static_cast<wire>(*tag & 7);
-  std::optional<std::uint64_t> value;
-  switch (f.type) {
-  case wire::varint:
-  case wire::bytes:
-    value = take_varint(rest_);
-    break;
-  case wire::fixed64:
-    value = take_fixed(rest_, 8);
-    break;
-  case wire::fixed32:
-    value = take_fixed(rest_, 4);
-    break;
-  default:
+  if ((f->type == wire::varint || f->type == wire::bytes) && take_varint(encoded) != f->value)
     return std::nullopt;
-  }
-  if (!value)
-    return std::nullopt;
-  f.value = *value;
-  if (f.type == wire::bytes) {
-    if (f.value > rest_.size())
-      return std::nullopt;
-    f.data = rest_.first(f.value);
-    rest_ = rest_.subspan(f.value);
-  }
   return f;
+}
+
+void put_varint_field(bytes& out, std::uint32_t number, std::uint64_t value) {
+  protozero::basic_pbf_writer<bytes>{out}.add_uint64(number, value);
+}
+
+void put_fixed64_field(bytes& out, std::uint32_t number, std::uint64_t value) {
+  protozero::basic_pbf_writer<bytes>{out}.add_fixed64(number, value);
+}
+
+void put_bytes_field(bytes& out, std::uint32_t number, bytes_view data) {
+  put_joined_field(out, number, data, {});
+}
+
+void put_joined_field(bytes& out, std::uint32_t number, bytes_view head, bytes_view tail) {
+  protozero::basic_pbf_writer<bytes>{out}.add_bytes_vectored(number, as_text(head), as_text(tail));
 }
 
 } // namespace weir::protobuf

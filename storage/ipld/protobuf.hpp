@@ -1,6 +1,6 @@
 #pragma once
-// The little of Protocol Buffers that DAG-PB and UnixFS need: varints and
-// length-delimited fields. https://protobuf.dev/programming-guides/encoding
+// The wire format of Protocol Buffers, through protozero, for DAG-PB, UnixFS and libp2p.
+// https://protobuf.dev/programming-guides/encoding
 #include "messages/types/bytes.hpp"
 #include "messages/types/varint.hpp"
 
@@ -22,21 +22,18 @@ public:
   bool done() const { return rest_.empty(); }
   /// Nothing when the message is malformed (groups and over-long varints included).
   std::optional<field> next();
+  /// Also accepts varints that are not in their shortest form. Only data that is hashed has to be canonical.
+  std::optional<field> next_lenient();
 
 private:
   bytes_view rest_;
 };
 
-inline void put_varint_field(bytes& out, std::uint32_t number, std::uint64_t value) {
-  put_varint(out, number << 3 | static_cast<unsigned>(wire::varint));
-  put_varint(out, value);
-}
-
-inline void put_bytes_field(bytes& out, std::uint32_t number, bytes_view data) {
-  put_varint(out, number << 3 | static_cast<unsigned>(wire::bytes));
-  put_varint(out, data.size());
-  out.insert(out.end(), data.begin(), data.end());
-}
+void put_varint_field(bytes& out, std::uint32_t number, std::uint64_t value);
+void put_fixed64_field(bytes& out, std::uint32_t number, std::uint64_t value);
+void put_bytes_field(bytes& out, std::uint32_t number, bytes_view data);
+/// Writes one field that holds `head` followed by `tail`.
+void put_joined_field(bytes& out, std::uint32_t number, bytes_view head, bytes_view tail);
 
 inline std::size_t varint_field_size(std::uint64_t value) {
   return 1 + varint_size(value);
