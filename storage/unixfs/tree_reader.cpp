@@ -29,6 +29,10 @@ result<node_info> tree_reader::stat(const cid& id) {
     info.target = as_text(n.message.content ? bytes_view{*n.message.content} : bytes_view{});
   } else if (n.message.type == data_type::file || n.message.type == data_type::raw) {
     auto content = n.message.content ? n.message.content->size() : 0;
+    if (!n.message.file_size)
+      for (const auto size : n.message.block_sizes)
+        if (__builtin_add_overflow(content, size, &content))
+          return fail(errc::malformed, "The file's size does not fit into 64 bits.", id.text());
     info.size = n.message.file_size.value_or(content);
   } else {
     return fail(errc::unsupported, "This type of UnixFS node is not supported.", id.text());

@@ -115,6 +115,19 @@ def names_that_are_not_utf8_come_back(folder):
         check(weir(api, "dag", "get", text(top[0]))[0]["Links"][0]["Name"] == "caf\ufffd", "dag get")
 
 
+def a_file_that_does_not_state_its_size_comes_back_whole(folder):
+    leaf = block(RAW, b"abc")
+    file = dag_pb({b"": leaf}, b"\x08\x02\x20\x03")
+    top = directory({b"file": file})
+    archive = save(folder / "x.car", car([top[0]], [top, file, leaf]))
+    run("car", "extract", archive, "-o", folder / "extracted")
+    with devnet_node(folder) as (_, api, _watch):
+        weir(api, "dag", "import", archive)
+        weir(api, "get", text(top[0]), "-o", folder / "out")
+    for name in ("extracted", "out"):
+        check((folder / name / "file").read_bytes() == b"abc", f"{name} has other bytes")
+
+
 def add_takes_the_data_of_pipes_and_unsized_files(folder):
     with devnet_node(folder) as (_, api, _watch):
         check(run("add", "/dev/stdin", "--api", api.base, piped=A[1])[0].startswith(text(A[0])), "a pipe")
@@ -129,4 +142,4 @@ def add_takes_the_data_of_pipes_and_unsized_files(folder):
 if __name__ == "__main__":
     run_tests([any_dag_returns_from_a_provider, an_import_obeys_the_blocks_and_the_root_option,
                floats_are_written_as_kubo_writes_them, names_that_are_not_utf8_come_back,
-               add_takes_the_data_of_pipes_and_unsized_files])
+               a_file_that_does_not_state_its_size_comes_back_whole, add_takes_the_data_of_pipes_and_unsized_files])
