@@ -46,22 +46,24 @@ long_slow_cases() {
   return $status
 }
 
+# Each core gets two processes, because they often wait. Each has three seeds, as model_test.py adds cases for every third.
+run_seeds() { # COUNT PROGRAM
+  seq 1 3 "$1" | awk -v last="$1" '{ print $1 "-" ($1 + 2 < last ? $1 + 2 : last) }' |
+    xargs -P "$((2 * $(nproc)))" -I {} env WEIR_MODEL_SEEDS={} python3 "tests/e2e/$2"
+}
+
 long_dashboard() { tests/webui/run.sh; }
-long_model() { WEIR_MODEL_SEEDS=1-200 python3 tests/e2e/model_test.py; }
-long_model_names() { seq 50 | xargs -P "$(nproc)" -I {} env WEIR_MODEL_SEEDS={} python3 tests/e2e/model_names_test.py; }
+long_model() { run_seeds 200 model_test.py; }
+long_model_names() { run_seeds 50 model_names_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py; }
 long_kills() { python3 tests/e2e/kill_test.py --all --random 200; }
 long_ffs_kills() { python3 tests/e2e/ffs_kill_test.py --all --random 200; }
 long_cluster_simulation() { WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'; }
 long_partitions() { python3 tests/e2e/cluster_partitions.py 1 24 3 && python3 tests/e2e/cluster_partitions.py 2 12 5; }
 long_upgrade() { python3 tests/e2e/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}"; }
-long_cluster_model() { WEIR_MODEL_SEEDS=1-50 python3 tests/e2e/model_cluster.py; }
-
-run_model_years() { # MEMBERS SEEDS: five years for each seed, one seed on each core
-  seq "$2" | WEIR_MODEL_MEMBERS=$1 WEIR_MODEL_YEARS=5 xargs -P "$(nproc)" -I {} env WEIR_MODEL_SEEDS={} python3 tests/e2e/model_years_test.py
-}
-long_model_years() { run_model_years 1 100; }
-long_cluster_model_years() { run_model_years 3 20; }
+long_cluster_model() { run_seeds 50 model_cluster.py; }
+long_model_years() { WEIR_MODEL_YEARS=5 run_seeds 100 model_years_test.py; }
+long_cluster_model_years() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 20 model_years_test.py; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
 
