@@ -80,6 +80,18 @@ def bad_providers_give_another_provider_or_an_error(folder: pathlib.Path) -> Non
         check({unknown["piece"] for unknown in report["unknownPieces"]} == set(pieces), str(report))
 
 
+def an_aggregate_whose_label_is_in_a_later_segment_is_readable(folder: pathlib.Path) -> None:
+    with archive(folder, "--catalog", "--catalog-interval", "10m", "--allow-padding") as a:
+        a.api.post("/api/v1/buckets", {"name": "both", "maxCount": 2})
+        small, large = (a.api.upload(name, {"": random.Random(name).randbytes(size)}, bucket="both")
+                        for name, size in (("a", 1_100_000), ("b", 2_200_000)))  # the larger segment comes first
+        eventually(lambda: a.content(large["id"])["state"] == "active", "the deals")
+        check(any(small["cid"] in str(deal["Label"]) for deal in market_deals(a.cluster).values()), "another label")
+        weir(a.api, "catalog", "write", "--wait")
+        report = recover(a.cluster, a.words, "--dry-run")
+        check(not {"unreadable-data", "unreadable-pieces"} & warnings(report), str(report))
+
+
 def a_missing_part_leaves_the_rest(folder: pathlib.Path) -> None:
     with archive(folder, *ARCHIVE_OPTIONS) as a:
         cluster = a.cluster
@@ -241,7 +253,7 @@ def new_words_recover_what_an_older_seed_encrypted(folder: pathlib.Path) -> None
 
 if __name__ == "__main__":
     run_tests([wrong_input_is_refused_and_a_recovery_can_be_repeated, bad_providers_give_another_provider_or_an_error,
-               a_missing_part_leaves_the_rest,
+               an_aggregate_whose_label_is_in_a_later_segment_is_readable, a_missing_part_leaves_the_rest,
                data_without_a_deal_is_lost_and_a_copy_of_a_part_is_only_data, one_deal_is_enough_and_a_fork_is_reported,
                missing_files_are_reported_and_a_removed_key_stays_removed, new_words_recover_what_an_older_seed_encrypted,
                pieces_without_a_catalog_are_renewed_only_after_confirmation])

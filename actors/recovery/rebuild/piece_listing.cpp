@@ -76,6 +76,10 @@ bool is_same_listing(const std::vector<placement>& a, const std::vector<placemen
 
 } // namespace
 
+bool is_aggregate(const range_reader& read, const remote_piece& p) {
+  return !read_remote_index(read, p).value_or({}).empty();
+}
+
 result<std::vector<placement>> list_piece(remote_pieces& pieces, const remote_piece& p) {
   if (p.list) { // the header of its CAR has only the first roots
     std::vector<placement> found;

@@ -8,4 +8,7 @@ namespace weir::recovery {
 /// piece is what two providers agree on, or what the only one that answers says.
 result<std::vector<placement>> list_piece(remote_pieces& pieces, const remote_piece& p);
 
+/// Whether `read` returns an index of segments that matches the piece CID. An encrypted piece never has one.
+bool is_aggregate(const encrypted::range_reader& read, const remote_piece& p);
+
 } // namespace weir::recovery

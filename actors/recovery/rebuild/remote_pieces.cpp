@@ -2,6 +2,7 @@
 
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
+#include "actors/recovery/rebuild/piece_listing.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/encrypted/piece_reader.hpp"
@@ -193,7 +194,7 @@ cid remote_pieces::find_warm_root(remote_piece& p) {
 }
 
 /// A provider could hide a part of the catalog by sending any other bytes, so a piece counts as plain only if its
-/// front has the label, and after every provider was asked.
+/// front has the label, and after every provider was asked. The label of an aggregate can be in any of its segments.
 void remote_pieces::read_front(remote_piece& p, const cid& label) {
   if (p.root.empty())
     p.root = label;
@@ -222,6 +223,9 @@ void remote_pieces::read_front(remote_piece& p, const cid& label) {
       p.problem = "It is encrypted with the key of another seed.";
     } else if (front && why.code == errc::unsupported && !std::ranges::search(*front, label.data()).empty()) {
       p.kind = p.kind == piece_kind::unreadable ? piece_kind::plain : p.kind;
+    } else if (front && why.code == errc::unsupported && is_aggregate(providers_.reader(id, p.id), p)) {
+      p.kind = piece_kind::plain;
+      return;
     } else if (auto blamed = providers_.blame(id, why); p.kind == piece_kind::unreadable) {
       p.problem = std::move(blamed.message);
     }
