@@ -1,7 +1,9 @@
 #include "storage/ipld/protobuf.hpp"
 
 #include <protozero/basic_pbf_writer.hpp>
-#include <protozero/pbf_reader.hpp>
+#include <protozero/iterators.hpp>
+
+#include <utility>
 
 /// Lets protozero write into `weir::bytes`.
 template <>
@@ -22,28 +24,32 @@ struct protozero::buffer_customization<weir::bytes> {
 
 namespace weir::protobuf {
 
+// protozero's `pbf_reader` refuses the reserved field numbers, which stored UnixFS nodes can have.
 std::optional<field> reader::next_lenient() {
-  protozero::pbf_reader in{as_text(rest_).data(), rest_.size()};
+  constexpr std::uint64_t max_number = (1U << 29) - 1;
+  const auto text = as_text(rest_);
+  const char *at = text.data(), *end = at + text.size();
+  const auto take = [&](std::uint64_t size) {
+    if (size > static_cast<std::uint64_t>(end - at))
+      throw protozero::end_of_buffer_exception{};
+    return std::exchange(at, at + size);
+  };
   try {
-    if (!in.next())
+    const auto tag = protozero::decode_varint(&at, end);
+    if (tag >> 3 == 0 || tag >> 3 > max_number)
       return std::nullopt;
-    field f{in.tag(), static_cast<wire>(in.wire_type())};
-    switch (f.type) {
-    case wire::varint:
-      f.value = in.get_uint64();
-      break;
-    case wire::fixed64:
-      f.value = in.get_fixed64();
-      break;
-    case wire::fixed32:
-      f.value = in.get_fixed32();
-      break;
-    case wire::bytes:
-      const auto view = in.get_view();
-      f.data = as_bytes({view.data(), view.size()});
-      f.value = view.size();
-    }
-    rest_ = rest_.last(in.length());
+    field f{static_cast<std::uint32_t>(tag >> 3), static_cast<wire>(tag & 7)};
+    if (f.type == wire::varint || f.type == wire::bytes)
+      f.value = protozero::decode_varint(&at, end);
+    else if (f.type == wire::fixed64)
+      f.value = *protozero::const_fixed_iterator<std::uint64_t>{take(8)};
+    else if (f.type == wire::fixed32)
+      f.value = *protozero::const_fixed_iterator<std::uint32_t>{take(4)};
+    else
+      return std::nullopt;
+    if (f.type == wire::bytes)
+      f.data = as_bytes({take(f.value), f.value});
+    rest_ = rest_.last(static_cast<std::size_t>(end - at));
     return f;
   } catch (const protozero::exception&) {
     return std::nullopt;

@@ -7,7 +7,7 @@ import random
 import subprocess
 
 from harness import DEADLINE, WEIR, check, run_tests, same_trees, weir, write_tree
-from ipld import CBOR, DAG_CBOR, JSON, PLACEHOLDER, RAW, block, car, cbor_link, directory, frames, read_blocks, text
+from ipld import CBOR, DAG_CBOR, JSON, PLACEHOLDER, RAW, block, car, cbor_link, dag_pb, directory, frames, read_blocks, text
 
 A, B, Z = (block(RAW, letter * 300) for letter in (b"a", b"b", b"z"))
 SUB = directory({b"b.txt": B})
@@ -215,8 +215,15 @@ def a_path_may_be_longer_than_path_max(folder):
     check(found == f"30 {len(A[1])}", f"depth and size of the files: {found}")
 
 
+def an_unknown_field_with_a_reserved_number_is_ignored(folder):
+    file = dag_pb({}, b"\x08\x02\x12\x03abc\x18\x03\xc0\xa3\x09\x01")  # field 19000
+    run("car", "extract", save(folder / "x.car", car([file[0]], [file])), "-o", folder / "out")
+    check((folder / "out").read_bytes() == b"abc", "other bytes")
+
+
 if __name__ == "__main__":
-    run_tests([the_blocks_determine_the_root, an_unclear_root_lists_the_candidates, a_car_without_blocks_is_no_success,
+    run_tests([an_unknown_field_with_a_reserved_number_is_ignored,
+               the_blocks_determine_the_root, an_unclear_root_lists_the_candidates, a_car_without_blocks_is_no_success,
                an_incomplete_set_of_pieces_fails, whole_files_are_salvaged, a_lost_shard_loses_only_its_own_names,
                a_bad_index_does_not_hide_the_blocks, a_manifest_has_the_piece_cid_of_a_version_2_payload,
                a_piece_without_its_index_gives_all_contents, the_named_path_gives_its_data, the_output_is_not_packed,
