@@ -69,6 +69,15 @@ std::optional<bytes> thinned(bytes_view block, const link_choice& wanted) {
   return out;
 }
 
+/// No reader opens a file of size 0, so none would notice that such a node has data.
+bool hides_data(const unixfs_node& node) {
+  const auto& m = node.message;
+  if ((m.type != data_type::file && m.type != data_type::raw) || m.file_size.value_or(0) > 0)
+    return false;
+  const bool has_data = (m.content && !m.content->empty()) || std::ranges::any_of(m.block_sizes, std::identity{});
+  return has_data ? m.file_size.has_value() : node.pb.links.size() > m.block_sizes.size();
+}
+
 } // namespace
 
 error bad_folder(const cid& id, std::string why) {
@@ -96,6 +105,8 @@ result<unixfs_node> load_node(block_source& source, const cid& id, const link_ch
   unixfs_node node{*std::move(pb), *std::move(message)};
   if (wanted.limit > 0)
     return node;
+  if (hides_data(node))
+    return fail(errc::malformed, "Invalid UnixFS file: its size is 0, but it has data or links.", id.text());
   auto links = std::exchange(node.pb.links, {});
   if (cache != nullptr && node.is_folder())
     cache->put(id, {{std::move(links), node.pb.data}, node.message}, block.size());

@@ -221,8 +221,19 @@ def an_unknown_field_with_a_reserved_number_is_ignored(folder):
     check((folder / "out").read_bytes() == b"abc", "other bytes")
 
 
+def an_entry_that_would_lose_bytes_is_reported(folder):
+    bad = {b"no-sizes": dag_pb({b"": A}, b"\x08\x02"), b"zero": dag_pb({b"": A}, b"\x08\x02\x18\x00\x20\x03"),
+           b"inline": dag_pb({}, b"\x08\x02\x12\x03abc\x18\x00"), b"link": dag_pb({}, b"\x08\x04\x12\x03a\0b")}
+    empty = dag_pb({}, b"\x08\x02\x18\x00")
+    top = directory({b"empty": empty, **bad})
+    archive = save(folder / "x.car", car([top[0]], [top, empty, A, *bad.values()]))
+    _, err = run("car", "extract", archive, "-o", folder / "out", expect=1)
+    check("Lost paths: 4" in err and [path.name for path in (folder / "out").iterdir()] == ["empty"], err)
+
+
 if __name__ == "__main__":
-    run_tests([an_unknown_field_with_a_reserved_number_is_ignored,
+    run_tests([an_entry_that_would_lose_bytes_is_reported,
+               an_unknown_field_with_a_reserved_number_is_ignored,
                the_blocks_determine_the_root, an_unclear_root_lists_the_candidates, a_car_without_blocks_is_no_success,
                an_incomplete_set_of_pieces_fails, whole_files_are_salvaged, a_lost_shard_loses_only_its_own_names,
                a_bad_index_does_not_hide_the_blocks, a_manifest_has_the_piece_cid_of_a_version_2_payload,

@@ -160,7 +160,7 @@ bool tree_writer::try_write_new_file(const tree_entry& file, const fs::path& out
 }
 
 status tree_writer::write_link(const tree_entry& link, const output_path& out, const std::string& target) {
-  if (is_download_ && (target.empty() || target.find('\0') != std::string::npos))
+  if ((is_download_ && target.empty()) || target.find('\0') != std::string::npos)
     return fail(errc::invalid_path, "The target of the symbolic link is empty or contains NUL.", out.path.string());
   WEIR_CHECK(is_download_ ? check_replaceable(out.path) : check_target_size(target.size(), out.path));
   WEIR_TRY(const auto parent, out.folder == AT_FDCWD ? open_folder({.path = out.path.parent_path(), .is_named = true})
