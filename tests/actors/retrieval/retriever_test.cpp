@@ -113,7 +113,7 @@ TEST_F(offloaded_files, neighbours_share_a_request_and_their_folder_is_fetched_o
   EXPECT_LE(providers->ranges, 20);
   for (auto& [id, provider] : providers->all)
     provider.offline = true;
-  EXPECT_FALSE(read_file(count - 1)) << "a repeated read goes to a provider";
+  EXPECT_FALSE(read_file(count - 1, read_from::provider)) << "a read that names its source goes to a provider";
 }
 
 TEST_F(offloaded_files, wrong_bytes_that_were_read_ahead_are_fetched_from_another_provider) {

@@ -1,6 +1,8 @@
 #include "tests/actors/support/domain_fixture.hpp"
+#include "actors/retrieval/readable_content.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/unixfs/file_reader.hpp"
+#include "storage/unixfs/tree_reader.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 
 namespace weir::test {
@@ -160,25 +162,25 @@ result<bucket> domain_fixture::close_global() {
 }
 
 result<bytes> domain_fixture::read_all(const content_id& id, read_from from, const std::string& path) {
-  WEIR_TRY(const auto ticket, ask<read_ticket>(domain_tree.retriever, open_read{owner_id{"local"}, id, path, from}));
-  caf::anon_send(domain_tree.retriever, close_read{ticket.read});
+  WEIR_TRY(const auto stored, find_readable_content(*records->snapshot(), {owner_id{"local"}, id, path, from}));
   struct progress {
     std::unique_ptr<unixfs::file_reader> file;
     bytes data;
   };
   const auto read = std::make_shared<progress>();
-  auto step = [read, root = ticket.entry.cid](block_source& blocks) -> status {
+  auto step = [read, path, root = stored.cid](block_source& blocks) -> status {
     if (!read->file) {
-      WEIR_TRY(read->file, unixfs::file_reader::open(blocks, root));
+      WEIR_TRY(const auto found, unixfs::tree_reader{blocks}.resolve(root, path));
+      WEIR_TRY(read->file, unixfs::file_reader::open(blocks, found.id));
     }
     WEIR_TRY(const auto part, read->file->read(read->data.size(), max_chunk));
-    if (part->empty())
+    if (part->empty() && read->file->size() > 0)
       return fail(errc::protocol, "shorter than it said");
     read->data.insert(read->data.end(), part->begin(), part->end());
     return {};
   };
   const run_read_step request{step, from, std::make_shared<read_session>()};
-  while (read->data.size() < ticket.entry.size)
+  while (!read->file || read->data.size() < read->file->size())
     WEIR_CHECK(tell(caf::actor_cast<block_reader_actor>(domain_tree.retriever), request));
   run();
   return std::move(read->data);
