@@ -112,6 +112,7 @@ def run_one(flow_type, data, name, environment):
             flow.run(data)
             flow.close()
         finally:
+            flow.watch.close()
             flow.node.kill()
             flow.devnet.kill()
         print(f"ok   {name} ({flow.kills} kills, {len(flow.watch.transactions)} revisions)", flush=True)
