@@ -1,4 +1,5 @@
 // The main job over the whole domain: bytes in, six deals, bytes back.
+#include "actors/model/checks/copy_health.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {
@@ -51,6 +52,18 @@ TEST_F(flow, an_offloaded_file_is_read_from_a_provider_by_range_and_restored) {
   EXPECT_TRUE(back->local);
   EXPECT_TRUE(blocks->has(c.cid));
   EXPECT_EQ(*read_all(c.id, read_from::local), data);
+}
+
+TEST_F(flow, a_check_that_passes_before_the_first_head_keeps_the_earlier_evidence) {
+  upload("checked", random_bytes(1000));
+  ASSERT_TRUE(close_global());
+  settle();
+  const auto x = all<deal>().at(0);
+  const auto record_pass = [&](epoch at) {
+    return record_checks(*records->snapshot(), {x.piece, {{x.uuid, {problem{}, {}}}}, at}, {});
+  };
+  ASSERT_TRUE(records->commit(record_pass(epoch{7})->take(), unix_ms{wall}));
+  EXPECT_TRUE(record_pass(no_epoch)->empty());
 }
 
 TEST_F(flow, a_file_that_comes_three_times_is_paid_for_once_and_each_is_read_from_a_provider) {

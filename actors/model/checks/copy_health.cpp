@@ -38,7 +38,8 @@ void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoc
   } else if (others_answered) {
     d.check_failed_for += std::clamp<epoch_delta>(now - d.checked_at, 0, max_counted_gap);
   }
-  d.checked_at = now;
+  if (now != no_epoch || outcome.any()) // a pass before the first head has no date, so the earlier one stands
+    d.checked_at = now;
   d.check_problem = outcome;
 }
 
