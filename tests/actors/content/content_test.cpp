@@ -125,7 +125,7 @@ TEST_F(contents, blocks_of_a_file_that_broke_off_are_neither_kept_nor_counted) {
   EXPECT_EQ(made->blocks, 2u);
   EXPECT_LT(made->dag_size, 200u);
   EXPECT_EQ(blocks_here(), before + 2);
-  EXPECT_TRUE(read_all(made->id, read_from::local));
+  EXPECT_TRUE(read_all(made->id, read_from::local, "kept"));
 }
 
 TEST_F(contents, an_upload_whose_only_file_broke_off_is_empty) {
@@ -201,7 +201,7 @@ TEST_F(contents, large_blocks_of_an_aborted_upload_leave_no_file) {
   EXPECT_EQ(files(), 1u) << "what the other upload put, too";
   auto made = ask<content>(domain_tree.content, atom::commit_v, kept);
   ASSERT_TRUE(made);
-  EXPECT_TRUE(read_all(made->id, read_from::local));
+  EXPECT_TRUE(read_all(made->id, read_from::local, "a"));
 }
 
 TEST_F(contents, a_damaged_block_is_fetched_from_a_provider_and_put_back) {
