@@ -37,6 +37,7 @@ endif()
 if(TARGET weir_node)
   weir_test(rpc_test FOLDERS rpc LIBS weir_node weir_wire weir_client OpenSSL::Crypto)
   target_sources(rpc_test PRIVATE node/runtime/node_fixture.cpp actors/support/ask.cpp)
+  target_link_options(rpc_test PRIVATE "LINKER:--wrap=_ZN4weir10wall_clockEv") # rpc/paused_clock.cpp
 endif()
 foreach(name adapters_test actors_test node_test rpc_test) # storage_test has the whole folder
   if(TARGET ${name})

@@ -1,8 +1,8 @@
 #pragma once
 // A node with every listener, on which each request needs a credential, and one credential of every kind.
 #include "adapters/json/build.hpp"
-#include "node/support/wall_clock.hpp"
 #include "tests/rpc/authorization.hpp"
+#include "tests/rpc/paused_clock.hpp"
 #include "tests/rpc/rpc_fixture.hpp"
 
 #include <set>
@@ -173,13 +173,15 @@ struct authorization : testing::Test {
   /// One whose time is over: its own watch says when.
   std::string expired_token() {
     auto all = login(token_of_all);
-    auto text = instance_token_of(*all, "late", wall_clock().value + 500);
+    paused_clock clock;
+    auto text = instance_token_of(*all, "late", clock.next_ms());
     auto w = kj::heap<test::recorder>();
     auto& seen = *w;
     auto late = login(text);
     auto watch = late->session().getReading().watchRequest();
     watch.setWatcher(kj::mv(w));
     auto subscription = watch.send().wait(io.waitScope);
+    clock.resume();
     seen.until(io, [&] { return !seen.end.empty(); });
     return text;
   }

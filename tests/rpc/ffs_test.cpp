@@ -1,6 +1,6 @@
 // Jobs, their bytes and who may see them, over the remote API.
-#include "node/support/wall_clock.hpp"
 #include "tests/rpc/ffs_fixture.hpp"
+#include "tests/rpc/paused_clock.hpp"
 
 namespace weir {
 namespace {
@@ -131,9 +131,11 @@ TEST_F(remote_ffs, a_silent_watch_ends_when_its_token_expires) {
   auto s = login(admin, one.token);
   auto wish = s.getInstance().getAdmin().createTokenRequest();
   wish.setName("short");
-  wish.setExpires(wall_clock().value + 300);
+  test::paused_clock clock;
+  wish.setExpires(clock.next_ms());
   std::string text = wish.send().wait(io.waitScope).getText().cStr();
   auto w = watch(login(admin, text).getInstance());
+  clock.resume();
   w.seen.until(io, [&] { return !w.seen.end.empty(); });
   EXPECT_EQ(w.seen.end, "unauthenticated");
 }

@@ -179,7 +179,8 @@ TEST_F(remote_authorization, what_was_got_with_a_token_ends_with_it) {
   revoke.send().wait(io.waitScope);
   refused_everywhere(*revoked_later, held);
 
-  auto late = login(instance_token_of(*boss, "soon-late", wall_clock().value + 500));
+  test::paused_clock clock;
+  auto late = login(instance_token_of(*boss, "soon-late", clock.next_ms()));
   auto held_late = of(*late);
   EXPECT_EQ(call(held_late.at("FileSink"), schema.found.at("FileSink").getMethodByName("write")), "");
   auto w = kj::heap<test::recorder>();
@@ -187,6 +188,7 @@ TEST_F(remote_authorization, what_was_got_with_a_token_ends_with_it) {
   auto watch = late->session().getReading().watchRequest();
   watch.setWatcher(kj::mv(w));
   auto subscription = watch.send().wait(io.waitScope);
+  clock.resume();
   seen.until(io, [&] { return !seen.end.empty(); });
   refused_everywhere(*late, held_late);
 }
