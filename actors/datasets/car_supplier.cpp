@@ -141,8 +141,10 @@ struct car_supplier {
     return sync_file(file.get(), to);
   }
 
-  result<fs::path> cached(const piece& p) {
+  result<fs::path> cached(const piece& p, bool regenerate) {
     auto path = cache_folder() / p.cid.text();
+    if (regenerate)
+      WEIR_CHECK(remove_file(path));
     if (std::error_code code; std::erase(cache, path) == 0 || !fs::exists(path, code)) {
       WEIR_CHECK(make_folder(lists, 0700));
       WEIR_CHECK(make_folder(cache_folder(), 0700));
@@ -150,16 +152,16 @@ struct car_supplier {
         WEIR_CHECK(remove_file(cache.front()));
         WEIR_CHECK(remove_file(cache.front().string() + ".cids"));
       }
-      WEIR_CHECK(produce_from_any(p, path));
+      WEIR_CHECK(produce_from_any(p, path, regenerate));
     }
     cache.push_back(path);
     return path;
   }
 
-  status produce_from_any(const piece& p, const fs::path& to) {
+  status produce_from_any(const piece& p, const fs::path& to, bool only_sources = false) {
     WEIR_TRY(const auto marks, sources_of_piece(*d.look(), p.cid));
     status made = fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
-    if (d.cluster)
+    if (d.cluster && !only_sources)
       for (const auto& holder : cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(p.cid)).value_or({}))
         if (!made && holder.id != d.cluster->self)
           made = copy_from_member(p, holder.id, to);
@@ -207,9 +209,7 @@ struct car_supplier {
     if (is_stored)
       return supplied_car{path.string()};
     if (!wanted.keep) {
-      if (wanted.regenerate)
-        WEIR_CHECK(remove_file(cache_folder() / p.value.cid.text()));
-      WEIR_TRY(const auto file, cached(p.value));
+      WEIR_TRY(const auto file, cached(p.value, wanted.regenerate));
       return supplied_car{file.string()};
     }
     const auto claim = shelf->claim(wanted.piece);

@@ -115,38 +115,40 @@ private:
   }
 
   /// Reads the piece from this node's file, from the members that hold it, or from its source.
-  task<nothing> read_local_copy(piece p) const {
+  task<local_copy> read_local_copy(piece p) const {
+    const auto as_file = [](const nothing&) { return local_copy::file; };
     if (p.local && shelf_->has_whole(p)) {
       const auto read = [p, shelf = shelf_, d = env()]() -> status {
         const auto go_on = [&d] { return *d.stopping ? fail(errc::shutting_down, "The node is stopping.") : status{}; };
         WEIR_TRY(const bool intact, is_undamaged_piece(shelf->path_for(p), p, go_on, piece_keys_of(d)));
         return intact ? status{} : fail(errc::corrupt, "The piece's file is damaged.");
       };
-      return run_blocking(pool_lane::transfer, read);
+      return run_blocking(pool_lane::transfer, read).map(as_file);
     }
     if (p.local && env().cluster) {
       WEIR_TRY(const auto object, newest()->get<cluster::replicated_object>(cluster::piece_object(p.cid)));
       if (!object.value.allocations.empty())
-        return cluster::verify_copies(self(), *env().cluster, object.value, object.value.allocations);
+        return cluster::verify_copies(self(), *env().cluster, object.value, object.value.allocations).map(as_file);
     }
     if (!datasets::has_car_source(*newest(), p.cid))
       return fail(errc::not_found, "The piece has no local copy and no source.");
-    return ask(supply_timeout, supplier_, supply_car{.piece = p.cid, .regenerate = true}).map([](const supplied_car&) {
-      return nothing{};
-    });
+    const auto origin_of = [file = shelf_->path_for(p).string()](const supplied_car& car) {
+      return car.path == file ? local_copy::file : local_copy::source;
+    };
+    return ask(supply_timeout, supplier_, supply_car{.piece = p.cid, .regenerate = true}).map(origin_of);
   }
 
   /// A read that has failed is repeated once a day, because it can take long.
-  task<bool> has_read_local_copy(piece p) {
+  task<local_copy> find_intact_copy(piece p) {
     if (const auto last = failed_reads_.find(p.cid);
         last != failed_reads_.end() && current_epoch() - last->second < epochs_per_day)
-      co_return false;
+      co_return local_copy::none;
     WEIR_AWAIT_RESULT(const auto read, read_local_copy(p));
     if (read)
       failed_reads_.erase(p.cid);
     else
       failed_reads_[p.cid] = current_epoch();
-    co_return read.ok();
+    co_return read.value_or(local_copy::none);
   }
 
   /// Ends the claims of repacked contents on their old piece.
@@ -189,9 +191,9 @@ private:
       };
       WEIR_CO_CHECK(to_status(build(*newest())));
       if (outcome.needs_local_copy) {
-        WEIR_AWAIT(evidence.has_read_local_copy, has_read_local_copy(p->value));
+        WEIR_AWAIT(evidence.intact, find_intact_copy(p->value));
       }
-      if (evidence.has_read_local_copy || !outcome.permits.empty()) {
+      if (evidence.intact != local_copy::none || !outcome.permits.empty()) {
         WEIR_AWAIT_CHECK(await_current_sets(deals));
         WEIR_AWAIT_CHECK(commit(build));
       }

@@ -116,7 +116,28 @@ def the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back(folde
         eventually(lambda: not held(node.api, "warm-copy"), "the list to be empty")
 
 
+def a_replication_that_is_removed_during_a_repair_keeps_the_file_or_a_warm_copy(folder: pathlib.Path) -> None:
+    """The removal makes both surplus at once, and each release could rely on the other copy."""
+    with running(folder, "--devnet", *WARM) as node:
+        site = Site(node.api)
+        site.deposit()
+        prepared(node, "set", 400_000, "--no-store")
+        node.weir("replication", "start", "--dataset-id", "set", "--min-replicas", 2)
+        site.until(lambda: status(node)["state"] == "completed", "the replication")
+        site.until(lambda: len(list(folder.glob("node/pieces/*.piece"))) == 1, "only the index to stay")
+        (node.sources / "set").rename(folder / "away")
+        node.api.post("/api/v1/warm/withdraw", {"amount": "all"})  # so that the repair gets no further than the fetch
+        site.until(lambda: int(site.net.state()["accounts"][0]["funds"]) < 10**18, "the withdrawal")
+        site.net.set(site.net.sets()[0]["provider"], terminate="all")
+        site.until(lambda: all(piece["local"] for piece in node.api.everything("/api/v1/pieces")), "the CARs to be fetched", DAY // 8)
+        node.weir("replication", "remove", "set")
+        site.until(lambda: held(node.api, "warm-copy") or not node.api.get("/api/v1/deals", state="active")["items"], "the gate")
+        node.weir("get", "set", "-o", folder / "out")
+        check((folder / "out/a.bin").read_bytes() == (folder / "away/a.bin").read_bytes(), "the data set has other bytes")
+
+
 if __name__ == "__main__":
     run_tests([a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified, a_piece_file_that_the_records_do_not_know_stays,
                a_version_stays_after_a_long_stop_until_its_offloaded_successor_is_checked,
-               the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back])
+               the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back,
+               a_replication_that_is_removed_during_a_repair_keeps_the_file_or_a_warm_copy])

@@ -29,16 +29,19 @@ struct set_record;
 /// Whether a deal is evidence of a copy: it is sound, and has passed a retrieval check in the last 14 days.
 bool is_verified_copy(const deal& d, epoch now);
 
+/// Where a piece can be read without a provider: its file on any member, or the source that gives its CAR.
+enum class local_copy : std::uint8_t { none, file, source };
+
 /// What the caller has found out about a piece, outside the records.
 struct warm_evidence {
-  bool carries_catalog = false;     ///< a recovery needs the piece although its contents are gone
-  bool has_read_local_copy = false; ///< its file, or the source that gives it, was just read and is intact
+  bool carries_catalog = false;         ///< a recovery needs the piece although its contents are gone
+  local_copy intact = local_copy::none; ///< what was just read
 };
 
 struct surplus_copies {
   std::vector<std::pair<deal_uuid, release_permit>> permits{};
   bool is_waiting = false;       ///< a copy is kept for a reason that ends without an event of its piece
-  bool needs_local_copy = false; ///< more can be released with `has_read_local_copy`
+  bool needs_local_copy = false; ///< more can be released with `warm_evidence::intact`
 };
 
 struct clock_reading;

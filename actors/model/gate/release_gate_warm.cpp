@@ -131,7 +131,10 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
   WEIR_TRY(auto deals, deals_of_piece(state_, piece_id));
   // A market deal that is about to be renewed stands in for no warm copy.
   std::erase_if(deals, [now](const deal& d) { return !d.is_warm() && d.end - deal_policy{}.renew_before <= now; });
-  WEIR_TRY(auto needs, warm_needs_of(state_, p.value, evidence.has_read_local_copy, found));
+  // Since it was read, the file may have been released because of these very copies. The next pass tries the source.
+  const bool is_file_released = evidence.intact == local_copy::file && !p.value.local;
+  found.is_waiting = is_file_released;
+  WEIR_TRY(auto needs, warm_needs_of(state_, p.value, evidence.intact != local_copy::none && !is_file_released, found));
   const bool is_relied_on = has_content_without_copy(needs, deals, now);
   std::set<content_id> terms;
   for (const auto& d : deals)

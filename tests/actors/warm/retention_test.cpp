@@ -11,10 +11,10 @@ namespace {
 
 struct warm_retention : warm_fixture {
   surplus_copies outcome;
-  bool has_read_local_copy = false;
+  local_copy intact = local_copy::none;
 
   result<transaction_builder> plan(bool carries_catalog = false) {
-    return warm::release_copies(env(), *store->snapshot(), held.cid, {carries_catalog, has_read_local_copy}, outcome);
+    return warm::release_copies(env(), *store->snapshot(), held.cid, {carries_catalog, intact}, outcome);
   }
 
   /// Applies the rule, and returns the numbers of the providers whose deals still count.
@@ -139,7 +139,22 @@ TEST_F(warm_retention, an_ffs_content_without_cold_storage_keeps_copies_that_are
   EXPECT_EQ(kept(), "1") << "a flag is no copy until it was read";
   EXPECT_TRUE(outcome.needs_local_copy);
   EXPECT_EQ(held_back->list().size(), 1);
-  has_read_local_copy = true;
+  drop_promise(piece_state::placed);
+  intact = local_copy::file;
+  EXPECT_EQ(kept(), "");
+}
+
+TEST_F(warm_retention, a_file_that_was_released_after_it_was_read_replaces_no_copy) {
+  auto car = add_content("a", 0);
+  car.terms = {.own = true};
+  car.local = false;
+  save(car);
+  add_copy(1, deal_state::active, car.id);
+  drop_promise(piece_state::placed, false);
+  intact = local_copy::file;
+  EXPECT_EQ(kept(), "1");
+  EXPECT_TRUE(outcome.is_waiting);
+  intact = local_copy::source;
   EXPECT_EQ(kept(), "");
 }
 
@@ -149,7 +164,7 @@ TEST_F(warm_retention, a_car_that_its_replication_leaves_out_keeps_its_copies) {
   save(car);
   add_copy(1, deal_state::active, car.id);
   drop_promise(piece_state::placed);
-  has_read_local_copy = true;
+  intact = local_copy::file;
   EXPECT_EQ(kept(), "1");
   car.terms = {.own = true}; // the replication was removed
   save(car);
