@@ -53,6 +53,8 @@ result<transaction_builder> move_car(const records::reader& state, const content
   const auto is_live = [&id](const deal& d) { return d.content == id && is_good(d.state); };
   if (c.value.state == content_state::removed || std::ranges::any_of(deals, is_live))
     return t;
+  if (old.value.local && !padded.local) // the old file goes, and nobody has read the source
+    return t;
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(old_id));
   bool shared = false;
   for (const auto& [in, other, part] : keys) {
@@ -143,7 +145,6 @@ struct car_padder {
     padded.state = piece_state::built;
     padded.awaits_approval = false;
     padded.problem = {};
-    padded.local = old.value.local && shelf->has_whole(old.value);
     if (!padded.local && has_car_source(*state, id))
       return padded;
     claim = shelf->claim(padded.cid);

@@ -157,6 +157,9 @@ result<std::uint64_t> deal_maker::better_piece_size(const records::reader& state
 }
 
 task<deal_maker::early_outcome> deal_maker::pad_car(const target_plan& p) {
+  if (p.what.local) { // the file may be on another member; without it the padder fails
+    WEIR_AWAIT_RESULT(std::ignore, supply_piece(p.what));
+  }
   WEIR_AWAIT_RESULT(const auto moved,
                     ask(supply_timeout, padder, atom::start_v, p.key.piece, p.key.own.value, p.pad_to));
   if (!moved)
