@@ -137,6 +137,9 @@ status check_running(const domain& d) {
 status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& piece_id) {
   if (d.cluster) // the references are this member's replica, which the registrar releases
     return {};
+  const auto lock = shelf.lock_moves();
+  if (shelf.moves().contains(piece_id))
+    return {};
   WEIR_CHECK(release_packed_groups(d, shelf, piece_id));
   const auto release_alone = [&](const content_set& listed) -> result<bool> {
     WEIR_CHECK(check_running(d));
@@ -156,8 +159,11 @@ status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& pie
   return records::each_set_of_piece_if(*state, piece_id, unreleased_groups(d, *state), release_alone);
 }
 
-status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::string& key, held_contents& held) {
+status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::string& key, held_contents& held) {
   WEIR_CHECK(check_running(d));
+  auto& ledger = shelf.ledger();
+  const auto lock = shelf.lock_moves();
+  const auto moves = shelf.moves();
   const auto state = d.look();
   WEIR_TRY(const auto set, records::find_set(*state, key));
   if (!set || set->sample.local || set->sample.id.value != key)
@@ -167,6 +173,13 @@ status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::
   if (set->sample.local) {
     unlist_held_content(d, set->sample.id.value);
     return write_release_mark(d, set->group(), std::nullopt);
+  }
+  if (!moves.empty() && set->sample.state != content_state::removed) {
+    WEIR_TRY(const auto at, state->find<placement>({set->sample.id, 0}));
+    if (at && moves.contains(at->value.piece)) {
+      held.insert(set->sample.id);
+      return {};
+    }
   }
   if (set->sample.state == content_state::removed)
     crash_point("remove.before_drop");
@@ -187,13 +200,14 @@ status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::
   return write_release_mark(d, set->group(), std::move(mark));
 }
 
-result<held_contents> release_all_dropped_blocks(const domain& d, block_ledger& ledger) {
+result<held_contents> release_all_dropped_blocks(const domain& d, piece_shelf& shelf) {
+  const auto& ledger = shelf.ledger();
   held_contents held;
   status first_failure;
   WEIR_CHECK(each_possible_holder(*d.look(), ledger, [&](const content_set& set) -> result<bool> {
     WEIR_CHECK(check_running(d));
     if (!set.sample.local && may_hold_blocks(d, ledger, set))
-      if (auto released = release_dropped_blocks(d, ledger, set.key(), held); first_failure)
+      if (auto released = release_dropped_blocks(d, shelf, set.key(), held); first_failure)
         first_failure = std::move(released);
     return true;
   }));

@@ -18,9 +18,9 @@ status check_running(const domain& d);
 /// Releases the blocks of the local contents that the piece's file now serves.
 status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& piece_id);
 /// Releases the blocks of a set that is offloaded, removed or failed. `key` is that of `find_set`.
-status release_dropped_blocks(const domain& d, block_ledger& ledger, const std::string& key, held_contents& held);
+status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::string& key, held_contents& held);
 /// The same for every set.
-result<held_contents> release_all_dropped_blocks(const domain& d, block_ledger& ledger);
+result<held_contents> release_all_dropped_blocks(const domain& d, piece_shelf& shelf);
 
 /// Call it before the members of the piece's groups reference their blocks again.
 status forget_released_groups(const domain& d, const records::reader& state, const cid& piece_id);

@@ -205,9 +205,9 @@ private:
     auto release = [d = env(), shelf = shelf_, all, keys = std::exchange(changed_, {})]() -> result<held_contents> {
       held_contents held;
       for (const auto& key : keys)
-        WEIR_CHECK(release_dropped_blocks(d, shelf->ledger(), key, held));
+        WEIR_CHECK(release_dropped_blocks(d, *shelf, key, held));
       if (all)
-        return release_all_dropped_blocks(d, shelf->ledger());
+        return release_all_dropped_blocks(d, *shelf);
       return held;
     };
     WEIR_AWAIT_RESULT(auto held, run_blocking(pool_lane::transfer, std::move(release)));

@@ -96,6 +96,7 @@ struct examiner_state {
   status salvage(const records::reader& state, const cid& id) {
     if (salvaged.contains(id))
       return {};
+    const auto move = shelf->begin_move(id);
     WEIR_TRY(auto whole, hold_whole(*shelf, state, id, [this] { return go_on(); }));
     salvaged.insert(id);
     if (whole.empty())
@@ -104,8 +105,9 @@ struct examiner_state {
     auto step = [this, id, whole = std::move(whole)](const records::reader& newest, bool& more) {
       return take_out(newest, id, whole, d.clock->now(), d.world.wall(), more);
     };
-    commit_steps(self, d.commits, step,
-                 [this](const status& s) { d.commits.report("cannot repack the contents of a damaged piece", s); });
+    commit_steps(self, d.commits, step, [this, move](const status& s) {
+      d.commits.report("cannot repack the contents of a damaged piece", s);
+    });
     return {};
   }
 

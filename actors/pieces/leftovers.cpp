@@ -31,7 +31,8 @@ struct leaver_state {
 
   caf::typed_response_promise<bool> let_leave(const cid& id, bool renewal) {
     auto promise = self->make_response_promise<bool>();
-    auto held = hold_leavers(id, renewal);
+    std::shared_ptr<const void> move;
+    auto held = hold_leavers(id, renewal, move);
     if (!held || held->empty()) {
       held ? promise.deliver(false) : promise.deliver(to_caf(held.error()));
       return promise;
@@ -42,7 +43,7 @@ struct leaver_state {
       *left = now == who; // else something changed meanwhile: it is renewed as it is
       return *left ? pack_anew(newest, id, who) : transaction_builder{};
     };
-    d.commits.commit(self, build, [this, id, left, promise, who = *held](const status& s) mutable {
+    d.commits.commit(self, build, [this, id, left, promise, move, who = *held](const status& s) mutable {
       if (!s || !*left)
         cancel_repacking(d, *shelf, who);
       else
@@ -53,11 +54,13 @@ struct leaver_state {
   }
 
   /// Empty as well when one of them is not whole here.
-  result<std::set<content_id>> hold_leavers(const cid& id, bool renewal) {
+  result<std::set<content_id>> hold_leavers(const cid& id, bool renewal, std::shared_ptr<const void>& move) {
     auto state = d.look();
     WEIR_TRY(auto who, leavers_of(*state, id, renewal));
     if (constexpr std::size_t max_leavers = 16'384; who.size() > max_leavers) // one transaction moves them all
       who.clear();
+    if (!who.empty())
+      move = shelf->begin_move(id);
     WEIR_TRY(const bool whole, hold_for_repacking(d, *shelf, who));
     return whole ? std::move(who) : std::set<content_id>{};
   }

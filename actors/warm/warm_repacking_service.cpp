@@ -88,6 +88,8 @@ private:
   }
 
   task<nothing> move_out(cid id, repacking_plan plan) {
+    const auto begin = [shelf = shelf_, id]() -> result<std::shared_ptr<const void>> { return shelf->begin_move(id); };
+    WEIR_AWAIT(const auto move, run_blocking(pool_lane::transfer, begin));
     WEIR_AWAIT(bool is_held, hold(plan.contents));
     if (!is_held && restorer_) {
       WEIR_AWAIT_CHECK(ask(std::chrono::hours{48}, restorer_, atom::start_v, id));
@@ -110,7 +112,7 @@ private:
     crash_point("repacking.started");
     spdlog::info("repacking {} contents of piece {}, most of which is no longer needed", plan.contents.size(),
                  id.text());
-    // Until the commit, the evictor could drop the references as duplicates of the piece's file.
+    // The deal maker may have begun and cancelled a move of the same contents, which drops their references.
     std::erase_if(plan.contents, [this](const content_id& each) { return shelf_->ledger().holds_anything(each); });
     WEIR_AWAIT_CHECK(hold(plan.contents));
     co_return nothing{};

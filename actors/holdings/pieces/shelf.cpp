@@ -183,6 +183,23 @@ bool piece_shelf::claimed(const cid& piece) const {
   return claims_.contains(piece);
 }
 
+std::shared_ptr<const void> piece_shelf::begin_move(const cid& piece) {
+  const std::lock_guard releases{moves_mutex_};
+  const std::lock_guard count{claims_mutex_};
+  return {this, [self = shared_from_this(), piece, entry = moves_.insert(piece)](const void*) {
+            std::unique_lock ending{self->claims_mutex_};
+            self->moves_.erase(entry);
+            ending.unlock();
+            if (self->unclaimed_)
+              self->unclaimed_(piece);
+          }};
+}
+
+std::multiset<cid> piece_shelf::moves() const {
+  const std::lock_guard count{claims_mutex_};
+  return moves_;
+}
+
 status piece_shelf::put_up(const cid& piece, bool another) {
   std::lock_guard lock{mutex_};
   auto file = path_of(piece);

@@ -13,6 +13,8 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
+#include <shared_mutex>
 
 namespace weir {
 
@@ -95,6 +97,15 @@ public:
   result<bool> release_packed(const records::reader& state, std::span<const content_id> members,
                               const std::function<bool()>& is_outdated = {});
 
+  /// Contents reference their blocks before they leave a piece, and until that is committed the references look like
+  /// duplicates of its file. Keep the result for that time. It waits for the holders of `lock_moves`, and its end is
+  /// reported like that of a claim.
+  std::shared_ptr<const void> begin_move(const cid& piece);
+  /// To release references, take this lock, read `moves`, and only then take the snapshot that decides.
+  std::shared_lock<std::shared_mutex> lock_moves() { return std::shared_lock{moves_mutex_}; }
+  /// The pieces that contents are leaving.
+  std::multiset<cid> moves() const;
+
 private:
   std::filesystem::path build_mark_of(const cid& piece) const;
   bool serves(const cid& piece) const;
@@ -106,6 +117,8 @@ private:
   std::mutex mutex_; ///< of the shelf; whoever claims holds it, too
   mutable std::mutex claims_mutex_;
   std::map<cid, int> claims_;
+  std::multiset<cid> moves_; ///< guarded by `claims_mutex_`
+  std::shared_mutex moves_mutex_;
   mutable std::mutex good_mutex_;
   std::map<cid, bool> good_;
   std::map<cid, epoch> damaged_;
