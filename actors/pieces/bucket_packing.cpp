@@ -96,7 +96,7 @@ result<built_pieces> pack_distinct(const packing_context& context, const build_p
 /// Places the contents that earlier pieces have, and groups the others.
 result<std::vector<packing_group>> sort_contents(const packing_context& context, build_pieces& order,
                                                  built_pieces& out) {
-  piece_dedup dedup{context.state, context.shelf, context.now, out};
+  piece_dedup dedup{context.state, context.shelf, context.now, out, [&context] { return context.packer.go_on(); }};
   packing_groups groups;
   const auto sort = [&](content& c, bool is_stored, bool is_unique) -> status {
     WEIR_TRY(const bool is_placed, is_unique ? result<bool>{false} : dedup.place(c));

@@ -43,7 +43,7 @@ void add_piece(std::vector<piece>& all, piece p) {
 
 } // namespace
 
-result<const piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
+result<piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
   if (const auto known = pieces_.find(id); known != pieces_.end())
     return &known->second;
   out_.claims.push_back(shelf_.claim(id));
@@ -60,10 +60,16 @@ result<const piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
 
 /// Providers have enough copies, or can download the local file. Without that file the content keeps its own blocks.
 result<bool> piece_dedup::can_take(const cid& id, const content& c) {
-  WEIR_TRY(const auto* known, examine(id));
+  WEIR_TRY(auto* known, examine(id));
   const auto& p = known->record;
   if (p.providers != c.providers || !is_same_kind(c, p) || (p.local && !known->is_whole))
     return false;
+  if (p.local && !known->was_read && c.state >= content_state::packed) { // it gives up another file for this one
+    known->was_read = true;
+    WEIR_TRY(known->is_whole, is_undamaged_piece(shelf_.path_for(p), p, go_on_, {}));
+    if (!known->is_whole)
+      return false;
+  }
   return (p.local && p.state != piece_state::retired && costs_no_more(c, p)) || known->lasting_copies >= c.copies;
 }
 

@@ -13,8 +13,9 @@ namespace weir {
 class piece_dedup {
 public:
   /// `out` gets the placements, and the records and claims of their pieces.
-  piece_dedup(const records::reader& state, piece_shelf& shelf, epoch now, built_pieces& out)
-      : state_{state}, shelf_{shelf}, now_{now}, out_{out} {}
+  piece_dedup(const records::reader& state, piece_shelf& shelf, epoch now, built_pieces& out,
+              std::function<status()> go_on)
+      : state_{state}, shelf_{shelf}, now_{now}, out_{out}, go_on_{std::move(go_on)} {}
 
   /// Returns false if the content has to be packed: no suitable piece has it, it has terms of its own, or a new piece
   /// costs less than more deals of a larger one.
@@ -25,9 +26,10 @@ private:
     piece record;
     bool is_whole = false;
     std::uint32_t lasting_copies = 0;
+    bool was_read = false;
   };
 
-  result<const known_piece*> examine(const cid& id);
+  result<known_piece*> examine(const cid& id);
   result<bool> can_take(const cid& id, const content& c);
   result<std::vector<placement>> usable_places(const content_id& twin, const content& c);
   result<std::vector<placement>> find_places(const content& c);
@@ -36,6 +38,7 @@ private:
   piece_shelf& shelf_;
   epoch now_;
   built_pieces& out_;
+  std::function<status()> go_on_;
   std::map<cid, known_piece> pieces_;
   /// The results of long searches, by all that they depend on, so that identical files share one.
   std::map<std::tuple<cid, bool, std::uint32_t, provider_filter>, std::vector<placement>> searches_;

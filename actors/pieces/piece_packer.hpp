@@ -22,6 +22,8 @@ public:
   /// The pieces are encrypted if the contents need it; errc::internal if only some of them do.
   /// Those of `order.ids` share the encryption and the providers of the first of `order.contents`.
   result<built_pieces> pack(const build_pieces& order, const piece_options& options);
+  /// errc::cancelled once the node is stopping.
+  status go_on() const;
 
 private:
   struct job;
@@ -34,7 +36,6 @@ private:
   status write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink);
   /// Names the content that cannot be packed for this.
   error blame(const job& work, const error& e);
-  status go_on() const;
 
   piece_shelf& shelf_;
   rehashed_blocks blocks_;
