@@ -1,6 +1,7 @@
 #include "actors/content/block_release.hpp"
 
 #include "actors/content/local_copy_changes.hpp"
+#include "actors/holdings/pieces/moves.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/support/held_releases.hpp"
 #include "storage/records/group_tables.hpp"
@@ -138,7 +139,8 @@ status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& pie
   if (d.cluster) // the references are this member's replica, which the registrar releases
     return {};
   const auto lock = shelf.lock_moves();
-  if (shelf.moves().contains(piece_id))
+  const auto moves = shelf.moves();
+  if (moves.contains(piece_id))
     return {};
   WEIR_CHECK(release_packed_groups(d, shelf, piece_id));
   const auto release_alone = [&](const content_set& listed) -> result<bool> {
@@ -147,7 +149,8 @@ status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& pie
       return true;
     const auto state = d.look(); // a member may have left the piece since the scan began
     WEIR_TRY(const auto set, records::find_set(*state, listed.key()));
-    if (!set)
+    WEIR_TRY(const auto moving, count_moves(moves, *state, listed.sample.id)); // this may be its old piece
+    if (!set || moving > 0)
       return true;
     WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
     WEIR_TRY(const bool is_complete, shelf.release_packed(*state, members));
@@ -174,12 +177,10 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
     unlist_held_content(d, set->sample.id.value);
     return write_release_mark(d, set->group(), std::nullopt);
   }
-  if (!moves.empty() && set->sample.state != content_state::removed) {
-    WEIR_TRY(const auto at, state->find<placement>({set->sample.id, 0}));
-    if (at && moves.contains(at->value.piece)) {
-      held.insert(set->sample.id);
-      return {};
-    }
+  WEIR_TRY(const auto moving, count_moves(moves, *state, set->sample.id));
+  if (moving > 0 && set->sample.state != content_state::removed) {
+    held.insert(set->sample.id);
+    return {};
   }
   if (set->sample.state == content_state::removed)
     crash_point("remove.before_drop");

@@ -1,5 +1,6 @@
 #include "actors/pieces/leftovers.hpp"
 
+#include "actors/holdings/pieces/moves.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/pieces/borrowed.hpp"
@@ -89,7 +90,12 @@ result<bool> hold_leaver(const domain& d, piece_shelf& shelf, const content_id& 
 }
 
 status release_leaver(const domain& d, piece_shelf& shelf, const content_id& id) {
+  const auto lock = shelf.lock_moves();
+  const auto moves = shelf.moves();
   const auto state = d.look();
+  WEIR_TRY(const auto moving, count_moves(moves, *state, id));
+  if (moving > 1) // another move shares the references
+    return {};
   WEIR_TRY(const auto c, state->get<content>(id));
   if (c.value.local)
     return shelf.release_packed(*state, id);

@@ -112,9 +112,6 @@ private:
     crash_point("repacking.started");
     spdlog::info("repacking {} contents of piece {}, most of which is no longer needed", plan.contents.size(),
                  id.text());
-    // The deal maker may have begun and cancelled a move of the same contents, which drops their references.
-    std::erase_if(plan.contents, [this](const content_id& each) { return shelf_->ledger().holds_anything(each); });
-    WEIR_AWAIT_CHECK(hold(plan.contents));
     co_return nothing{};
   }
 

@@ -2,6 +2,7 @@
 // contents that no longer need an object.
 #include "actors/cluster/data/block_copies.hpp"
 #include "actors/cluster/data/replica_registrar.hpp"
+#include "actors/holdings/pieces/moves.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/replicas/batches.hpp"
@@ -58,6 +59,10 @@ struct unregistered_copies {
     for (const auto& id : objects)
       if (kind_of(id) == object_kind::content)
         ids.emplace_back(name_of(id));
+    const auto lock = shelf->lock_moves();
+    const auto moves = shelf->moves();
+    const auto state = d.look();
+    std::erase_if(ids, [&](const content_id& id) { return count_moves(moves, *state, id).value_or(1) > 0; });
     return release_member_blocks(d, shelf->ledger(), ids);
   }
 

@@ -1,4 +1,5 @@
 // Contents that move to another piece keep their bytes, although the old piece's file then goes without other evidence.
+#include "actors/pieces/leftovers.hpp"
 #include "actors/replication/car_padder.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
@@ -93,6 +94,20 @@ TEST_F(leaving_contents, outlive_a_sparse_piece_whose_providers_are_offline) {
   set_offline(true);
   finish_move_after_the_evictor();
   expect_bytes_without_old_file();
+}
+
+TEST_F(leaving_contents, a_cancelled_move_leaves_the_references_to_another_move) {
+  pack_two_contents();
+  const domain env{.commits = {gate, records}};
+  const auto shelf =
+      std::make_shared<piece_shelf>(std::make_shared<block_ledger>(records, blocks), providers->piece_folder);
+  auto first = shelf->begin_move(old_piece), second = shelf->begin_move(old_piece);
+  ASSERT_TRUE(hold_for_repacking(env, *shelf, {kept.id}).value_or(false));
+  cancel_repacking(env, *shelf, {kept.id});
+  EXPECT_TRUE(shelf->ledger().holds_anything(kept.id));
+  first.reset();
+  cancel_repacking(env, *shelf, {kept.id});
+  EXPECT_FALSE(shelf->ledger().holds_anything(kept.id));
 }
 
 TEST_F(leaving_contents, a_car_is_not_padded_without_the_file_that_another_member_has) {
