@@ -40,7 +40,7 @@ std::vector<event_kind> watched_events() {
   return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
           piece_built,       piece_restored,  piece_retired,  piece_placed,     deal_activated,   deal_active,
           deal_failed,       deal_rejected,   deal_slashed,   deal_expired,     deal_checked,     job_done,
-          job_failed,        job_cancelled,   member_removed};
+          job_failed,        job_cancelled,   member_removed, replica_stored};
 }
 
 class evictor final : public service {
@@ -97,6 +97,11 @@ private:
     using enum event_kind;
     if (!is_ready_)
       return;
+    if (env().cluster
+        && (e.kind == piece_retired
+            || (e.kind == replica_stored
+                && cluster::kind_of(cluster::object_id{e.subject}) == cluster::object_kind::piece)))
+      retry_retired_pieces();
     if (e.kind == content_offloaded || e.kind == content_removed || e.kind == content_failed)
       on_dropped(e.subject, !fact_of(e, "forced").empty());
     else if (e.kind == content_restored)
@@ -115,6 +120,14 @@ private:
       on_job_ended(cid_of(fact_of(e, "cid")));
     else if (const auto id = cid_of(fact_of(e, "piece")); e.kind != deal_checked || held_pieces_.contains(id))
       mark_piece(id, drop_sparse);
+  }
+
+  /// They may be waiting for copies of the piece that has replaced them.
+  void retry_retired_pieces() {
+    const auto state = newest();
+    for (const auto& id : held_pieces_)
+      if (const auto p = state->get<piece>(id); p && p->value.state == piece_state::retired)
+        mark_piece(id, drop);
   }
 
   void on_dropped(const std::string& key, bool is_forced) {

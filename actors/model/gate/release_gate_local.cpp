@@ -5,6 +5,7 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/model/replicas/exposed_pieces.hpp"
 
 #include <algorithm>
 #include <set>
@@ -29,12 +30,14 @@ struct remote_need {
   std::uint32_t copies = 0;     ///< 0 if no content needs the piece
   epoch_delta renew_before = 0; ///< a deal that ends within this time is due for renewal
   bool is_generated = false;    ///< the owner chose not to store this CAR, which is made from its source
+  bool has_own_terms = false;   ///< it was made for one content, which is still in it
 };
 
 result<remote_need> remote_need_of(const records::reader& state, const cid& piece_id, const deal_policy& policy) {
   remote_need need{.is_generated = datasets::has_car_source(state, piece_id)};
   WEIR_CHECK(each_placed_set(state, piece_id, [&](const content_set& set, std::uint32_t part) {
     const auto& c = set.sample;
+    need.has_own_terms = need.has_own_terms || c.terms.own;
     if (part != old_part && !is_given_up(c)) { // one that has left holds its blocks itself, or is in another piece
       need.copies = std::max(need.copies, std::clamp(c.copies, 1U, max_verified_copies));
       need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
@@ -86,6 +89,12 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   const auto now = env_.clock->now();
   WEIR_TRY(const auto need, remote_need_of(state_, piece_id, policy));
   WEIR_TRY(const bool lacks_deals, wants_deals(state_, p->value, policy, now));
+  if (need.copies == 0 && !lacks_deals && env_.cluster && p->value.local && !need.has_own_terms) {
+    WEIR_TRY(const auto exposed, cluster::find_exposed_successor(*env_.cluster, state_, p->value));
+    if (exposed)
+      return hold("piece", name,
+                  "Its data may have moved to piece " + exposed->text() + ", which too few members have.");
+  }
   if (need.copies == 0)
     return lacks_deals ? keep("piece", name) : allow("piece", name, release_reason::unwanted);
   if (lacks_deals)

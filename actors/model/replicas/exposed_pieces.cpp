@@ -1,0 +1,49 @@
+#include "actors/model/replicas/exposed_pieces.hpp"
+
+#include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
+
+#include <algorithm>
+
+namespace weir::cluster {
+
+namespace {
+
+result<bool> is_exposed_piece(const cluster_context& cluster, const records::reader& state, const piece& p,
+                              std::size_t min_holders) {
+  WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(p.cid)));
+  if (holders.size() >= min_holders)
+    return false;
+  WEIR_TRY(const bool lacks_deals, is_with_nobody(state, p.cid));
+  if (!lacks_deals)
+    return false;
+  const auto has_other_copy = [&](const content_set& set, std::uint32_t) {
+    const auto& c = set.sample;
+    return c.state > content_state::degraded || (c.terms.own && !p.local) // such as a CAR that is not stored
+           || is_replicated(state, object_of_content(state, c.id));
+  };
+  WEIR_TRY(const bool is_covered, each_placed_set(state, p.cid, has_other_copy));
+  return !is_covered;
+}
+
+} // namespace
+
+result<std::optional<cid>> find_exposed_successor(const cluster_context& cluster, const records::reader& state,
+                                                  const piece& old) {
+  WEIR_TRY(const auto two_members, state.list<member>(2));
+  const auto min_holders = std::min<std::size_t>(two_members.size(), cluster.settings.replication);
+  result<bool> is_exposed = false;
+  cid last;
+  WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
+    last = p.value.cid;
+    const bool is_older = p.value.created < old.created && p.value.created_at <= old.created_at;
+    if (last != old.cid && !is_older && p.value.state != piece_state::retired)
+      is_exposed = is_exposed_piece(cluster, state, p.value, min_holders);
+    return is_exposed && !*is_exposed;
+  }));
+  WEIR_TRY(const bool is_found, std::move(is_exposed));
+  return is_found ? std::optional{last} : std::nullopt;
+}
+
+} // namespace weir::cluster

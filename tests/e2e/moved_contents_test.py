@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""The file of a piece stays until the piece to which its contents have moved can replace it. Nothing here has a deal."""
+import pathlib
+import shutil
+
+from cluster_fixture import Cluster, eventually
+from faults import run_weir
+from harness import CRASHED, Api, check, run_tests, weir
+from release_gate_test import held, read
+from warm_test import Json, data_of
+
+DATA = data_of("moved", 300_000)
+
+
+def add_and_pack(api: Api, name: str, **options: object) -> tuple[Json, str]:
+    content = api.upload(name, {"": DATA}, **options)
+    route = f"/api/v1/contents/{content['id']}"
+    api.post(f"/api/v1/buckets/{eventually(lambda: api.get(route)['bucket'], 'the bucket')}/close")
+    return content, eventually(lambda: api.get(route)["placements"], "the piece")[0]["piece"]
+
+
+def await_only_pieces(folder: pathlib.Path) -> None:
+    eventually(lambda: not any(path.is_file() and DATA[:64] in path.read_bytes() for path in folder.glob("*/blocks/**/*")),
+               "the pieces to replace the blocks")
+
+
+def reencryption_does_not_join_a_damaged_piece(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        node = cluster.node("a").restart()
+        cluster.members.append(node)
+        plain, old = add_and_pack(node.api, "plain")
+        twin = node.folder / f"pieces/{add_and_pack(node.api, 'twin', encryption='on')[1]}.plain"
+        await_only_pieces(folder)
+        with twin.open("r+b") as file:
+            file.seek(twin.read_bytes().index(DATA[5000:5064]))
+            file.write(bytes(64))
+        weir(node.api, "reencrypt", plain["id"], "--yes")
+        eventually(lambda: not (node.folder / f"pieces/{old}.piece").exists(), "the plain file to go")
+        check(read(node.api, plain) == DATA, "the bytes differ")
+
+
+def lose_the_leader_after_a_move(cluster: Cluster, folder: pathlib.Path, loses_disk: bool) -> None:
+    first = cluster.add(environment={"WEIR_CRASH_AT": "reencrypt.moved"})
+    others = [cluster.add(), cluster.add()]
+    content, old = add_and_pack(first.api, "plain")
+    await_only_pieces(folder)
+    files = [member.folder / f"pieces/{old}.piece" for member in others]
+    run_weir("reencrypt", content["id"], "--yes", "--api", first.api.base)
+    check(first.wait_exit() == CRASHED, first.tail())
+    eventually(lambda: all(held(member.api, "piece") for member in others) or not any(file.exists() for file in files), "the gate")
+    check(all(file.exists() for file in files), "only the dead member has the data")
+    if loses_disk:
+        shutil.rmtree(first.folder)
+        weir(cluster.leader().api, "cluster", "remove", first.id, "--force")
+    else:
+        first.restart(WEIR_CRASH_AT="")
+    eventually(lambda: not any(file.exists() for file in files), "the plain files to go")
+    check(eventually(lambda: read(others[0].api, content), "a read") == DATA, "the bytes differ")
+
+
+def members_keep_the_old_piece_until_the_new_one_is_copied(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--metric-interval", "200ms") as cluster:
+        lose_the_leader_after_a_move(cluster, folder, loses_disk=False)
+
+
+def the_old_piece_rescues_the_contents_of_a_new_one_that_is_lost(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--metric-interval", "200ms") as cluster:
+        lose_the_leader_after_a_move(cluster, folder, loses_disk=True)
+
+
+if __name__ == "__main__":
+    run_tests([reencryption_does_not_join_a_damaged_piece, members_keep_the_old_piece_until_the_new_one_is_copied,
+               the_old_piece_rescues_the_contents_of_a_new_one_that_is_lost])
