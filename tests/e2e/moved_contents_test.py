@@ -39,11 +39,12 @@ def reencryption_does_not_join_a_damaged_piece(folder: pathlib.Path) -> None:
         check(read(node.api, plain) == DATA, "the bytes differ")
 
 
-def lose_the_leader_after_a_move(cluster: Cluster, folder: pathlib.Path, loses_disk: bool) -> None:
+def lose_the_leader_after_a_move(cluster: Cluster, loses_disk: bool) -> None:
     first = cluster.add(environment={"WEIR_CRASH_AT": "reencrypt.moved"})
     others = [cluster.add(), cluster.add()]
     content, old = add_and_pack(first.api, "plain")
-    await_only_pieces(folder)
+    eventually(lambda: sum(len(change["events"]) for change in first.api.get("/api/v1/events?kind=replica.released&from=1")["items"]) == 3,
+               "each member to release its blocks")
     files = [member.folder / f"pieces/{old}.piece" for member in others]
     run_weir("reencrypt", content["id"], "--yes", "--api", first.api.base)
     check(first.wait_exit() == CRASHED, first.tail())
@@ -60,12 +61,12 @@ def lose_the_leader_after_a_move(cluster: Cluster, folder: pathlib.Path, loses_d
 
 def members_keep_the_old_piece_until_the_new_one_is_copied(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--metric-interval", "200ms") as cluster:
-        lose_the_leader_after_a_move(cluster, folder, loses_disk=False)
+        lose_the_leader_after_a_move(cluster, loses_disk=False)
 
 
 def the_old_piece_rescues_the_contents_of_a_new_one_that_is_lost(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--metric-interval", "200ms") as cluster:
-        lose_the_leader_after_a_move(cluster, folder, loses_disk=True)
+        lose_the_leader_after_a_move(cluster, loses_disk=True)
 
 
 if __name__ == "__main__":
