@@ -3,9 +3,9 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
-#include "actors/model/replicas/exposed_pieces.hpp"
 
 #include <algorithm>
 #include <set>

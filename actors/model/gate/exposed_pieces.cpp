@@ -1,4 +1,4 @@
-#include "actors/model/replicas/exposed_pieces.hpp"
+#include "actors/model/gate/exposed_pieces.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/deals/needs.hpp"
