@@ -166,20 +166,28 @@ class NamesRun(Run):
             self.close_open_buckets()
         self.time.rest()
 
+    def history_warnings(self) -> set[str]:
+        return {item["detail"] for item in self.site.api.get("/api/v1/catalog")["checks"] if item["name"] == "history"}
+
     def write_catalog(self) -> None:
         """The command that a failed `verify` names must make it pass."""
         self.settle()
+        known_histories = self.history_warnings()
         weir(self.site.api, "catalog", "write")
         for source in self.sources:
-            self.await_verified(source)
+            self.await_verified(source, known_histories)
         self.must_verify = True
 
-    def await_verified(self, source: Source) -> None:
+    def await_verified(self, source: Source, known_histories: set[str]) -> None:
         step = self.history[-1]
 
         def is_verified() -> bool:
             done = self.command(source, "verify", source.name, source.folder)
             self.history[-1] = step if done.returncode == 0 else f"{step}: {done.stdout[-500:]}{done.stderr}"
+            # A piece that a lost node had proposed can reach the chain after the command, which overrules only known histories.
+            if done.returncode != 0 and (found := self.history_warnings() - known_histories):
+                known_histories.update(found)
+                weir(self.site.api, "catalog", "write")
             return done.returncode == 0
         self.time.until(is_verified, f"{source.name} to be verified", DAY)
 
