@@ -5,7 +5,7 @@ import shutil
 
 from accounts_test import create
 from cluster_fixture import Cluster, eventually
-from datasets import running
+from datasets import Node, running
 from harness import Api, check, devnet_node, run_tests, weir
 from replication_test import prepared, status
 from versions_test import Files
@@ -97,14 +97,19 @@ def a_piece_file_that_the_records_do_not_know_stays(folder: pathlib.Path) -> Non
         check(data_of("later") in (folder / f"node/pieces/{piece}.piece").read_bytes(), "the file has lost the data")
 
 
+def replicate_without_storing(node: Node, folder: pathlib.Path) -> Site:
+    site = Site(node.api)
+    site.deposit()
+    prepared(node, "set", 400_000, "--no-store")
+    node.weir("replication", "start", "--dataset-id", "set", "--min-replicas", 2)
+    site.until(lambda: status(node)["state"] == "completed", "the replication")
+    site.until(lambda: len(list(folder.glob("node/pieces/*.piece"))) == 1, "only the index to stay")
+    return site
+
+
 def the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back(folder: pathlib.Path) -> None:
     with running(folder, "--devnet", *WARM) as node:
-        site = Site(node.api)
-        site.deposit()
-        prepared(node, "set", 400_000, "--no-store")
-        node.weir("replication", "start", "--dataset-id", "set", "--min-replicas", 2)
-        site.until(lambda: status(node)["state"] == "completed", "the replication")
-        site.until(lambda: len(list(folder.glob("node/pieces/*.piece"))) == 1, "only the index to stay")
+        site = replicate_without_storing(node, folder)
         node.weir("get", "set", "-o", folder / "cached")  # a CAR in the cache must not count as the source
         (node.sources / "set").rename(folder / "away")
         node.weir("replication", "remove", "set")
@@ -119,12 +124,7 @@ def the_warm_copies_of_a_removed_replication_stay_until_the_source_is_back(folde
 def a_replication_that_is_removed_during_a_repair_keeps_the_file_or_a_warm_copy(folder: pathlib.Path) -> None:
     """The removal makes both surplus at once, and each release could rely on the other copy."""
     with running(folder, "--devnet", *WARM) as node:
-        site = Site(node.api)
-        site.deposit()
-        prepared(node, "set", 400_000, "--no-store")
-        node.weir("replication", "start", "--dataset-id", "set", "--min-replicas", 2)
-        site.until(lambda: status(node)["state"] == "completed", "the replication")
-        site.until(lambda: len(list(folder.glob("node/pieces/*.piece"))) == 1, "only the index to stay")
+        site = replicate_without_storing(node, folder)
         (node.sources / "set").rename(folder / "away")
         node.api.post("/api/v1/warm/withdraw", {"amount": "all"})  # so that the repair gets no further than the fetch
         site.until(lambda: int(site.net.state()["accounts"][0]["funds"]) < 10**18, "the withdrawal")
