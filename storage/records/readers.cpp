@@ -39,18 +39,25 @@ status ended(const cursor& at, table_id table, const std::string& last) {
 class past_cursor {
 public:
   past_cursor(const std::shared_ptr<engine>& source, const leveldb::ReadOptions& how, table_id table,
-              const scan_range& range, revision at)
-      : table_{table}, when_{at}, prefix_{range.prefix}, raw_{source,
-                                                              how,
-                                                              base_of(layout::history, table),
-                                                              {{}, escaped(std::max(range.after, range.prefix))}} {}
+              const scan_range& range, revision at, history_gaps& gaps)
+      : table_{table}, when_{at}, prefix_{range.prefix} {
+    const auto base = base_of(layout::history, table), start = escaped(std::max(range.after, range.prefix));
+    if (gaps.excludes(base + start, base + escaped(range.prefix)))
+      return;
+    raw_.emplace(source, how, base, scan_range{{}, start});
+    const std::string end_of_table{base[0], static_cast<char>(base[1] + 1)};
+    if (raw_->status().ok())
+      gaps.add(base + start, raw_->valid() ? std::string{raw_->full_key()} : end_of_table);
+  }
 
   /// Moves on to the next record that changed after the revision.
   status next() {
-    for (; raw_.valid(); raw_.next()) {
-      auto place = layout::parse_history(raw_.key());
+    if (!raw_)
+      return {};
+    for (; raw_->valid(); raw_->next()) {
+      auto place = layout::parse_history(raw_->key());
       if (!place)
-        return layout::damaged("history of " + describe(table_, raw_.key()));
+        return layout::damaged("history of " + describe(table_, raw_->key()));
       if (!place->key.starts_with(prefix_))
         break; // keys are in order and began at the prefix
       if (place->rev <= when_ || (key_ && place->key == *key_))
@@ -59,7 +66,7 @@ public:
       return read();
     }
     key_.reset();
-    return ended(raw_, table_, {});
+    return ended(*raw_, table_, {});
   }
 
   /// Nothing at the end.
@@ -76,7 +83,7 @@ private:
   }
 
   status read() {
-    auto value = layout::unseal(raw_.full_key(), raw_.sealed());
+    auto value = layout::unseal(raw_->full_key(), raw_->sealed());
     auto image = value ? layout::decode_before(*value) : std::nullopt;
     if (!image)
       return layout::damaged("history of " + describe(table_, *key_));
@@ -87,7 +94,7 @@ private:
   table_id table_;
   revision when_;
   std::string prefix_;
-  cursor raw_;
+  std::optional<cursor> raw_; ///< none if the range is known to have no history
   std::optional<std::string> key_;
   layout::before_image before_;
 };
@@ -229,7 +236,7 @@ result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::str
 // A record that changed counts as it was before the first change.
 status past_reader::scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const {
   cursor now{pin_.source(), checked(pin_.at()), base_of(layout::record, table), range};
-  past_cursor changed{pin_.source(), checked(pin_.at()), table, range, at_};
+  past_cursor changed{pin_.source(), checked(pin_.at()), table, range, at_, gaps_};
   WEIR_CHECK(changed.next());
   while (now.valid() || changed.key()) {
     bool same = now.valid() && changed.key() && now.key() == *changed.key();

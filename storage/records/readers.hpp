@@ -2,6 +2,7 @@
 // The two kinds of reader (internal to storage/records): the newest state,
 // and the state at an earlier revision.
 #include "storage/records/engine.hpp"
+#include "storage/records/history_gaps.hpp"
 #include "storage/records/ordered_values.hpp"
 
 #include <mutex>
@@ -68,6 +69,9 @@ public:
   revision at() const override { return at_; }
   result<std::optional<raw_record>> find_raw(table_id table, std::string_view key) const override;
   status scan_raw(table_id table, const scan_range& range, const raw_visitor& visit) const override;
+
+private:
+  mutable history_gaps gaps_;
 };
 
 /// Answers every question with the error that keeps the store closed.

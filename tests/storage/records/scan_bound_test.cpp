@@ -61,6 +61,51 @@ TEST_F(scan_bound_test, later_writes_to_the_next_table_cost_an_old_snapshot_noth
   EXPECT_LT(cost(), 10 * before);
 }
 
+TEST_F(scan_bound_test, a_past_view_does_not_skip_later_history_again_for_each_scan) {
+  write_all("old");
+  const auto idle = *store->view_at(store->head()), overtaken = *store->view_at(store->head());
+  const auto cost = [](const reader& view) {
+    const auto begin = std::clock();
+    for (int i = 0; i < rows; ++i) {
+      const auto prefix = prefix_of((rows - 1 - i) * 1237 % rows);
+      EXPECT_EQ(all(view, {prefix, {}}), prefix + "row=old");
+    }
+    return std::clock() - begin;
+  };
+  const auto before = cost(*idle);
+  for (const char* value : {"new", "newer", "newest"})
+    write_all(value);
+  EXPECT_LT(cost(*overtaken), 10 * before);
+}
+
+TEST_F(scan_bound_test, repeated_scans_of_a_past_view_match_a_snapshot_of_that_time) {
+  std::mt19937 dice{11}; // NOLINT(bugprone-random-generator-seed): reproducible
+  const auto any_key = [&](std::size_t size) {
+    std::string key;
+    while (key.size() < size)
+      key += "\0a\xff"[dice() % 3];
+    return key;
+  };
+  const auto change_rows = [&](int count) {
+    for (int i = 0; i < count; ++i) {
+      const auto key = any_key(1 + dice() % 4);
+      const auto row = dice() % 3 != 0 ? test::put(key, std::to_string(dice())) : test::erase(key);
+      EXPECT_EQ(commit(test::change({row})), errc::none);
+    }
+  };
+  for (int round = 0; round < 10; ++round) {
+    change_rows(10);
+    const auto expected = store->snapshot();
+    change_rows(10);
+    const auto view = *store->view_at(expected->at());
+    change_rows(10);
+    for (int scan = 0; scan < 500; ++scan) {
+      const scan_range range{any_key(dice() % 5), any_key(dice() % 4)};
+      ASSERT_EQ(all(*view, range), all(*expected, range)) << "round " << round << ", scan " << scan;
+    }
+  }
+}
+
 TEST_F(scan_bound_test, scans_return_exactly_the_live_rows) {
   std::mt19937 dice{7}; // NOLINT(bugprone-random-generator-seed): reproducible
   std::map<std::string, std::string> model;
