@@ -1,6 +1,7 @@
 #include "actors/model/gate/exposed_pieces.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 
@@ -15,8 +16,8 @@ result<bool> is_exposed_piece(const cluster_context& cluster, const records::rea
   WEIR_TRY(const auto holders, holders_of(cluster, state, piece_object(p.cid)));
   if (holders.size() >= min_holders)
     return false;
-  WEIR_TRY(const bool lacks_deals, is_with_nobody(state, p.cid));
-  if (!lacks_deals)
+  WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
+  if (std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state) && !awaits_bytes(d); }))
     return false;
   const auto has_other_copy = [&](const content_set& set, std::uint32_t) {
     const auto& c = set.sample;
