@@ -3,6 +3,8 @@
 #include "messages/types/varint.hpp"
 #include "storage/records/key.hpp"
 
+#include <algorithm>
+
 namespace weir::hot {
 
 namespace {
@@ -80,6 +82,28 @@ result<std::optional<claim>> claim_book::beside(const cid& id) const {
   for (const auto& layer : beside_)
     WEIR_CHECK(each(layer, id, [&](const claim& c) { out = c; }));
   return out;
+}
+
+result<recorded_use> claim_book::use_in_cluster(const cid& id, const instance_id& leaving) const {
+  const auto snapshot = state();
+  recorded_use use;
+  bool has_members = false;
+  WEIR_CHECK(snapshot->scan_raw(table_id::cluster_members, {}, [&](auto&&...) {
+    has_members = true;
+    return false;
+  }));
+  if (!has_members)
+    return use;
+  WEIR_TRY(const auto instances, snapshot->list<ffs::instance>());
+  for (const auto& instance : instances) {
+    WEIR_TRY(const auto entry, snapshot->find<ffs::cid_entry>({instance.value.id, id}));
+    if (!entry || !entry->value.hot.enabled)
+      continue;
+    const auto& layer = entry->value.hot.layer;
+    use.in_layer = use.in_layer || (layer == layer_ && instance.value.id != leaving);
+    use.beside = use.beside || std::ranges::find(beside_, layer) != beside_.end();
+  }
+  return use;
 }
 
 status claim_book::put(const cid& id, const instance_id& who, const claim& what) {

@@ -21,6 +21,12 @@ struct claim {
   bool alone = false; ///< that pin was all there was: what came to it (a bucket's object) goes with us
 };
 
+/// Where the shared records say that a CID is hot.
+struct recorded_use {
+  bool in_layer = false;
+  bool beside = false; ///< in another layer at the same peer
+};
+
 class claim_book {
 public:
   /// `layer`: the name that the configuration gives it. `beside`: the other layers at the same peer.
@@ -33,6 +39,9 @@ public:
   result<std::size_t> count(const cid& id) const;
   /// Of another layer at the same peer: as long as there is one, the pin is not ours alone.
   result<std::optional<claim>> beside(const cid& id) const;
+  /// A cluster's member lacks the claims that were made under other leaders, so this reads every instance's entry.
+  /// It ignores the use of this layer by `leaving`. Outside a cluster it finds nothing, as the claims are complete.
+  result<recorded_use> use_in_cluster(const cid& id, const instance_id& leaving) const;
   status put(const cid& id, const instance_id& who, const claim& what);
   status remove(const cid& id, const instance_id& who);
   /// The shared records of the store that holds the claims.

@@ -171,7 +171,7 @@ void layer_state::drop(const keeping_ptr& k, const error& why) {
   auto left = parts->claims.count(k->to->id);
   if (!gone || !left || *left > 0)
     return end<hot_info>(k->to, why);
-  let_go(k->to->id, k->claim, guarded([this, k, why](const status&) { end<hot_info>(k->to, why); }));
+  let_go(k->to->id, k->who, k->claim, guarded([this, k, why](const status&) { end<hot_info>(k->to, why); }));
 }
 
 // --- Has
@@ -223,7 +223,7 @@ caf::typed_response_promise<nothing> layer_state::remove(const ffs::hot_remove& 
 }
 
 void layer_state::unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, unsigned failures) {
-  let_go(t->id, last, guarded([this, t, who, last, failures](const status& how) {
+  let_go(t->id, who, last, guarded([this, t, who, last, failures](const status& how) {
            if (!how && passing(how.error().code) && failures + 1 < options.retries.attempts)
              return parts->later->after(options.retries.delay_after(failures + 1),
                                         guarded([this, t, who, last, failures] { unpin(t, who, last, failures + 1); }));
@@ -232,13 +232,16 @@ void layer_state::unpin(const ticket_ptr<nothing>& t, const instance_id& who, co
          }));
 }
 
-void layer_state::let_go(const cid& id, const claim& last, then_status done) {
+void layer_state::let_go(const cid& id, const instance_id& who, const claim& last, then_status done) {
   if (last.found && !last.alone)
     return done({});
   auto beside = parts->claims.beside(id);
-  if (!beside)
-    return done(beside.error());
-  parts->there->unpin(id, last.found || beside->has_value(), std::move(done));
+  auto use = parts->claims.use_in_cluster(id, who);
+  if (!beside || !use)
+    return done(beside ? use.error() : beside.error());
+  if (use->in_layer)
+    return done({});
+  parts->there->unpin(id, last.found || beside->has_value() || use->beside, std::move(done));
 }
 
 } // namespace weir::hot

@@ -66,7 +66,7 @@ struct layer_state {
   void drop(const keeping_ptr& k, const error& why);
   void unpin(const ticket_ptr<nothing>& t, const instance_id& who, const claim& last, unsigned failures);
   /// With the last claim of this layer; what was there before stays, and the pin if a layer beside relies on it.
-  void let_go(const cid& id, const claim& last, then_status done);
+  void let_go(const cid& id, const instance_id& who, const claim& last, then_status done);
 
   struct reading {
     std::shared_ptr<checked_reader> from;

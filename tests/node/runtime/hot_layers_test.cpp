@@ -1,8 +1,10 @@
 #include "node/runtime/hot_layers.hpp"
 
+#include "actors/model/cluster/tables.hpp"
 #include "adapters/http/router.hpp"
 #include "adapters/http/server.hpp"
 #include "node/runtime/startup/ask.hpp"
+#include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -91,6 +93,34 @@ TEST_F(hot_layers_of_a_node, two_at_one_peer_share_its_pins) {
     EXPECT_TRUE(kubo.has(id)) << to << " has it there";
     ASSERT_TRUE(ask(to, ffs::hot_remove{who, id}, nothing{}));
     EXPECT_FALSE(kubo.has(id)) << "nobody wants it any more";
+  }
+  (*opened)->stop();
+}
+
+TEST_F(hot_layers_of_a_node, a_member_keeps_a_pin_that_was_claimed_under_another_leader) {
+  pin_keeper kubo;
+  auto shared = layer("ipfs");
+  shared.url = "http://127.0.0.1:" + std::to_string(kubo.port);
+  auto opened = hot_layers::open(system, {{"one", shared}, {"beside", shared}}, records);
+  ASSERT_TRUE(opened) << to_string(opened.error());
+  const auto id = *cid::parse("bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e");
+  const instance_id leaving{"leaving"}, staying{"staying"};
+  const auto record_as_hot = [&](const instance_id& who, const std::string& where) {
+    records::transaction_builder t;
+    t.put(cluster::member{.id = "self"});
+    t.put(ffs::instance{.id = who, .name = who.value});
+    const ffs::cid_entry entry{.instance = who, .cid = id, .hot = {.enabled = true, .layer = where}};
+    t.put<ffs::cid_entry>(entry, nullptr);
+    EXPECT_TRUE(records->commit(t.take(), unix_ms{1}));
+  };
+  record_as_hot(leaving, "one");
+  for (const std::string where : {"one", "beside", "store"}) {
+    const auto& one = (*opened)->all().at("one");
+    kubo.loop.run([&] { kubo.pins.clear(); });
+    EXPECT_TRUE(ask_and_wait<ffs::hot_info>(system, std::chrono::seconds{20}, one, ffs::hot_pin{leaving, id}));
+    record_as_hot(staying, where); // its claim is on the member that led then
+    EXPECT_TRUE(ask_and_wait<nothing>(system, std::chrono::seconds{20}, one, ffs::hot_remove{leaving, id}));
+    EXPECT_EQ(kubo.has(id), where != "store") << where;
   }
   (*opened)->stop();
 }
