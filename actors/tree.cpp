@@ -51,6 +51,7 @@ public:
       : system{system}, parts{std::move(parts)}, options{std::move(options)} {
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
+    actors.shelf = shelf;
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.held = std::make_shared<held_releases>();
     actors.directory = std::make_shared<service_directory>();

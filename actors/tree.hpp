@@ -30,6 +30,8 @@
 
 namespace weir {
 
+class piece_shelf;
+
 struct started_actor {
   std::string name;
   actor_placement placement;
@@ -45,6 +47,7 @@ struct tree {
   std::shared_ptr<service_directory> directory;
   std::shared_ptr<archive_context> archive;
   std::shared_ptr<held_releases> held;
+  std::weak_ptr<piece_shelf> shelf; ///< expires with the actors
 
 #define WEIR_ACTOR(name, interface, ...) interface name;
 #define WEIR_ACTOR_PER_SCHEDULER(name, interface, ...) std::vector<interface> name;

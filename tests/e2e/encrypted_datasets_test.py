@@ -3,6 +3,7 @@
 import pathlib
 import random
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 
 from cluster_fixture import Cluster, eventually
 from dataset_services import advance_until, config, control, folder_handler, serving
@@ -142,6 +143,19 @@ def plain_cars_need_no_encrypt(folder: pathlib.Path) -> None:
         check_only_ciphertext([path for path in provider_files(node) if path.name == piece], 1)
 
 
+def check_downloads_of_spare_copy(cluster: Cluster, car: dict, exported: pathlib.Path) -> None:
+    """A member that is not allocated a CAR deletes its copy after each download, which must not break the next one."""
+    def without_file() -> list:
+        return [m for m in cluster.members if not list((m.folder / "pieces").glob(f"{car['pieceCid']}.*"))]
+
+    member = eventually(without_file, "the deletion of the export's copy")[0]
+    route = f"/api/v1/datasets/set/cars/{car['pieceCid']}?pad=1"
+    with ThreadPoolExecutor(2) as clients:
+        bodies = set(clients.map(lambda _: member.api.request("GET", route, raw=True), range(200)))
+    check(bodies == {(exported / f"{car['dataCid']}.car").read_bytes()}, "a download differs")
+    eventually(without_file, "the deletion of the downloads' copy")
+
+
 def any_member_exports_an_encrypted_data_set(folder: pathlib.Path) -> None:
     data = random.Random(3).randbytes(100_000)
     write_tree(folder / "sources" / "set", {**FILES, "more": data})
@@ -160,6 +174,7 @@ def any_member_exports_an_encrypted_data_set(folder: pathlib.Path) -> None:
             weir(member.api, "prep", "export", "set", "-o", out, "--for-deals")
             check_only_ciphertext(list(out.iterdir()), made["generations"] + len(made["indexCars"]))
             check(member.api.request("GET", "/api/v1/datasets/set/data/more", raw=True) == data, "a file differs")
+        check_downloads_of_spare_copy(cluster, made["indexCars"][0], out)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,9 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_options.hpp"
 #include "actors/model/datasets/replications.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/support/service/blocking_pool.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "adapters/http/url.hpp"
@@ -163,6 +165,39 @@ status send_encrypted_car(services& node, const http::exchange_ptr& x, const std
   return {};
 }
 
+bool needs_member_copy(services& node, const cid& piece_id, const std::filesystem::path& path) {
+  const auto state = node.newest();
+  const auto object = cluster::piece_object(piece_id);
+  if (!node.cluster || cluster::holders_of(*node.cluster, *state, object).value_or({}).empty())
+    return false;
+  std::error_code code;
+  return !std::filesystem::exists(path, code) || !cluster::is_holder(*node.cluster, *state, object).value_or(false);
+}
+
+using piece_claim = std::shared_ptr<const void>;
+
+/// A member that is not allocated the piece deletes its copy as soon as the returned claim ends.
+task<piece_claim> copy_from_members(services& node, cid piece_id) {
+  const auto take_claim = [weak = node.actors.shelf, piece_id]() -> result<piece_claim> {
+    if (const auto shelf = weak.lock())
+      return shelf->claim(piece_id);
+    return fail(errc::shutting_down, "The node is stopping.");
+  };
+  WEIR_AWAIT(auto claim, node.actors.pool->run(node.self, {pool_lane::transfer}, take_claim));
+  WEIR_AWAIT_CHECK(ask_actor(node.self, supply_timeout, node.actors.restorer, atom::start_v, piece_id));
+  co_return claim;
+}
+
+/// Keeps the claim until the download ends.
+loop::file_observer with_claim(loop::file_observer observer, piece_claim claim) {
+  if (!claim)
+    return observer;
+  return [observer = std::move(observer), claim = std::move(claim)](std::uint64_t offset, std::uint64_t length,
+                                                                    bool sent) {
+    return !observer || observer(offset, length, sent);
+  };
+}
+
 /// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
 /// A member of a cluster first copies a CAR that only others have.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
@@ -170,20 +205,18 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
   const auto record = node.newest()->get<piece>(place.piece);
   if (!record)
     return x->respond(http::response::problem(record.error()));
-  const auto send = [&node, x, place, p = record->value, pad, observer](const std::string& path) {
-    const auto sent = p.encrypted ? send_encrypted_car(node, x, path, p, pad, observer)
-                                  : send_car_file(*x, path, place, pad, observer);
+  const auto send = [&node, x, place, p = record->value, pad, observer](const std::string& path,
+                                                                        const piece_claim& claim = {}) {
+    const auto sent = p.encrypted ? send_encrypted_car(node, x, path, p, pad, with_claim(observer, claim))
+                                  : send_car_file(*x, path, place, pad, with_claim(observer, claim));
     if (!sent)
       x->respond(http::response::problem(sent.error()));
   };
   const auto path = local_piece_path(std::filesystem::path{node.options.data} / "pieces", record->value);
-  if (std::error_code code;
-      node.cluster && !std::filesystem::exists(path, code)
-      && !cluster::holders_of(*node.cluster, *node.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
-    return ask_actor(node.self, supply_timeout, node.actors.restorer, atom::start_v, place.piece)
-        .then([send, path, x](const result<nothing>& copied) {
-          copied ? send(path.string()) : x->respond(http::response::problem(copied.error()));
-        });
+  if (needs_member_copy(node, place.piece, path))
+    return copy_from_members(node, place.piece).then([send, path, x](const result<piece_claim>& claim) {
+      claim ? send(path.string(), *claim) : x->respond(http::response::problem(claim.error()));
+    });
   if (std::error_code code;
       datasets::known_car_state(path) == true || !node.actors.car_supplier
       || (!std::filesystem::exists(path, code) && !datasets::has_car_source(*node.newest(), place.piece)))
