@@ -97,6 +97,8 @@ private:
     using enum event_kind;
     if (!is_ready_)
       return;
+    if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored)
+      ++evidence_events_;
     if (env().cluster
         && (e.kind == piece_retired
             || (e.kind == replica_stored
@@ -257,11 +259,12 @@ private:
                                                                       forced_pieces_.contains(id),
                                                                       retry,
                                                                       held_pieces_.contains(id)});
+    const auto events_before = evidence_events_;
     WEIR_AWAIT_RESULT(const auto outcome, run_steps(pass, steps));
-    if (pass->is_held)
-      held_pieces_.insert(id);
-    else
+    if (!pass->is_held)
       held_pieces_.erase(id);
+    else if (held_pieces_.insert(id).second && evidence_events_ != events_before)
+      mark_piece(id, drop | (steps & drop_sparse)); // those events did not find it listed yet
     if (!outcome)
       due_[id] |= steps;
     co_return outcome;
@@ -366,6 +369,8 @@ private:
   std::set<cid> held_pieces_;
   std::set<cid> forced_pieces_; ///< of forced offloads, until their files are gone
   std::set<cid> unregistered_;  ///< deleted files whose remaining contents the cluster does not replicate yet
+  /// Counts the events that retry only the pieces in `held_pieces_`.
+  std::uint64_t evidence_events_ = 0;
   epoch next_retry_ = no_epoch;
   bool is_ready_ = false; ///< this member has caught up with its cluster
   bool is_search_due_ = false, has_returned_ = false;

@@ -1,4 +1,5 @@
 #include "actors/holdings/ledger.hpp"
+#include "actors/support/held_releases.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -9,7 +10,58 @@ namespace {
 
 struct release_race : domain_fixture {
   void SetUp() override { start(); }
+
+  /// Returns the actor that has asked the gate.
+  caf::scheduled_actor* run_until_a_release_is_held() {
+    while (scheduler.has_job()) {
+      auto* next = dynamic_cast<caf::scheduled_actor*>(scheduler.jobs.front());
+      run_once();
+      if (!domain_tree.held->list().empty())
+        return next;
+    }
+    return nullptr;
+  }
+
+  void record_checks(epoch at) {
+    transaction_builder t;
+    for (auto d : all<deal>()) {
+      d.checked_at = at;
+      t.update(*records->snapshot()->get<deal>(d.uuid), d);
+      t.say(event_kind::deal_checked, "deal", {}, {records::fact("piece", d.piece)});
+    }
+    ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, t.take()));
+  }
 };
+
+TEST_F(release_race, checks_that_end_during_the_evictors_pass_release_the_file) {
+  add_providers(6);
+  restart();
+  const auto id = upload("offloaded", random_bytes(10'000)).id;
+  ASSERT_TRUE(close_global());
+  settle();
+  record_checks(no_epoch);
+  const auto before = *records->snapshot()->get<content>(id);
+  auto after = before.value;
+  after.local = false;
+  transaction_builder offload;
+  offload.update(before, after);
+  offload.say(event_kind::content_offloaded, id.value);
+  caf::anon_send(gate, atom::commit_v, offload.take());
+  auto* evictor = run_until_a_release_is_held();
+  ASSERT_NE(evictor, nullptr);
+
+  // The pass stays open for as long as its worker's answer is withheld.
+  std::vector<caf::mailbox_element_ptr> withheld;
+  evictor->mailbox().fetch_more();
+  while (auto message = evictor->get_normal_queue().take_front())
+    withheld.push_back(std::move(message));
+  record_checks(chain->head);
+  ASSERT_TRUE(all<piece>().at(0).local);
+  for (auto& message : withheld)
+    evictor->enqueue(std::move(message), nullptr);
+  run();
+  EXPECT_FALSE(all<piece>().at(0).local);
+}
 
 TEST_F(release_race, a_pack_that_is_released_during_a_compaction_is_deleted_by_the_next_one) {
   block_ledger ledger{records, blocks};
