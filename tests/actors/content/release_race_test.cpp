@@ -52,7 +52,7 @@ TEST_F(release_race, checks_that_end_during_the_evictors_pass_release_the_file) 
 
   // The pass stays open for as long as its worker's answer is withheld.
   std::vector<caf::mailbox_element_ptr> withheld;
-  evictor->mailbox().fetch_more();
+  ASSERT_NE(evictor->peek_at_next_mailbox_element(), nullptr); // also moves new messages into the queue
   while (auto message = evictor->get_normal_queue().take_front())
     withheld.push_back(std::move(message));
   record_checks(chain->head);
