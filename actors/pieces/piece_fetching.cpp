@@ -21,6 +21,7 @@ namespace {
 
 /// A 64 GiB piece over a slow line.
 constexpr std::chrono::minutes download_time{24 * 60};
+constexpr std::chrono::seconds consensus_timeout{30};
 
 /// Of what is packed anew; none while anybody has, or may still come for, the piece itself.
 result<std::set<cid>> old_pieces_in(const records::reader& state, const cid& id) {
@@ -72,10 +73,19 @@ void piece_fetching::bring(const cid& id, done_fn done) {
   commit_steps(self_, domain_.commits, step, [this, id](const status& recorded) {
     domain_.commits.report("cannot record the loss of a piece", recorded);
     auto& missing = downloads_[id];
-    // A follower that cannot reach the holders leaves the decision to pack the contents again to the leader.
-    missing.may_salvage = missing.sources.empty() && (missing.members.empty() || domain_.cluster->leading);
+    missing.may_salvage = missing.sources.empty();
+    missing.has_holders = !missing.members.empty();
     next_source(id);
   });
+}
+
+/// A follower that cannot reach the holders leaves the decision to pack the contents again to the leader. It asks the
+/// consensus, and only now: a new leader's deal maker can join a download from before the election, and can do so
+/// before `cluster_context::leading` is set.
+void piece_fetching::salvage_if_leading(const cid& id) {
+  self_->request(domain_.cluster->consensus, consensus_timeout, cluster::get_leader{})
+      .then([this, id](const cluster::leadership& now) { now.leading ? look_elsewhere(id) : next_source(id); },
+            [this, id](const caf::error&) { next_source(id); });
 }
 
 /// Nobody has it. Its contents may be here all the same, or with the providers of the piece that they were in before:
@@ -149,7 +159,7 @@ void piece_fetching::next_source(const cid& id) {
   if (!x.members.empty())
     return next_member(id);
   if (std::exchange(x.may_salvage, false))
-    return look_elsewhere(id);
+    return x.has_holders ? salvage_if_leading(id) : look_elsewhere(id);
   if (x.sources.empty()) {
     finish(id, fail(errc::unreachable, "The piece could not be retrieved from any provider." + x.problems, id.text()));
     return;

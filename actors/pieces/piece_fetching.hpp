@@ -33,12 +33,14 @@ private:
     std::deque<provider_endpoint> sources;
     std::deque<std::string> members; ///< of the cluster, which have the file and are asked first
     bool may_salvage = false;        ///< when the members fail
+    bool has_holders = false;        ///< `members` was not empty at the start
     std::string problems;
     std::vector<done_fn> done;
     std::vector<std::shared_ptr<const void>> claims; ///< the dropper leaves these files alone
     std::deque<cid> old;                             ///< where its contents were before, to be brought first
   };
 
+  void salvage_if_leading(const cid& id);
   void look_elsewhere(const cid& id);
   void examine(const cid& id);
   void next_member(const cid& id);

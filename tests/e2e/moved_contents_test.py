@@ -2,6 +2,7 @@
 """The file of a piece stays until the piece to which its contents have moved can replace it. Nothing here has a deal."""
 import pathlib
 import shutil
+from functools import partial
 
 from cluster_fixture import Cluster, eventually
 from faults import run_weir
@@ -49,7 +50,9 @@ def lose_the_leader_after_a_move(cluster: Cluster, loses_disk: bool) -> None:
     run_weir("reencrypt", content["id"], "--yes", "--api", first.api.base)
     check(first.wait_exit() == CRASHED, first.tail())
     eventually(lambda: all(held(member.api, "piece") for member in others) or not any(file.exists() for file in files), "the gate")
-    check(all(file.exists() for file in files), "only the dead member has the data")
+    if not all(file.exists() for file in files):  # the new leader may have salvaged the content already
+        for member in others:
+            check(eventually(partial(read, member.api, content), "a read without the dead member") == DATA, "the bytes differ")
     if loses_disk:
         shutil.rmtree(first.folder)
         weir(cluster.leader().api, "cluster", "remove", first.id, "--force")

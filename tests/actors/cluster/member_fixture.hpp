@@ -24,6 +24,7 @@ struct one_block_network : dag_fetcher {
 /// What the stand-in does, and what it has received.
 struct cluster_world {
   bool other_responds = false; ///< it answers each heartbeat with the same one
+  bool is_elected = false;     ///< what the consensus says of this member
   status other_verifies;
   std::size_t verifications = 0, dials = 0;
   std::vector<std::size_t> pin_batches, unpin_batches; ///< their sizes
@@ -76,6 +77,7 @@ inline caf::behavior stand_in_cluster(caf::event_based_actor* self, cluster_worl
   return {
       [world](const register_method& request) { world->methods[request.method] = request.handler; },
       [](const watch_leadership&) {},
+      [world](get_leader) { return leadership{.leading = world->is_elected}; },
       [](wait_until_ready) { return nothing{}; },
       [](wait_for_sync) { return nothing{}; },
       [records](get_state) { return shared_state{records->snapshot()}; },
@@ -132,6 +134,7 @@ struct member_fixture : test::service_fixture {
   }
   /// Makes this member the leader, or with false a follower.
   void lead(bool leading = true) {
+    world.is_elected = leading;
     commit([&](transaction_builder& t) {
       t.put(leader{leading ? "self" : "other", ++term, unix_ms{wall}});
       return status{};
