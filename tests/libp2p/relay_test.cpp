@@ -45,12 +45,12 @@ private:
       hop->write_message(circuit::encode_hop(
           {.code = refuses ? relay_status::reservation_refused : relay_status::ok,
            .expiry = 1,
-           .relay_addresses = {address_of(node->info().texts().front()), address_of("/dns/h/tcp/443/wss")}}));
+           .relay_addresses = {address_of(host_.info().texts().front()), address_of("/dns/h/tcp/443/wss")}}));
       return requests(hop->peer());
     }
     if (needs_reservation && !reserved_.contains(request.peer))
       return hop->write_message(circuit::encode_hop({.code = relay_status::no_reservation}));
-    node->open_stream(request.peer, {circuit::stop_protocol}, [this, hop](const result<stream_ptr>& stop) {
+    host_.open_stream(request.peer, {circuit::stop_protocol}, [this, hop](const result<stream_ptr>& stop) {
       if (!stop)
         return;
       (*stop)->write_message(circuit::encode_stop({.action = relay_action::connect, .peer = hop->peer()}));
@@ -70,6 +70,9 @@ private:
 public:
   std::unique_ptr<host> node; ///< stops before the members that its handlers use
   peer_id id = node->info().id;
+
+private:
+  host& host_ = *node; ///< for the handlers, which still run after `node.reset()` has cleared the pointer
 };
 
 /// `hidden` announces only its circuit addresses.
