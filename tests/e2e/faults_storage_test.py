@@ -97,7 +97,7 @@ def a_clock_that_is_set_back(folder):
 def fill(disk, leaving):
     ballast = disk / "ballast"
     free = os.statvfs(disk)
-    with open(ballast, "ab") as file:
+    with open(ballast, "ab", buffering=0) as file: # a short write is right if the node has just taken some of the space
         file.write(b"\0" * (free.f_bavail * free.f_frsize - leaving))
     return ballast
 
