@@ -2,6 +2,7 @@
 
 #include "adapters/http/client_core.hpp"
 #include "adapters/http/curl_call.hpp"
+#include "adapters/http/url.hpp"
 
 #include <uv.h>
 
@@ -47,6 +48,7 @@ public:
 
   curl_call transfer;
   bool added = false;
+  std::unique_ptr<loop::timer> deadline; ///< the total timeout of a call that had to wait in the queue
 
 private:
   /// In the next turn: unpausing hands over data at once, and who resumes does
@@ -92,12 +94,15 @@ void client::core::open() {
   set(CURLMOPT_MAX_HOST_CONNECTIONS, static_cast<long>(options.connections_per_host));
   set(CURLMOPT_MAX_TOTAL_CONNECTIONS, static_cast<long>(options.connections));
   set(CURLMOPT_MAXCONNECTS, static_cast<long>(options.connections));
+  if (curl_version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(8, 8, 0))
+    queue = std::make_unique<connection_queue>(options.connections_per_host, options.connections);
   stop_registration = loop.at_stop([self = shared_from_this()] { self->close(); });
 }
 
 void client::core::close() {
   if (multi == nullptr)
     return;
+  queue.reset();
   auto all = calls;
   for (const auto& each : all)
     end(each, fail(errc::cancelled, "The HTTP client was stopped."));
@@ -205,9 +210,29 @@ void client::core::add(const std::shared_ptr<running_call>& what) {
       return;
     if (!what->transfer.headers_valid())
       return what->refuse_headers();
-    what->added = true;
-    curl_multi_add_handle(multi, what->transfer.easy());
+    if (queue)
+      enqueue(what);
+    else
+      start(*what);
   });
+}
+
+void client::core::enqueue(const std::shared_ptr<running_call>& call) {
+  const auto& request = call->transfer.request();
+  auto target = parse_url(request.url);
+  auto host = target ? target->host + ":" + std::to_string(target->port) : request.url;
+  queue->add(call.get(), std::move(host), [this, call] { start(*call); });
+  if (call->added || request.timeout.count() <= 0)
+    return;
+  call->deadline = std::make_unique<loop::timer>(loop);
+  call->deadline->start(request.timeout, [self = shared_from_this(), call] {
+    self->end(call, call->transfer.outcome(CURLE_OPERATION_TIMEDOUT));
+  });
+}
+
+void client::core::start(running_call& call) {
+  call.added = true;
+  curl_multi_add_handle(multi, call.transfer.easy());
 }
 
 void client::core::end(const std::shared_ptr<running_call>& what, const status& how) {
@@ -216,6 +241,9 @@ void client::core::end(const std::shared_ptr<running_call>& what, const status& 
     return;
   if (std::exchange(keep->added, false))
     curl_multi_remove_handle(multi, keep->transfer.easy());
+  keep->deadline.reset();
+  if (queue)
+    queue->remove(keep.get());
   calls.erase(keep);
   keep->transfer.finish(how);
 }

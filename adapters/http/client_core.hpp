@@ -1,6 +1,7 @@
 #pragma once
 // What the calls and tunnels of one client share. Internal to adapters/http.
 #include "adapters/http/client.hpp"
+#include "adapters/http/connection_queue.hpp"
 
 #include <curl/curl.h>
 #include <map>
@@ -20,6 +21,8 @@ struct client::core : std::enable_shared_from_this<core> {
   CURLM* multi = nullptr;
   std::unique_ptr<loop::timer> timer;
   std::unordered_set<std::shared_ptr<running_call>> calls;
+  /// Only with libcurl 8.8 or later, which counts the time in its own queue against the connect timeout.
+  std::unique_ptr<connection_queue> queue;
   /// Connections made for another protocol: what to do when one is there.
   std::map<CURL*, std::function<void(CURLcode)>> tunnels;
   /// Called when the client stops, by the owner of each open tunnel.
@@ -31,6 +34,8 @@ struct client::core : std::enable_shared_from_this<core> {
   void open();
   void close();
   void add(const std::shared_ptr<running_call>& what);
+  void enqueue(const std::shared_ptr<running_call>& call);
+  void start(running_call& call);
   void end(const std::shared_ptr<running_call>& what, const status& how);
   void act(curl_socket_t socket, int events);
   void enter(const std::function<void()>& what);

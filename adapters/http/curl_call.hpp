@@ -17,6 +17,7 @@ public:
   ~curl_call();
 
   CURL* easy() const { return easy_; }
+  const client_request& request() const { return request_; }
   /// The result of the transfer in our words.
   status outcome(CURLcode code);
   /// Calls `done` once; a head that had no body is told first.
