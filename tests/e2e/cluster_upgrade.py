@@ -69,7 +69,12 @@ def upgrade(member):
 
 
 def level(member):
-    return member.api.get("/api/v1/cluster/digest")["featureLevel"]
+    try:
+        return member.api.get("/api/v1/cluster/digest")["featureLevel"]
+    except urllib.error.HTTPError as refusal:
+        if refusal.code == 404 and member.arguments[0] == OLD:  # version 0.2 lacks the route
+            return 1
+        raise
 
 
 def a_cluster_is_upgraded_one_member_at_a_time(folder):
