@@ -2,7 +2,6 @@
 
 #include "adapters/http/client_core.hpp"
 #include "adapters/http/curl_call.hpp"
-#include "adapters/http/url.hpp"
 
 #include <uv.h>
 
@@ -91,11 +90,13 @@ void client::core::open() {
       CURLMOPT_TIMERFUNCTION,
       +[](CURLM*, long after, void* self) { return static_cast<core*>(self)->set_timer(after); });
   set(CURLMOPT_TIMERDATA, this);
-  set(CURLMOPT_MAX_HOST_CONNECTIONS, static_cast<long>(options.connections_per_host));
-  set(CURLMOPT_MAX_TOTAL_CONNECTIONS, static_cast<long>(options.connections));
   set(CURLMOPT_MAXCONNECTS, static_cast<long>(options.connections));
-  if (curl_version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(8, 8, 0))
+  if (curl_version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(8, 8, 0)) {
     queue = std::make_unique<connection_queue>(options.connections_per_host, options.connections);
+  } else {
+    set(CURLMOPT_MAX_HOST_CONNECTIONS, static_cast<long>(options.connections_per_host));
+    set(CURLMOPT_MAX_TOTAL_CONNECTIONS, static_cast<long>(options.connections));
+  }
   stop_registration = loop.at_stop([self = shared_from_this()] { self->close(); });
 }
 
@@ -219,9 +220,8 @@ void client::core::add(const std::shared_ptr<running_call>& what) {
 
 void client::core::enqueue(const std::shared_ptr<running_call>& call) {
   const auto& request = call->transfer.request();
-  auto target = parse_url(request.url);
-  auto host = target ? target->host + ":" + std::to_string(target->port) : request.url;
-  queue->add(call.get(), std::move(host), [this, call] { start(*call); });
+  auto origin = request.url.substr(0, request.url.find_first_of("/?#", request.url.find("://") + 3));
+  queue->add(call.get(), std::move(origin), [this, call] { start(*call); });
   if (call->added || request.timeout.count() <= 0)
     return;
   call->deadline = std::make_unique<loop::timer>(loop);

@@ -22,6 +22,7 @@ struct client::core : std::enable_shared_from_this<core> {
   std::unique_ptr<loop::timer> timer;
   std::unordered_set<std::shared_ptr<running_call>> calls;
   /// Only with libcurl 8.8 or later, which counts the time in its own queue against the connect timeout.
+  /// It replaces libcurl's limits, and does not count tunnels.
   std::unique_ptr<connection_queue> queue;
   /// Connections made for another protocol: what to do when one is there.
   std::map<CURL*, std::function<void(CURLcode)>> tunnels;

@@ -1,4 +1,5 @@
 #include "adapters/http/client.hpp"
+#include "adapters/http/websocket.hpp"
 #include "tests/adapters/http/server_fixture.hpp"
 
 #include <curl/curl.h>
@@ -10,6 +11,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
+bool uses_curl_queue() {
+  return curl_version_info(CURLVERSION_NOW)->version_num < CURL_VERSION_BITS(8, 8, 0);
+}
+
 /// A client whose only connection is taken by a request that the server holds.
 struct http_client_queue : test::server_fixture {
   using reply = std::future<result<http::client_response>>;
@@ -19,6 +24,8 @@ struct http_client_queue : test::server_fixture {
     routes.add("GET", "/silent", [](const http::exchange_ptr& exchange) { exchange->on_close([exchange] {}); });
     routes.add("GET", "/ok",
                [](const http::exchange_ptr& exchange) { exchange->respond(http::response::text(200, "ok")); });
+    routes.add("GET", "/ws",
+               [this](const http::exchange_ptr& exchange) { http::websocket::accept(exchange, loop, {}, {}); });
     serve();
     client = std::make_unique<http::client>(loop, http::client_options{.connections_per_host = 1});
     base = "http://127.0.0.1:" + std::to_string(port);
@@ -71,7 +78,7 @@ TEST_F(http_client_queue, waiting_does_not_count_against_the_connect_timeout) {
 }
 
 TEST_F(http_client_queue, waiting_counts_against_the_total_timeout) {
-  if (curl_version_info(CURLVERSION_NOW)->version_num < CURL_VERSION_BITS(8, 8, 0))
+  if (uses_curl_queue())
     GTEST_SKIP() << "this libcurl queues the requests itself";
   expect_error(fetch(*client, {.url = base + "/ok", .timeout = 1ms}), errc::timeout);
   auto waiting = fetch(*client, {.url = base + "/silent", .stall_timeout = 24h, .timeout = 200ms});
@@ -92,4 +99,20 @@ TEST_F(http_client_queue, stop_cancels_waiting_requests) {
   auto waiting = fetch(*client, {.url = base + "/ok", .timeout = 1h});
   client->stop();
   expect_error(std::move(waiting), errc::cancelled);
+}
+
+TEST_F(http_client_queue, a_websocket_neither_waits_for_a_connection_nor_takes_one) {
+  if (uses_curl_queue())
+    GTEST_SKIP() << "this libcurl queues the requests itself";
+  auto opened = std::make_shared<std::promise<bool>>();
+  auto is_open = opened->get_future();
+  loop.run([&] {
+    http::websocket::connect(*client, {.url = "ws://127.0.0.1:" + std::to_string(port) + "/ws"}, {}, {},
+                             [opened](const auto& socket) { opened->set_value(static_cast<bool>(socket)); });
+  });
+  ASSERT_EQ(is_open.wait_for(30s), std::future_status::ready);
+  ASSERT_TRUE(is_open.get());
+  auto next = fetch(*client, {.url = base + "/ok"});
+  free_connection();
+  EXPECT_TRUE(next.get());
 }
