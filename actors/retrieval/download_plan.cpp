@@ -267,11 +267,27 @@ std::shared_ptr<download_plan::merged_range> download_plan::make_range(const blo
     const auto me = weak.lock();
     return me ? me->accept(own, data, from) : status{};
   };
+  range->missing_block = [weak = weak_from_this(), &own = *range] {
+    return weak.expired() ? records::facts{} : own.describe_missing_block();
+  };
   range->abandon = [weak = weak_from_this(), &own = *range] {
     if (const auto me = weak.lock())
       me->abandon(own);
   };
   return range;
+}
+
+records::facts download_plan::merged_range::describe_missing_block() const {
+  for (const auto& slot : items) {
+    if (!slot)
+      continue;
+    const auto& block = **slot;
+    records::facts details{records::fact("offset", block.place.offset), records::fact("length", block.place.length)};
+    if (block.id.hash_code() != hash_code::identity) // which stands for frames of a data set
+      details.push_back(records::fact("block", block.id));
+    return details;
+  }
+  return {};
 }
 
 bool download_plan::accept_block(position at, bytes_view block, const address& from) {

@@ -69,6 +69,8 @@ private:
   using position = std::list<item>::iterator;
   struct merged_range : planned_range {
     std::vector<std::optional<position>> items;
+
+    records::facts describe_missing_block() const;
   };
   using piece_sizes = std::map<cid, std::uint64_t>; ///< 0 for a piece that is not to be requested
 

@@ -135,13 +135,8 @@ void range_scheduler::on_response(const range_ptr& range, const address& from, c
     traffic_.suspect(from);
     // Our own parallel requests can cause these two. The read of a single block records them.
     const auto& e = outcome.error();
-    if (e.code != errc::timeout && e.code != errc::overloaded
-        && recorded_failures_.emplace(from, range->piece).second) {
-      records::facts details{records::fact("offset", range->offset), records::fact("length", range->length)};
-      if (data && !e.value.empty())
-        details.push_back(records::fact("block", e.value));
-      traffic_.record(from, range->piece, e, details);
-    }
+    if (e.code != errc::timeout && e.code != errc::overloaded && recorded_failures_.emplace(from, range->piece).second)
+      traffic_.record(from, range->piece, e, range->missing_block());
     return request(range);
   }
   end_range(traffic_, *range);

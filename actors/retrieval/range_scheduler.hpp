@@ -35,6 +35,8 @@ struct planned_range {
   std::uint64_t offset = 0, length = 0;
   /// Takes a provider's bytes. After an error it is called with those of another provider.
   std::function<status(bytes_view, const address&)> accept{};
+  /// After a failure: the place of one block that is still missing. Retrieval checks fetch and verify exactly that.
+  std::function<records::facts()> missing_block{};
   std::function<void()> abandon{}; ///< no provider is left
   bool is_verified = true;         ///< by `accept`
   std::size_t wanted = 0;          ///< blocks; a range without any is not requested

@@ -78,7 +78,7 @@ def a_folder_takes_few_requests_in_every_format(folder: pathlib.Path) -> None:
 
 
 @contextlib.contextmanager
-def first_long_response(node: ProxiedNode, fault: str) -> Iterator[None]:
+def first_long_response(node: ProxiedNode, fault: str) -> Iterator[list[object]]:
     """The provider that is the first to have sent half a MiB has the fault from then on."""
     chosen, waited_out, released = [], [], threading.Event()
 
@@ -92,9 +92,10 @@ def first_long_response(node: ProxiedNode, fault: str) -> Iterator[None]:
             waited_out.append(proxy)
         return data[:-100] + bytes(100) if fault == "lie" else b""
 
+    node.restart()  # or a check that the previous fault has started could choose the provider
     for each in node.chain.providers.values():
         each.change = change
-    yield
+    yield chosen
     released.set()
     check(chosen, "no provider had the fault")
     check(not waited_out, "the download waited for the stalled provider")
@@ -115,9 +116,16 @@ def a_large_file_comes_from_several_providers_although_one_fails_midway(folder: 
         check(node.chain.provider_bytes() < 2.1 * MIB, "a range read beyond its end")
         check_download(node, "whole", read, data, 6)
         check(sum(proxy.carried > MIB for proxy in node.chain.providers.values()) > 2, "too few providers were used")
+
+        def failing_checks() -> list[object]:
+            deals = node.api.get("/api/v1/contents")["items"][0]["deals"]
+            return [node.chain.providers[deal["provider"]] for deal in deals if deal["check"] != "passed"]
+
         for fault in ("stall", "lie", "cut"):
-            with first_long_response(node, fault):
+            with first_long_response(node, fault) as chosen:
                 check_download(node, fault, read, data, 30)  # a failure starts a check of all providers
+                if fault != "stall":
+                    eventually(lambda chosen=chosen: failing_checks() == chosen[:1], f"only the provider with the {fault} to fail")
         eventually(lambda: sum(p["retrievalsFailed"] for p in node.api.everything("/api/v1/providers")) >= 2, "two recorded failures")
 
 
