@@ -22,15 +22,15 @@ bool serves_another(const std::vector<pack_set::found>& places, const pack_place
 
 } // namespace
 
-status block_store::state::remove_loose_of(const pack_set::pack_pointer& p, bool verify) {
+status block_store::state::remove_loose_of(const pack_set::pack_pointer& p) {
   bytes block;
   auto remove = [&](bytes_view multihash, const pack_place& place) -> status {
-    if (verify && !files->size_of(multihash))
+    if (!files->size_of(multihash))
       return {};
     WEIR_TRY(auto places, packed->places(multihash));
     if (!serves(places, place))
       return {};
-    if (verify && !read_place(cid::v1(codec::raw, multihash), {p, place}, block))
+    if (!read_place(cid::v1(codec::raw, multihash), {p, place}, block))
       return {}; // it was put aside; the loose one is the good one
     verified.erase(multihash);
     return files->remove(multihash);
@@ -57,7 +57,7 @@ status block_store::state::add_alone(const std::filesystem::path& file, bool ver
     WEIR_CHECK(packed->list(p));
   }
   (void)group.flush(std::make_shared<write_owner>()); // an error is that of the blocks' owners
-  return p->manifest.references ? packed->settle(p) : remove_loose_of(p, false);
+  return p->manifest.references ? packed->settle(p) : remove_loose_of(p);
 }
 
 void block_store::state::remove_unlisted(const std::filesystem::path& file) const {
@@ -81,7 +81,7 @@ bool block_store::state::find_again(const pack_set::pack_pointer& p, bytes_view 
 }
 
 result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
-                                       const keep_rule& keep) const {
+                                       const keep_rule& keep) {
   WEIR_TRY(auto places, packed->places(multihash));
   bool elsewhere =
       std::any_of(places.begin(), places.end(), [&](auto& where) { return where.in != p && where.in->relied_on(); });
@@ -93,7 +93,16 @@ result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_vi
       return false;
     }
   }
-  return elsewhere ? result<bool>{false} : keep(multihash);
+  if (elsewhere && !p->leaving)
+    return false;
+  WEIR_TRY(const bool wanted, keep(multihash));
+  if (!wanted || !elsewhere)
+    return wanted;
+  // This copy is about to be deleted, and the others may have been damaged since they were last read.
+  rotten_copies damaged_copies{*this};
+  WEIR_CHECK(compare(cid::v1(codec::raw, multihash), std::nullopt, damaged_copies));
+  WEIR_TRY(places, packed->places(multihash));
+  return !stays_in(places);
 }
 
 status block_store::state::begin_leaving(const pack_set::pack_pointer& p) {
@@ -109,7 +118,7 @@ void block_store::state::stay(const pack_set::pack_pointer& p) {
     p->leaving = false;
   }
   (void)group.flush(std::make_shared<write_owner>());
-  (void)remove_loose_of(p, false); // else the next `open` does
+  (void)remove_loose_of(p); // else the next `open` does
 }
 
 status block_store::state::keep_blocks(const pack_set::pack_pointer& p, const keep_rule& keep) {

@@ -1,0 +1,66 @@
+// A block has two copies, one is damaged unnoticed, and the store is about to delete the other.
+#include "tests/storage/blocks/pack_fixture.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir {
+namespace {
+
+struct last_good_copy : test::store_with_packs {
+  std::vector<cid> reported;
+  std::filesystem::path damaged = car("damaged.car", 0, 5);
+
+  void damage_block_2() {
+    damage(damaged, 2);
+    store->on_damage([this](const cid& id, const std::string&) { reported.push_back(id); });
+  }
+
+  void expect_kept_and_reported() {
+    EXPECT_EQ(reported, std::vector{test::id_of(2)});
+    reopen();
+    for (int i = 0; i < 5; ++i)
+      EXPECT_TRUE(serves(i)) << i;
+  }
+};
+
+TEST_F(last_good_copy, survives_the_drop_of_its_pack) {
+  const auto good = car("good.car", 0, 5);
+  ASSERT_TRUE(store->add_pack(damaged));
+  ASSERT_TRUE(store->add_pack(good));
+  ASSERT_TRUE(serves(2)); // an earlier check is no evidence
+  damage_block_2();
+  ASSERT_TRUE(store->drop_pack(good, keeping(0, 5)));
+  expect_kept_and_reported();
+  EXPECT_EQ(test::loose_files(path), 1);
+}
+
+TEST_F(last_good_copy, survives_a_compaction) {
+  ASSERT_TRUE(import(0, 5));
+  ASSERT_TRUE(store->add_pack(damaged));
+  damage_block_2();
+  ASSERT_TRUE(store->compact(keeping(0, 5)));
+  expect_kept_and_reported();
+  EXPECT_EQ(own_files(), 1);
+}
+
+TEST_F(last_good_copy, stays_loose_when_a_pack_is_added_unverified) {
+  for (int i = 0; i < 5; ++i)
+    ASSERT_TRUE(store->put(test::id_of(i), test::block(i)));
+  damage_block_2();
+  ASSERT_TRUE(store->add_pack(damaged, false));
+  expect_kept_and_reported();
+  EXPECT_EQ(test::loose_files(path), 1);
+}
+
+TEST_F(last_good_copy, stays_loose_when_it_was_written_during_a_failed_drop) {
+  ASSERT_TRUE(store->add_pack(damaged));
+  damage_block_2();
+  ASSERT_FALSE(store->drop_pack(damaged, [this](bytes_view) -> result<bool> {
+    EXPECT_TRUE(store->put(test::id_of(2), test::block(2)));
+    return fail(errc::io, "The references are unreadable.");
+  }));
+  expect_kept_and_reported();
+}
+
+} // namespace
+} // namespace weir
