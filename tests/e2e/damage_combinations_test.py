@@ -1,0 +1,190 @@
+#!/usr/bin/env python3
+"""Damaged pieces and faulty providers after a recovery, on warm storage, after renewals and in a cluster. A user owns the data."""
+import pathlib
+
+from accounts_test import As
+from cluster_fixture import Cluster, eventually
+from harness import Api, check, run_tests, weir
+from model_site import Site
+from model_timeline import DAY, Timeline
+from recovery import ARCHIVE_OPTIONS, await_catalog, lose, provider_files, recover, seed_words, start_recovered
+from warm_devnet import WarmDevnet
+from warm_test import WARM, Json, data_of
+from warm_test import Site as WarmSite
+
+MIB = 1 << 20
+COPIES = 3  # An offload needs two providers that pass, so one may be faulty.
+LARGE = 13 * MIB  # A download has a merged range for each provider.
+
+
+class UserFile:
+    """A content of one user. Requests go to the site's current node."""
+
+    def __init__(self, site: Site, token: str, name: str, size: int) -> None:
+        self.site, self.token, self.name, self.data = site, token, name, data_of(name, size)
+        self.id = self.api.upload(name, {"": self.data}, copies=COPIES)["id"]
+        eventually(lambda: self.status()["bucket"], f"the bucket of {name}")
+
+    @property
+    def api(self) -> Api:
+        return As(self.site.api, self.token)
+
+    def status(self) -> Json:
+        return self.api.get(f"/api/v1/contents/{self.id}")
+
+    def piece(self) -> str:
+        return eventually(lambda: self.status()["placements"], f"the piece of {self.name}")[0]["piece"]
+
+    def deals(self) -> list[Json]:
+        return [deal for deal in self.status()["deals"] if deal["state"] == "active"]
+
+    def is_safe(self) -> bool:
+        return self.status()["verdict"] == "safe" and [deal["check"] for deal in self.deals()] == ["passed"] * COPIES
+
+    def piece_files(self) -> list[pathlib.Path]:
+        piece = self.piece()
+        paths = (member.folder / f"pieces/{piece}.{suffix}" for member in self.site.cluster.running() for suffix in ("piece", "plain"))
+        return [path for path in paths if path.exists()]
+
+    def command(self, name: str, *options: object) -> None:
+        weir(self.site.api, name, self.id, *options, "--token", self.token)
+
+    def check_read(self, *options: str) -> None:
+        target = self.site.folder / "download"
+        self.command("get", "-o", target, *options)
+        check(target.read_bytes() == self.data, f"the bytes of {self.name} differ")
+        target.unlink()
+
+    def offload(self) -> None:
+        self.command("offload")
+        eventually(lambda: not self.piece_files(), f"the piece files of {self.name} to go")
+
+    def damage_locally(self) -> None:
+        """Flips the same bit in each member's piece file, once that is the member's only copy."""
+        sample, members = self.data[5000:5064], self.site.cluster.running()
+
+        def copies() -> list[pathlib.Path]:
+            return [path for member in members for path in self.site.data_files(member) if sample in path.read_bytes()]
+        eventually(lambda: [path.parent.name for path in copies()] == ["pieces"] * len(members), "one piece file on each member")
+        for path in self.piece_files():
+            flip_bits(path, path.read_bytes().index(sample))
+
+
+def flip_bits(path: pathlib.Path, *offsets: int) -> None:
+    with path.open("r+b") as file:
+        for offset in offsets:
+            file.seek(offset)
+            byte = file.read(1)[0]
+            file.seek(offset)
+            file.write(bytes([byte ^ 1]))
+
+
+def events(site: Site, kind: str) -> list[Json]:
+    changes = site.api.get(f"/api/v1/events?kind={kind}&from=1&limit=1000")["items"]
+    return [event for change in changes for event in change["events"] if event["kind"] == kind]
+
+
+def store_large_file(site: Site) -> UserFile:
+    file = UserFile(site, site.token, "large", LARGE)
+    weir(site.api, "bucket", "close", "global")
+    eventually(file.is_safe, "the checked copies")
+    return file
+
+
+def read_with_a_damaged_provider(file: UserFile, provider: str, copy: pathlib.Path) -> None:
+    """Damages every leaf in the provider's copy. The root stays intact, so the first request that fails is a merged range."""
+    flip_bits(copy, *range(MIB // 2, LARGE, MIB))
+    file.check_read()
+    failures = eventually(lambda: events(file.site, "retrieval.failed"), "the failed retrieval")
+    check(all(event["subject"] == provider and int(event["fields"]["length"]) == MIB for event in failures),
+          f"each failure must name {provider} and one block: {failures}")
+    eventually(lambda: [deal["provider"] for deal in file.deals() if deal["check"] != "passed"] == [provider],
+               f"only {provider} to fail its check")
+
+
+def market_copy(file: UserFile) -> tuple[str, pathlib.Path]:
+    provider = file.deals()[0]["provider"]
+    name = next(each["name"] for each in file.site.devnet.get("/devnet/providers") if each["id"] == provider)
+    return provider, next(path for path in provider_files(file.site.cluster, file.piece()) if name in path.parts)
+
+
+def restore_repair_and_offload(file: UserFile) -> None:
+    """Every local copy gets the damage, so the repair needs a provider."""
+    site = file.site
+    file.command("restore")
+    file.damage_locally()
+    check(not site.api.post("/api/v1/store/check")["whole"], "the store check misses the damage")
+    site.api.post("/api/v1/store/check", {"repair": True})
+    eventually(lambda: site.api.post("/api/v1/store/check")["whole"], "the repair")
+    file.check_read("--from", "local")
+    file.offload()
+    file.check_read()
+    check(not events(site, "content.lost"), "the content was reported as lost")
+
+
+def a_recovered_node_reads_repairs_and_offloads_despite_a_damaged_provider(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *ARCHIVE_OPTIONS) as cluster:
+        site = Site(cluster, 1)
+        file, words = store_large_file(site), seed_words(site.api)
+        await_catalog(cluster, site.api, words, "mark")
+        lose(cluster)
+        recover(cluster, words, "--data", folder / "new")
+        site.node = start_recovered(cluster, "new")
+        weir(site.api, "resume")
+        eventually(file.is_safe, "the checks after the recovery")
+        read_with_a_damaged_provider(file, *market_copy(file))
+        restore_repair_and_offload(file)
+
+
+def warm_data_is_read_repaired_and_offloaded_despite_a_damaged_provider(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM) as cluster:
+        site = Site(cluster, 1)
+        warm = WarmSite(site.api, WarmDevnet(site.devnet, ""))
+        warm.deposit()
+        file = UserFile(site, site.token, "large", LARGE)
+        warm.until(file.is_safe, "the checked copies")
+        file.offload()
+        deal = file.deals()[0]
+        copy = next(path for path in provider_files(cluster, file.piece()) if warm.holder(deal) in path.parts)
+        read_with_a_damaged_provider(file, deal["provider"], copy)
+        restore_repair_and_offload(file)
+
+
+def renewed_data_is_read_repaired_and_offloaded_after_two_years(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 1)
+        file = store_large_file(site)
+        file.offload()
+        first = {deal["id"] for deal in file.deals()}
+        timeline = Timeline(site)
+        end = timeline.now + 730 * DAY
+
+        def skip_to(epoch: int) -> None:
+            timeline.stop()
+            timeline.advance(epoch - timeline.now)
+            timeline.start()
+        while (expiry := max(deal["end"] for deal in file.deals())) < end:
+            skip_to(expiry - 10 * DAY)
+            timeline.until(lambda: sum(deal["end"] > expiry for deal in file.deals()) == COPIES, "the renewals")
+        skip_to(end)
+        timeline.until(lambda: file.is_safe() and not file.piece_files(), "the renewed copies alone")
+        check(first.isdisjoint(deal["id"] for deal in file.deals()), "one of the first deals is still active")
+        read_with_a_damaged_provider(file, *market_copy(file))
+        restore_repair_and_offload(file)
+
+
+def a_follower_reads_repairs_and_offloads_despite_a_damaged_provider(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        site = Site(cluster, 3)
+        site.node = cluster.followers()[0]
+        file = store_large_file(site)
+        file.offload()
+        read_with_a_damaged_provider(file, *market_copy(file))
+        restore_repair_and_offload(file)
+
+
+if __name__ == "__main__":
+    run_tests([a_recovered_node_reads_repairs_and_offloads_despite_a_damaged_provider,
+               warm_data_is_read_repaired_and_offloaded_despite_a_damaged_provider,
+               renewed_data_is_read_repaired_and_offloaded_after_two_years,
+               a_follower_reads_repairs_and_offloads_despite_a_damaged_provider])
