@@ -92,20 +92,21 @@ struct examiner_state {
     return {};
   }
 
-  /// Once: it is asked for again and again.
+  /// Every retry of the deal maker asks for this, so a piece that no content could leave is read only once a day.
   status salvage(const records::reader& state, const cid& id) {
-    if (salvaged.contains(id))
+    if (const auto last = salvaged.find(id); last != salvaged.end() && d.clock->now() - last->second < epochs_per_day)
       return {};
     const auto move = shelf->begin_move(id);
     WEIR_TRY(auto whole, hold_whole(*shelf, state, id, [this] { return go_on(); }));
-    salvaged.insert(id);
+    salvaged[id] = d.clock->now();
     if (whole.empty())
       return {};
     spdlog::warn("piece {}: no provider has a copy; repacking {} of its contents", id.text(), whole.size());
     auto step = [this, id, whole = std::move(whole)](const records::reader& newest, bool& more) {
       return take_out(newest, id, whole, d.clock->now(), d.world.wall(), more);
     };
-    commit_steps(self, d.commits, step, [this, move](const status& s) {
+    commit_steps(self, d.commits, step, [this, id, move](const status& s) {
+      salvaged.erase(id); // a deal that was proposed meanwhile keeps the contents in the piece, and then fails
       d.commits.report("cannot repack the contents of a damaged piece", s);
     });
     return {};
@@ -176,7 +177,8 @@ struct examiner_state {
   examiner_actor::pointer self;
   domain d;
   std::shared_ptr<piece_shelf> shelf;
-  std::set<cid> salvaged, reported;
+  std::map<cid, epoch> salvaged; ///< when the last attempt began
+  std::set<cid> reported;
 };
 
 examiner_actor::behavior_type examiner(self_of<examiner_actor, examiner_state> self, domain d,

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Damaged pieces and faulty providers after a recovery, on warm storage, after renewals and in a cluster. A user owns the data."""
 import pathlib
+import signal
 
-from accounts_test import As
+from accounts_test import As, create
 from cluster_fixture import Cluster, eventually
 from harness import Api, check, run_tests, weir
 from model_site import Site
@@ -66,8 +67,15 @@ class UserFile:
         def copies() -> list[pathlib.Path]:
             return [path for member in members for path in self.site.data_files(member) if sample in path.read_bytes()]
         eventually(lambda: [path.parent.name for path in copies()] == ["pieces"] * len(members), "one piece file on each member")
-        for path in self.piece_files():
-            flip_bits(path, path.read_bytes().index(sample))
+        paths = self.piece_files()
+        try:
+            for member in members:  # A scrub would repair the first file from one that is still intact.
+                member.child.send_signal(signal.SIGSTOP)
+            for path in paths:
+                flip_bits(path, path.read_bytes().index(sample))
+        finally:
+            for member in members:
+                member.child.send_signal(signal.SIGCONT)
 
 
 def flip_bits(path: pathlib.Path, *offsets: int) -> None:
@@ -183,8 +191,34 @@ def a_follower_reads_repairs_and_offloads_despite_a_damaged_provider(folder: pat
         restore_repair_and_offload(file)
 
 
+def scrubs_lead_to_a_salvage_when_every_member_has_the_damage(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--scrub-interval", "1s") as cluster:
+        site = Site(cluster, 3)
+        site.api.request("PUT", "/api/v1/deal-making", {"enabled": False})
+        damaged = UserFile(site, site.token, "damaged", 300_000)
+        intact = UserFile(site, create(site.api, "bob").token, "intact", 300_000)
+        weir(site.api, "bucket", "close", "global")
+        shared = damaged.piece()
+        check(intact.piece() == shared, "the files are in different pieces")
+        damaged.damage_locally()
+        site.api.request("PUT", "/api/v1/deal-making", {"enabled": True})
+
+        def is_salvaged() -> bool:
+            site.devnet.post("/devnet/advance", {"epochs": 1})  # The deal maker counts its retries in epochs.
+            return intact.id in [event["subject"] for event in events(site, "content.requeued")]
+        eventually(is_salvaged, "the salvage")
+        eventually(lambda: intact.status()["state"] == "in_bucket", "the new bucket")
+        weir(site.api, "bucket", "close", "global")
+        eventually(intact.is_safe, "the copies of the new piece")
+        check(intact.piece() != shared, "the intact file is still in the damaged piece")
+        intact.offload()
+        intact.check_read("--from", "provider")
+        eventually(lambda: damaged.status()["verdict"] == "lost", "the damaged file to be reported")
+
+
 if __name__ == "__main__":
     run_tests([a_recovered_node_reads_repairs_and_offloads_despite_a_damaged_provider,
                warm_data_is_read_repaired_and_offloaded_despite_a_damaged_provider,
                renewed_data_is_read_repaired_and_offloaded_after_two_years,
-               a_follower_reads_repairs_and_offloads_despite_a_damaged_provider])
+               a_follower_reads_repairs_and_offloads_despite_a_damaged_provider,
+               scrubs_lead_to_a_salvage_when_every_member_has_the_damage])
