@@ -22,15 +22,15 @@ bool serves_another(const std::vector<pack_set::found>& places, const pack_place
 
 } // namespace
 
-status block_store::state::remove_loose_of(const pack_set::pack_pointer& p) {
+status block_store::state::remove_loose_of(const pack_set::pack_pointer& p, bool verify) {
   bytes block;
   auto remove = [&](bytes_view multihash, const pack_place& place) -> status {
-    if (!files->size_of(multihash))
+    if (verify && !files->size_of(multihash))
       return {};
     WEIR_TRY(auto places, packed->places(multihash));
     if (!serves(places, place))
       return {};
-    if (!read_place(cid::v1(codec::raw, multihash), {p, place}, block))
+    if (verify && !read_place(cid::v1(codec::raw, multihash), {p, place}, block))
       return {}; // it was put aside; the loose one is the good one
     verified.erase(multihash);
     return files->remove(multihash);
@@ -57,7 +57,7 @@ status block_store::state::add_alone(const std::filesystem::path& file, bool ver
     WEIR_CHECK(packed->list(p));
   }
   (void)group.flush(std::make_shared<write_owner>()); // an error is that of the blocks' owners
-  return p->manifest.references ? packed->settle(p) : remove_loose_of(p);
+  return p->manifest.references ? packed->settle(p) : remove_loose_of(p, true);
 }
 
 void block_store::state::remove_unlisted(const std::filesystem::path& file) const {
@@ -81,7 +81,7 @@ bool block_store::state::find_again(const pack_set::pack_pointer& p, bytes_view 
 }
 
 result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
-                                       const keep_rule& keep) {
+                                       const keep_rule& keep) const {
   WEIR_TRY(auto places, packed->places(multihash));
   bool elsewhere =
       std::any_of(places.begin(), places.end(), [&](auto& where) { return where.in != p && where.in->relied_on(); });
@@ -93,16 +93,19 @@ result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_vi
       return false;
     }
   }
-  if (elsewhere && !p->leaving)
-    return false;
-  WEIR_TRY(const bool wanted, keep(multihash));
-  if (!wanted || !elsewhere)
-    return wanted;
-  // This copy is about to be deleted, and the others may have been damaged since they were last read.
-  rotten_copies damaged_copies{*this};
-  WEIR_CHECK(compare(cid::v1(codec::raw, multihash), std::nullopt, damaged_copies));
-  WEIR_TRY(places, packed->places(multihash));
-  return !stays_in(places);
+  return elsewhere ? result<bool>{false} : keep(multihash);
+}
+
+result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, bytes_view multihash,
+                                           const pack_place& place, const keep_rule& keep) {
+  WEIR_TRY(const auto places, packed->places(multihash));
+  if (stays_in(places)) {
+    WEIR_TRY(const bool wanted, keep(multihash));
+    rotten_copies damaged_copies{*this};
+    if (wanted)
+      WEIR_CHECK(compare(cid::v1(codec::raw, multihash), std::nullopt, damaged_copies));
+  }
+  return needs(p, multihash, place, keep);
 }
 
 status block_store::state::begin_leaving(const pack_set::pack_pointer& p) {
@@ -118,14 +121,14 @@ void block_store::state::stay(const pack_set::pack_pointer& p) {
     p->leaving = false;
   }
   (void)group.flush(std::make_shared<write_owner>());
-  (void)remove_loose_of(p); // else the next `open` does
+  (void)remove_loose_of(p, true); // else the next `open` does
 }
 
 status block_store::state::keep_blocks(const pack_set::pack_pointer& p, const keep_rule& keep) {
   writer_impl loose{*this};
   bytes block;
   auto look = [&](bytes_view multihash, const pack_place& place) -> status {
-    WEIR_TRY(bool wanted, needs(p, multihash, place, keep));
+    WEIR_TRY(bool wanted, must_copy(p, multihash, place, keep));
     if (!wanted)
       return {};
     auto id = cid::v1(codec::raw, multihash);

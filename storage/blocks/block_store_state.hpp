@@ -65,8 +65,9 @@ struct block_store::state {
   /// From any copy that is intact.
   status read(const cid& id, bytes& out, check_by how);
 
-  /// Deletes each loose block whose copy in the pack matches its CID.
-  status remove_loose_of(const pack_set::pack_pointer& p);
+  /// What a pack serves is not needed loose. With `verify` only where the
+  /// packed copy is what its CID says.
+  status remove_loose_of(const pack_set::pack_pointer& p, bool verify);
   status add_pack(const std::filesystem::path& file, bool verify, const std::function<status()>& go_on);
   /// After a failure. Once it is listed others may rely on it, who found their blocks there.
   void remove_unlisted(const std::filesystem::path& file) const;
@@ -87,10 +88,12 @@ struct block_store::state {
   status each_place(const pack_set::pack& p, const pack_set::on_entry& visit) const;
   /// A good block that the index has lost is served again.
   bool find_again(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place) const;
-  /// The place serves, no other pack has the block, and `keep` wants it. If `p` is leaving, another pack counts
-  /// only after its copy was read and hashed.
+  /// The place serves, no other pack has the block, and `keep` wants it.
   result<bool> needs(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
-                     const keep_rule& keep);
+                     const keep_rule& keep) const;
+  /// `needs` for a pack that is leaving. Another pack's copy counts only after it was read and hashed.
+  result<bool> must_copy(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
+                         const keep_rule& keep);
 
   /// From now on whoever puts a block of the pack gets a copy of his own. Both
   /// for whoever has locked `packing`.

@@ -71,7 +71,7 @@ result<fs::path> block_store::state::copy_needed(const pack_set::pack_pointer& p
   auto look = [&](const cid& id, const pack_place& place) -> status {
     if (go_on)
       WEIR_CHECK(go_on());
-    WEIR_TRY(bool wanted, needs(p, id.multihash(), place, keep));
+    WEIR_TRY(bool wanted, must_copy(p, id.multihash(), place, keep));
     if (!wanted)
       return {};
     auto got = read_place(id, {p, place}, block);
