@@ -99,13 +99,28 @@ result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_vi
 result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, bytes_view multihash,
                                            const pack_place& place, const keep_rule& keep) {
   WEIR_TRY(const auto places, packed->places(multihash));
-  if (stays_in(places)) {
-    WEIR_TRY(const bool wanted, keep(multihash));
-    rotten_copies damaged_copies{*this};
-    if (wanted)
-      WEIR_CHECK(compare(cid::v1(codec::raw, multihash), std::nullopt, damaged_copies));
+  if (!stays_in(places))
+    return needs(p, multihash, place, keep);
+  const auto id = cid::v1(codec::raw, multihash);
+  bytes block;
+  const auto is_intact = [&](const pack_set::found& where) {
+    if (!pack_set::read(where, block))
+      return false;
+    const auto checked = uses_checksum(block.size()) ? check_by_checksum(id, block) : verify_block(id, block);
+    return checked || checked.error().code == errc::unsupported; // a hash that this build cannot compute
+  };
+  rotten_copies damaged_copies{*this};
+  for (const auto& other : places) {
+    if (!other.in->relied_on())
+      continue;
+    if (is_intact(other))
+      return needs(p, multihash, place, keep);
+    damaged_copies.add(id);
+    if (is_intact({p, place}) && rewrite_block(id, block, other.in, other.place.offset))
+      return needs(p, multihash, place, keep);
+    WEIR_CHECK(packed->forget(multihash, other.place));
   }
-  return needs(p, multihash, place, keep);
+  return needs(p, multihash, place, [](bytes_view) { return result<bool>{true}; }); // the other pack needs it
 }
 
 status block_store::state::begin_leaving(const pack_set::pack_pointer& p) {
@@ -155,7 +170,6 @@ status block_store::state::drop_pack(const std::filesystem::path& file, const ke
   return packed->drop(file);
 }
 
-/// The frame's CID ends where the block begins: a place that is another block's is left alone.
 status block_store::state::mend(const cid& id, bytes_view block, const std::filesystem::path& file,
                                 std::uint64_t offset) {
   WEIR_CHECK(verify_block(id, block));
@@ -163,6 +177,12 @@ status block_store::state::mend(const cid& id, bytes_view block, const std::file
   auto p = packed->find(file);
   if (!p || !p->fd)
     return fail(errc::not_found, "The file is not a pack of the block store.", file.string());
+  return rewrite_block(id, block, p, offset);
+}
+
+/// The frame's CID ends where the block begins: a place that is another block's is left alone.
+status block_store::state::rewrite_block(const cid& id, bytes_view block, const pack_set::pack_pointer& p,
+                                         std::uint64_t offset) {
   auto multihash = id.multihash();
   bytes before(multihash.size());
   auto other = fail(errc::precondition, "The pack has a different block at this offset.", id.text());

@@ -91,7 +91,8 @@ struct block_store::state {
   /// The place serves, no other pack has the block, and `keep` wants it.
   result<bool> needs(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
                      const keep_rule& keep) const;
-  /// `needs` for a pack that is leaving. Another pack's copy counts only after it was read and hashed.
+  /// `needs` for a pack that is leaving. Another pack's copy counts only after it was read and checked. A damaged one
+  /// is repaired from this pack whatever `keep` says, because the contents of a piece have no block references.
   result<bool> must_copy(const pack_set::pack_pointer& p, bytes_view multihash, const pack_place& place,
                          const keep_rule& keep);
 
@@ -110,6 +111,8 @@ struct block_store::state {
   status keep_blocks(const pack_set::pack_pointer& p, const keep_rule& keep);
   status drop_pack(const std::filesystem::path& file, const keep_rule& keep);
   status mend(const cid& id, bytes_view block, const std::filesystem::path& file, std::uint64_t offset);
+  /// Writes a verified block over its damaged copy and syncs the file. The caller has locked `packing`.
+  status rewrite_block(const cid& id, bytes_view block, const pack_set::pack_pointer& p, std::uint64_t offset);
 };
 
 /// What a writer put aside because a good block came for it. Told when that one
