@@ -5,6 +5,7 @@
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/pieces/piece_source.hpp"
 #include "actors/pieces/provider_sources.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -116,7 +117,9 @@ struct mender_state {
   void mend_next() {
     auto block = waiting.front();
     bytes data;
-    if (shelf->blocks().get(block, data)) {
+    // A piece can have a block twice. The block store then serves one place, and the block index names the other.
+    piece_source pieces{d.commits.records, shelf->path_of(block).parent_path()};
+    if (shelf->blocks().get(block, data) || pieces.get(block, data)) {
       replace(block, data);
       next();
       return;
