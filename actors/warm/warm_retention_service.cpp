@@ -8,6 +8,7 @@
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/held_releases.hpp"
+#include "actors/warm/local_piece.hpp"
 #include "actors/warm/repacking.hpp"
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
@@ -119,8 +120,7 @@ private:
     const auto as_file = [](const nothing&) { return local_copy::file; };
     if (p.local && shelf_->has_whole(p)) {
       const auto read = [p, shelf = shelf_, d = env()]() -> status {
-        const auto go_on = [&d] { return *d.stopping ? fail(errc::shutting_down, "The node is stopping.") : status{}; };
-        WEIR_TRY(const bool intact, is_undamaged_piece(shelf->path_for(p), p, go_on, piece_keys_of(d)));
+        WEIR_TRY(const bool intact, is_file_intact(d, *shelf, p));
         return intact ? status{} : fail(errc::corrupt, "The piece's file is damaged.");
       };
       return run_blocking(pool_lane::transfer, read).map(as_file);

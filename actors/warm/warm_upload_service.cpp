@@ -1,10 +1,10 @@
 // The service that takes warm copies from `intended` to `proposed`, in batches. An item is a data set.
-#include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/warm/addition_records.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/warm/addition_reader.hpp"
+#include "actors/warm/local_piece.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
@@ -42,6 +42,7 @@ private:
     unix_ms upload_time{}, failing_since{};
     unsigned failures = 0;          ///< in a row
     bool is_behind_failure = false; ///< the provider has failed another copy while this one waited
+    bool has_damaged_file = false;  ///< no retry can succeed
   };
   struct set_queue {
     addition_reader reader;
@@ -212,35 +213,35 @@ private:
     co_return has_cancelled;
   }
 
-  result<upload_piece> upload_of(const std::string& url, const deal& copy) const {
-    WEIR_TRY(const auto p, newest()->get<piece>(copy.piece));
-    if (!shelf_->has_whole(p.value))
-      return fail(errc::io, "The piece is not on this node, so it was not uploaded.", copy.piece.text());
-    upload_piece request{url, copy.warm.piece, shelf_->path_of(copy.piece).string()};
-    if (!p.value.encrypted)
-      return request;
-    const auto check = [stopping = env().stopping] {
-      return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
-    };
-    WEIR_TRY(request.generate, open_outer_car(std::exchange(request.path, {}), p.value, piece_keys_of(env()), check));
-    return request;
-  }
-
   task<nothing> upload(std::string url, deal copy) {
     WEIR_AWAIT(const auto claim, run_blocking(pool_lane::file, [shelf = shelf_, id = copy.piece] {
                  return result<std::shared_ptr<const void>>{shelf->claim(id)};
                }));
-    WEIR_CO_TRY(const auto request, upload_of(url, copy));
+    WEIR_CO_TRY(const auto p, newest()->get<piece>(copy.piece));
+    WEIR_CO_TRY(const auto request, make_upload_request(env(), *shelf_, p.value, copy, url));
     const auto began_at = current_epoch();
     WEIR_AWAIT_RESULT(const auto uploaded, call(request));
     if (!uploaded) {
-      if (uploaded.error().code == errc::deal_rejected || uploaded.error().code == errc::corrupt)
-        shelf_->note_good(copy.piece, std::nullopt); // the file is verified before it is used again
+      if (uploaded.error().code == errc::deal_rejected || uploaded.error().code == errc::corrupt) {
+        WEIR_AWAIT_CHECK(verify_file(copy, p.value));
+      }
       co_return uploaded.error();
     }
     crash_point("warm.uploaded");
     progress_of(copy).uploaded_at = began_at;
     progress_of(copy).upload_time = now();
+    co_return nothing{};
+  }
+
+  /// Tells local damage from a provider's fault. The deal maker has a doubtful file examined before it plans again.
+  task<nothing> verify_file(deal copy, piece p) {
+    auto read = [d = env(), shelf = shelf_, p] { return is_file_intact(d, *shelf, p); };
+    WEIR_AWAIT_RESULT(const auto intact, run_blocking(pool_lane::transfer, std::move(read)));
+    progress_of(copy).has_damaged_file = intact && !*intact;
+    if (!intact.value_or(false))
+      shelf_->note_good(p.cid, std::nullopt);
+    if (progress_of(copy).has_damaged_file)
+      co_return fail(errc::corrupt, "The local piece file is damaged, so it was not uploaded.", p.cid.text());
     co_return nothing{};
   }
 
@@ -354,6 +355,7 @@ private:
     const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
     const auto timeout = is_pause ? policy_.patience + retry_after_grace : policy_.patience;
     const bool is_lasting = why.code == errc::precondition || why.code == errc::insufficient_funds
+                            || state.has_damaged_file
                             || (state.failures >= min_tries && since(state.failing_since) >= timeout);
     const auto account = newest()->get<account_record>(account_record::key);
     const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full
