@@ -171,6 +171,8 @@ private:
       if (options_.is_needed && state_.packed->is_own(*where.in) && !where.in->manifest.references
           && !options_.is_needed(multihash))
         return {};
+      if (!options_.repair && was_replaced(id, where))
+        return {};
       auto read = state_.read_place(id, where, block_);
       WEIR_TRY(good, judge(id, read));
       if (!good) {
@@ -184,6 +186,15 @@ private:
       return {};
     ++out_.unindexed;
     return options_.repair ? state_.packed->remember(multihash, where) : status{};
+  }
+
+  /// Whether a copy in an own pack is already quarantined and another pack has the block intact. It is then only
+  /// dead space. A damaged piece file is still reported, because providers download it.
+  bool was_replaced(const cid& id, const pack_set::found& where) {
+    const auto places = state_.packed->places(id.multihash());
+    return places && state_.packed->is_own(*where.in) && !where.in->manifest.references && state::stays_in(*places)
+           && std::ranges::none_of(*places, [&](const auto& at) { return at.place == where.place; })
+           && state_.read_packed(id, block_);
   }
 
   /// Its place was taken out of the index: what is read now is another copy.

@@ -103,5 +103,15 @@ TEST_F(last_good_copy, stays_loose_when_it_was_written_during_a_failed_drop) {
   expect_kept_and_reported();
 }
 
+TEST_F(last_good_copy, ends_the_reports_of_a_quarantined_copy_in_an_own_pack) {
+  ASSERT_TRUE(import(0, 5));
+  damage(path / ".packs/own-1.car", 2);
+  EXPECT_EQ(store->check_all({})->damaged.size(), 1U);
+  EXPECT_EQ(store->check_all({})->damaged.size(), 1U) << "the block has no good copy";
+  ASSERT_TRUE(store->add_pack(car("good.car", 0, 5)));
+  EXPECT_TRUE(store->check_all({})->damaged.empty());
+  EXPECT_EQ(store->check_all({.repair = true})->mended.size(), 1U);
+}
+
 } // namespace
 } // namespace weir
