@@ -1,5 +1,6 @@
 #include "actors/holdings/ledger.hpp"
 
+#include "actors/holdings/damaged_pieces.hpp"
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/ledger_rows.hpp"
 #include "actors/holdings/pin_holders.hpp"
@@ -70,6 +71,13 @@ result<std::vector<cid>> block_ledger::lacking(const content_id& holder) const {
 
 result<bool> block_ledger::held(bytes_view multihash) const {
   return is_block_held(*records_, multihash);
+}
+
+block_store::keep_rule block_ledger::needed_blocks(const cid& leaving) const {
+  return [this, damaged = damaged_pieces{*records_, *blocks_, leaving}](bytes_view multihash) mutable -> result<bool> {
+    WEIR_TRY(const bool is_held, held(multihash));
+    return is_held ? result<bool>{true} : damaged.need(multihash);
+  };
 }
 
 result<std::vector<content_id>> block_ledger::holders(const cid& block, std::size_t limit) const {
@@ -191,10 +199,11 @@ result<garbage> block_ledger::collect(const records::reader& state, const std::f
   garbage out;
   WEIR_CHECK(complete_);
   WEIR_TRY(out.blocks, release_removed(state, go_on));
+  const auto is_needed = needed_blocks();
   WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
     WEIR_CHECK(go_on());
     std::lock_guard lock{mutex_};
-    WEIR_TRY(bool needed, held(multihash));
+    WEIR_TRY(bool needed, is_needed(multihash));
     if (needed)
       return {};
     ++out.blocks;
@@ -209,14 +218,15 @@ result<garbage> block_ledger::collect(const records::reader& state, const std::f
 
 result<garbage> block_ledger::count_garbage(const records::reader& state, const std::function<status()>& go_on) {
   WEIR_CHECK(complete_);
-  auto needed = [this, &state](bytes_view multihash) -> result<bool> {
+  damaged_pieces damaged{*records_, *blocks_};
+  auto needed = [this, &state, &damaged](bytes_view multihash) -> result<bool> {
     WEIR_TRY(const auto all, holders(cid::v1(codec::raw, multihash), SIZE_MAX));
     for (const auto& holder : all) {
       WEIR_TRY(const auto record, state.find<content>(holder));
       if (!record || record->value.state != content_state::removed)
         return true;
     }
-    return false;
+    return damaged.need(multihash);
   };
   garbage out;
   WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
@@ -236,9 +246,9 @@ result<store_compaction> block_ledger::compact(const std::function<status()>& go
   WEIR_CHECK(complete_);
   // A release marks a block's pack for compaction before it deletes the block's rows. A count between those two steps
   // would clear the mark and still find the block held, so that the pack stayed until the next start.
-  const auto is_needed = [this](bytes_view multihash) {
+  const auto is_needed = [this, keep = needed_blocks()](bytes_view multihash) {
     const std::lock_guard lock{mutex_};
-    return held(multihash);
+    return keep(multihash);
   };
   return blocks_->compact(is_needed, go_on);
 }

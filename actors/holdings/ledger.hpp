@@ -1,7 +1,8 @@
 #pragma once
 // Which content holds which block: so that removing a content drops only
 // blocks that no other content needs. Lives in two local tables. A block is
-// held before it is written, thus a loose block without a holder is nobody's.
+// held before it is written, thus a loose block without a holder is nobody's,
+// unless a damaged piece needs it (damaged_pieces.hpp).
 // A content holds its blocks until its pieces are packs of the block store:
 // from then on they live as long as the piece files. Thread-safe.
 //
@@ -80,6 +81,8 @@ public:
   result<std::vector<cid>> lacking(const content_id& holder) const;
   /// Whether anybody holds the block.
   result<bool> held(bytes_view multihash) const;
+  /// Keeps the blocks that are held, or that a damaged piece other than `leaving` needs. For one operation.
+  block_store::keep_rule needed_blocks(const cid& leaving = {}) const;
   /// Contents that hold it; at most `limit`.
   result<std::vector<content_id>> holders(const cid& block, std::size_t limit) const;
 

@@ -1,4 +1,5 @@
 // Adds and removes the references of many holders with few writes.
+#include "actors/holdings/damaged_pieces.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/holdings/ledger_rows.hpp"
 #include "storage/records/prefix_scan.hpp"
@@ -60,8 +61,8 @@ status write_upload_rows(records::record_store& records, std::span<const content
   return records.local_write(rows, durability::lazy);
 }
 
-/// Removes the sorted references and the blocks that have no other one. Returns the number of those blocks.
-result<std::uint64_t> remove_references(records::record_store& records, block_store& store,
+/// Removes the sorted references and the blocks that nothing else needs. Returns the number of those blocks.
+result<std::uint64_t> remove_references(records::record_store& records, block_store& store, damaged_pieces& damaged,
                                         std::span<const block_reference> ending, bool is_one_of_many) {
   std::vector<std::string> blocks;
   std::vector<local_mutation> rows;
@@ -78,9 +79,14 @@ result<std::uint64_t> remove_references(records::record_store& records, block_st
     return has_others[i] ? scan_step::next_prefix : scan_step::next_key;
   };
   WEIR_CHECK(records::scan_prefixes(local_keys(records, holders_table), {blocks.size(), prefix, is_one_of_many}, note));
-  for (std::size_t i = 0; i < blocks.size(); ++i)
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    const auto id = cid::v1(codec::raw, as_bytes(blocks[i]));
+    if (!has_others[i] && store.has_only_own_copy(id)) {
+      WEIR_TRY(has_others[i], damaged.need(id.multihash()));
+    }
     if (!has_others[i])
-      WEIR_CHECK(store.remove(cid::v1(codec::raw, as_bytes(blocks[i]))));
+      WEIR_CHECK(store.remove(id));
+  }
   for (const auto& [block, holder] : ending)
     rows.push_back({holdings_table, key_of(holder, block), std::nullopt});
   WEIR_CHECK(records.local_write(rows, durability::lazy));
@@ -130,6 +136,7 @@ result<std::uint64_t> block_ledger::release_all(std::span<const content_id> hold
   sorted.erase(std::ranges::unique(sorted, {}, name).begin(), sorted.end());
   std::uint64_t dropped = 0;
   bool has_released = false;
+  damaged_pieces damaged{*records_, *blocks_};
   std::string after;
   for (std::span rest{sorted}; !rest.empty();) {
     WEIR_TRY(auto held, next_references(*records_, rest, after));
@@ -142,7 +149,7 @@ result<std::uint64_t> block_ledger::release_all(std::span<const content_id> hold
           ending.push_back(std::move(held[next]));
       if (ending.empty())
         continue;
-      WEIR_TRY(const auto removed, remove_references(*records_, *blocks_, ending, are_many));
+      WEIR_TRY(const auto removed, remove_references(*records_, *blocks_, damaged, ending, are_many));
       dropped += removed;
       has_released = true;
     }

@@ -37,8 +37,9 @@ def add_folder_with(api: Api, file: UserFile) -> str:
 
 
 def files_with(file: UserFile) -> set[pathlib.Path]:
-    site = file.site
-    return {path for member in site.cluster.members for path in site.data_files(member) if file.data in path.read_bytes()}
+    def listing() -> set[pathlib.Path]:
+        return {path for member in file.site.cluster.members for path in file.site.data_files(member) if file.data in path.read_bytes()}
+    return eventually(lambda: [listing()], "a listing during which no file is deleted")[0]
 
 
 def damage_first_copy(file: UserFile, pieces: int = 1) -> None:

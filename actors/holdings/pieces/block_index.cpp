@@ -1,5 +1,6 @@
 #include "actors/holdings/pieces/block_index.hpp"
 
+#include "actors/holdings/block_index_rows.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/blocks/flatfs.hpp"
 #include "storage/blocks/pack_manifest.hpp"
@@ -12,14 +13,14 @@ namespace weir {
 
 namespace {
 
-constexpr const char* table = "piece-blocks";
+using block_index_rows::place_key;
+using block_index_rows::table;
+
 /// piece → how the keys of its rows begin, one after the other; nothing: the table has to be looked through for them.
 constexpr const char* indexed_table = "indexed-pieces";
 constexpr std::size_t index_rows_per_write = 1000;
 constexpr std::size_t beginning = 10;        ///< bytes: what the hash is, and 64 bits of it
 constexpr std::size_t most_listed = 100'000; ///< blocks; to look for more of them one by one takes as long as the table
-
-using place_key = std::tuple<std::string, cid>; ///< multihash, piece
 
 /// Held shared by `add` and exclusively by `list`, so that a half-written index is never given to another member.
 std::shared_mutex index_additions;
@@ -160,16 +161,10 @@ result<std::vector<block_index::entry>> block_index::list(const cid& piece, cons
 
 result<std::vector<block_place>> block_index::find(const cid& block) const {
   std::vector<block_place> found;
-  auto prefix = records::encode_prefix(block_key_of(block));
-  WEIR_CHECK(records_->local_scan(table, {prefix, {}}, [&](std::string_view key, std::string_view value) {
-    auto parts = records::decode_key<place_key>(key);
-    auto rest = as_bytes(value);
-    auto offset = take_varint(rest);
-    auto length = take_varint(rest);
-    if (parts && offset && length)
-      found.push_back({std::get<1>(*parts), *offset, *length});
-    return true;
-  }));
+  const auto add = [&found](const cid& piece, std::uint64_t offset, std::uint64_t length) {
+    found.push_back({piece, offset, length});
+  };
+  WEIR_CHECK(block_index_rows::each_place(*records_, block.multihash(), add));
   return found;
 }
 

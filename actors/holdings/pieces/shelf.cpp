@@ -217,7 +217,7 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<std::o
   if (claimed(piece) || !ask_gate())
     return false;
   auto file = path_of(piece);
-  auto dropped = blocks().drop_pack(file, [&](bytes_view multihash) { return ledger_->held(multihash); });
+  auto dropped = blocks().drop_pack(file, ledger_->needed_blocks(piece));
   if (!dropped && dropped.error().code != errc::not_found)
     return dropped.error();
   crash_point("piece.unshelved");
