@@ -11,12 +11,12 @@ namespace weir {
 
 namespace {
 
-/// A file that cannot be read counts as damaged, and a deleted one does not.
+/// A file that cannot be read counts as damaged. So does a missing one, because it may return.
 bool has_damaged_copy(const std::filesystem::path& path, bytes_view multihash, std::uint64_t offset,
                       std::uint64_t length) {
   const auto file = open_descriptor(path, O_RDONLY);
   if (!file)
-    return file.error().code != errc::not_found;
+    return true;
   bytes block(std::min<std::uint64_t>(length, max_stored_block));
   if (const auto got = read_at(file->get(), block, offset, path); !got || *got != length)
     return true;
@@ -30,7 +30,7 @@ result<bool> damaged_pieces::need(bytes_view multihash) {
   bool is_needed = false;
   const auto check = [&](const cid& piece, std::uint64_t offset, std::uint64_t length) {
     if (const auto* file = is_needed || piece == leaving_ ? nullptr : file_of(piece))
-      is_needed = has_damaged_copy(*file, multihash, offset, length);
+      is_needed = has_damaged_copy(*file, multihash, offset, length) && store_.pack_at(*file); // not removed meanwhile
   };
   WEIR_CHECK(block_index_rows::each_place(records_, multihash, check));
   return is_needed;

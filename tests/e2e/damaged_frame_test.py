@@ -85,6 +85,15 @@ def the_removal_of_an_upload_keeps_a_rescued_block(site: Site) -> None:
     check_survives(kept)
 
 
+def a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing(site: Site) -> None:
+    kept = rescue_from_another_piece(site, SIZE)
+    path, = kept.piece_files()
+    moved = path.rename(site.folder / "moved")
+    site.api.post("/api/v1/store/gc", {})
+    moved.rename(path)
+    check_survives(kept)
+
+
 def a_rescued_block_is_garbage_once_its_piece_is_removed(site: Site) -> None:
     kept = rescue_from_another_piece(site, SIZE)
     path, = kept.piece_files()
@@ -98,4 +107,5 @@ if __name__ == "__main__":
     run_tests([case(a_collection_keeps_a_rescued_block), case(a_compaction_keeps_a_rescued_block),
                case(the_removal_of_a_piece_keeps_a_block_that_is_quarantined_in_another),
                case(the_removal_of_an_upload_keeps_a_rescued_block), case(a_rescued_block_is_garbage_once_its_piece_is_removed),
+               case(a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing),
                *(case(a_collection_keeps_a_rescued_block, setting) for setting in (TWO_YEARS, RECOVERED, WARM_STORAGE))])
