@@ -2,8 +2,7 @@
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: what is known of providers, and what follows from it."""
 import random
 
-from cluster_fixture import eventually
-from ffs_tenant import COLD, Tenant, active
+from ffs_tenant import COLD, Tenant, active, ids_of
 from harness import check, devnet_node, run_tests, weir
 
 
@@ -20,13 +19,6 @@ def change(api, watch, **settings):
             return event["kind"] == "provider.changed" and event["subject"] == provider and any(
                 event in t["events"] for t in watch.transactions[seen:])
         watch.wait_for(told)
-
-
-def ids_of(api):
-    """The node learns of the providers one by one after its start."""
-    ids = sorted(p["id"] for p in api.get("/api/v1/devnet/providers"))
-    eventually(lambda: sorted(p["id"] for p in api.get("/api/v1/providers")["items"]) == ids, "all providers to be known")
-    return ids
 
 
 def s4_oversize_file(folder):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: both layers, records, logs, wallets."""
-from ffs_tenant import BOTH, COLD, ENDS, HOT, Tenant, active, refused, uuids
+from ffs_tenant import BOTH, COLD, ENDS, HOT, Tenant, active, ids_of, refused, uuids
 from harness import check, devnet_node, run_tests, same_trees, weir, write_tree
 
 
@@ -25,6 +25,7 @@ def f1_f2_f3_filters(folder):
 def f4_price_cap(folder):
     with devnet_node(folder) as (_, api, _w):
         a = Tenant(api)
+        ids_of(api)
         asks = [int(p["price"]) for p in api.get("/api/v1/providers")["items"]]
         cid = a.stage(b"f4" * 3000)
         if min(asks) == 0:
@@ -52,7 +53,7 @@ def f5_r1_r2_r3_replication(folder):
 def r4_k2_one_refuses_then_repair(folder):
     with devnet_node(folder) as (_, api, _w):
         a = Tenant(api)
-        ids = [p["id"] for p in api.get("/api/v1/providers")["items"]]
+        ids = ids_of(api)
         good, bad = ids[0], ids[1]
         others = ids[2:]
         api.post(f"/api/v1/devnet/providers/{bad}", {"refuse": "not today"})

@@ -2,14 +2,14 @@
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: several schedulers, and what the configuration gives each."""
 import contextlib
 
-from ffs_tenant import BOTH, HOT, Tenant, active, refused, sealing
+from ffs_tenant import BOTH, HOT, Tenant, active, ids_of, refused, sealing
 from harness import check, devnet_node, run_tests, weir
 
 
 def miners(folder):
     """Those of the devnet; the same at each start of the same seed."""
     with devnet_node(folder) as (_, api, _w):
-        return sorted(p["id"] for p in api.get("/api/v1/providers")["items"])
+        return ids_of(api)
 
 
 @contextlib.contextmanager

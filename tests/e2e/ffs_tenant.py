@@ -5,6 +5,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from cluster_fixture import eventually
 from harness import DEADLINE, Failure, check
 
 ENDS = ("done", "failed", "cancelled")
@@ -114,3 +115,10 @@ HOT = {"hot": {"enabled": True}, "cold": {"enabled": False}}
 COLD = {"hot": {"enabled": False}, "cold": {"enabled": True}}
 BOTH = {"hot": {"enabled": True}, "cold": {"enabled": True}}
 NONE = {"hot": {"enabled": False}, "cold": {"enabled": False}}
+
+
+def ids_of(api):
+    """The node learns of the providers one by one after its start."""
+    ids = sorted(p["id"] for p in api.get("/api/v1/devnet/providers"))
+    eventually(lambda: sorted(p["id"] for p in api.get("/api/v1/providers")["items"]) == ids, "all providers to be known")
+    return ids
