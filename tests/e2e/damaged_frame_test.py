@@ -7,9 +7,10 @@ import pathlib
 
 from accounts_test import As, create
 from cluster_fixture import eventually
-from damage_combinations_test import UserFile, events, flip_bits
+from damage_combinations_test import UserFile, events
 from harness import check, run_tests, weir
 from local_damage_test import (
+    FOLLOWER,
     RECOVERED,
     SIZE,
     TWO_YEARS,
@@ -17,6 +18,7 @@ from local_damage_test import (
     add_folder_with,
     await_safe,
     case,
+    damage_first_copy,
     files_with,
     pack,
     set_deal_making,
@@ -26,19 +28,12 @@ from model_site import Site
 SMALL = 20_000  # Such a block goes into one of the store's own packs instead of a loose file.
 
 
-def damage_frame(file: UserFile, pieces: int) -> None:
-    eventually(lambda: [path.parent.name for path in files_with(file)] == ["pieces"] * pieces, "the piece files alone")
-    path, = file.piece_files()
-    start = path.read_bytes().index(file.data)
-    flip_bits(path, start - 1, start)
-
-
 def collect_garbage(file: UserFile) -> set[pathlib.Path]:
     """Returns the files that still have the data. A node that was killed counts the dead bytes of every pack again."""
-    node = file.site.node
-    node.api.post("/api/v1/store/gc", {})
-    node.kill()
-    node.restart().api.post("/api/v1/store/gc", {})
+    for member in file.site.cluster.members:
+        member.api.post("/api/v1/store/gc", {})
+        member.kill()
+        member.restart().api.post("/api/v1/store/gc", {})
     return files_with(file)
 
 
@@ -49,13 +44,14 @@ def rescue_from_another_piece(site: Site, size: int, read_first: bool = False) -
     route = add_folder_with(bob, kept)
     weir(site.api, "bucket", "close", "global")
     eventually(lambda: bob.get(route)["placements"], "the folder's piece")
-    damage_frame(kept, pieces=2)
-    other, = files_with(kept)
+    damage_first_copy(kept, pieces=2, offsets=(-1, 0))
+    others = files_with(kept)
+    check(len(others) == len(site.cluster.members), f"each member must have one intact piece: {others}")
     if read_first:
         kept.check_read("--from", "local")
         eventually(lambda: events(site, "store.damaged"), "the quarantine")
     bob.request("DELETE", route)
-    eventually(lambda: not other.exists(), "the removal of the piece file")
+    eventually(lambda: not any(path.exists() for path in others), "the removal of the piece files")
     check(all(path.parent.name != "pieces" for path in files_with(kept)), "the piece was repaired in place")
     return kept
 
@@ -89,9 +85,17 @@ def a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing(site: Sit
     kept = rescue_from_another_piece(site, SIZE)
     path, = kept.piece_files()
     moved = path.rename(site.folder / "moved")
-    site.api.post("/api/v1/store/gc", {})
+    collect_garbage(kept)
     moved.rename(path)
     check_survives(kept)
+
+
+def every_member_keeps_its_rescued_block(site: Site) -> None:
+    kept = rescue_from_another_piece(site, SIZE)
+    copies = collect_garbage(kept)
+    for member in site.cluster.members:
+        check(any(member.folder in path.parents for path in copies), f"{member.name} deleted its last good copy")
+    kept.check_read("--from", "local")
 
 
 def a_rescued_block_is_garbage_once_its_piece_is_removed(site: Site) -> None:
@@ -108,4 +112,5 @@ if __name__ == "__main__":
                case(the_removal_of_a_piece_keeps_a_block_that_is_quarantined_in_another),
                case(the_removal_of_an_upload_keeps_a_rescued_block), case(a_rescued_block_is_garbage_once_its_piece_is_removed),
                case(a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing),
+               case(every_member_keeps_its_rescued_block, FOLLOWER),
                *(case(a_collection_keeps_a_rescued_block, setting) for setting in (TWO_YEARS, RECOVERED, WARM_STORAGE))])

@@ -42,15 +42,19 @@ def files_with(file: UserFile) -> set[pathlib.Path]:
     return eventually(lambda: [listing()], "a listing during which no file is deleted")[0]
 
 
-def damage_first_copy(file: UserFile, pieces: int = 1) -> None:
-    """Waits until only that many piece files have the data, and flips a bit in the file's piece, on every member."""
+def damage_first_copy(file: UserFile, pieces: int = 1, offsets: tuple[int, ...] = (5000,)) -> None:
+    """Waits until only that many piece files have the data, and flips bits in the file's piece, on every member.
+
+    The offsets count from the start of the data.
+    """
     members = len(file.site.cluster.members)
     if members > 1:  # Until then the content has block references, which protect its blocks.
         eventually(lambda: f"content/{file.id}" in [event["subject"] for event in events(file.site, "allocation.removed")],
                    "the piece's replicas to replace the content's")
     eventually(lambda: [path.parent.name for path in files_with(file)] == ["pieces"] * pieces * members, "the piece files alone")
     for path in file.piece_files():
-        flip_bits(path, path.read_bytes().index(file.data) + 5000)
+        start = path.read_bytes().index(file.data)
+        flip_bits(path, *(start + offset for offset in offsets))
     check(len(file.piece_files()) == members, "a member does not have the piece")
 
 
