@@ -113,4 +113,6 @@ if __name__ == "__main__":
                case(the_removal_of_an_upload_keeps_a_rescued_block), case(a_rescued_block_is_garbage_once_its_piece_is_removed),
                case(a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing),
                case(every_member_keeps_its_rescued_block, FOLLOWER),
-               *(case(a_collection_keeps_a_rescued_block, setting) for setting in (TWO_YEARS, RECOVERED, WARM_STORAGE))])
+               *(case(a_collection_keeps_a_rescued_block, setting) for setting in (TWO_YEARS, RECOVERED, WARM_STORAGE)),
+               *(case(a_collection_keeps_a_rescued_block_while_the_piece_file_is_missing, setting)
+                 for setting in (TWO_YEARS, RECOVERED, WARM_STORAGE))])
