@@ -23,10 +23,12 @@ from collections.abc import Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from harness import WEIR, Process, check, scratch  # noqa: E402
+from support.harness import WEIR, Process, check, scratch  # noqa: E402
 from installed import cluster_binary  # noqa: E402
-from libp2p_test import kubo  # noqa: E402
-from pin_cluster import Cluster, Member, cluster, eventually, raw_cid  # noqa: E402
+from kubo_daemon import kubo  # noqa: E402
+from support.cluster.pins import Cluster, Member, cluster  # noqa: E402
+from support.ipfs.dags import raw_cid  # noqa: E402
+from support.polling import eventually_strict  # noqa: E402
 
 Cluster.defaults = ()  # the tests wait longer for a leader than the product does
 MIB = 1 << 20
@@ -81,7 +83,7 @@ def ipfs_cluster(folder: pathlib.Path) -> Iterator[list[str]]:
             stack.callback(peer.kill)
             urls.append(f"http://127.0.0.1:{rest}")
             pin = f"{urls[-1]}/pins/{raw_cid(bytes([number]))}?replication={number + 1}"
-            eventually("ipfs-cluster takes pins", lambda pin=pin: succeeds(pin, "POST", 5))
+            eventually_strict(lambda pin=pin: succeeds(pin, "POST", 5), "ipfs-cluster takes pins")
             identity = json.loads((home / "identity.json").read_text())["id"]
             bootstrap = bootstrap or ["--bootstrap", f"/ip4/127.0.0.1/tcp/{swarm}/p2p/{identity}"]
         yield urls
@@ -105,7 +107,7 @@ def leader_of(c: Cluster) -> Member:
         views = [m.api.get("/api/v1/cluster/health", brief=1)["members"] for m in c.members]
         leaders = {peer["id"] for view in views for peer in view if peer["leader"]}
         return leaders.pop() if len(leaders) == 1 and all(p["state"] == "healthy" for v in views for p in v) else ""
-    return c.by_id(eventually("the members agree on a leader", agreed))
+    return c.by_id(eventually_strict(agreed, "the members agree on a leader"))
 
 
 def failover(c: Cluster) -> float:

@@ -16,10 +16,10 @@ from collections.abc import Callable
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from dataset_services import Answer, config, s3_listing, serving  # noqa: E402
-from datasets import running  # noqa: E402
+from support.datasets.node import running  # noqa: E402
+from support.datasets.services import Answer, config, s3_listing, serving  # noqa: E402
 from gobuild import built, run  # noqa: E402
-from harness import WEIR, check, scratch  # noqa: E402
+from support.harness import WEIR, check, scratch  # noqa: E402
 from installed import kubo_binary  # noqa: E402
 from node_bench import MIB, peak_memory, processor_seconds  # noqa: E402
 

@@ -23,12 +23,12 @@ from collections.abc import Callable
 
 os.environ.setdefault("WEIR_E2E_DEADLINE", "1800")
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-import small_files  # noqa: E402
-from cluster_fixture import Cluster, Member  # noqa: E402
-from harness import Process, check, scratch  # noqa: E402
+from support.cluster.fixture import Cluster, Member  # noqa: E402
+from support.contents import small_files  # noqa: E402
+from support.harness import Process, check, scratch  # noqa: E402
 from node_bench import MIB, peak_memory  # noqa: E402
 from s3_bench import call, minio_s3, run_in_own_network, small_objects_per_second  # noqa: E402
-from s3_client import S3  # noqa: E402
+from support.clients.s3 import S3  # noqa: E402
 
 Figures = dict[str, float]
 S3_OPTIONS = (*small_files.ARCHIVE, "--s3", "127.0.0.1:0")

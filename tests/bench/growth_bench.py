@@ -21,7 +21,7 @@ import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from growth_replication import replication  # noqa: E402
-from harness import Api, Process, check, scratch  # noqa: E402
+from support.harness import Api, Process, check, scratch  # noqa: E402
 
 GOAL = 15
 MAX_BUCKET_COUNT = 2048

@@ -4,7 +4,7 @@ import random
 import time
 from typing import Any
 
-from harness import Api, check
+from support.harness import Api, check
 
 CAR_BYTES = 50_000  # one file fills a CAR for a deal size of 64 KiB
 DEADLINE = 1800

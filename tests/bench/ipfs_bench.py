@@ -19,9 +19,9 @@ from collections.abc import Callable, Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from harness import Api, Process, check, scratch, weir  # noqa: E402
+from support.harness import Api, Process, check, scratch, weir  # noqa: E402
 from installed import kubo_binary  # noqa: E402
-from libp2p_test import ISOLATED, Kubo, eventually, kubo  # noqa: E402
+from kubo_daemon import ISOLATED, Kubo, await_network, kubo  # noqa: E402
 from node_bench import MIB, chunks, peak_memory  # noqa: E402
 
 ISOLATED["Addresses"]["Gateway"] = ["/ip4/127.0.0.1/tcp/0"]
@@ -56,7 +56,7 @@ def nginx(root: pathlib.Path) -> Iterator[str]:
         f"keepalive_requests 100000000; {temporary} server {{ listen 127.0.0.1:{port}; root {root}; }} }}")
     with subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-e", "stderr", "-c", root / "nginx.conf"]) as server:
         try:
-            eventually("nginx listens", (root / "pid").exists)
+            await_network((root / "pid").exists, "nginx listens")
             yield f"http://127.0.0.1:{port}"
         finally:
             server.kill()

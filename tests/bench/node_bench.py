@@ -14,7 +14,7 @@ import time
 import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import devnet_node, scratch
+from support.harness import devnet_node, scratch
 
 MIB = 1 << 20
 

@@ -11,9 +11,10 @@ import time
 
 os.environ.setdefault("WEIR_E2E_DEADLINE", "1800")
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from cluster_fixture import Cluster, eventually  # noqa: E402
-from harness import WEIR, check, scratch, weir, write_tree  # noqa: E402
-from recovery import ARCHIVE_OPTIONS, await_catalog, lose, seed_words  # noqa: E402
+from support.cluster.fixture import Cluster  # noqa: E402
+from support.harness import WEIR, check, scratch, weir, write_tree  # noqa: E402
+from support.polling import eventually  # noqa: E402
+from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, lose, seed_words  # noqa: E402
 
 FILE_SIZE, MAX_MEMORY_MIB = 8192, 512
 

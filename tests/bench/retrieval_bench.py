@@ -26,10 +26,10 @@ from collections.abc import Callable
 
 os.environ.setdefault("WEIR_E2E_DEADLINE", "1800")
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from cluster_fixture import Cluster  # noqa: E402
-from delaying_proxy import DelayingProxy  # noqa: E402
-from harness import check, same_trees, scratch, weir, write_tree  # noqa: E402
-from provider_proxies import ProxiedNode, offload, pack  # noqa: E402
+from support.cluster.fixture import Cluster  # noqa: E402
+from support.harness import check, same_trees, scratch, weir, write_tree  # noqa: E402
+from support.servers.delaying_proxy import DelayingProxy  # noqa: E402
+from support.servers.provider_proxies import ProxiedNode, offload, pack  # noqa: E402
 
 FILE_SIZE, ROUND_TRIP, PIECE_FLOOR, TAR_FLOOR, MAX_REQUESTS = 4096, 0.05, 0.4, 0.35, 200
 

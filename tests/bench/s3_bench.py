@@ -30,11 +30,11 @@ from collections.abc import Callable, Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from cluster_fixture import Cluster  # noqa: E402
-from harness import DEADLINE, Api, Process, check, scratch  # noqa: E402
+from support.cluster.fixture import Cluster  # noqa: E402
+from support.harness import DEADLINE, Api, Process, check, scratch  # noqa: E402
 from installed import minio_binary  # noqa: E402
 from node_bench import MIB, peak_memory  # noqa: E402
-from s3_client import S3, Signer  # noqa: E402
+from support.clients.s3 import S3, Signer  # noqa: E402
 
 OWN_ADDRESS = "10.0.0.1"
 # Sends each URL of a file once, with 4 KiB that no other object has, and exits after the last answer.

@@ -22,11 +22,11 @@ from collections.abc import Callable, Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
-from delaying_proxy import DelayingProxy  # noqa: E402
-from harness import check, scratch  # noqa: E402
-from http_providers import peer_record, provider  # noqa: E402
-from libp2p_test import ISOLATED, Kubo, eventually, kubo  # noqa: E402
-from swarm import SwarmNode, swarm_node  # noqa: E402
+from kubo_daemon import ISOLATED, Kubo, await_network, kubo  # noqa: E402
+from support.harness import check, scratch  # noqa: E402
+from support.ipfs.swarm import SwarmNode, swarm_node  # noqa: E402
+from support.servers.delaying_proxy import DelayingProxy  # noqa: E402
+from support.servers.http_providers import peer_record, provider  # noqa: E402
 
 MIB = 1 << 20
 ROUND_TRIP = 0.1
@@ -151,8 +151,8 @@ def measure(folder: pathlib.Path, given: argparse.Namespace, report: Callable[..
                                               "--bootstrap", ",".join(addresses)))
         for client in (near, far, theirs):
             client("swarm", "connect", *addresses)
-            eventually("Kubo has joined", lambda client=client: client("stats", "dht", "lan").count("12D3Koo") >= min(given.peers, 20))
-        eventually("Weir has joined", lambda: ours.api.get("/api/v1/routing")["localPeers"] >= min(given.peers, 20))
+            await_network(lambda client=client: client("stats", "dht", "lan").count("12D3Koo") >= min(given.peers, 20), "Kubo has joined")
+        await_network(lambda: ours.api.get("/api/v1/routing")["localPeers"] >= min(given.peers, 20), "Weir has joined")
 
         clients = (ours.process.addresses["kuboApi"], rpc_of(theirs))
         cases = [("find and pin a small file", near, "pin/add", 4096, 0.8, 1.5),

@@ -3,15 +3,16 @@
 import contextlib
 import pathlib
 
-from accounts_test import PASSWORD, As, create, login, refused
-from dataset_services import advance_until, control
-from datasets import running
-from harness import CRASHED, check, run_tests
-from pin_cluster import cluster, eventually
-from pinning_service_test import same
-from swarm import SwarmNode, swarm_node
-from usage_test import LISTENERS, User, crash, fill, stored_blocks
-from user_budget_test import add, close_until
+from support.accounts.budgets import add, close_until
+from support.accounts.usage import LISTENERS, User, crash, fill, stored_blocks
+from support.accounts.users import PASSWORD, As, create, login
+from support.checks import refused, same
+from support.cluster.pins import cluster
+from support.datasets.node import running
+from support.datasets.services import advance_until, control
+from support.harness import CRASHED, check, run_tests
+from support.ipfs.swarm import SwarmNode, swarm_node
+from support.polling import eventually_strict
 
 
 def listed(node: SwarmNode, path: str, field: str) -> list:
@@ -62,7 +63,7 @@ def a_deletion_ends_after_a_crash(folder: pathlib.Path) -> None:
             name = f"user{number}"
             fill(User(node, name), 2 * number)
             crash(node, point, lambda name=name: node.api.request("DELETE", f"/api/v1/users/{name}"))
-            eventually(f"nothing is left after {point}", lambda: stored_blocks(node) == 0 and not listed(node, "/users", "name"))
+            eventually_strict(lambda: stored_blocks(node) == 0 and not listed(node, "/users", "name"), f"nothing is left after {point}")
             same(listed(node, "/s3/keys", "owner"), [])
 
 
@@ -75,7 +76,7 @@ def a_user_logs_in_and_is_deleted_through_a_follower(folder: pathlib.Path) -> No
         ann.post("/api/v1/s3/keys")
         ann.request("DELETE", "/api/v1/users/me")
         for member in (leader, follower):
-            eventually("the user is deleted", lambda m=member: not m.api.get("/api/v1/users")["items"])
+            eventually_strict(lambda m=member: not m.api.get("/api/v1/users")["items"], "the user is deleted")
             same(member.api.get("/api/v1/s3/keys")["items"] + list(member.api.everything("/api/v1/contents")), [])
             refused(401, As(member.api, ann.token), "GET", "/contents")
 

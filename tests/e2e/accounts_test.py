@@ -7,47 +7,9 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, weir
-
-PASSWORD = "correct horse"
-
-
-class As(Api):
-    """The API as one token sees it."""
-
-    def __init__(self, api, token):
-        super().__init__(api.base)
-        self.token = token
-
-    def request(self, method, path, body=None, headers=None, raw=False):
-        return super().request(method, path, body, {"Authorization": f"Bearer {self.token}", **(headers or {})}, raw)
-
-
-def failure(call, *arguments):
-    """The status and the problem document of a call that must fail."""
-    try:
-        answer = call(*arguments)
-    except urllib.error.HTTPError as error:
-        return error.code, {**json.load(error), "retry": error.headers.get("Retry-After")}
-    return check(False, f"{arguments} succeeded: {answer}")
-
-
-def refused(status, api, method, path, body=None):
-    got, problem = failure(api.request, method, "/api/v1" + path, body)
-    check(got == status, f"{method} {path}: {got} {problem}")
-    return problem
-
-
-def create(api, name, **settings):
-    return As(api, api.post("/api/v1/users", {"name": name, **settings})["token"])
-
-
-def key_of(api, name="me", **settings):
-    return As(api, api.post(f"/api/v1/users/{name}/keys", settings)["token"])
-
-
-def login(api, name, password=PASSWORD):
-    return As(api, api.post("/api/v1/login", {"name": name, "password": password})["token"])
+from support.accounts.users import PASSWORD, As, create, key_of, login
+from support.checks import failure, refused
+from support.harness import DEADLINE, WEIR, check, devnet_node, run_tests, weir
 
 
 def keys_have_levels_and_users_see_only_their_own(folder):

@@ -3,12 +3,13 @@
 import pathlib
 import shutil
 
-from cluster_fixture import Cluster, eventually
-from faults import run_weir
-from harness import check, run_tests, weir
-from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece,
-                      recover, start_recovered)
-from recovery_archive import Archive, archive, piece_of
+from support.cluster.fixture import Cluster
+from support.harness import check, run_tests, weir
+from support.node.faults import run_weir
+from support.polling import eventually
+from support.recovery.archive import Archive, archive, piece_of
+from support.recovery.steps import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece,
+                                    recover, start_recovered)
 
 EPOCHS_PER_DAY = 2880
 

@@ -6,10 +6,10 @@ import pathlib
 import struct
 import urllib.request
 
-from car_tools_test import STRAY, SUB, TOP, TREE, A, B, run, save
-from harness import check, devnet_node, run_tests, weir
-from ipld import (CBOR, DAG_CBOR, DAG_JSON, DAG_PB, JSON, PLACEHOLDER, RAW, block, car, cbor_link, dag_pb, directory,
-                  field, inlined, text)
+from support.harness import check, devnet_node, run_tests, weir
+from support.ipfs.car_samples import STRAY, SUB, TOP, TREE, A, B, run, save
+from support.ipfs.ipld import (CBOR, DAG_CBOR, DAG_JSON, DAG_PB, JSON, PLACEHOLDER, RAW, block, car, cbor_link, dag_pb, directory, field,
+                               inlined, text)
 
 
 def json_link(target):

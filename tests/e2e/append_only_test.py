@@ -2,17 +2,15 @@
 """Append-only keys. tests/rpc/authorization.hpp has the operations that they cannot call at all."""
 import pathlib
 
-from accounts_test import As, create, key_of, refused
-from credentials_test import s3_client
-from harness import devnet_node, run_tests, same_trees, weir, write_tree
-from pinning_service_test import same
-from user_limits_test import S3
-from version_safety_test import prune, restart
-from versions_test import Files
+from support.accounts.users import As, create, key_of
+from support.checks import refused, same
+from support.contents.versions import Files, prune, restart
+from support.harness import devnet_node, run_tests, same_trees, weir, write_tree
+from support.node.s3 import S3_LISTENER, s3_client
 
 
 def it_adds_and_removes_no_version(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         key, s3 = key_of(ann, level="append"), s3_client(node, weir(api, "s3", "key", "new", "--append-only", "--owner", "ann")[0])
         refused(400, api, "POST", "/s3/keys", {"appendOnly": True, "bypassGovernance": True})
@@ -32,7 +30,7 @@ def it_adds_and_removes_no_version(folder: pathlib.Path) -> None:
 
 
 def it_writes_only_while_versions_are_on(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         key, s3 = key_of(ann, level="append"), s3_client(node, ann.post("/api/v1/s3/keys", {"appendOnly": True}))
         content = Files(ann, "kept", versions=True).put("a", b"other")["content"]
@@ -58,7 +56,7 @@ def it_writes_only_while_versions_are_on(folder: pathlib.Path) -> None:
 
 
 def no_rule_prunes_what_it_replaced_for_30_days(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         key = As(api, weir(api, "token", "new", "backup", "--owner", "local", "--append-only")[0]["token"])
         s3 = s3_client(node, api.post("/api/v1/s3/keys", {"appendOnly": True}))
         rules = {"counted": {"keepLast": 1}, "timed": {"keepWithin": "1h"}, "lifecycle": {"lifecycle": [{"noncurrentDays": 1}]}}

@@ -7,8 +7,8 @@ import random
 import tarfile
 import urllib.parse
 
-from cluster_fixture import problem_of
-from harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
+from support.checks import problem_of
+from support.harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
 
 LARGE = random.Random(1).randbytes(1_300_000)  # more than two parts of the response
 

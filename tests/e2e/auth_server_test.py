@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """`weir auth-server`, and nodes that check their users' tokens there."""
 
-from accounts_test import PASSWORD, As, create, key_of, login, refused
-from estuary_client import Estuary
-from harness import Api, Process, check, devnet_node, run_tests
+from support.accounts.users import PASSWORD, As, create, key_of, login
+from support.checks import refused
+from support.clients.estuary import Estuary
+from support.harness import Api, Process, check, devnet_node, run_tests
 
 
 def nodes_follow_the_server_and_fail_closed(folder):

@@ -5,13 +5,13 @@ import pathlib
 import urllib.parse
 from typing import Any
 
-from accounts_test import refused
-from faults import run_weir
-from harness import DEADLINE, Api, check, devnet_node, run_tests, same_trees, weir, write_tree
-from pin_cluster import eventually
-from pinning_service_test import same
-from told_node import ID, command, node_that, say
-from usage_test import crash, data, stored_blocks, user_on_node
+from support.accounts.usage import crash, stored_blocks, user_on_node
+from support.checks import refused, same
+from support.harness import DEADLINE, Api, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.node.faults import run_weir
+from support.polling import eventually_strict
+from support.servers.told_node import ID, command, node_that, say
+from support.values import data_of
 
 BUCKET = "/api/v1/collections/bucket"
 MAX_FILE = 128 << 10
@@ -34,7 +34,7 @@ def stored_files(api: Api) -> dict[str, bytes]:
 
 def a_file_of_a_batch_equals_one_that_came_alone(folder: pathlib.Path) -> None:
     attributes = {"mtime": "5.25", "mode": 0o640, "contentType": "text/plain"}
-    files = [("empty", b""), ('new\nline "ü"', b"a\nb"), ("largest", data(1, MAX_FILE))]
+    files = [("empty", b""), ('new\nline "ü"', b"a\nb"), ("largest", data_of(1, MAX_FILE))]
     with devnet_node(folder) as (_, api, watch):
         def view(path: str) -> list[object]:
             entry = api.get(f"{BUCKET}/entry", path=path)
@@ -59,9 +59,9 @@ def a_file_of_a_batch_equals_one_that_came_alone(folder: pathlib.Path) -> None:
 
 def each_file_has_its_own_outcome(folder: pathlib.Path) -> None:
     with user_on_node(folder, quota=100_000) as (node, ann):
-        first, last = data(1, 60_000), data(2, 30_000)
+        first, last = data_of(1, 60_000), data_of(2, 30_000)
         files = [("a", first), ("a", first), ("", b"x"), ("nul\0", b"x"), ("p" * 1025, b"x"), ("large", bytes(MAX_FILE + 1)),
-                 ("over quota", data(3, 60_000)), ("z", last)]
+                 ("over quota", data_of(3, 60_000)), ("z", last)]
         same([item["code"] for item in put_batch(ann.api, files)],
              ["none", "already-exists", "invalid-path", "invalid-path", "too-large", "too-large", "disk-full", "none"])
         node.api.post("/api/v1/store/gc")
@@ -69,7 +69,7 @@ def each_file_has_its_own_outcome(folder: pathlib.Path) -> None:
         put_batch(ann.api, [("a", b"1"), ("a", b"22"), ("z", b"22")], "?overwrite=1")
         same((stored_files(ann.api), ann.used()), ({"a": b"22", "z": b"22"}, 2))
         ann.api.request("DELETE", f"{BUCKET}?force=true")
-        eventually("no refused file has left a block behind", lambda: stored_blocks(node) == 0)
+        eventually_strict(lambda: stored_blocks(node) == 0, "no refused file has left a block behind")
 
 
 def a_malformed_batch_stores_nothing(folder: pathlib.Path) -> None:
@@ -87,7 +87,7 @@ def a_malformed_batch_stores_nothing(folder: pathlib.Path) -> None:
 
 
 def a_batch_survives_a_kill_at_each_step(folder: pathlib.Path) -> None:
-    files = [(f"file-{number}", data(number, 1000)) for number in range(20)]
+    files = [(f"file-{number}", data_of(number, 1000)) for number in range(20)]
     with user_on_node(folder) as (node, ann):
         for point, expected in (("object.before_sync", []), ("object.before_commit", []), ("collection.edited", files),
                                 ("object.after_commit", files)):
@@ -96,13 +96,13 @@ def a_batch_survives_a_kill_at_each_step(folder: pathlib.Path) -> None:
             same((stored_files(ann.api), ann.used()), (dict(expected), 1000 * len(expected)))
             check(node.api.post("/api/v1/store/check", {})["whole"], f"the store is damaged after {point}")
             ann.api.request("DELETE", f"{BUCKET}/entries?all=true")
-            eventually(f"{point} has left no block behind", lambda: stored_blocks(node) == 0)
+            eventually_strict(lambda: stored_blocks(node) == 0, f"{point} has left no block behind")
 
 
 def sync_and_folder_jobs_commit_hundreds_of_files_at_once(folder: pathlib.Path) -> None:
     source = folder / "source"
-    files = {f"d{number % 7}/{number}": data(number, MAX_FILE if number < 20 else number) for number in range(1100)}
-    write_tree(source, {**files, "large": data(1, MAX_FILE + 1)})
+    files = {f"d{number % 7}/{number}": data_of(number, MAX_FILE if number < 20 else number) for number in range(1100)}
+    write_tree(source, {**files, "large": data_of(1, MAX_FILE + 1)})
     with devnet_node(folder) as (_, api, watch):
         weir(api, "sync", source, "synced")
         weir(api, "queue", "set", "inbox", "--kind", "folder", "--source", source, "--target", "watched")
@@ -115,7 +115,7 @@ def sync_and_folder_jobs_commit_hundreds_of_files_at_once(folder: pathlib.Path) 
 
 
 def sync_names_the_files_beyond_the_quota(folder: pathlib.Path) -> None:
-    write_tree(folder / "source", {"a": b"a", "big": data(1, 50_000), "z": b"z"})
+    write_tree(folder / "source", {"a": b"a", "big": data_of(1, 50_000), "z": b"z"})
     with user_on_node(folder, quota=10_000) as (node, ann):
         done = run_weir("sync", folder / "source", "bucket", "--json", "--api", node.api.base, "--token", ann.token)
         [failed] = json.loads(done.stdout)["failed"]

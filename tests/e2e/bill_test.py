@@ -3,7 +3,7 @@
 import json
 import urllib.error
 
-from harness import check, devnet_node, run_tests, test_tree, weir, write_tree
+from support.harness import check, devnet_node, run_tests, test_tree, weir, write_tree
 
 
 def problem(code):

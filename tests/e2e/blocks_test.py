@@ -6,8 +6,8 @@ import random
 import urllib.error
 from typing import Any
 
-from harness import Api, check, devnet_node, run_tests
-from ipld import DAG_CBOR, DAG_PB, RAW, block, car, cbor_link, directory, text
+from support.harness import Api, check, devnet_node, run_tests
+from support.ipfs.ipld import DAG_CBOR, DAG_PB, RAW, block, car, cbor_link, directory, text
 
 
 def status_of(api: Api, method: str, path: str, token: str = "", body: bytes | None = None) -> int:

@@ -3,9 +3,9 @@
 import pathlib
 import subprocess
 
-from dataset_services import advance_until, control
-from datasets import Node, running, until
-from harness import DEADLINE, WEIR, check, run_tests
+from support.datasets.node import Node, running, until
+from support.datasets.services import advance_until, control
+from support.harness import DEADLINE, WEIR, check, run_tests
 
 BOOST = "f01006"
 

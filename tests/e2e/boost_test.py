@@ -6,8 +6,8 @@ import json
 import pathlib
 import urllib.error
 
-from faults import event, nothing_is_sent_twice
-from harness import Api, check, devnet_node, run_tests, weir
+from support.harness import Api, check, devnet_node, run_tests, weir
+from support.node.faults import event, nothing_is_sent_twice
 
 BOOST = ["f01006", "f01007"]
 DATA = b"stored with Boost\n" * 500

@@ -2,9 +2,10 @@
 """The services of buckets: how a failure is reported, and which buckets are the node's."""
 import pathlib
 
-from cluster_fixture import eventually, problem_of
-from harness import check, devnet_node, run_tests, weir
-from warm_test import WARM, Site
+from support.checks import problem_of
+from support.harness import check, devnet_node, run_tests, weir
+from support.polling import eventually
+from support.warm.site import WARM, Site
 
 
 def the_doctor_names_a_bucket_that_cannot_be_packed(folder: pathlib.Path) -> None:

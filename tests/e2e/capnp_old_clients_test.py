@@ -4,10 +4,10 @@ import pathlib
 import re
 from typing import Any
 
-from capnp_test import capnp, finish
-from cluster_fixture import Cluster
-from ffs_tenant import Tenant
-from harness import ROOT, Process, check, devnet_node, run_tests
+from support.clients.capnp_client import capnp, finish
+from support.clients.ffs_tenant import Tenant
+from support.cluster.fixture import Cluster
+from support.harness import ROOT, Process, check, devnet_node, run_tests
 
 CHOSEN = {"encryption": "on", "storage": "warm"}
 

@@ -3,24 +3,19 @@
 import asyncio
 import functools
 import importlib
-import importlib.util
 import json
-import os
 import random
 import re
 import subprocess
 import sys
 from urllib import request
 
-from accounts_test import As, create, key_of
-from cluster_fixture import Cluster
-from harness import DEADLINE, ROOT, Api, Failure, Process, check, devnet_node, run_tests, weir, write_tree
+from support.accounts.users import As, create, key_of
+from support.clients.capnp_client import capnp, finish
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, ROOT, Api, Process, check, devnet_node, run_tests, weir, write_tree
 
 sys.path.append(str(ROOT / "tests/interop"))
-if not importlib.util.find_spec("capnp"):
-    python = importlib.import_module("packages").python_with("pycapnp==2.0.0")
-    os.execv(python, [python, *sys.argv])
-capnp = importlib.import_module("capnp")
 base, ops = (capnp.load(str(ROOT / f"messages/rpc/{name}.capnp"), imports=[capnp.__path__[0] + "/.."])
              for name in ("weir", "operations"))
 
@@ -36,13 +31,6 @@ def on_a_node(test):
             finish(test(Client(node), api, folder))
             check(node.stop() == 0, f"the node did not stop cleanly: {node.tail()}")
     return run
-
-
-def finish(work):
-    try:
-        asyncio.run(capnp.run(asyncio.wait_for(work, DEADLINE)))
-    except capnp.KjException as problem:
-        raise Failure(problem.description) from problem
 
 
 class Client:

@@ -6,28 +6,11 @@ import pathlib
 import random
 import subprocess
 
-from harness import DEADLINE, WEIR, check, run_tests, same_trees, weir, write_tree
-from ipld import CBOR, DAG_CBOR, JSON, PLACEHOLDER, RAW, block, car, cbor_link, dag_pb, directory, frames, read_blocks, text
+from support.harness import WEIR, check, run_tests, same_trees, weir, write_tree
+from support.ipfs.car_samples import STRAY, SUB, TOP, TREE, A, B, Z, run, save
+from support.ipfs.ipld import CBOR, DAG_CBOR, JSON, PLACEHOLDER, RAW, block, car, cbor_link, dag_pb, directory, frames, read_blocks, text
 
-A, B, Z = (block(RAW, letter * 300) for letter in (b"a", b"b", b"z"))
-SUB = directory({b"b.txt": B})
-TOP = directory({b"a.txt": A, b"sub": SUB, b"z.txt": Z})
-TREE = [TOP, A, SUB, B, Z]
 FILES = {"a.txt": A[1], "sub/b.txt": B[1], "z.txt": Z[1]}
-STRAY = block(RAW, b"stray")
-
-
-def run(*arguments, expect=0, piped=b""):
-    """Returns standard output and standard error."""
-    done = subprocess.run([WEIR, *arguments], input=piped, capture_output=True, timeout=DEADLINE, check=False)
-    out, err = done.stdout.decode(errors="replace"), done.stderr.decode()
-    check(done.returncode == expect, f"{arguments} ended with {done.returncode}: {out}{err}")
-    return out, err
-
-
-def save(path, data):
-    path.write_bytes(data)
-    return path
 
 
 def files_in(top):

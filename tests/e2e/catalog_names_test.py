@@ -5,12 +5,13 @@ import random
 import shutil
 from collections.abc import Callable
 
-from cluster_fixture import Cluster, eventually
-from faults import refused
-from harness import Api, check, devnet_node, run_tests, test_tree, weir, write_tree
-from recovery import advance_to, are_deals_settled, lose, market_deals, provider_files, recover, seed_words
-from warm_devnet import WarmDevnet
-from warm_test import DAY, WARM, Site
+from support.cluster.fixture import Cluster
+from support.harness import Api, check, devnet_node, run_tests, test_tree, weir, write_tree
+from support.node.faults import refused
+from support.polling import eventually
+from support.recovery.steps import advance_to, are_deals_settled, lose, market_deals, provider_files, recover, seed_words
+from support.warm.devnet import WarmDevnet
+from support.warm.site import DAY, WARM, Site
 
 ENCRYPTED = ["--encrypt", "--catalog"]
 

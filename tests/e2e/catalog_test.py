@@ -4,9 +4,10 @@ import base64
 import json
 import pathlib
 
-from cluster_fixture import Cluster, eventually
-from faults import refused
-from harness import Api, check, devnet_node, run_tests, test_tree, weir
+from support.cluster.fixture import Cluster
+from support.harness import Api, check, devnet_node, run_tests, test_tree, weir
+from support.node.faults import refused
+from support.polling import eventually
 
 LOTUS_KEY = json.dumps({"Type": "secp256k1", "PrivateKey": base64.b64encode(bytes([17] * 32)).decode()}).encode().hex()
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Retrieval checks, the guard on offloading, stalled transfers and the summary, against the devnet's providers."""
-from faults import bucket_and_upload, event, refused, six_with_six
-from ffs_tenant import Tenant
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import Tenant
+from support.harness import check, devnet_node, run_tests, weir
+from support.node.faults import bucket_and_upload, event, refused, six_with_six
 
 
 def health(api):

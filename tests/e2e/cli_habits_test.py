@@ -7,7 +7,7 @@ import os
 import shutil
 import subprocess
 
-from harness import DEADLINE, WEIR, Skipped, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.harness import DEADLINE, WEIR, Skipped, check, devnet_node, run_tests, same_trees, weir, write_tree
 
 PHOTOS = {"notes.txt": b"notes\n", "2024/a.jpg": b"a" * 300_000, "2024/deep/b.jpg": b"b" * 1000}
 

@@ -7,8 +7,8 @@ import signal
 import subprocess
 import threading
 
-from harness import DEADLINE, WEIR, check, run_tests, write_tree
-from told_node import CID, CONTENT, ID, command, node_that, say
+from support.harness import DEADLINE, WEIR, check, run_tests, write_tree
+from support.servers.told_node import CID, CONTENT, ID, command, node_that, say
 
 
 def an_interrupted_get_leaves_nothing(folder):

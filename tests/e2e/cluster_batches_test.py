@@ -3,9 +3,11 @@
 import pathlib
 import random
 
-from cluster_fixture import problem_of
-from harness import check, run_tests, weir, write_tree
-from pin_cluster import Member, cluster, eventually, raw_cid
+from support.checks import problem_of
+from support.cluster.pins import Member, cluster
+from support.harness import check, run_tests, weir, write_tree
+from support.ipfs.dags import raw_cid
+from support.polling import eventually_strict
 
 QUICK = ("--metric-interval", "200ms")
 FILES = {f"file-{number}": random.Random(number).randbytes(2000) for number in range(20)}
@@ -61,10 +63,10 @@ def a_batch_has_one_record_for_each_member_and_shows_each_content(folder: pathli
         rest = a.api.get(f"/api/v1/cluster/status?after={page['next']}")
         check(len(page["items"]) == 7 and sorted(o["cid"] for o in page["items"] + rest["items"]) == sorted(CIDS.values()), page)
         [other] = [m for m in c.members if m.id not in shown["holders"]]
-        eventually("the third member has the records", lambda: len(other.objects()) == len(FILES))
+        eventually_strict(lambda: len(other.objects()) == len(FILES), "the third member has the records")
         check_readable(other)
         a("cluster", "drain", "a", "--wait")
-        eventually("the drained member has no blocks", lambda: is_empty(a))
+        eventually_strict(lambda: is_empty(a), "the drained member has no blocks")
         check(a.holders(CIDS["file-7"]) == {m.id for m in c.members[1:]}, "the batch did not move")
         check_readable(a)
 
@@ -73,17 +75,17 @@ def removed_contents_leave_their_batch_and_every_disk(folder: pathlib.Path) -> N
     with cluster(folder, 3, *QUICK) as c:
         a, _, late = c.members
         batch = store_batch(a, folder)
-        eventually("all have it", lambda: len(a.holders(CIDS["file-0"])) == 3)
+        eventually_strict(lambda: len(a.holders(CIDS["file-0"])) == 3, "all have it")
         late.process.kill()
         for name in list(FILES)[1:]:
             a.api.request("DELETE", f"/api/v1/collections/files/entries?path={name}")
-        eventually("one content is left", lambda: [(o["cid"], o["batch"]) for o in a.objects()] == [(CIDS["file-0"], batch)])
+        eventually_strict(lambda: [(o["cid"], o["batch"]) for o in a.objects()] == [(CIDS["file-0"], batch)], "one content is left")
         late.start()
         for member in c.members:
-            eventually("only its block is left", lambda m=member: m.held_blocks() == 1)
+            eventually_strict(lambda m=member: m.held_blocks() == 1, "only its block is left")
         a.api.request("DELETE", "/api/v1/collections/files/entries?path=file-0")
         a.watch.wait_for(lambda e: e["kind"] == "allocation.removed" and e["subject"] == batch)
-        eventually("nothing is left", lambda: all(is_empty(m) for m in c.members))
+        eventually_strict(lambda: all(is_empty(m) for m in c.members), "nothing is left")
 
 
 def copies_with_different_damage_repair_each_other(folder: pathlib.Path) -> None:
@@ -93,7 +95,7 @@ def copies_with_different_damage_repair_each_other(folder: pathlib.Path) -> None
         damage(a, "file-1")
         damage(b, "file-2")
         a("cluster", "drain", "a", "--wait")
-        eventually("the drained member has no blocks", lambda: is_empty(a))
+        eventually_strict(lambda: is_empty(a), "the drained member has no blocks")
         check_readable(b)
 
 
@@ -103,7 +105,7 @@ def a_lost_content_does_not_stop_the_copying_of_its_batch(folder: pathlib.Path) 
         store_batch(a, folder)
         damage(a, "file-1")
         b = c.add()
-        eventually("the others are copied", lambda: b.id in a.holders(CIDS["file-2"]))
+        eventually_strict(lambda: b.id in a.holders(CIDS["file-2"]), "the others are copied")
         check(b.id not in a.holders(CIDS["file-1"]), "a content that never arrived counts as copied")
         check(b.stored_blocks() == len(FILES) - 1, "blocks are missing")
         check_readable(b, without="file-1")
@@ -118,13 +120,13 @@ def a_split_batch_keeps_the_replicas_of_what_is_not_packed(folder: pathlib.Path)
         def as_blocks() -> list[dict]:
             return [o for o in a.objects() if o["kind"] == "content"]
 
-        eventually("the packed contents left the batch", lambda: len(as_blocks()) == 5)
+        eventually_strict(lambda: len(as_blocks()) == 5, "the packed contents left the batch")
         check(all(o["batch"] and len(o["holders"]) == 2 for o in as_blocks()), as_blocks())
         batch = as_blocks()[0]["batch"]
         a("bucket", "close", "global")
-        eventually("only pieces are replicated", lambda: not as_blocks())
+        eventually_strict(lambda: not as_blocks(), "only pieces are replicated")
         for member in c.members:
-            eventually("the blocks are released", lambda m=member: m.held_blocks() >= 0 and not any(packs_with(m, n) for n in FILES))
+            eventually_strict(lambda m=member: m.held_blocks() >= 0 and not any(packs_with(m, n) for n in FILES), "the blocks are released")
             check_readable(member)
         changes = a.api.get(f"/api/v1/cluster/audit/{CIDS['file-3']}")["changes"]
         check(sum(change["object"] == batch and change["event"] == "replica.stored" for change in changes) == 2, changes)
@@ -137,7 +139,7 @@ def the_drain_of_a_dead_member_ends_or_names_its_only_copies(folder: pathlib.Pat
         only = dead.put(1)
         dead("cluster", "pin", "add", only, "--wait", "--replication", 1, "--member", "c")
         dead.process.kill()
-        eventually("it has failed", lambda: a.health()[dead.id]["state"] == "failed")
+        eventually_strict(lambda: a.health()[dead.id]["state"] == "failed", "it has failed")
         refusal = problem_of(lambda: a.api.post("/api/v1/cluster/peers/c/drain", {}))["detail"]
         check("only copy of 1 " in refusal and "--force" in refusal, refusal)
         a("cluster", "pin", "rm", only)

@@ -5,10 +5,11 @@ import http.client
 import json
 import random
 
-from cluster_fixture import Cluster, Member, eventually
-from cluster_records import check_equal_records, write
-from harness import CRASHED, Api, check, run_tests, weir
-from pin_cluster import raw_cid
+from support.cluster.fixture import Cluster, Member
+from support.cluster.records import check_equal_records, write
+from support.harness import CRASHED, Api, check, run_tests, weir
+from support.ipfs.dags import raw_cid
+from support.polling import eventually
 
 QUICK = ("--metric-interval", "200ms")
 DATA = random.Random(1).randbytes(1000)

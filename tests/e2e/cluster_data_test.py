@@ -2,41 +2,20 @@
 """Contents, pieces and deals in a cluster: copies, reads on any member, and failovers."""
 import random
 
-from cluster_fixture import Cluster, eventually
-from harness import CRASHED, check, run_tests, same_trees, test_tree, weir, write_tree
+from support.cluster.contents import await_six_deals, content_of, pieces_of, upload
+from support.cluster.fixture import Cluster
+from support.harness import CRASHED, check, run_tests, same_trees, test_tree, weir, write_tree
+from support.polling import eventually
 
 
 def holders(member, cid):
     return set(weir(member.api, "cluster", "status", cid)[0]["holders"])
 
 
-def pieces_of(member):
-    return list((member.folder / "pieces").glob("*.piece"))
-
-
-def content_of(member, content):
-    return member.api.get(f"/api/v1/contents/{content['id']}")
-
-
 def check_readable(member, content, source, *options):
     copy = source.parent / f"copy-{len(list(source.parent.iterdir()))}"
     weir(member.api, "get", content["cid"], "-o", copy, *options)
     check(same_trees(source, copy), f"{member.name} returns other bytes")
-
-
-def upload(member, folder, seed, bucket=True):
-    source = folder / f"tree-{seed}"
-    write_tree(source, test_tree(seed))
-    if bucket:
-        weir(member.api, "bucket", "create", source.name, "--count", 1)
-    return weir(member.api, "add", source, *(["--bucket", source.name] if bucket else []))[-1], source
-
-
-def await_six_deals(member, content):
-    eventually(lambda: content_of(member, content)["state"] == "active", "six active deals")
-    deals = list(member.api.everything("/api/v1/deals"))
-    check([deal["state"] for deal in deals if deal["state"] != "failed"] == ["active"] * 6, f"the deals are {deals}")
-    return deals
 
 
 def an_acknowledged_upload_outlives_its_member(folder):

@@ -3,9 +3,10 @@
 import contextlib
 import random
 
-from cluster_fixture import Cluster, eventually
-from datasets import snapshot
-from harness import CRASHED, check, run_tests, weir, write_tree
+from support.cluster.fixture import Cluster
+from support.datasets.node import snapshot
+from support.harness import CRASHED, check, run_tests, weir, write_tree
+from support.polling import eventually
 
 
 def prepare_and_lose_a_member(folder, point):

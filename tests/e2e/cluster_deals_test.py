@@ -3,10 +3,11 @@
 import pathlib
 import random
 
-from cluster_data_test import await_six_deals, content_of, pieces_of
-from cluster_fixture import Cluster, Member, eventually
-from cluster_proxy_test import proxy
-from harness import CRASHED, check, run_tests, weir
+from support.cluster.contents import await_six_deals, content_of, pieces_of
+from support.cluster.fixture import Cluster, Member
+from support.cluster.proxy import proxy
+from support.harness import CRASHED, check, run_tests, weir
+from support.polling import eventually
 
 QUICK = ("--metric-interval", "200ms", "--failure-grace", "2s")
 

@@ -2,9 +2,11 @@
 """Members whose folders were salvaged, rolled back, duplicated or left behind by a recovery."""
 import shutil
 
-from cluster_fixture import Cluster, eventually, problem_of
-from cluster_records import check_equal_records, check_refused, start_together, write, written
-from harness import check, run_tests, weir
+from support.checks import problem_of
+from support.cluster.fixture import Cluster
+from support.cluster.records import check_equal_records, check_refused, start_together, write, written
+from support.harness import check, run_tests, weir
+from support.polling import eventually
 
 
 def copy_folder(source, target):

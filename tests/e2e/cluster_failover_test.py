@@ -3,11 +3,13 @@
 import collections
 import signal
 
-from cluster_fixture import Cluster, eventually, problem_of
-from estuary_client import Estuary
-from ffs_tenant import HOT, Tenant
-from harness import Api, Watch, check, run_tests, test_tree, weir
-from webhook_receiver import Receiver
+from support.checks import problem_of
+from support.clients.estuary import Estuary
+from support.clients.ffs_tenant import HOT, Tenant
+from support.cluster.fixture import Cluster
+from support.harness import Api, Watch, check, run_tests, test_tree, weir
+from support.polling import eventually
+from support.servers.webhook_receiver import Receiver
 
 
 def payments_and_keys_continue_on_a_new_leader(folder):

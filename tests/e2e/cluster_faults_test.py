@@ -7,9 +7,12 @@ import pathlib
 import subprocess
 import urllib.error
 
-from cluster_fixture import Cluster, eventually, problem_of
-from faults import small_disk
-from harness import check, run_tests, weir
+from support.checks import problem_of
+from support.cluster.fixture import Cluster
+from support.cluster.records import written
+from support.harness import check, run_tests, weir
+from support.node.faults import small_disk
+from support.polling import eventually
 
 
 def shifted_clock(folder, seconds):
@@ -22,10 +25,6 @@ def shifted_clock(folder, seconds):
 
 def write(member, name):
     return member.api.post("/api/v1/collections", {"name": name})
-
-
-def written(member):
-    return {item["name"] for item in member.api.everything("/api/v1/collections")}
 
 
 def is_compacted(member):

@@ -2,10 +2,11 @@
 """A cluster that loses files, a member or all its disks, and one that frees a piece."""
 import random
 
-from cluster_fixture import Cluster, eventually
-from damaged_copies_test import DATA, take_backup
-from harness import CRASHED, check, run_tests, weir, write_tree
-from model_site import Site
+from support.cluster.fixture import Cluster
+from support.contents.site_backup import DATA, take_backup
+from support.harness import CRASHED, check, run_tests, weir, write_tree
+from support.model.site import Site
+from support.polling import eventually
 
 
 def content_of(member, content):

@@ -3,25 +3,19 @@
 import json
 import shutil
 
-from cluster_fixture import Cluster, eventually, problem_of
-from harness import check, run_tests, weir
+from support.checks import problem_of
+from support.cluster.fixture import Cluster
+from support.cluster.records import check_refused, written
+from support.harness import check, run_tests, weir
+from support.polling import eventually
 
 
 def write(member, name):
     return member.api.post("/api/v1/collections", {"name": name})
 
 
-def written(member):
-    return {item["name"] for item in member.api.everything("/api/v1/collections")}
-
-
 def journal(member, upto):
     return [t for t in member.api.get("/api/v1/events", **{"from": 0}, limit=500)["items"] if t["revision"] <= upto]
-
-
-def check_refused(node, words):
-    check(not node.try_start(), f"{node.name} has started")
-    check(words in node.tail(), f"no '{words}' in: {node.tail()}")
 
 
 def a_folder_becomes_a_cluster_that_survives_its_leader(folder):

@@ -3,10 +3,11 @@
 import pathlib
 import re
 
-from cluster_fixture import problem_of
-from cluster_verify_test import block_of, damage, files_with, pin
-from harness import ROOT, check, run_tests
-from pin_cluster import Member, cluster, eventually
+from support.checks import problem_of
+from support.cluster.blocks import block_of, damage, files_with, pin
+from support.cluster.pins import Member, cluster
+from support.harness import ROOT, check, run_tests
+from support.polling import eventually_strict
 
 QUICK = ("--metric-interval", "200ms")
 
@@ -32,7 +33,7 @@ def monitoring_shows_members_copies_and_the_majority(folder: pathlib.Path) -> No
         a, b, third = c.members
         pin(a, 1)
         only = pin(third, 2, "--replication", 1, "--member", "c")
-        eventually("all is well", lambda: not attention(a) and metrics(a)['objects{state="replicated"}'] == 2)
+        eventually_strict(lambda: not attention(a) and metrics(a)['objects{state="replicated"}'] == 2, "all is well")
         check(b.api.get("/ready/cluster") == {"status": "ready"}, "a follower is not ready")
         rules = set(re.findall(r"weir_\w+", (ROOT / "cmake/packaging/prometheus-rules.yml").read_text()))
         missing = rules - set(re.findall(r"^weir_\w+", metrics_text(a), re.M))
@@ -41,7 +42,7 @@ def monitoring_shows_members_copies_and_the_majority(folder: pathlib.Path) -> No
         a.watch.wait_for(lambda e: e["kind"] == "member.failed")
         alerts = [e["kind"] for t in a.api.get("/api/v1/events", kind="alerts")["items"] for e in t["events"]]
         check("member.failed" in alerts, f"the alerts are {alerts}")
-        eventually("the loss is counted", lambda: metrics(a)["lost_objects"] == 1 and a.status(only)["holders"] == [])
+        eventually_strict(lambda: metrics(a)["lost_objects"] == 1 and a.status(only)["holders"] == [], "the loss is counted")
         seen = metrics(a)
         check(seen['members{state="failed"}'] == seen['objects{state="degraded"}'] == seen["majority"] == 1
               and seen['lag_revisions{member="c"}'] > 0, f"the metrics are {seen}")
@@ -49,7 +50,7 @@ def monitoring_shows_members_copies_and_the_majority(folder: pathlib.Path) -> No
         check([doctor(a)[name] for name in ("majority", "members", "copies")] == ["ok", "failed", "failed"], f"{doctor(a)}")
 
         b.process.kill()
-        eventually("the majority is gone", lambda: metrics(a)["majority"] == 0)
+        eventually_strict(lambda: metrics(a)["majority"] == 0, "the majority is gone")
         check(problem_of(lambda: a.api.get("/ready/cluster"))["status"] == 503, "it is ready without a majority")
         check(a.api.get("/ready") == {"status": "ready"}, "/ready changed its meaning")
         check("majority" in attention(a) and doctor(a)["majority"] == "failed", "the lost majority is not reported")
@@ -60,7 +61,7 @@ def last_run(member: Member, job: str) -> dict:
     def ended() -> dict:
         run = member.api.get(f"/api/v1/queue/jobs/{job}")["lastRun"]
         return run if run and run["state"] != "running" else {}
-    return eventually(f"{job} has run", ended)
+    return eventually_strict(ended, f"{job} has run")
 
 
 def the_check_job_covers_every_member(folder: pathlib.Path) -> None:
@@ -73,7 +74,7 @@ def the_check_job_covers_every_member(folder: pathlib.Path) -> None:
         run = last_run(a, "check")
         check(run["state"] == "failed" and run["message"].startswith("Member c:") and "Member b: Verified" in run["message"],
               f"the run is {run}")
-        eventually("the copy is repaired", lambda: files_with(core, block_of(1)))
+        eventually_strict(lambda: files_with(core, block_of(1)), "the copy is repaired")
 
 
 def jobs_stay_with_their_member(folder: pathlib.Path) -> None:
@@ -97,7 +98,7 @@ def jobs_stay_with_their_member(folder: pathlib.Path) -> None:
         a.process.stop()
         config.write_text("")
         a.start()
-        eventually("the job is removed", lambda: "nightly" not in {one["name"] for one in b("queue", "ls")})
+        eventually_strict(lambda: "nightly" not in {one["name"] for one in b("queue", "ls")}, "the job is removed")
 
 
 if __name__ == "__main__":

@@ -23,8 +23,9 @@ import time
 import urllib.error
 import urllib.request
 
-from cluster_fixture import Cluster, eventually
-from harness import ROOT, SKIPPED, Watch, check, scratch, test_tree
+from support.cluster.fixture import Cluster
+from support.harness import ROOT, SKIPPED, Watch, check, scratch, test_tree
+from support.polling import eventually
 
 sys.path.append(str(ROOT / "tests/interop"))
 import gobuild  # noqa: E402

@@ -3,10 +3,11 @@
 import json
 import random
 
-import ipld
-from accounts_test import As, create
-from cluster_fixture import Cluster, eventually
-from harness import check, run_tests
+from support.accounts.users import As, create
+from support.cluster.fixture import Cluster
+from support.harness import check, run_tests
+from support.ipfs import ipld
+from support.polling import eventually
 
 
 def pin(user, cid):

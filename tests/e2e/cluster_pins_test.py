@@ -4,10 +4,13 @@ import pathlib
 import random
 from concurrent.futures import ThreadPoolExecutor
 
-from accounts_test import As, create, refused
-from harness import check, run_tests, test_tree, weir, write_tree
-from pin_cluster import cluster, eventually, raw_cid
-from swarm import swarm_node
+from support.accounts.users import As, create
+from support.checks import refused
+from support.cluster.pins import cluster
+from support.harness import check, run_tests, test_tree, weir, write_tree
+from support.ipfs.dags import raw_cid
+from support.ipfs.swarm import swarm_node
+from support.polling import eventually_strict
 
 
 def pins_are_copied_changed_and_removed(folder: pathlib.Path) -> None:
@@ -27,14 +30,14 @@ def pins_are_copied_changed_and_removed(folder: pathlib.Path) -> None:
         b("cluster", "pin", "add", root, "--replication", "all", "--wait")
         check(len(b("cluster", "status", root)[0]["holders"]) == 3, "`all` did not reach every member")
         b("cluster", "pin", "add", root, "--replication", 1, "--member", "a", "--name", "old", "--wait")
-        eventually("two members released their copies", lambda: b.held_blocks() == third.held_blocks() == 0)
+        eventually_strict(lambda: b.held_blocks() == third.held_blocks() == 0, "two members released their copies")
         check(b.holders(root) == {a.id}, f"the status is {b.status(root)}")
 
         new = b.put(1)
         updated = b("cluster", "pin", "update", root, new, "--unpin")[0]
         check(updated["holders"] == [a.id] and updated["name"] == "old" and updated["from"] == root, f"it is {updated}")
         check([p["cid"] for p in b("cluster", "pin", "ls")] == [new], "the old pin stays")
-        eventually("the old version is gone", lambda: a.api.get("/api/v1/store")["loose"]["blocks"] == 0)
+        eventually_strict(lambda: a.api.get("/api/v1/store")["loose"]["blocks"] == 0, "the old version is gone")
 
         audit = b("cluster", "audit", root, "--at", two)[0]
         check(set(audit["holders"]) == set(pin["holders"]), f"the audit is {audit}")
@@ -47,7 +50,7 @@ def pins_are_copied_changed_and_removed(folder: pathlib.Path) -> None:
         check("HOLDERS" in weir(b.api, "cluster", "audit", root, json_lines=False), "there is no table")
 
         b("cluster", "pin", "add", new, "--expires-in", "1s")
-        eventually("the pin expired", lambda: not b("cluster", "pin", "ls"))
+        eventually_strict(lambda: not b("cluster", "pin", "ls"), "the pin expired")
         for status, wrong in ((409, {"replication": 4}), (400, {"replicationMin": 3, "replicationMax": 2}),
                               (400, {"replication": -2}), (400, {"expires": 1}), (404, {"members": ["nobody"]}),
                               (413, {"metadata": {"k": "v" * 20_000}}), (404, {"from": root})):
@@ -62,11 +65,11 @@ def pins_that_cannot_be_fetched_block_nothing(folder: pathlib.Path) -> None:
         for cid in missing:
             a.api.post("/api/v1/cluster/pins", {"cid": cid})
         check(len(a("cluster", "pin", "add", a.put(1), "--wait")[0]["holders"]) == 2, "the new pin has no copies")
-        failed = eventually("a fetch gave way", lambda: [o for o in a.objects() if o["state"] == "failed"])[0]
+        failed = eventually_strict(lambda: [o for o in a.objects() if o["state"] == "failed"], "a fetch gave way")[0]
         check(failed["holders"] == [] and failed["copies"][0]["problem"]["code"] == "timeout", f"it is {failed}")
         b.put(100 + missing.index(failed["cid"]))
         a("cluster", "recover", failed["cid"])
-        eventually("it was fetched after all", lambda: len(a.holders(failed["cid"])) == 2)
+        eventually_strict(lambda: len(a.holders(failed["cid"])) == 2, "it was fetched after all")
 
 
 def users_have_their_own_pins(folder: pathlib.Path) -> None:
@@ -75,8 +78,8 @@ def users_have_their_own_pins(folder: pathlib.Path) -> None:
         alice, eve = (As(a.api, a.api.post("/api/v1/tokens", {"name": name, "owner": name})["token"]) for name in ("alice", "eve"))
         root = alice.upload("secret", test_tree(2))["cid"]
         alice.post("/api/v1/cluster/pins", {"cid": root})
-        eventually("alice's pin has copies", lambda: any(
-            o["state"] == "replicated" and o["kind"] == "pin" for o in alice.get(f"/api/v1/cluster/status/{root}")["objects"]))
+        eventually_strict(lambda: any(o["state"] == "replicated" and o["kind"] == "pin"
+                                      for o in alice.get(f"/api/v1/cluster/status/{root}")["objects"]), "alice's pin has copies")
         for method, path in (("GET", "pins"), ("DELETE", "pins"), ("GET", "status"), ("GET", "audit")):
             refused(404, eve, method, f"/cluster/{path}/{root}")
         refused(404, eve, "DELETE", f"/cluster/pins/{root}?owner=alice")
@@ -84,7 +87,7 @@ def users_have_their_own_pins(folder: pathlib.Path) -> None:
         check(eve.get("/api/v1/cluster/pins")["items"] == eve.get("/api/v1/cluster/status")["items"] == [], "eve sees it")
 
         eve.post("/api/v1/cluster/pins", {"cid": root})
-        eventually("eve's pin failed", lambda: eve.get(f"/api/v1/cluster/status/{root}")["objects"][0]["state"] == "failed")
+        eventually_strict(lambda: eve.get(f"/api/v1/cluster/status/{root}")["objects"][0]["state"] == "failed", "eve's pin failed")
         for member in (a, b):
             refused(404, As(member.api, eve.token), "GET", f"/blocks/{root}")
         eve.request("DELETE", f"/api/v1/cluster/pins/{root}")
@@ -102,9 +105,9 @@ def pins_count_for_quotas_and_end_with_their_owner(folder: pathlib.Path) -> None
         as_bob = ("--token", bob.token, "cluster", "pin", "add", "--replication", 1, "--member", "b", "--wait")
         check(a(*as_bob, first)[0]["holders"] == [b.id], "a public DAG was not copied from its holder")
         a(*as_bob, second, expect=1)
-        eventually("the pin beyond the quota has no blocks", lambda: b.held_blocks() == 1)
+        eventually_strict(lambda: b.held_blocks() == 1, "the pin beyond the quota has no blocks")
         a.api.request("DELETE", "/api/v1/users/bob")
-        eventually("the user's pins are gone", lambda: len(b("cluster", "pin", "ls")) == 2 and b.held_blocks() == 0)
+        eventually_strict(lambda: len(b("cluster", "pin", "ls")) == 2 and b.held_blocks() == 0, "the user's pins are gone")
 
 
 def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
@@ -115,13 +118,13 @@ def ordinary_pins_are_replicated(folder: pathlib.Path) -> None:
         alone("cluster", "pin", "add", old, expect=1)
     with cluster(folder, 2) as c:
         a, b = c.members
-        eventually("the old pin reached the new member", lambda: b("cluster", "pin", "ls") and len(b.holders(old)) == 2)
+        eventually_strict(lambda: b("cluster", "pin", "ls") and len(b.holders(old)) == 2, "the old pin reached the new member")
         new = a.put(1)
         a("pin", "add", new)
         check(len(a.holders(new)) == 2, "the pin was acknowledged with one copy")
         check({p["cid"] for p in b("pin", "ls")} == {old, new}, "the other member lists other pins")
         b("pin", "rm", new)
-        eventually("the block is gone", lambda: b.held_blocks() == 1 and len(a("pin", "ls")) == 1)
+        eventually_strict(lambda: b.held_blocks() == 1 and len(a("pin", "ls")) == 1, "the block is gone")
         a("pin", "add", new)  # at once, while this member may still be releasing it
         check(len(a.holders(new)) == 2, "the second pin has too few copies")
 

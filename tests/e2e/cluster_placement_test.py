@@ -2,9 +2,10 @@
 """Placement follows the settings: regions, a raised --replication, rebalancing and expiry."""
 import pathlib
 
-from cluster_repair_test import pin_blocks, settled
-from harness import check, run_tests
-from pin_cluster import cluster, eventually
+from support.cluster.blocks import pin_blocks, settled
+from support.cluster.pins import cluster
+from support.harness import check, run_tests
+from support.polling import eventually_strict
 
 QUICK = ("--metric-interval", "200ms")
 
@@ -16,7 +17,7 @@ def a_region_gets_its_copies_back(folder: pathlib.Path) -> None:
         far.process.kill()
         settled(a, without=far.id)
         far.start()
-        eventually("both regions have every pin", lambda: all(far.id in o["holders"] for o in settled(a)))
+        eventually_strict(lambda: all(far.id in o["holders"] for o in settled(a)), "both regions have every pin")
 
 
 def a_raised_replication_applies_to_data_without_a_number(folder: pathlib.Path) -> None:
@@ -30,7 +31,7 @@ def a_raised_replication_applies_to_data_without_a_number(folder: pathlib.Path) 
             member.process.stop()
             member.process.arguments[member.process.arguments.index("--replication") + 1] = "2"
             member.start()
-        eventually("they have two copies", lambda: len(a.holders(default)) == len(a.holders(content)) == 2)
+        eventually_strict(lambda: len(a.holders(default)) == len(a.holders(content)) == 2, "they have two copies")
         check(a.status(fixed)["objects"][0]["replicationMax"] == 1, "a pin lost its own number of copies")
         check(a.api.get(f"/api/v1/cluster/pins/{default}")["metadata"] == {"k": "v"}, "the pin has other metadata")
 
@@ -41,7 +42,7 @@ def rebalancing_fills_an_empty_member(folder: pathlib.Path) -> None:
         pin_blocks(a, 24)
         check(all(o["holders"] == [a.id] for o in a.objects()), "the pins did not stay where their blocks were")
         b("cluster", "rebalance")
-        eventually("both have a share", lambda: {tuple(o["holders"]) for o in settled(a)} == {(a.id,), (b.id,)})
+        eventually_strict(lambda: {tuple(o["holders"]) for o in settled(a)} == {(a.id,), (b.id,)}, "both have a share")
 
 
 def a_lasting_pin_ends_an_expiry(folder: pathlib.Path) -> None:

@@ -2,35 +2,19 @@
 """`weir proxy`, ipfs-cluster's REST API and its IPFS proxy."""
 import base64
 import concurrent.futures
-import contextlib
 import json
 import pathlib
 import random
-import re
 import signal
-import subprocess
 import urllib.error
 import urllib.request
-from collections.abc import Iterator
 
-from harness import DEADLINE, WEIR, Api, Watch, check, run_tests, test_tree, weir, write_tree
-from pin_cluster import cluster, eventually, raw_cid
-
-
-@contextlib.contextmanager
-def proxy(*arguments: str) -> Iterator[tuple[Api, int]]:
-    with subprocess.Popen([WEIR, "proxy", "--listen", "127.0.0.1:0", "--json", *arguments], stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL, text=True) as child:
-        try:
-            yield Api(json.loads(child.stdout.readline())["proxy"]), child.pid
-            child.terminate()
-            check(child.wait(DEADLINE) == 0, "the proxy did not stop cleanly")
-        finally:
-            child.kill()
-
-
-def peak_memory(pid: int) -> int:
-    return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[1]) << 10
+from support.cluster.pins import cluster
+from support.cluster.proxy import proxy
+from support.harness import DEADLINE, Watch, check, run_tests, test_tree, weir, write_tree
+from support.ipfs.dags import raw_cid
+from support.node.processes import peak_memory
+from support.polling import eventually_strict
 
 
 def the_proxy_follows_members_and_streams(folder: pathlib.Path) -> None:
@@ -39,7 +23,7 @@ def the_proxy_follows_members_and_streams(folder: pathlib.Path) -> None:
             return {api.get("/api/v1/cluster/health", brief=1)["member"] for _ in range(6)}
 
         a, b, third = *c.members, c.add()
-        eventually("every member gets requests", lambda: answering() == {a.id, b.id, third.id})
+        eventually_strict(lambda: answering() == {a.id, b.id, third.id}, "every member gets requests")
         watch = Watch()
         watch.attach(api)
         write_tree(folder / "tree", test_tree(1))
@@ -57,7 +41,7 @@ def the_proxy_follows_members_and_streams(folder: pathlib.Path) -> None:
         a.process.kill()  # the only member that the proxy was told of
         check(a.id not in answering(), "a dead member answered")
         a.start()
-        eventually("the member gets requests again", lambda: a.id in answering())
+        eventually_strict(lambda: a.id in answering(), "the member gets requests again")
     weir(None, "proxy", "--listen", "192.0.2.1:0", "127.0.0.1:1", expect=2)
 
 
@@ -84,7 +68,7 @@ def the_proxy_shows_writes_and_moves_reads_from_a_frozen_member(folder: pathlib.
             api.request("POST", "/api/v1/collections", {"name": f"c{number}"}, token)
             check(api.request("GET", f"/api/v1/collections/c{number}", headers=token)["name"] == f"c{number}", "another collection")
 
-        eventually("every member gets requests", lambda: len(answering()) == 3)
+        eventually_strict(lambda: len(answering()) == 3, "every member gets requests")
         list(pool.map(use_at_once, range(100)))
         c.members[2].process.child.send_signal(signal.SIGSTOP)
         check(answering() <= {member.id for member in c.members[:2]}, "the frozen member has answered")

@@ -4,10 +4,10 @@ import http.client
 import json
 import signal
 
-from cluster_fixture import Cluster
-from ffs_tenant import HOT, Tenant
-from harness import DEADLINE, check, run_tests, weir
-from s3_client import S3
+from support.clients.ffs_tenant import HOT, Tenant
+from support.clients.s3 import S3
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, check, run_tests, weir
 
 
 class ResumingConnection(http.client.HTTPConnection):

@@ -2,10 +2,11 @@
 """The manual's recovery steps on the members of a cluster."""
 import shutil
 
-from cluster_fixture import Cluster, eventually
-from cluster_records import check_equal_records, check_refused, start_together, write, written
-from ffs_tenant import Tenant
-from harness import check, run_tests, weir
+from support.clients.ffs_tenant import Tenant
+from support.cluster.fixture import Cluster
+from support.cluster.records import check_equal_records, check_refused, start_together, write, written
+from support.harness import check, run_tests, weir
+from support.polling import eventually
 
 
 def restore(backup, member):

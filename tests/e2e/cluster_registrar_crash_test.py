@@ -4,8 +4,9 @@ import contextlib
 import pathlib
 import random
 
-from cluster_fixture import Cluster, Member, eventually
-from harness import CRASHED, Failure, check, run_tests, weir
+from support.cluster.fixture import Cluster, Member
+from support.harness import CRASHED, Failure, check, run_tests, weir
+from support.polling import eventually
 
 DATA = random.Random(1).randbytes(50_000)
 

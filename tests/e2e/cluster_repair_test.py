@@ -3,29 +3,12 @@
 import pathlib
 import shutil
 
-from harness import check, run_tests
-from pin_cluster import Member, cluster, eventually
+from support.cluster.blocks import pin_blocks, settled
+from support.cluster.pins import cluster
+from support.harness import check, run_tests
+from support.polling import eventually_strict
 
 QUICK = ("--replication", 2, "--metric-interval", "200ms")
-
-
-def pin_blocks(member: Member, count: int, size: int = 1000, first: int = 0) -> list[str]:
-    cids = [member.put(first + i, size) for i in range(count)]
-    for cid in cids:
-        member.api.post("/api/v1/cluster/pins", {"cid": cid})
-    settled(member)
-    member.api.request("DELETE", "/api/v1/blocks")  # only the pins keep the blocks now
-    return cids
-
-
-def settled(member: Member, without: str = "") -> list[dict]:
-    """Waits until every object has exactly its allocated copies, none of them on `without`."""
-    def look() -> list[dict]:
-        objects = member.objects()
-        done = all(o["state"] == "replicated" and without not in o["allocations"]
-                   and {c["member"] for c in o["copies"]} - {without} == set(o["allocations"]) for o in objects)
-        return objects if done else []
-    return eventually("the copies are where they belong", look)
 
 
 def a_failed_member_is_replaced_and_takes_a_share_when_it_returns(folder: pathlib.Path) -> None:
@@ -41,7 +24,7 @@ def a_failed_member_is_replaced_and_takes_a_share_when_it_returns(folder: pathli
         audit = b("cluster", "audit", cids[0], "--at", before["revision"])[0]
         check(a.id in audit["holders"] and "member a failed" in [x["reason"] for x in audit["changes"]], f"it is {audit}")
         a.start()
-        eventually("the member that returned has a share", lambda: any(a.id in o["holders"] for o in settled(b)))
+        eventually_strict(lambda: any(a.id in o["holders"] for o in settled(b)), "the member that returned has a share")
         check(all(len(o["holders"]) == 2 for o in settled(b)), "a copy was lost")
 
 
@@ -52,12 +35,12 @@ def a_short_outage_moves_nothing_and_a_wiped_store_is_refilled(folder: pathlib.P
         before = {o["cid"]: set(o["allocations"]) for o in a.objects()}
         check(b.process.stop() == 0, "the member did not stop")
         a.watch.wait_for(lambda e: e["kind"] == "member.silent" and e["subject"] == b.id)
-        eventually("it is suspected here too", lambda: third.health()[b.id]["state"] == "silent")
+        eventually_strict(lambda: third.health()[b.id]["state"] == "silent", "it is suspected here too")
         late = third("cluster", "pin", "add", third.put(99), "--wait")[0]
         check(set(late["holders"]) == {a.id, third.id}, f"a new pin went to the silent member: {late}")
         shutil.rmtree(folder / "b" / "blocks")
         b.start()
-        eventually("the wiped store is refilled", lambda: b.stored_blocks() == 6)
+        eventually_strict(lambda: b.stored_blocks() == 6, "the wiped store is refilled")
         after = {o["cid"]: set(o["allocations"]) for o in settled(a) if o["cid"] in before}
         check(after == before, "the outage moved pins")
 
@@ -67,26 +50,26 @@ def a_new_member_takes_its_share_and_a_draining_one_gives_it_up(folder: pathlib.
         a, b = c.members
         pin_blocks(a, 30)
         new = c.add()
-        eventually("the new member has a share", lambda: new.stored_blocks() >= 5)
+        eventually_strict(lambda: new.stored_blocks() >= 5, "the new member has a share")
         check(all(len(o["holders"]) == 2 for o in settled(a)), "the others did not give that up")
         a("cluster", "drain", b.id)
-        eventually("the draining member is empty", lambda: b.held_blocks() == 0)
+        eventually_strict(lambda: b.held_blocks() == 0, "the draining member is empty")
         check(all(set(o["holders"]) == {a.id, new.id} for o in settled(a)), "draining lost a copy")
 
 
 def full_members_get_nothing_and_the_last_copy_stays(folder: pathlib.Path) -> None:
     with cluster(folder, 1, *QUICK) as c:
         a, full = c.members[0], c.add("--disk-limit", "10KiB")
-        eventually("the limit is known", lambda: 0 < a.health()[full.id]["freeBytes"] <= 10 << 10)
+        eventually_strict(lambda: 0 < a.health()[full.id]["freeBytes"] <= 10 << 10, "the limit is known")
         cid = a.put(1, 200_000)
         a("pin", "add", cid, expect=1)  # it is kept, but not acknowledged with one copy
         status = a.status(cid)["objects"][0]
         check(status["state"] == "degraded" and status["allocations"] == [a.id], f"it is {status}")
         a("cluster", "drain", a.id)
-        eventually("the master was reassigned", lambda: a.status(cid)["objects"][0]["master"] == full.id)
+        eventually_strict(lambda: a.status(cid)["objects"][0]["master"] == full.id, "the master was reassigned")
         check(a.holders(cid) == {a.id} and full.stored_blocks() == 0, f"the status is {a.status(cid)}")
         roomy = c.add()
-        eventually("the copy moved to the member with room", lambda: roomy.id in a.holders(cid))
+        eventually_strict(lambda: roomy.id in a.holders(cid), "the copy moved to the member with room")
         check(a.id in a.holders(cid), "a copy was deleted below the minimum")
 
 

@@ -5,12 +5,14 @@ import sys
 import threading
 import urllib.error
 
-import harness
-from cluster_data_test import await_six_deals, upload
-from cluster_fixture import Cluster, eventually, problem_of
-from cluster_records import check_equal_records, check_refused, write, written
-from harness import WEIR, Failure, check, run_tests, weir
-from recovery import advance_to
+from support import harness
+from support.checks import problem_of
+from support.cluster.contents import await_six_deals, upload
+from support.cluster.fixture import Cluster
+from support.cluster.records import check_equal_records, check_refused, write, written
+from support.harness import WEIR, Failure, check, run_tests, weir
+from support.polling import eventually
+from support.recovery.steps import advance_to
 
 OLD = sys.argv.pop(1)
 LEVEL = 5

@@ -1,45 +1,15 @@
 #!/usr/bin/env python3
 """A copy counts only when a live member has just verified it: releases, removals, acknowledgements and scrubs."""
 import pathlib
-import random
 
-from cluster_fixture import problem_of
-from harness import Api, check, run_tests
-from pin_cluster import Member, cluster, eventually
-from swarm import swarm_node
+from support.checks import problem_of
+from support.cluster.blocks import SIZE, block_of, damage, files_with, pin
+from support.cluster.pins import cluster
+from support.harness import Api, check, run_tests
+from support.ipfs.swarm import swarm_node
+from support.polling import eventually_strict
 
 QUICK = ("--metric-interval", "200ms")
-SIZE = 100_000  # such a block has a file of its own
-
-
-def block_of(seed: int) -> bytes:
-    return random.Random(seed).randbytes(SIZE)
-
-
-def files_with(member: Member, data: bytes) -> list[pathlib.Path]:
-    def has(path: pathlib.Path) -> bool:
-        try:
-            return data in path.read_bytes()
-        except FileNotFoundError:
-            return False
-    folder = member.process.folder
-    return [path for path in (*folder.glob("blocks/*/*.data"), *folder.glob("pieces/*.piece")) if has(path)]
-
-
-def damage(member: Member, data: bytes) -> None:
-    [path] = files_with(member, data)
-    stored = bytearray(path.read_bytes())
-    stored[stored.index(data) + 10] ^= 1
-    path.chmod(0o600)
-    with path.open("r+b") as file:
-        file.write(stored)
-
-
-def pin(member: Member, seed: int, *options: object) -> str:
-    cid = member.put(seed, SIZE)
-    member("cluster", "pin", "add", cid, "--wait", *options)
-    member.api.request("DELETE", "/api/v1/blocks")  # only the pin keeps the block now
-    return cid
 
 
 def a_damaged_copy_is_repaired_before_another_is_released(folder: pathlib.Path) -> None:
@@ -50,10 +20,10 @@ def a_damaged_copy_is_repaired_before_another_is_released(folder: pathlib.Path) 
         for seed in (1, 2, 3):
             damage(b, block_of(seed))
         a("cluster", "pin", "add", fewer, "--replication", 1, "--member", "b")
-        eventually("a released one copy", lambda: a.id not in a.holders(fewer))
+        eventually_strict(lambda: a.id not in a.holders(fewer), "a released one copy")
         check(files_with(b, block_of(1)), "fewer replicas left only the damaged one")
         a("cluster", "drain", "a")
-        eventually("a is drained", lambda: a.id not in a.holders(pinned) | a.holders(content))
+        eventually_strict(lambda: a.id not in a.holders(pinned) | a.holders(content), "a is drained")
         check(files_with(b, block_of(2)) and files_with(b, block_of(3)), "the drain left only damaged copies")
 
 
@@ -64,9 +34,9 @@ def blocks_outlive_a_damaged_piece(folder: pathlib.Path) -> None:
         a("bucket", "create", "b", "--count", 1)
         (folder / "file").write_bytes(block_of(1))
         content = a("add", folder / "file", "--bucket", "b")[-1]
-        piece = eventually("it is packed", lambda: a.api.get(f"/api/v1/contents/{content['id']}")["pieces"])[0]
-        eventually("only a has the piece", lambda: any(o["cid"] == piece and o["holders"] == [a.id] for o in a.objects()))
-        eventually("the piece replaces the loose block", lambda: len(files_with(a, block_of(1))) == 1)
+        piece = eventually_strict(lambda: a.api.get(f"/api/v1/contents/{content['id']}")["pieces"], "it is packed")[0]
+        eventually_strict(lambda: any(o["cid"] == piece and o["holders"] == [a.id] for o in a.objects()), "only a has the piece")
+        eventually_strict(lambda: len(files_with(a, block_of(1))) == 1, "the piece replaces the loose block")
         damage(a, block_of(1))
         a("cluster", "drain", full.id)  # one copy of the piece is now as many as there can be
         a("cluster", "drain", c.members[2].id)
@@ -85,11 +55,11 @@ def a_removal_needs_a_verified_copy_on_a_live_member(folder: pathlib.Path) -> No
 
         damage(fourth, block_of(1))
         check("could verify" in refusal(), "the removal did not ask the other holder")
-        eventually("the copy is repaired", lambda: files_with(fourth, block_of(1)) and len(a.objects()[0]["holders"]) == 2)
+        eventually_strict(lambda: files_with(fourth, block_of(1)) and len(a.objects()[0]["holders"]) == 2, "the copy is repaired")
         fourth.process.kill()
         check("only copy" in refusal(), "a copy on a dead member counted")
         fourth.start()
-        eventually("it is back", lambda: a.health()[fourth.id]["state"] == "healthy")
+        eventually_strict(lambda: a.health()[fourth.id]["state"] == "healthy", "it is back")
         a("cluster", "remove", "c")
 
 
@@ -126,13 +96,13 @@ def a_scrub_repairs_pins_contents_and_pieces(folder: pathlib.Path) -> None:
         a("bucket", "create", "b", "--count", 1)
         (folder / "file").write_bytes(block_of(3))
         a("add", folder / "file", "--bucket", "b")
-        eventually("the piece has replaced the blocks",
-                   lambda: [path.suffix for path in files_with(b, block_of(3))] == [".piece"])
+        eventually_strict(lambda: [path.suffix for path in files_with(b, block_of(3))] == [".piece"],
+                          "the piece has replaced the blocks")
         for seed in (1, 2, 3):
             damage(b, block_of(seed))
         for seed in (1, 2, 3):
-            eventually(f"copy {seed} is repaired", lambda seed=seed: files_with(b, block_of(seed)))
-        eventually("all copies count again", lambda: all(len(o["holders"]) == 2 for o in a.objects()))
+            eventually_strict(lambda seed=seed: files_with(b, block_of(seed)), f"copy {seed} is repaired")
+        eventually_strict(lambda: all(len(o["holders"]) == 2 for o in a.objects()), "all copies count again")
 
 
 def a_slow_scrub_gives_way_to_a_release(folder: pathlib.Path) -> None:
@@ -142,7 +112,7 @@ def a_slow_scrub_gives_way_to_a_release(folder: pathlib.Path) -> None:
         b.process.stop()
         b.start()  # at one byte per second, its scrub now stays in this block
         a("cluster", "drain", "a")
-        eventually("a is drained", lambda: a.holders(cid) == {b.id})
+        eventually_strict(lambda: a.holders(cid) == {b.id}, "a is drained")
 
 
 if __name__ == "__main__":

@@ -3,9 +3,9 @@
 import collections
 import pathlib
 
-from cluster_fixture import eventually
-from harness import Api, check, run_tests, weir
-from small_files import archive_node, make_safe, sync, write_small_files
+from support.contents.small_files import archive_node, make_safe, sync, write_small_files
+from support.harness import Api, check, run_tests, weir
+from support.polling import eventually
 
 
 def summary_of(api: Api, name: str) -> dict:

@@ -9,9 +9,9 @@ import random
 import urllib.error
 import urllib.parse
 
-from harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
+from support.harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
+from support.values import MIB
 
-MIB = 1 << 20
 LARGE = random.Random(1).randbytes(3 * MIB + 5)
 
 

@@ -12,27 +12,22 @@ import subprocess
 import termios
 import urllib.parse
 
-import datasets
-from accounts_test import PASSWORD, As, create, key_of, login, refused
-from cluster_fixture import eventually
-from estuary_client import Estuary, form
-from harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
-from s3_client import S3, Signer
+from support.accounts.users import PASSWORD, As, create, key_of, login
+from support.checks import refused
+from support.clients.estuary import Estuary, form
+from support.clients.s3 import Signer
+from support.datasets import node as datasets
+from support.harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
+from support.node.s3 import s3_client
+from support.polling import eventually
+from support.releases.released_features import bearer
 
 LISTENERS = ("--s3", "127.0.0.1:0", "--kubo-api", "127.0.0.1:0")
 LARGE = random.Random(1).randbytes(1 << 20) * 24  # more than the buffers of a connection hold
 
 
-def bearer(token: str) -> dict[str, str]:
-    return {"Authorization": f"Bearer {token}"}
-
-
 def connect(base: str) -> http.client.HTTPConnection:
     return http.client.HTTPConnection(urllib.parse.urlsplit(base).netloc, timeout=DEADLINE)
-
-
-def s3_client(node: Process, key: dict) -> S3:
-    return S3(node.addresses["s3"], key["accessKey"], key["secretKey"])
 
 
 class HeldRequest:

@@ -6,7 +6,7 @@ import os
 import socket
 import urllib.parse
 
-from harness import DEADLINE, Process, check, run_tests
+from support.harness import DEADLINE, Process, check, run_tests
 
 
 class Early:

@@ -4,19 +4,12 @@ import contextlib
 import random
 import shutil
 
-from cluster_fixture import Cluster, eventually
-from harness import check, run_tests, weir, write_tree
-from model_site import Site
-from s3_client import S3
-
-DATA = random.Random(1).randbytes(100_000)
-
-
-def take_backup(site):
-    target = site.folder / "backups"
-    weir(site.api, "queue", "set", "backup", "--target", target)
-    weir(site.api, "queue", "run", "backup")
-    return eventually(lambda: max(target.glob("*Z"), default=None), "the backup")
+from support.clients.s3 import S3
+from support.cluster.fixture import Cluster
+from support.contents.site_backup import DATA, take_backup
+from support.harness import check, run_tests, weir, write_tree
+from support.model.site import Site
+from support.polling import eventually
 
 
 def entry_verdict(site, collection):

@@ -5,25 +5,13 @@ The last good copy then has no block reference, and must outlast removals, colle
 """
 import pathlib
 
-from accounts_test import As, create
-from cluster_fixture import eventually
-from damage_combinations_test import UserFile, events
-from harness import check, run_tests, weir
-from local_damage_test import (
-    FOLLOWER,
-    RECOVERED,
-    SIZE,
-    TWO_YEARS,
-    WARM_STORAGE,
-    add_folder_with,
-    await_safe,
-    case,
-    damage_first_copy,
-    files_with,
-    pack,
-    set_deal_making,
-)
-from model_site import Site
+from support.accounts.users import As, create
+from support.contents.local_damage import (FOLLOWER, RECOVERED, SIZE, TWO_YEARS, WARM_STORAGE, add_folder_with, await_safe, case,
+                                           damage_first_copy, files_with, pack, set_deal_making)
+from support.contents.user_file import UserFile, events
+from support.harness import check, run_tests, weir
+from support.model.site import Site
+from support.polling import eventually
 
 SMALL = 20_000  # Such a block goes into one of the store's own packs instead of a loose file.
 

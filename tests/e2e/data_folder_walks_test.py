@@ -3,9 +3,9 @@
 import pathlib
 import subprocess
 
-from datasets import Node, running, snapshot
-from harness import DEADLINE, WEIR, Watch, check, run_tests, write_tree
-from queue_test import ended
+from support.datasets.node import Node, running, snapshot
+from support.harness import DEADLINE, WEIR, Watch, check, run_tests, write_tree
+from support.node.jobs import ended
 
 NOTE = "is the data folder of a node"
 

@@ -8,9 +8,9 @@ import pathlib
 import shutil
 import subprocess
 
-from dataset_services import advance_until, config, control, deals_of, folder_handler, post, s3_handler, serving
-from datasets import fetch, running, snapshot, survey, until
-from harness import check, run_tests, weir, write_tree
+from support.datasets.node import fetch, running, snapshot, survey, until
+from support.datasets.services import advance_until, config, control, deals_of, folder_handler, post, s3_handler, serving
+from support.harness import check, run_tests, weir, write_tree
 
 MINERS = [{"address": "f01000", "status": True, "reachability": "reachable", "isoCode": "DE", "score": "90",
            "storageDeals": {"successRate": "0.60"}},

@@ -5,10 +5,10 @@ import pathlib
 import random
 import shutil
 
-from cluster_fixture import eventually
-from dataset_services import advance_until, config, control, deals_of
-from datasets import Node, fetch, running, snapshot, until
-from harness import check, run_tests, weir, write_tree
+from support.datasets.node import Node, fetch, running, snapshot, until
+from support.datasets.services import advance_until, config, control, deals_of
+from support.harness import check, run_tests, weir, write_tree
+from support.polling import eventually
 
 
 def noise(size: int) -> bytes:

@@ -7,9 +7,9 @@ import random
 import shutil
 import subprocess
 
-from dataset_services import advance_until, deals_of, dns_server, serving, standalone_devnet
-from datasets import Node, running, snapshot, survey, until
-from harness import CRASHED, DEADLINE, WEIR, Api, Skipped, check, run_tests, weir, write_tree
+from support.datasets.node import Node, running, snapshot, survey, until
+from support.datasets.services import advance_until, deals_of, dns_server, serving, standalone_devnet
+from support.harness import CRASHED, DEADLINE, WEIR, Api, Skipped, check, run_tests, weir, write_tree
 
 CRASH_POINTS = ["dataset.planned", "dataset.generated", "dataset.committed", "dataset.indexed",
                 "deal.intended", "deal.signed", "deal.sent", "deal.answered", "deal.committed"]

@@ -8,9 +8,9 @@ import shutil
 import subprocess
 from typing import Any
 
-from dataset_services import Answer, advance_until, config, s3_handler, serving, standalone_devnet
-from datasets import Node, fetch, running, snapshot
-from harness import DEADLINE, WEIR, Api, check, run_tests, weir, write_tree
+from support.datasets.node import Node, fetch, running, snapshot
+from support.datasets.services import Answer, advance_until, config, s3_handler, serving, standalone_devnet
+from support.harness import DEADLINE, WEIR, Api, check, run_tests, weir, write_tree
 
 
 def attributes(top: pathlib.Path) -> dict[str, tuple[int, int]]:

@@ -7,9 +7,9 @@ import pathlib
 import resource
 import shutil
 
-from datasets import Node, fetch, running, snapshot, survey, until
-from faults import as_ordinary_user
-from harness import CRASHED, check, run_tests, weir, write_tree
+from support.datasets.node import Node, fetch, running, snapshot, survey, until
+from support.harness import CRASHED, check, run_tests, weir, write_tree
+from support.node.faults import as_ordinary_user
 
 
 def check_cars(node: Node, folder: pathlib.Path, made: dict) -> None:

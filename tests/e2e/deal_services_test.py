@@ -2,9 +2,10 @@
 """weir doctor names the service of deals whose calls the chain node refuses, until they succeed."""
 import pathlib
 
-from cluster_fixture import eventually
-from doctor_test import LISTENERS, proxy, started
-from harness import Api, check, run_tests, weir
+from support.harness import Api, check, run_tests, weir
+from support.node.processes import LISTENERS, started
+from support.polling import eventually
+from support.servers.stubs import proxy
 
 REFUSAL = {"error": {"code": 1, "message": "the state is damaged"}}
 CALLS = {"miner_selector": "StateListMiners", "wallet": "StateSearchMsg",

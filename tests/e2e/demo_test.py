@@ -5,7 +5,7 @@ import os
 import signal
 import subprocess
 
-from harness import DEADLINE, WEIR, Api, check, run_tests, test_tree, weir, write_tree
+from support.harness import DEADLINE, WEIR, Api, check, run_tests, test_tree, weir, write_tree
 
 
 def demo_environment(folder):

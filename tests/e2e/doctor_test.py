@@ -1,53 +1,12 @@
 #!/usr/bin/env python3
 """weir doctor against a devnet, and against a proxy that makes the devnet answer like a badly configured Lotus."""
-import contextlib
-import http.server
 import json
-import threading
-import urllib.request
 
-from harness import Api, Process, check, devnet_node, run_tests, weir
+from support.harness import Api, check, devnet_node, run_tests, weir
+from support.node.processes import LISTENERS, started
+from support.servers.stubs import proxy
 
-LISTENERS = ["--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0"]
 NO_EVENTS = {"error": {"code": 1, "message": "module disabled, enable with Events.EnableActorEventsAPI"}}
-
-
-@contextlib.contextmanager
-def started(folder, name, *arguments):
-    process = Process(name, folder / name, [*arguments, "--data", folder / name]).start()
-    try:
-        check(process.wait_ready(), f"{name} ended: {process.tail()}")
-        yield process.addresses
-    finally:
-        process.kill()
-
-
-@contextlib.contextmanager
-def proxy(target, replies):
-    """Forwards JSON-RPC calls except those in `replies`. Its clock says 2001."""
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_POST(self):
-            body = self.rfile.read(int(self.headers["Content-Length"]))
-            call = json.loads(body)
-            if reply := replies.get(call["method"].removeprefix("Filecoin.")):
-                answer = json.dumps({"jsonrpc": "2.0", "id": call["id"], **reply}).encode()
-            else:
-                answer = urllib.request.urlopen(target, body).read()
-            self.send_response(200)
-            self.send_header("Content-Length", str(len(answer)))
-            self.end_headers()
-            self.wfile.write(answer)
-
-        def date_time_string(self, _=None):
-            return "Mon, 01 Jan 2001 00:00:00 GMT"
-
-        def log_message(self, *_):
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}/rpc/v1"
-        server.shutdown()
 
 
 def expect(api, status, wanted):

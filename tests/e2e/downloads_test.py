@@ -11,17 +11,15 @@ import signal
 import urllib.request
 from collections.abc import Iterator
 
-import ipld
-from cluster_fixture import eventually
-from harness import DEADLINE, Api, Process, check, run_tests
-from local_space_test import MIB, slow_download
-from s3_client import S3
+from support.clients.s3 import S3
+from support.clients.slow_download import slow_download
+from support.harness import DEADLINE, Api, Process, check, run_tests
+from support.ipfs import ipld
+from support.node.processes import bytes_read_by
+from support.polling import eventually
+from support.values import MIB
 
 WAYS = ("api", "s3", "gateway", "kubo")
-
-
-def bytes_read_by(process: Process) -> int:
-    return int(pathlib.Path(f"/proc/{process.child.pid}/io").read_text().split()[1])
 
 
 class Node:

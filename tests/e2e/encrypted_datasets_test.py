@@ -5,14 +5,15 @@ import random
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 
-from cluster_fixture import Cluster, eventually
-from dataset_services import advance_until, config, control, folder_handler, serving
-from datasets import Node, running, snapshot, until
-from encrypted_reads_test import flip_byte
-from encryption_test import decrypt_with_age, export_identities, secret
-from faults import refused
-from harness import check, run_tests, weir, write_tree
-from replication_options_test import complete, raise_minimum
+from support.cluster.fixture import Cluster
+from support.contents.encryption import decrypt_with_age, export_identities, secret
+from support.datasets.node import Node, running, snapshot, until
+from support.datasets.replications import complete, raise_minimum
+from support.datasets.services import advance_until, config, control, folder_handler, serving
+from support.harness import check, run_tests, weir, write_tree
+from support.node.faults import refused
+from support.node.files import flip_bits
+from support.polling import eventually
 
 FILES = {"private-name-1": secret("one", 150_000), "folder/private-name-2": secret("two", 150_000)}
 
@@ -65,7 +66,7 @@ def cars_are_generated_again_only_from_the_same_source(folder: pathlib.Path) -> 
         made = prepare(node, "--encrypt")
         intact = packs(node)
         for name in intact:
-            flip_byte(node.data / "pieces" / name, 100)
+            flip_bits(node.data / "pieces" / name, 100)
         check(not node.api.post("/api/v1/store/check", {})["whole"], "the check misses the damage")
         node.api.post("/api/v1/store/check", {"repair": True})
         until("the repair", lambda: packs(node) == intact, node)

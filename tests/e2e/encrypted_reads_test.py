@@ -3,15 +3,17 @@
 import pathlib
 import random
 import shutil
-from typing import Any
 
-from backup_restore_test import start_again, take_backup
-from cluster_fixture import Cluster, eventually
-from datasets import fetch
-from encryption_test import add, close_buckets, content_of, download, piece_of, read_from_provider, store
-from harness import Api, Process, check, devnet_node, run_tests, weir
+from support.cluster.fixture import Cluster
+from support.contents.encryption import add, close_buckets, content_of, download, piece_of, read_from_provider, store
+from support.datasets.node import fetch
+from support.harness import Api, Process, check, devnet_node, run_tests, weir
+from support.node.backups import start_again, take_backup
+from support.node.files import flip_bits
+from support.node.processes import bytes_read_by
+from support.polling import eventually
+from support.values import Json
 
-Json = dict[str, Any]
 DATA = random.Random(1).randbytes(300_000)
 
 
@@ -21,14 +23,6 @@ def files_of(node: Process) -> list[str]:
 
 def pack_of(node: Process) -> pathlib.Path:
     return next((node.folder / "pieces").glob("*.plain"))
-
-
-def flip_byte(path: pathlib.Path, offset: int) -> None:
-    with path.open("r+b") as file:
-        file.seek(offset)
-        byte = file.read(1)[0]
-        file.seek(offset)
-        file.write(bytes([byte ^ 1]))
 
 
 def deals_of(api: Api, content: Json, state: str = "active") -> list[Json]:
@@ -42,11 +36,6 @@ def offload(node: Process, api: Api, content: Json) -> None:
 
 def read(api: Api, content: Json, path: str = "") -> bytes:
     return api.request("GET", f"/api/v1/contents/{content['id']}/data/{path}", raw=True)
-
-
-def bytes_read_by(process: Process) -> int:
-    """Includes what it has sent from files."""
-    return int(pathlib.Path(f"/proc/{process.child.pid}/io").read_text().split()[1])
 
 
 def offloaded_data_is_read_and_restored_despite_a_lying_provider(folder: pathlib.Path) -> None:
@@ -130,7 +119,7 @@ def a_changed_pack_sends_nothing_and_a_lost_list_is_rebuilt(folder: pathlib.Path
         close_buckets(api, [add(api, "again", DATA, copies=2)])
         eventually(lambda: api.get("/api/v1/deals", state="proposed")["items"], "the second deal")
         pack.with_suffix(".cids").unlink()
-        flip_byte(pack, len(intact) - 200)  # in the block offsets, where no read of a block finds it
+        flip_bits(pack, len(intact) - 200)  # in the block offsets, where no read of a block finds it
         set_providers("queued=off")
         watch.wait_for(lambda e: e["kind"] == "store.damaged")
         eventually(lambda: pack.read_bytes() == intact, "the repair from the first provider")
@@ -147,9 +136,9 @@ def the_store_check_finds_and_repairs_a_damaged_pack(folder: pathlib.Path) -> No
         store(api, add(api, "data", DATA))
         pack = pack_of(node)
         intact = pack.read_bytes()
-        flip_byte(pack.with_suffix(".cids"), 20)
+        flip_bits(pack.with_suffix(".cids"), 20)
         check(api.post("/api/v1/store/check", {"repair": True})["whole"], "a damaged CID list counts as lost data")
-        flip_byte(pack, 100_000)
+        flip_bits(pack, 100_000)
         check(not api.post("/api/v1/store/check", {})["whole"], "the check misses the damage")
         api.post("/api/v1/store/check", {"repair": True})
         eventually(lambda: pack.read_bytes() == intact, "the repair")
@@ -169,7 +158,7 @@ def a_check_without_repair_gets_a_damaged_name_list_from_a_provider(folder: path
         eventually(lambda: deals_of(api, content)[0]["check"] == "passed", "the retrieval check")
         pack, provider = pack_of(node), deals_of(api, content)[0]["provider"]
         intact = pack.read_bytes()
-        flip_byte(pack, intact.index(b'{"list":'))
+        flip_bits(pack, intact.index(b'{"list":'))
         weir(api, "devnet", "set", provider, "corrupt-retrieval=on")
         check(not api.post("/api/v1/store/check", {})["whole"], "the check misses the damage")
         reported = eventually(failures, "the failed repair")

@@ -5,9 +5,9 @@ import random
 import urllib.parse
 import urllib.request
 
-from estuary_client import LEVEL_OF, NOT_IMPLEMENTED, Estuary, form, succeeded
-from harness import DEADLINE, check, devnet_node, run_tests
-from swarm import swarm_node
+from support.clients.estuary import LEVEL_OF, NOT_IMPLEMENTED, Estuary, form, succeeded
+from support.harness import DEADLINE, check, devnet_node, run_tests
+from support.ipfs.swarm import swarm_node
 
 FOO = "bafkreifvxooyaffa7gy5mhrb46lnpdom34jvf4r42mubf5efbodyvzeujq"
 CONTENT = ("id createdAt updatedAt cid name userId description size type active offloaded replication aggregatedIn "

@@ -7,8 +7,8 @@ import shutil
 import subprocess
 import urllib.error
 
-from faults import bucket_and_upload, event, nothing_is_sent_twice, run_weir, six_with_six, small_disk
-from harness import check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
+from support.harness import check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
+from support.node.faults import bucket_and_upload, event, nothing_is_sent_twice, run_weir, six_with_six, small_disk
 
 
 def shim(folder, **settings):

@@ -4,10 +4,9 @@ import os
 import socket
 import subprocess
 
-from faults import (answer, as_ordinary_user, bucket_and_upload, event, nothing_is_sent_twice, peak_memory, refused,
-                    run_weir, six_with_six)
-from harness import (DEADLINE, WEIR, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree,
-                     weir, write_tree)
+from support.harness import DEADLINE, WEIR, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
+from support.node.faults import (answer, as_ordinary_user, bucket_and_upload, event, nothing_is_sent_twice, peak_memory, refused, run_weir,
+                                 six_with_six)
 
 
 # ---- what the caller gives

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: deals that somebody else made."""
-from ffs_tenant import COLD, Tenant, active, refused
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import COLD, Tenant, active, refused
+from support.harness import check, devnet_node, run_tests, weir
 
 FIELDS = ("piece", "paddedSize", "provider", "label", "start", "end", "id", "sector", "sectorStart")
 

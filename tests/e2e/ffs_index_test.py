@@ -2,8 +2,8 @@
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: what is known of providers, and what follows from it."""
 import random
 
-from ffs_tenant import COLD, Tenant, active, ids_of
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import COLD, Tenant, active, ids_of
+from support.harness import check, devnet_node, run_tests, weir
 
 
 def change(api, watch, **settings):

@@ -2,8 +2,8 @@
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: general, configs, jobs."""
 import threading
 
-from ffs_tenant import BOTH, COLD, ENDS, HOT, NONE, Tenant, active, refused, sealing, uuids
-from harness import CRASHED, DEADLINE, check, devnet_node, run_tests
+from support.clients.ffs_tenant import BOTH, COLD, ENDS, HOT, NONE, Tenant, active, refused, sealing, uuids
+from support.harness import CRASHED, DEADLINE, check, devnet_node, run_tests
 
 
 def g1_g3_g4_push_default_config(folder):

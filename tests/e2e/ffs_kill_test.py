@@ -17,9 +17,9 @@ import random
 import sys
 import urllib.error
 
-from ffs_tenant import ENDS, Tenant, active
-from harness import check
-from kills import KilledFlow, all_points, kill_main
+from support.clients.ffs_tenant import ENDS, Tenant, active
+from support.harness import check
+from support.node.kills import KilledFlow, all_points, kill_main
 
 QUICK = ["ffs.enqueued", "ffs.begun", "ffs.hot_done", "ffs.terms_open", "ffs.cancelled"]
 # What else a job goes through, in rooms that do not know of it.

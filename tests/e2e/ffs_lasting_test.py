@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: what keeps a CID through losses and silence."""
-from ffs_tenant import ENDS, Tenant, active
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import ENDS, Tenant, active
+from support.harness import check, devnet_node, run_tests, weir
 
 LASTING = {"hot": {"enabled": True, "allowUnfreeze": True}, "cold": {"enabled": True}, "repairable": True}
 

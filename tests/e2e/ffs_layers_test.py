@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: both layers, records, logs, wallets."""
-from ffs_tenant import BOTH, COLD, ENDS, HOT, Tenant, active, ids_of, refused, uuids
-from harness import check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.clients.ffs_tenant import BOTH, COLD, ENDS, HOT, Tenant, active, ids_of, refused, uuids
+from support.harness import check, devnet_node, run_tests, same_trees, weir, write_tree
 
 
 def f1_f2_f3_filters(folder):

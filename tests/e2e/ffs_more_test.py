@@ -4,8 +4,8 @@ import json
 import urllib.parse
 import urllib.request
 
-from ffs_tenant import BOTH, COLD, ENDS, HOT, NONE, Tenant, active, refused, sealing
-from harness import DEADLINE, Api, check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import BOTH, COLD, ENDS, HOT, NONE, Tenant, active, refused, sealing
+from support.harness import DEADLINE, Api, check, devnet_node, run_tests, weir
 
 
 def g9_consistent_over_pushes(folder):

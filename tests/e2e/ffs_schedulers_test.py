@@ -2,8 +2,8 @@
 """Scenarios of FFS on the devnet, named as in tests/ffs-scenarios.md: several schedulers, and what the configuration gives each."""
 import contextlib
 
-from ffs_tenant import BOTH, HOT, Tenant, active, ids_of, refused, sealing
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import BOTH, HOT, Tenant, active, ids_of, refused, sealing
+from support.harness import check, devnet_node, run_tests, weir
 
 
 def miners(folder):
@@ -120,7 +120,7 @@ def a_configuration_that_makes_no_sense(folder):
 
 def weir_refuses(folder, file):
     import subprocess
-    from harness import WEIR
+    from support.harness import WEIR
     done = subprocess.run([WEIR, "node", "--data", folder / "none", "--devnet", "--config", file, "--api", "127.0.0.1:0"],
                           capture_output=True, text=True, timeout=60)
     check(done.returncode in (1, 2), f"ended with {done.returncode}: {done.stderr}")

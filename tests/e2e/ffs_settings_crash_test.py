@@ -4,8 +4,8 @@ import contextlib
 import pathlib
 from collections.abc import Callable
 
-from harness import CRASHED, check, run_tests
-from swarm import SwarmNode, swarm_node
+from support.harness import CRASHED, check, run_tests
+from support.ipfs.swarm import SwarmNode, swarm_node
 
 INSTANCES = "/api/v1/ffs/instances"
 

@@ -5,7 +5,7 @@ import json
 import urllib.error
 import urllib.request
 
-from harness import DEADLINE, check, devnet_node, run_tests, weir
+from support.harness import DEADLINE, check, devnet_node, run_tests, weir
 
 
 def bearer(token):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Deals that stick: how long a job of FFS waits for them, in all and in each state."""
-from ffs_tenant import Tenant, sealing
-from harness import check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import Tenant, sealing
+from support.harness import check, devnet_node, run_tests, weir
 
 
 def s9_a_deal_that_sticks_ends_with_the_timeout(folder):

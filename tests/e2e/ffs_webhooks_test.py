@@ -3,10 +3,10 @@
 import json
 import time
 
-from faults import run_weir
-from ffs_tenant import HOT, Tenant, refused
-from harness import DEADLINE, check, devnet_node, run_tests
-from webhook_receiver import Receiver, is_signed
+from support.clients.ffs_tenant import HOT, Tenant, refused
+from support.harness import DEADLINE, check, devnet_node, run_tests
+from support.node.faults import run_weir
+from support.servers.webhook_receiver import Receiver, is_signed
 
 
 def v1_events_are_delivered_and_signed(folder):

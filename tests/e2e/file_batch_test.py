@@ -8,12 +8,12 @@ import socket
 import urllib.parse
 from collections.abc import Callable
 
-from cluster_fixture import problem_of
-from datasets import Node, snapshot
-from faults import answer, refused, six_with_six
-from harness import DEADLINE, Api, check, devnet_node, run_tests, weir, write_tree
-from ipld import varint
-from told_node import CID, ID, command, node_that, say
+from support.checks import problem_of
+from support.datasets.node import Node, snapshot
+from support.harness import DEADLINE, Api, check, devnet_node, run_tests, weir, write_tree
+from support.ipfs.ipld import varint
+from support.node.faults import answer, refused, six_with_six
+from support.servers.told_node import CID, ID, command, node_that, say
 
 Request = http.server.BaseHTTPRequestHandler
 

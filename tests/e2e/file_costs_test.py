@@ -4,8 +4,8 @@ import pathlib
 import struct
 import subprocess
 
-import small_files
-from harness import check, run_tests
+from support.contents import small_files
+from support.harness import check, run_tests
 
 FILES = 2000
 # For each file. The rows are the puts and deletions of all databases, with indexes and history.

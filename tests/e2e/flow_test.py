@@ -2,13 +2,10 @@
 """The rules of buckets on the devnet's clock: age, schedule, count, top-up after a slash, renewal, GC."""
 import re
 
-from harness import check, devnet_node, run_tests, test_tree, weir
+from support.harness import check, devnet_node, run_tests, test_tree, weir
+from support.node.faults import event
 
 SMALL = {"a.bin": b"x" * 30_000}
-
-
-def event(kind, subject=None):
-    return lambda e: e["kind"] == kind and (subject is None or e["subject"] == subject)
 
 
 def bucket_of(api, content):

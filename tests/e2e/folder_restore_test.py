@@ -2,11 +2,11 @@
 """Restoring a folder inside its collection, and the cost of all that an owner keeps."""
 import pathlib
 
-from accounts_test import create, refused
-from cluster_fixture import eventually
-from harness import check, devnet_node, run_tests, weir
-from pinning_service_test import same
-from versions_test import Files
+from support.accounts.users import create
+from support.checks import refused, same
+from support.contents.versions import Files
+from support.harness import check, devnet_node, run_tests, weir
+from support.polling import eventually
 
 
 def a_folder_is_restored_as_new_versions(folder: pathlib.Path) -> None:

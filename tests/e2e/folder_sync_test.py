@@ -3,8 +3,8 @@
 import json
 import os
 
-from faults import run_weir
-from harness import check, devnet_node, run_tests, weir, write_tree
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import run_weir
 
 
 def stored_paths(api, collection):

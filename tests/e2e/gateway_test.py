@@ -8,21 +8,15 @@ import pathlib
 import random
 import tarfile
 import urllib.parse
-from typing import NamedTuple
 
-from harness import DEADLINE, Process, check, devnet_node, run_tests, weir, write_tree
-from ipld import DAG_CBOR, RAW, block, car, cbor_link, inlined, read_blocks, text
+from support.clients.gateway import Response, expect
+from support.harness import DEADLINE, Process, check, devnet_node, run_tests, weir, write_tree
+from support.ipfs.ipld import DAG_CBOR, RAW, block, car, cbor_link, inlined, read_blocks, text
+from support.values import MIB
 
-MIB = 1 << 20
 LARGE = random.Random(1).randbytes(3 * MIB + 5)
 FILES = {"index.html": b"<p>home", "sub/a b.txt": b"hello", "sub/<b>": b"{}", "sub/large": LARGE}
 HELLO = text(block(RAW, b"hello")[0])
-
-
-class Response(NamedTuple):
-    status: int
-    headers: http.client.HTTPMessage
-    body: bytes
 
 
 def fetch(node: Process, path: str, method: str = "GET", **headers: str) -> Response:
@@ -33,15 +27,6 @@ def fetch(node: Process, path: str, method: str = "GET", **headers: str) -> Resp
         return Response(response.status, response.headers, response.read())
     finally:
         connection.close()
-
-
-def expect(response: Response, status: int, body: bytes | None = None, **headers: str | None) -> Response:
-    check(response.status == status, f"status {response.status}, not {status}: {response.body[:300]!r}")
-    check(body is None or response.body == body, f"body {response.body[:300]!r}")
-    for name, value in headers.items():
-        actual = response.headers[name.replace("_", "-")]
-        check(actual == value, f"{name} is {actual!r}, not {value!r}")
-    return response
 
 
 def tar_files(archive: bytes) -> dict[str, bytes]:

@@ -4,7 +4,7 @@ import re
 import shutil
 import subprocess
 
-from harness import ROOT, Skipped, check, run_tests, weir
+from support.harness import ROOT, Skipped, check, run_tests, weir
 
 ORDINALS, SCHEMA = "messages/rpc/operations.ordinals", "messages/rpc/operations.capnp"
 NOTICE = "This page is generated from the program"

@@ -4,7 +4,7 @@ rate-limited chain endpoint and an outage of the node during the transfers."""
 import contextlib
 import json
 
-from harness import Api, Process, Watch, check, run_tests, same_trees, test_tree, weir, write_tree
+from support.harness import Api, Process, Watch, check, run_tests, same_trees, test_tree, weir, write_tree
 
 TWINS = ("f01000", "f01001")  # one operator
 INTERRUPTED = ("f01002", "f01003", "f01004")  # have part of the piece when the node dies

@@ -4,8 +4,8 @@ import json
 import urllib.parse
 import urllib.request
 
-from harness import DEADLINE, check, devnet_node, run_tests
-from small_files import make_safe, offload, sync, write_small_files
+from support.contents.small_files import make_safe, offload, sync, write_small_files
+from support.harness import DEADLINE, check, devnet_node, run_tests
 
 FILES = 30
 MILESTONES = {"content.stored": "stored", "content.assigned": "in_bucket", "content.packed": "packed", "content.active": "active",

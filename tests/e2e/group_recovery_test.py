@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """Contents that share a group come back from the catalog, even without the part that has their group."""
-from harness import check, run_tests
-from recover_lists_test import CATALOG, Files, data_of, same, world
+from support.checks import same
+from support.contents.versions import Files
+from support.harness import check, run_tests
+from support.recovery.world import CATALOG, world
+from support.values import data_of
 
 PATHS = ("a", "b", "c")
 

@@ -7,10 +7,10 @@ import pathlib
 import random
 from collections.abc import Callable
 
-from cluster_fixture import eventually
-from guide_runner import Guide, Reader, Step, check_against_help, commands_of, page_text
-from harness import ROOT, check, run_tests, write_tree
-from webhook_receiver import Receiver
+from support.clients.guide_runner import Guide, Reader, Step, check_against_help, commands_of, page_text
+from support.harness import ROOT, check, run_tests, write_tree
+from support.polling import eventually
+from support.servers.webhook_receiver import Receiver
 
 SAMPLES = ["photos/2024/a.jpg", "photos/big.iso", "photos/notes.txt", "Pictures/2026/beach.jpg", "Pictures/2026/a.jpg", "Pictures/a.jpg",
            "films/2024/film.mp4", "projects/plan.txt", "project/main.c", "project/.git/HEAD", "dataset/a.bin", "data/survey/2024/a.fits",

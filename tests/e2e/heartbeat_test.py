@@ -1,54 +1,16 @@
 #!/usr/bin/env python3
 """--heartbeat, against a push monitor on loopback."""
-import contextlib
 import json
 import pathlib
 import subprocess
-from collections.abc import Iterator
 
-from cluster_fixture import Cluster, eventually
-from dataset_services import Answer, advance_until, control, serving
-from datasets import Node, running
-from harness import DEADLINE, WEIR, Api, check, run_tests
-from sleeping_node import funded_node
-
-SECRET = "s3cr3t-t0ken"
-
-
-class Monitor:
-    def __init__(self) -> None:
-        self.url = ""
-        self.requests: list[tuple[str, str, dict[str, str]]] = []
-        self.answer: Answer = (200, {}, b"OK")
-
-    def handle(self, method: str, path: str, query: dict[str, str], *_: object) -> Answer:
-        self.requests.append((method, path, query))
-        return self.answer
-
-    def options(self, name: str = "node") -> tuple[str, ...]:
-        return "--heartbeat", f"{self.url}/{name}/{SECRET}?status=up&ping=", "--heartbeat-interval", "100ms"
-
-    def count(self, name: str = "node") -> int:
-        return sum(path.startswith(f"/{name}/") for _, path, _ in self.requests)
-
-    def await_beats(self, name: str = "node") -> None:
-        before = self.count(name)
-        eventually(lambda: self.count(name) >= before + 3, f"the heartbeats of {name}")
-
-
-@contextlib.contextmanager
-def push_monitor() -> Iterator[Monitor]:
-    monitor = Monitor()
-    with serving(monitor.handle) as monitor.url:
-        yield monitor
-
-
-def doctor(api: Api) -> dict[str, str]:
-    return next(found for found in api.get("/api/v1/doctor")["checks"] if found["name"] == "heartbeat")
-
-
-def await_doctor(api: Api, status: str, text: str) -> None:
-    eventually(lambda: (found := doctor(api))["status"] == status and text in found["detail"], f"the check to say '{text}'")
+from support.cluster.fixture import Cluster
+from support.datasets.node import Node, running
+from support.datasets.services import advance_until, control
+from support.datasets.sleeping_node import funded_node
+from support.harness import DEADLINE, WEIR, check, run_tests
+from support.polling import eventually
+from support.servers.push_monitor import SECRET, Monitor, await_doctor, push_monitor
 
 
 def check_silent(monitor: Monitor, name: str, folder: pathlib.Path) -> None:

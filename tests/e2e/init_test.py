@@ -8,11 +8,12 @@ import re
 import subprocess
 import tomllib
 
-from cluster_fixture import Cluster, eventually
-from faults import event, refused, run_weir
-from harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
-from warm_devnet import WarmDevnet
-from warm_test import Site
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import event, refused, run_weir
+from support.polling import eventually
+from support.warm.devnet import WarmDevnet
+from support.warm.site import Site
 
 FREE_PORTS = [word for name in ("api", "gateway", "pieces") for word in ("--set", f"{name}=127.0.0.1:0")]
 

@@ -4,8 +4,8 @@ import json
 import re
 import subprocess
 
-from harness import ROOT, WEIR, Api, Process, Skipped, check, devnet_node, run_tests, weir
-from header_functions import Function, functions_of, lost_functions
+from support.harness import ROOT, WEIR, Api, Process, Skipped, check, devnet_node, run_tests, weir
+from support.releases.header_functions import Function, functions_of, lost_functions
 
 SIZE = 3_000_000
 

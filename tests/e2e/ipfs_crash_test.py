@@ -4,9 +4,9 @@ import contextlib
 import pathlib
 from collections.abc import Iterator
 
-import ipld
-from harness import CRASHED, check, run_tests
-from swarm import SwarmNode, swarm_node
+from support.harness import CRASHED, check, run_tests
+from support.ipfs import ipld
+from support.ipfs.swarm import SwarmNode, swarm_node
 
 ABSENT = ipld.text(ipld.block(ipld.RAW, b"absent")[0])
 

@@ -1,44 +1,21 @@
 #!/usr/bin/env python3
 """A node among other peers: reads over Kubo's RPC, providers without addresses, timeouts, and restored names."""
 import contextlib
-import http.server
 import json
 import pathlib
 import random
 import shutil
 import socket
-import threading
 import urllib.request
-from collections.abc import Callable, Iterator
 
-from harness import DEADLINE, check, run_tests
-from ipfs_test import NOWHERE, await_peers, unknown_peer_id
-from kubo_rpc_test import Rpc, same
-from routing_test import wait_until
-from swarm import Json, SwarmNode, swarm_node
-
-KUBO = ("--kubo-api", "127.0.0.1:0")
-
-
-@contextlib.contextmanager
-def router(answer: Callable[[str], list[Json]]) -> Iterator[tuple[str, list[str]]]:
-    """A delegated router. Yields its URL and the paths that it was asked for."""
-    asked: list[str] = []
-
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            asked.append(self.path)
-            self.send_response(200)
-            self.end_headers()
-            self.wfile.write(json.dumps({"Peers" if "/peers/" in self.path else "Providers": answer(self.path)}).encode())
-
-        def log_message(self, *_: object) -> None:
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", asked
-        server.shutdown()
+from support.checks import same
+from support.clients.kubo_rpc import KUBO_API, Rpc
+from support.harness import DEADLINE, check, run_tests
+from support.ipfs.dags import NOWHERE
+from support.ipfs.peers import await_peers, unknown_peer_id, wait_until
+from support.ipfs.swarm import SwarmNode, swarm_node
+from support.servers.stubs import router
+from support.values import Json
 
 
 def join(node: SwarmNode) -> None:
@@ -47,7 +24,7 @@ def join(node: SwarmNode) -> None:
 
 def a_read_keeps_its_provider_and_reads_ahead(folder: pathlib.Path) -> None:
     data = random.Random(1).randbytes(400 * 2048)
-    with swarm_node(folder / "holder", "--dht", "off", *KUBO) as holder:
+    with swarm_node(folder / "holder", "--dht", "off", *KUBO_API) as holder:
         root = Rpc(holder)("add", files={"file": data}, chunker="size-2048", cid_version=1)[0]["Hash"]
 
         def answer(path: str) -> list[Json]:
@@ -56,7 +33,7 @@ def a_read_keeps_its_provider_and_reads_ahead(folder: pathlib.Path) -> None:
                 return [{"ID": holder.id, "Addrs": [holder.address]}]
             return [{"ID": holder.id, "Addrs": []}] if root in path else []
 
-        with router(answer) as (url, asked), swarm_node(folder / "reader", "--dht", "off", "--routers", url, *KUBO) as reader:
+        with router(answer) as (url, asked), swarm_node(folder / "reader", "--dht", "off", "--routers", url, *KUBO_API) as reader:
             same(Rpc(reader).raw("cat", root), data)
             check(len(asked) < 10, f"the router was asked {len(asked)} times")
             sent = holder.traffic("blocksSent")
@@ -72,7 +49,7 @@ def a_read_keeps_its_provider_and_reads_ahead(folder: pathlib.Path) -> None:
 
 
 def the_option_timeout_ends_a_command_and_its_fetch(folder: pathlib.Path) -> None:
-    with swarm_node(folder / "node", "--fetch-timeout", 3600, *KUBO) as node:
+    with swarm_node(folder / "node", "--fetch-timeout", 3600, *KUBO_API) as node:
         rpc = Rpc(node)
         for _ in range(130):  # more than the reads that may wait at once
             same(rpc.refused(500, "block/stat", NOWHERE, timeout="10ms"), "context deadline exceeded")
@@ -139,7 +116,7 @@ def a_name_continues_after_a_restore_and_on_another_node(folder: pathlib.Path) -
 
 def only_a_public_block_is_announced_on_request(folder: pathlib.Path) -> None:
     (folder / "file").write_bytes(b"private")
-    with swarm_node(folder / "hub") as hub, swarm_node(folder / "node", "--bootstrap", hub.address, "--share", "all", *KUBO) as node:
+    with swarm_node(folder / "hub") as hub, swarm_node(folder / "node", "--bootstrap", hub.address, "--share", "all", *KUBO_API) as node:
         join(node)
         private = node("add", folder / "file")[0]["cid"]
         node("routing", "provide", private, expect=1)

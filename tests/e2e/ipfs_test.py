@@ -1,20 +1,15 @@
 #!/usr/bin/env python3
 """The IPFS network on loopback: peers, who gets which blocks, the pin queue, and trustless gateways."""
-import contextlib
-import http.server
-import json
 import pathlib
 import random
-import threading
-import urllib.request
-from collections.abc import Callable, Iterator
 
-import ipld
-from harness import CRASHED, DEADLINE, check, run_tests, same_trees, test_tree, weir, write_tree
-from swarm import Json, SwarmNode, swarm_node
-
-Block = tuple[bytes, bytes]
-NOWHERE = ipld.text(ipld.block(ipld.RAW, b"nobody has this")[0])
+from support.harness import CRASHED, check, run_tests, same_trees, test_tree, weir, write_tree
+from support.ipfs import ipld
+from support.ipfs.dags import NOWHERE, Block, import_dag, raw_path, small_dag
+from support.ipfs.peers import await_peers, unknown_peer_id
+from support.ipfs.swarm import SwarmNode, swarm_node
+from support.servers.stubs import gateway
+from support.values import Json
 
 
 def add_tree(node: SwarmNode, folder: pathlib.Path, *options: str) -> Json:
@@ -22,54 +17,8 @@ def add_tree(node: SwarmNode, folder: pathlib.Path, *options: str) -> Json:
     return node("add", folder, *options)[0]
 
 
-def import_dag(node: SwarmNode, file: pathlib.Path, blocks: list[Block], *options: str) -> str:
-    file.write_bytes(ipld.car([blocks[0][0]], blocks))
-    node("dag", "import", file, *options)
-    return ipld.text(blocks[0][0])
-
-
-def small_dag(seed: str) -> list[Block]:
-    """A folder with a file and a subfolder, in depth-first order."""
-    first, second = (ipld.block(ipld.RAW, f"{seed} {n}".encode()) for n in (1, 2))
-    inner = ipld.directory({b"second": second})
-    return [ipld.directory({b"first": first, b"inner": inner}), first, inner, second]
-
-
-def await_peers(node: SwarmNode, holds: Callable[[Json], bool]) -> None:
-    with urllib.request.urlopen(node.api.base + "/api/v1/swarm/watch", timeout=DEADLINE) as stream:
-        events = (json.loads(line[5:]) for line in stream if line.startswith(b"data:"))
-        check(any("items" in event and holds(event) for event in events), "the stream ended")
-
-
-@contextlib.contextmanager
-def gateway(answers: dict[str, bytes]) -> Iterator[tuple[str, list[str]]]:
-    """Serves `answers` by path and query. Yields its URL and the requests that it got."""
-    asked: list[str] = []
-
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            asked.append(self.path)
-            body = answers.get(self.path, b"")
-            self.send_response(200 if self.path in answers else 404)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        def log_message(self, *_: object) -> None:
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", asked
-        server.shutdown()
-
-
 def car_path(block: Block) -> str:
     return f"/ipfs/{ipld.text(block[0])}?format=car&dag-scope=all"
-
-
-def raw_path(block: Block) -> str:
-    return f"/ipfs/{ipld.text(block[0])}?format=raw"
 
 
 def identity_and_peering_survive_a_restart(folder: pathlib.Path) -> None:
@@ -93,11 +42,6 @@ def identity_and_peering_survive_a_restart(folder: pathlib.Path) -> None:
         again("peering", "add", a.address)
         again("peering", "start")
         await_peers(again, lambda s: [p["id"] for p in s["items"]] == [a.id])
-
-
-def unknown_peer_id() -> str:
-    """The id of a peer that no test starts."""
-    return ipld.text(ipld.inlined(0x72, b"\x08\x01\x12\x20" + bytes(range(32)))[0])
 
 
 def peers_get_only_what_is_public(folder: pathlib.Path) -> None:

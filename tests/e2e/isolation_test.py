@@ -12,9 +12,9 @@ import os
 import random
 import urllib.parse
 
-from ffs_tenant import COLD, HOT, Tenant
-from harness import DEADLINE, check, devnet_node, run_tests
-from ipld import CBOR, DAG_CBOR, DAG_JSON, DAG_PB, JSON, RAW, block, car, cbor_link, dag_pb, directory, inlined, text, varint
+from support.clients.ffs_tenant import COLD, HOT, Tenant
+from support.harness import DEADLINE, check, devnet_node, run_tests
+from support.ipfs.ipld import CBOR, DAG_CBOR, DAG_JSON, DAG_PB, JSON, RAW, block, car, cbor_link, dag_pb, directory, inlined, text, varint
 
 CODECS = (RAW, DAG_PB, DAG_CBOR, DAG_JSON, CBOR, JSON)
 LINKING = (DAG_PB, DAG_CBOR, DAG_JSON)

@@ -13,8 +13,8 @@ usage: kill_test.py [--quick | --all | --random N] [--seed S] [POINT...]
 """
 import sys
 
-from harness import check, test_tree
-from kills import KilledFlow, all_points, kill_main
+from support.harness import check, test_tree
+from support.node.kills import KilledFlow, all_points, kill_main
 
 # One of each kind of step; all of them run in `./dev test long`.
 QUICK = ["content.after_commit", "piece.after_record", "deal.intended", "deal.sent", "tracker.published"]

@@ -8,10 +8,11 @@ import threading
 import urllib.parse
 from collections.abc import Iterator
 
-from cluster_fixture import Cluster, eventually
-from dataset_services import config
-from datasets import running
-from harness import check, run_tests, weir, write_tree
+from support.cluster.fixture import Cluster
+from support.datasets.node import running
+from support.datasets.services import config
+from support.harness import check, run_tests, weir, write_tree
+from support.polling import eventually
 
 TOKEN = "kubo-secret"
 

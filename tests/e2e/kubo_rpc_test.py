@@ -9,62 +9,16 @@ import tarfile
 import urllib.error
 import urllib.parse
 import urllib.request
-from typing import Any
 
-from harness import DEADLINE, check, run_tests
-from ipld import RAW, block, car, directory, read_blocks, text
-from routing_test import wait_until
-from swarm import SwarmNode, swarm_node
+from support.checks import same
+from support.clients.kubo_rpc import EMPTY_FOLDER, KUBO_API, Rpc, multipart
+from support.harness import DEADLINE, check, run_tests
+from support.ipfs.ipld import RAW, block, car, directory, read_blocks, text
+from support.ipfs.peers import wait_until
+from support.ipfs.swarm import SwarmNode, swarm_node
 
 HELLO = "Qmf412jQZiuVUtdgnB36FXFX7xg5V6KEbSJ4dpQuhkLyfD"  # "hello world", as Kubo adds it
-EMPTY_FOLDER = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn"
 LARGE = random.Random(1).randbytes(5 * (1 << 20) + 3)
-LISTENER = ("--kubo-api", "127.0.0.1:0")
-Files = dict[str, bytes | None]  # None is a folder
-
-
-def multipart(files: Files) -> bytes:
-    body = b""
-    for name, data in files.items():
-        kind = "application/x-directory" if data is None else "application/octet-stream"
-        body += (f'--edge\r\nContent-Disposition: form-data; name="file"; filename="{urllib.parse.quote_plus(name)}"\r\n'
-                 f"Content-Type: {kind}\r\n\r\n").encode() + (data or b"") + b"\r\n"
-    return body + b"--edge--\r\n"
-
-
-class Rpc:
-    def __init__(self, node: SwarmNode, **headers: str) -> None:
-        self.base, self.headers = node.process.addresses["kuboApi"], headers
-
-    def raw(self, command: str, *arguments: str, files: Files | bytes | None = None, method: str = "POST",
-            **options: object) -> bytes:
-        query = [("arg", a) for a in arguments] + [(k.replace("_", "-"), v) for k, v in options.items()]
-        request = urllib.request.Request(f"{self.base}/api/v0/{command}?{urllib.parse.urlencode(query)}",
-                                         multipart(files) if isinstance(files, dict) else files, self.headers,
-                                         method=method)
-        if files is not None:
-            request.add_header("Content-Type", "multipart/form-data; boundary=edge")
-        with urllib.request.urlopen(request, timeout=DEADLINE) as response:
-            return response.read()
-
-    def __call__(self, command: str, *arguments: str, **options: Any) -> list[Any]:
-        return [json.loads(line) for line in self.raw(command, *arguments, **options).splitlines()]
-
-    def refused(self, status: int, command: str, *arguments: str, **options: Any) -> str:
-        """Returns the message of the error, which must have Kubo's shape."""
-        try:
-            answer = self.raw(command, *arguments, **options)
-        except urllib.error.HTTPError as refusal:
-            body = json.load(refusal)
-            check(refusal.code == status and set(body) == {"Message", "Code", "Type"} and body["Type"] == "error",
-                  f"{command} {arguments}: {refusal.code} {body}")
-            return body["Message"]
-        check(False, f"{command} {arguments} succeeded: {answer[:200]!r}")
-        return ""
-
-
-def same(found: object, expected: object) -> None:
-    check(found == expected, f"{str(found)[:400]} is not {str(expected)[:400]}")
 
 
 def files_and_pins(rpc: Rpc) -> None:
@@ -204,7 +158,7 @@ def access_rules(node: SwarmNode) -> None:
 
 
 def commands_on_one_node(folder: pathlib.Path) -> None:
-    with swarm_node(folder / "node", *LISTENER, swarm=False) as node:
+    with swarm_node(folder / "node", *KUBO_API, swarm=False) as node:
         rpc = Rpc(node)
         files_and_pins(rpc)
         blocks_and_dags(rpc)
@@ -220,7 +174,7 @@ def commands_on_one_node(folder: pathlib.Path) -> None:
 
 
 def peers_get_what_was_added(folder: pathlib.Path) -> None:
-    with swarm_node(folder / "a", *LISTENER) as first, swarm_node(folder / "b", *LISTENER) as second:
+    with swarm_node(folder / "a", *KUBO_API) as first, swarm_node(folder / "b", *KUBO_API) as second:
         a, b = Rpc(first), Rpc(second)
         peer = a("id")[0]
         same(b("swarm/connect", peer["Addresses"][0]), [{"Strings": [f"connect {peer['ID']} success"]}])
@@ -248,7 +202,7 @@ def peers_get_what_was_added(folder: pathlib.Path) -> None:
 
 def allowed_pages_may_call(folder: pathlib.Path) -> None:
     page = "https://app.example"
-    with swarm_node(folder / "node", *LISTENER, "--kubo-origins", page, swarm=False) as node:
+    with swarm_node(folder / "node", *KUBO_API, "--kubo-origins", page, swarm=False) as node:
         def headers_of(method: str, command: str) -> email.message.Message:
             request = urllib.request.Request(f"{Rpc(node).base}/api/v0/{command}", None,
                                              {"Origin": page, "Sec-Fetch-Site": "cross-site"}, method=method)

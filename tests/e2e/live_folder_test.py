@@ -6,11 +6,11 @@ import os
 import pathlib
 import subprocess
 
-from harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, same_trees, weir, write_tree
-from heartbeat_test import await_doctor, push_monitor
-from pin_cluster import eventually
-from pinning_service_test import same
-from told_node import ID, command, node_that, say
+from support.checks import same
+from support.harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.polling import eventually_strict
+from support.servers.push_monitor import await_doctor, push_monitor
+from support.servers.told_node import ID, command, node_that, say
 
 FILES = "/api/v1/collections/files"
 ROUTE = f"/collections/{ID}"
@@ -130,9 +130,10 @@ def a_job_has_the_settings_of_sync(folder: pathlib.Path) -> None:
             watch.wait_for(lambda e, job=job: e["kind"] == "queue.done" and e["subject"] == job)
         same(paths(api), ["a", "gone", "hollow/", "link"])
         (source / "gone").unlink()
-        eventually("the job deletes the file", lambda: paths(api) == ["a", "hollow/", "link"])
+        eventually_strict(lambda: paths(api) == ["a", "hollow/", "link"], "the job deletes the file")
         unpack(source / "a", b"2")
-        eventually("the change time is noticed", lambda: api.request("GET", "/api/v1/collections/plain/data?path=a", raw=True) == b"2")
+        eventually_strict(lambda: api.request("GET", "/api/v1/collections/plain/data?path=a", raw=True) == b"2",
+                          "the change time is noticed")
         same([entry["path"] for entry in api.everything("/api/v1/collections/plain/entries", recursive=1)], ["a", "cache/x", "gone"])
         same(next((run["state"], run["files"]) for run in weir(api, "snapshots", "files")), ("complete", 4))
         too_long = folder / "deep" / "/".join(["n" * 250] * 5)
@@ -141,7 +142,7 @@ def a_job_has_the_settings_of_sync(folder: pathlib.Path) -> None:
         (folder / "deep").rename(source / "deep")
         (source / "a").unlink()
         (source / "link").unlink()
-        eventually("the job deletes the link", lambda: "link" not in paths(api))
+        eventually_strict(lambda: "link" not in paths(api), "the job deletes the link")
         check("a" in paths(api), "a moved file that cannot be stored has lost its old path")
 
 

@@ -4,38 +4,14 @@ import contextlib
 import http.client
 import io
 import random
-import socket
 import tarfile
-import urllib.parse
 
-from faults import event
-from harness import DEADLINE, Api, check, devnet_node, run_tests, weir
+from support.clients.slow_download import slow_download
+from support.harness import Api, check, devnet_node, run_tests, weir
+from support.node.faults import event
+from support.values import MIB
 
-MIB = 1 << 20
 LARGE = 48 * MIB  # more than the read-ahead and the socket buffers hold
-
-
-@contextlib.contextmanager
-def slow_download(base, path):
-    """Starts a download, and yields the function that finishes it."""
-    url = urllib.parse.urlparse(base)
-    connection = http.client.HTTPConnection(url.netloc, timeout=DEADLINE)
-    connection.sock = socket.socket()
-    connection.sock.settimeout(DEADLINE)
-    connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
-    connection.sock.connect((url.hostname, url.port))
-    with contextlib.closing(connection):
-        connection.request("GET", path)
-        response = connection.getresponse()
-        check(response.status == 200, f"{path}: {response.status}")
-        first = response.read(1000)
-
-        def finish():
-            with contextlib.suppress(OSError, http.client.HTTPException):
-                return first + response.read()
-            return b""
-
-        yield finish
 
 
 def wait_for_eviction(api, watch):

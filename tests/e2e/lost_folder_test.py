@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import urllib.request
 
-from harness import WEIR, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
+from support.harness import WEIR, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
 
 
 def base_of(provider):

@@ -10,8 +10,7 @@ import signal
 import socket
 import subprocess
 
-from harness import (DEADLINE, WEIR, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree, weir,
-                     write_tree)
+from support.harness import DEADLINE, WEIR, Api, Process, Watch, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
 
 
 def add_offload_and_get_back(folder):

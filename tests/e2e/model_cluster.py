@@ -7,11 +7,12 @@ import pathlib
 import signal
 from collections.abc import Callable
 
-from cluster_fixture import Cluster, Member, eventually
-from cluster_records import check_equal_records
-from harness import check, run_tests, weir
-from model_site import Site
-from model_test import Run, seeds
+from support.cluster.fixture import Cluster, Member
+from support.cluster.records import check_equal_records
+from support.harness import check, run_tests, weir
+from support.model.run import Run, seeds
+from support.model.site import Site
+from support.polling import eventually
 
 MEMBERS = 3
 

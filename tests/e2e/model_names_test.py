@@ -13,15 +13,16 @@ import subprocess
 import urllib.error
 from collections.abc import Callable, Iterator
 
-from cluster_fixture import Cluster
-from faults import run_weir
-from harness import Api, check, run_tests, scratch, weir, write_tree
-from model_site import Site
-from model_test import STEPS, Run, seeds
-from model_timeline import DAY, Timeline
-from recovery import Json, lose, recover, seed_words, start_recovered
-from warm_devnet import WarmDevnet
-from warm_test import Site as WarmSite
+from support.cluster.fixture import Cluster
+from support.harness import Api, check, run_tests, scratch, weir, write_tree
+from support.model.run import STEPS, Run, seeds
+from support.model.site import Site
+from support.model.timeline import DAY, Timeline
+from support.node.faults import run_weir
+from support.recovery.steps import lose, recover, seed_words, start_recovered
+from support.values import Json
+from support.warm.devnet import WarmDevnet
+from support.warm.site import Site as WarmSite
 
 MAX_PIECE = 4 << 20
 

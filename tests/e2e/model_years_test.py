@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The model test with time: seeded steps over simulated years, past renewals and the ends of deals.
 
-The checks are in model_properties.py.
+The checks are in support/model/properties.py.
 
 WEIR_MODEL_SEEDS=FIRST-LAST   the seeds; by default two
 WEIR_MODEL_YEARS=N            the years of each; by default two
@@ -14,15 +14,15 @@ import os
 import pathlib
 from collections.abc import Callable
 
-from cluster_fixture import Cluster, Member
-from cluster_records import check_equal_records
-from harness import check, run_tests, weir
-from model_lasting_ways import LastingItem
-from model_owner import NothingToDo, OwnerRun
-from model_properties import NOTICE, REPAIR_TIME, kept_until
-from model_site import Site
-from model_test import seeds
-from model_timeline import DAY, HOUR, OLD_RELEASE
+from support.cluster.fixture import Cluster, Member
+from support.cluster.records import check_equal_records
+from support.harness import check, run_tests, weir
+from support.model.lasting_ways import LastingItem
+from support.model.owner import NothingToDo, OwnerRun
+from support.model.properties import NOTICE, REPAIR_TIME, kept_until
+from support.model.run import seeds
+from support.model.site import Site
+from support.model.timeline import DAY, HOUR, OLD_RELEASE
 
 YEAR = 365 * DAY
 YEARS = float(os.environ.get("WEIR_MODEL_YEARS", "2"))

@@ -7,10 +7,11 @@ import random
 import shutil
 import stat
 
-from cluster_fixture import Cluster, Member, eventually
-from harness import check, run_tests, weir, write_tree
-from pinning_service_test import same
-from recovery import are_deals_settled
+from support.checks import same
+from support.cluster.fixture import Cluster, Member
+from support.harness import check, run_tests, weir, write_tree
+from support.polling import eventually
+from support.recovery.steps import are_deals_settled
 
 FILE_SIZE = 100_000
 EPOCHS_PER_DAY = 2880

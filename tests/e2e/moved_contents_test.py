@@ -4,11 +4,12 @@ import pathlib
 import shutil
 from functools import partial
 
-from cluster_fixture import Cluster, eventually
-from faults import run_weir
-from harness import CRASHED, Api, check, run_tests, weir
-from release_gate_test import held, read
-from warm_test import Json, data_of
+from support.cluster.fixture import Cluster
+from support.contents.release_gate import held, read
+from support.harness import CRASHED, Api, check, run_tests, weir
+from support.node.faults import run_weir
+from support.polling import eventually
+from support.values import Json, data_of
 
 DATA = data_of("moved", 300_000)
 

@@ -8,9 +8,9 @@ import socket
 import threading
 from collections.abc import Iterator
 
-from harness import DEADLINE, check, run_tests, weir
-from routed_nodes import SWARM, add, peer_id, running_node
-from routing_test import serving
+from support.harness import DEADLINE, check, run_tests, weir
+from support.ipfs.routed_nodes import SWARM, add, peer_id, running_node
+from support.servers.stubs import serving
 
 ISOLATED = (*SWARM, "--dht", "off", "--ipni", "none", "--fetch-timeout", "20")
 

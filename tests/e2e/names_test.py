@@ -5,10 +5,10 @@ import pathlib
 import random
 import urllib.parse
 
-from datasets import running, snapshot
-from faults import event, refused, run_weir
-from ffs_tenant import HOT, Tenant
-from harness import Api, check, devnet_node, run_tests, weir, write_tree
+from support.clients.ffs_tenant import HOT, Tenant
+from support.datasets.node import running, snapshot
+from support.harness import Api, check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import event, refused, run_weir
 
 PICTURES = {"2026/a.jpg": random.Random(1).randbytes(200_000), "2026/b.jpg": b"b" * 1000, "notes.txt": b"summer\n"}
 

@@ -5,7 +5,7 @@ import hashlib
 import json
 import subprocess
 
-from harness import WEIR, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
+from support.harness import WEIR, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
 
 
 def piece_cid(data):

@@ -4,10 +4,10 @@ import json
 import random
 import tarfile
 
-from cluster_fixture import eventually
-from faults import event
-from harness import Process, check, devnet_node, run_tests, same_trees, weir, write_tree
-from released import PASSPHRASE, RELEASES, open_node, stored_records
+from support.harness import Process, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.node.faults import event
+from support.polling import eventually
+from support.releases.recording import PASSPHRASE, RELEASES, open_node, stored_records
 
 FILES = 40
 CONTENTS = FILES + 2  # each folder has one too

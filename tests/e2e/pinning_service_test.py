@@ -1,55 +1,20 @@
 #!/usr/bin/env python3
 """The Pinning Service API at /pinning."""
 import concurrent.futures
-import json
 import pathlib
-import urllib.error
-import urllib.parse
-import urllib.request
 from typing import Any
 
-from harness import DEADLINE, check, run_tests
-from ipld import RAW, block, text
-from swarm import SwarmNode, swarm_node
+from support.checks import same
+from support.clients.pinning_service import Service
+from support.harness import check, run_tests
+from support.ipfs.ipld import RAW, block, text
+from support.ipfs.swarm import SwarmNode, swarm_node
 
 EVERY_STATUS = "queued,pinning,pinned,failed"
 
 
-class Service:
-    def __init__(self, node: SwarmNode, name: str = "") -> None:
-        self.node = node
-        token = node.api.post("/api/v1/tokens", {"name": name})["token"] if name else ""
-        self.headers = {"Authorization": "Bearer " + token} if name else {}
-
-    def __call__(self, method: str, path: str = "", body: object = None, expect: int = 200, **query: object) -> Any:
-        request = urllib.request.Request(f"{self.node.api.base}/pinning/pins{path}?{urllib.parse.urlencode(query)}",
-                                         None if body is None else json.dumps(body).encode(), self.headers, method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=DEADLINE) as response:
-                status, content = response.status, response.read()
-        except urllib.error.HTTPError as refusal:
-            status, content = refusal.code, refusal.read()
-        check(status == expect, f"{method} {path} {query}: {status} {content[:300]!r}")
-        return json.loads(content) if content else None
-
-    def put_block(self, data: bytes) -> str:
-        return self.node.api.request("POST", "/api/v1/blocks", data, self.headers)["cid"]
-
-    def finished(self, pin: Any) -> Any:
-        fetch = pin["requestid"].partition("-")[2]
-        self.node.watch.wait_for(lambda e: e["subject"] == fetch and e["kind"] in ("fetch.done", "fetch.failed"))
-        return self("GET", "/" + pin["requestid"])
-
-    def names(self, **query: object) -> list[str]:
-        return [each["pin"].get("name") for each in self("GET", **query)["results"]]
-
-
 def absent(seed: object) -> str:
     return text(block(RAW, f"absent {seed}".encode())[0])
-
-
-def same(found: object, expected: object) -> None:
-    check(found == expected, f"{found} is not {expected}")
 
 
 def tokens_and_bad_input(node: SwarmNode, alice: Service) -> None:

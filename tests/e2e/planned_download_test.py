@@ -9,12 +9,13 @@ import threading
 import urllib.error
 from collections.abc import Callable, Iterator
 
-from cluster_fixture import Cluster, eventually
-from harness import Api, check, devnet_node, run_tests, same_trees, weir, write_tree
-from provider_proxies import ProxiedNode, await_checks, offload, pack
-from warm_test import Site
+from support.cluster.fixture import Cluster
+from support.harness import Api, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.polling import eventually
+from support.servers.provider_proxies import ProxiedNode, await_checks, offload, pack
+from support.values import MIB
+from support.warm.site import Site
 
-MIB = 1 << 20
 Files = dict[str, bytes]
 
 

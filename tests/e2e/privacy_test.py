@@ -5,13 +5,14 @@ import json
 import random
 import urllib.error
 
-import ipld
-from accounts_test import As, create, failure
-from cluster_fixture import Cluster
-from dataset_services import advance_until, folder_handler, serving
-from faults import small_disk
-from ffs_tenant import COLD, HOT, Tenant, refused
-from harness import Api, check, devnet_node, run_tests, weir
+from support.accounts.users import As, create
+from support.checks import failure
+from support.clients.ffs_tenant import COLD, HOT, Tenant, refused
+from support.cluster.fixture import Cluster
+from support.datasets.services import advance_until, folder_handler, serving
+from support.harness import Api, check, devnet_node, run_tests, weir
+from support.ipfs import ipld
+from support.node.faults import small_disk
 
 NEUTRAL = "bafkqaaa"
 

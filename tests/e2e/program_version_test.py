@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import tarfile
 
-from harness import ROOT, check, run_tests, weir, write_tree
+from support.harness import ROOT, check, run_tests, weir, write_tree
 
 SCRIPT = "cmake/write_commit.cmake"
 # Leaves out the user's git settings, and the variables that name another repository when a git hook runs the test.

@@ -7,10 +7,10 @@ import pathlib
 import urllib.parse
 from collections.abc import Callable
 
-from dataset_services import advance_until, control
-from datasets import Node, running, until
-from estuary_client import Estuary
-from harness import CRASHED, check, run_tests, weir, write_tree
+from support.clients.estuary import Estuary
+from support.datasets.node import Node, running, until
+from support.datasets.services import advance_until, control
+from support.harness import CRASHED, check, run_tests, weir, write_tree
 
 CLIENTS = "/api/v1/tracked-clients"
 

@@ -3,17 +3,19 @@
 import pathlib
 import re
 
-from accounts_test import PASSWORD, create
-from cluster_proxy_test import proxy
-from estuary_client import Estuary, form
-from harness import Api, check, run_tests
-from pin_cluster import cluster, eventually, raw_cid
-from s3_client import S3
+from support.accounts.users import PASSWORD, create
+from support.clients.estuary import Estuary, form
+from support.clients.s3 import S3
+from support.cluster.pins import cluster
+from support.cluster.proxy import proxy
+from support.harness import Api, check, run_tests
+from support.ipfs.dags import raw_cid
+from support.polling import eventually_strict
 
 
 def wait_for_members(api: Api, count: int) -> None:
-    eventually("every member gets requests",
-               lambda: len({api.get("/api/v1/cluster/health", brief=1)["member"] for _ in range(2 * count)}) == count)
+    eventually_strict(lambda: len({api.get("/api/v1/cluster/health", brief=1)["member"] for _ in range(2 * count)}) == count,
+                      "every member gets requests")
 
 
 def a_remote_client_is_itself(folder: pathlib.Path) -> None:
@@ -65,7 +67,7 @@ def uploads_sessions_and_names_do_not_depend_on_the_member(folder: pathlib.Path)
         browser("POST /api/v1/session", {"token": create(api, "alice").token})
         cookie = {"Cookie": browser.headers["Set-Cookie"].partition(";")[0]}
         for member in c.members:
-            eventually("every member has the user", lambda member=member: member.api.get("/api/v1/users")["items"])
+            eventually_strict(lambda member=member: member.api.get("/api/v1/users")["items"], "every member has the user")
         check({browser("GET /api/v1/session", headers=cookie)["owner"] for _ in range(6)} == {"alice"}, "the session is lost")
 
         with proxy("--listener", "kuboApi", *(m.api.base for m in c.members)) as (listener, _):
@@ -84,7 +86,7 @@ def uploads_sessions_and_names_do_not_depend_on_the_member(folder: pathlib.Path)
             second.post("/api/v1/pins", {"cid": raw_cid(data)})
         names.add(api.get("/api/v1/name-keys")["items"][0]["name"])
         c.members[-1].process.kill()
-        eventually("the proxy has noticed", lambda: all(browser.send("GET /api/v1/names")[0] == 200 for _ in range(3)))
+        eventually_strict(lambda: all(browser.send("GET /api/v1/names")[0] == 200 for _ in range(3)), "the proxy has noticed")
         names.add(api.post("/api/v1/names", {"path": path})["name"])
         check(len(names) == 1, f"the name depends on the member: {names}")
 

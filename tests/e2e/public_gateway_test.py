@@ -3,25 +3,20 @@
 import pathlib
 import random
 
-import ipld
-from backup_restore_test import restore_onto_an_empty_disk, take_backup
-from gateway_test import expect
-from harness import check, devnet_node, run_tests, same_trees, weir
-from ipfs_test import import_dag, small_dag
-from pin_cluster import cluster
-from routed_nodes import SWARM, add, providers
-from routing_test import SITE, get, wait_until
-from swarm import swarm_node
+from support.clients.gateway import FETCHING, SITE, expect, get
+from support.cluster.pins import cluster
+from support.harness import check, devnet_node, run_tests, same_trees, weir
+from support.ipfs import ipld
+from support.ipfs.dags import import_dag, raw_cid, small_dag
+from support.ipfs.peers import wait_until
+from support.ipfs.routed_nodes import SWARM, add, providers
+from support.ipfs.swarm import swarm_node
+from support.node.backups import restore_onto_an_empty_disk, take_backup
 
 LARGE = random.Random(1).randbytes(5 << 20)
-FETCHING = ("--gateway-fetch", "--gateway-public")
 # For nodes whose fetches must fail. On a busy machine the others can fail too, so the tests repeat those.
 SHORT_TIMEOUT = ("--fetch-timeout", 1)
 AS_STRANGER = {"Origin": "https://page.example"}
-
-
-def raw_cid(data: bytes) -> str:
-    return ipld.text(ipld.block(ipld.RAW, data)[0])
 
 
 def the_gateway_fetches_only_when_told_and_keeps_a_cache(folder: pathlib.Path) -> None:

@@ -4,17 +4,11 @@ import pathlib
 import random
 import shutil
 
-from accounts_test import create, refused
-from harness import check, devnet_node, run_tests, weir
-from swarm import swarm_node
-
-
-def ended(watch, name, run, kind="done"):
-    """Waits for the end of a run, and returns its message."""
-    event = watch.wait_for(lambda e: e["kind"] in ("queue.done", "queue.failed", "queue.cancelled")
-                           and e["subject"] == name and e["fields"]["run"] == str(run))
-    check(event["kind"] == "queue." + kind, event)
-    return event["fields"]["message"]
+from support.accounts.users import create
+from support.checks import refused
+from support.harness import check, devnet_node, run_tests, weir
+from support.ipfs.swarm import swarm_node
+from support.node.jobs import ended
 
 
 def put(api, name, **settings):

@@ -1,36 +1,17 @@
 #!/usr/bin/env python3
 """Addresses, AutoNAT, port mapping and the public DHT, in a network namespace that stands in for the internet."""
-import contextlib
 import pathlib
-import re
-from collections.abc import Iterator
 
-from harness import check, run_tests, weir
-from routing_test import wait_until
-from simulated_internet import HOME, OUTSIDE, SERVERS, enter, home_router, ip
-from swarm import Json, SwarmNode, swarm_node
-
-
-def node_at(data: pathlib.Path, host: str, *options: object) -> contextlib.AbstractContextManager[SwarmNode]:
-    return swarm_node(data, "--swarm", f"/ip4/{host}/tcp/0", *options, swarm=False)
-
-
-@contextlib.contextmanager
-def public_server(folder: pathlib.Path) -> Iterator[SwarmNode]:
-    with node_at(folder / "server", SERVERS[0], "--swarm-reachability", "public") as server:
-        yield server
-
-
-def shown(node: SwarmNode) -> Json:
-    return node.api.get("/api/v1/swarm")
+from support.harness import check, run_tests, weir
+from support.ipfs.peers import wait_until
+from support.ipfs.reachability import metric, node_at, public_server, shown
+from support.ipfs.swarm import SwarmNode
+from support.servers.simulated_internet import HOME, OUTSIDE, SERVERS, enter, home_router, ip
+from support.values import Json
 
 
 def hosts(addresses: list[str]) -> set[str]:
     return {address.split("/")[2] for address in addresses}
-
-
-def metric(node: SwarmNode, name: str) -> int:
-    return int(re.search(rf"^{re.escape(name)} (\d+)$", node.api.request("GET", "/metrics", raw=True).decode(), re.M)[1])
 
 
 def doctor(node: SwarmNode) -> Json:

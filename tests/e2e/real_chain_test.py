@@ -9,9 +9,9 @@ import time
 import urllib.error
 import urllib.request
 
-from faults import answer, event, refused
-from ffs_tenant import Tenant
-from harness import DEADLINE, Api, Process, Watch, check, run_tests, weir
+from support.clients.ffs_tenant import Tenant
+from support.harness import DEADLINE, Api, Process, Watch, check, run_tests, weir
+from support.node.faults import answer, event, refused
 
 
 class Network:

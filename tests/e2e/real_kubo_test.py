@@ -4,13 +4,13 @@ import pathlib
 import random
 import sys
 
-from harness import ROOT, check, run_tests, same_trees, write_tree
-from swarm import swarm_node
+from support.harness import ROOT, check, run_tests, same_trees, write_tree
+from support.ipfs.swarm import swarm_node
 
 sys.path.append(str(ROOT / "tests/interop"))
 from installed import kubo_binary  # noqa: E402
 from isolation import enter_own_namespace  # noqa: E402
-from libp2p_test import kubo  # noqa: E402
+from kubo_daemon import kubo  # noqa: E402
 
 
 def make_files(folder: pathlib.Path) -> pathlib.Path:

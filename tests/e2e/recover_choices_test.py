@@ -9,24 +9,14 @@ import shutil
 import subprocess
 import tty
 
-from cluster_fixture import Cluster, eventually
-from harness import DEADLINE, WEIR, Api, check, run_tests, weir
-from recovery import (
-    ARCHIVE_OPTIONS,
-    advance_to,
-    await_catalog,
-    lose,
-    market_deals,
-    provider_files,
-    recover,
-    run_recover,
-    seed_words,
-    start_recovered,
-    warnings,
-)
-from recovery_archive import archive, piece_of
-from warm_recover_test import funded_site
-from warm_test import DAY, WARM, Site, data_of
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, WEIR, Api, check, run_tests, weir
+from support.polling import eventually
+from support.recovery.archive import archive, piece_of
+from support.recovery.steps import (ARCHIVE_OPTIONS, advance_to, await_catalog, lose, market_deals, provider_files, recover, run_recover,
+                                    seed_words, start_recovered, warnings)
+from support.values import data_of
+from support.warm.site import DAY, WARM, Site, funded_site
 
 
 def at_terminal(arguments: list[object], *answers: tuple[str, str]) -> str:

@@ -4,11 +4,14 @@ import pathlib
 import re
 import subprocess
 
-from cluster_fixture import Cluster, eventually
-from harness import DEADLINE, WEIR, check, run_tests, weir
-from recovery import ARCHIVE_OPTIONS, lose, provider_files, recover, refusal, run_recover, seed_words, start_recovered, warnings
-from warm_recover_test import await_warm_catalog, funded_site
-from warm_test import WARM, Json, Site, data_of
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, WEIR, check, run_tests, weir
+from support.polling import eventually
+from support.recovery.steps import (ARCHIVE_OPTIONS, lose, provider_files, recover, refusal, run_recover, seed_words, start_recovered,
+                                    warnings)
+from support.values import Json, data_of
+from support.warm.catalog import await_warm_catalog
+from support.warm.site import WARM, Site, funded_site
 
 
 def resumed(cluster: Cluster, old: Site, name: str = "new") -> Site:

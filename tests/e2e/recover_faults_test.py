@@ -4,11 +4,12 @@ import pathlib
 import random
 import re
 
-from cluster_fixture import Cluster, eventually
-from harness import CRASHED, check, run_tests, weir, write_tree
-from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, provider_files,
-                      providers_by_piece, recover, refusal, run_recover, start_recovered, warnings)
-from recovery_archive import archive, piece_of
+from support.cluster.fixture import Cluster
+from support.harness import CRASHED, check, run_tests, weir, write_tree
+from support.polling import eventually
+from support.recovery.archive import archive, piece_of
+from support.recovery.steps import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, provider_files,
+                                    providers_by_piece, recover, refusal, run_recover, start_recovered, warnings)
 
 OTHER_WORDS = " ".join(["abandon"] * 23 + ["art"])
 

@@ -8,17 +8,19 @@ import pathlib
 import random
 from typing import Any
 
-import ipld
-from accounts_test import As
-from cluster_fixture import Cluster, eventually, problem_of
-from datasets import fetch
-from encryption_test import piece_of, store
-from harness import check, run_tests, same_trees, test_tree, weir, write_tree
-from model_site import Site
-from model_test import Run
-from model_ways import WAYS
-from recovery import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece,
-                      recover, refusal, seed_words, start_recovered, warnings)
+from support.accounts.users import As
+from support.checks import problem_of
+from support.cluster.fixture import Cluster
+from support.contents.encryption import piece_of, store
+from support.datasets.node import fetch
+from support.harness import check, run_tests, same_trees, test_tree, weir, write_tree
+from support.ipfs import ipld
+from support.model.run import Run
+from support.model.site import Site
+from support.model.ways import WAYS
+from support.polling import eventually
+from support.recovery.steps import (ARCHIVE_OPTIONS, advance_to, are_deals_settled, await_catalog, lose, market_deals, providers_by_piece,
+                                    recover, refusal, seed_words, start_recovered, warnings)
 
 EPOCHS_PER_DAY = 2880
 RENEWAL_EPOCHS = 21 * EPOCHS_PER_DAY

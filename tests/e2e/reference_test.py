@@ -4,8 +4,8 @@ import json
 import os
 import urllib.error
 
-from faults import event, refused, run_weir, six_with_six
-from harness import check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.harness import check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.node.faults import event, refused, run_weir, six_with_six
 
 
 def data_set(folder):

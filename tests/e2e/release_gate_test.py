@@ -3,21 +3,16 @@
 import pathlib
 import shutil
 
-from accounts_test import create
-from cluster_fixture import Cluster, eventually
-from datasets import Node, running
-from harness import Api, check, devnet_node, run_tests, weir
-from replication_test import prepared, status
-from versions_test import Files
-from warm_test import DAY, WARM, Json, Site, data_of
-
-
-def held(api: Api, kind: str) -> list[Json]:
-    return [item for item in api.get("/api/v1/store/held")["items"] if item["kind"] == kind]
-
-
-def read(api: Api, content: Json) -> bytes:
-    return api.request("GET", f"/api/v1/contents/{content['id']}/data/", raw=True)
+from support.accounts.users import create
+from support.cluster.fixture import Cluster
+from support.contents.release_gate import held, read
+from support.contents.versions import Files
+from support.datasets.node import Node, running
+from support.datasets.replications import prepared, status
+from support.harness import check, devnet_node, run_tests, weir
+from support.polling import eventually
+from support.values import data_of
+from support.warm.site import DAY, WARM, Site
 
 
 def a_start_without_the_chain_keeps_a_piece_until_its_renewal_is_verified(folder: pathlib.Path) -> None:

@@ -6,59 +6,25 @@ usage: WEIR_BINARY=PATH released.py NAME
 Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
 folder), node.json (what is in that folder, and what the release answered about it), cluster.tar.gz (the folders of
 three members and their devnet) and archive.tar.gz (a devnet with the pieces of a lost node, and its seed words).
-header_functions.py writes functions.txt. A recording is never edited.
+support/releases/header_functions.py writes functions.txt. A recording is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
-import functools
 import json
 import os
-import random
 import re
 import sys
 import tarfile
 
-import released_features
-from faults import event, run_weir
-from ffs_tenant import BOTH, HOT, Tenant
-from harness import ROOT, check, devnet_node, scratch, test_tree, weir
-from released_archive import fill_archive
-from released_cluster import fill_cluster
+from support.clients.ffs_tenant import BOTH, HOT, Tenant
+from support.harness import check, scratch, weir
+from support.node.faults import event, run_weir
+from support.releases import released_features
+from support.releases.recording import (RELEASES, answer_to, fields_of, files_of, flags_of, metric_names, open_node, stored_records,
+                                        tenant_bytes)
+from support.releases.released_archive import fill_archive
+from support.releases.released_cluster import fill_cluster
 
-RELEASES = ROOT / "tests/data/released"
-PASSPHRASE = "the passphrase of a test fixture"
-# Nothing may expire, however old the recording is when it is opened.
-NODE_OPTIONS = ("--private-webhooks", "--journal", "0d", "--keep-jobs-for", "0d")
-UNVERSIONED_ROUTES = ("/", "/health", "/ready", "/metrics")
 RUNTIME_FILES = ("reserve", "addresses.json", "addresses.spare", "LOG", "LOG.old")
-
-
-def open_node(folder):
-    return devnet_node(folder, *NODE_OPTIONS, *released_features.options(folder), "--swarm", "/ip4/127.0.0.1/tcp/0",
-                       WEIR_WALLET_PASSPHRASE=PASSPHRASE)
-
-
-def files_of(name):
-    """The files of each content of the data folder, generated from its name."""
-    if name == "large":  # a loose block; compressible, to keep the archive small
-        return {"large.bin": bytes(range(251)) * 1200}
-    return test_tree(name, files=3, size=300)
-
-
-def tenant_bytes(name):
-    return random.Random(name).randbytes(2000)
-
-
-@functools.cache
-def flags_of(command):
-    """The flags in a command's help, or None if there is no such command."""
-    done = run_weir(*command.split(), "--help")
-    if done.returncode != 0 or f"weir {command}" not in done.stdout:
-        return None
-    return sorted(set(re.findall(r"(?<![\w-])(?:--[a-z][\w-]*|-[a-zA-Z](?= is short|, --))", done.stdout)))
-
-
-def metric_names(api):
-    return sorted(re.findall(r"^# TYPE (\S+)", api.request("GET", "/metrics", raw=True).decode(), re.M))
 
 
 def record_surface(api):
@@ -126,28 +92,6 @@ def queries(api, known):
         commands += ["user ls", "prep list", "rep list", "queue ls", "name ls", "prep cars survey"]
         commands.remove("store check")  # 4f9c1f47 reports the CARs of a healthy data set as missing
     return [f"/api/v1/{route}" for route in routes] + commands
-
-
-def answer_to(api, query):
-    return api.get(query) if query.startswith("/") else weir(api, *query.split())
-
-
-def fields_of(value, path=""):
-    """The path and JSON type of every field that is not null, as in `.items[].id:str`."""
-    if isinstance(value, dict):
-        return {field for key, member in value.items() for field in fields_of(member, f"{path}.{key}")} | {f"{path}:object"}
-    if isinstance(value, list):
-        return {field for item in value for field in fields_of(item, f"{path}[]")} | {f"{path}:array"}
-    return set() if value is None else {f"{path}:{'number' if type(value) in (int, float) else type(value).__name__}"}
-
-
-def stored_records(api):
-    """The members of the stored records that no passing of time changes."""
-    members = {"contents": "id cid name size owner bucket copies", "buckets": "id name", "pins": "cid name",
-               "pieces": "cid paddedSize", "deals": "uuid id piece provider state start end",
-               "wallets": "addr name isDefault", "tokens": "name owner", "ffs/instances": "id name"}
-    return {table: sorted(" ".join(str(item[name]) for name in names.split()) for item in api.everything(f"/api/v1/{table}"))
-            for table, names in members.items()}
 
 
 def write_json(path, sections):

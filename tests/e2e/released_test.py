@@ -1,20 +1,19 @@
 #!/usr/bin/env python3
 """Compatibility with every release that released.py has recorded: its data opens, and nothing that it offered is gone."""
 import json
+import os
 import re
 import subprocess
 import sys
 import tarfile
 
-import released_archive
-import released_cluster
-import released_features
-from faults import event, run_weir, six_with_six
-from ffs_tenant import HOT, Tenant
-from harness import Skipped, check, devnet_node, run_tests, weir
-from released import (RELEASES, UNVERSIONED_ROUTES, answer_to, fields_of, files_of, flags_of, metric_names, open_node,
-                      stored_records, tenant_bytes)
-from webhook_receiver import Receiver, is_signed
+from support.clients.ffs_tenant import HOT, Tenant
+from support.harness import ROOT, Skipped, check, devnet_node, run_tests, weir
+from support.node.faults import event, run_weir, six_with_six
+from support.releases import released_archive, released_cluster, released_features
+from support.releases.recording import (RELEASES, UNVERSIONED_ROUTES, answer_to, fields_of, files_of, flags_of, metric_names, open_node,
+                                        stored_records, tenant_bytes)
+from support.servers.webhook_receiver import Receiver, is_signed
 
 
 def releases():
@@ -87,8 +86,8 @@ def a_released_cluster_opens_and_makes_deals(folder):
     archives = sorted(RELEASES.glob("*/cluster.tar.gz"))
     check(archives, "no release has a recorded cluster")
     for archive in archives:
-        done = subprocess.run([*isolated, sys.executable, released_cluster.__file__, archive, folder / archive.parent.name],
-                              capture_output=True, text=True)
+        done = subprocess.run([*isolated, sys.executable, "-m", released_cluster.__name__, archive, folder / archive.parent.name],
+                              env={**os.environ, "PYTHONPATH": str(ROOT / "tests/e2e")}, capture_output=True, text=True)
         check(done.returncode == 0, f"the cluster of {archive.parent.name}: {done.stderr[-3000:]}")
 
 

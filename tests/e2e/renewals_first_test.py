@@ -3,14 +3,15 @@
 import pathlib
 import random
 
-from accounts_test import create
-from dataset_services import advance_until, control, deals_of
-from ffs_tenant import COLD, Tenant, active
-from harness import check, run_tests, weir
-from replication_options_test import prepared, status
-from sleeping_node import SleepingNode, funded_node
-from user_budget_test import add, close_until, current, paid
-from warm_test import data_of, warm_site
+from support.accounts.budgets import add, close_until, current, paid
+from support.accounts.users import create
+from support.clients.ffs_tenant import COLD, Tenant, active
+from support.datasets.replications import prepared_set, status
+from support.datasets.services import advance_until, control, deals_of
+from support.datasets.sleeping_node import SleepingNode, funded_node
+from support.harness import check, run_tests, weir
+from support.values import data_of
+from support.warm.site import warm_site
 
 DAY = 2880
 
@@ -102,7 +103,7 @@ def a_lost_copy_keeps_its_place_in_a_replication(folder: pathlib.Path) -> None:
         devnet = control(node)
         devnet.post("/devnet/providers/f01001", {"max-piece": 128 << 10})
         check(node.start(), node.process.tail())  # it asks the providers again at its start
-        prepared(node)
+        prepared_set(node)
         large = largest_piece(node)
         node.weir("rep", "start", "--dataset-id", "set", "--min-replicas", 1, "--max-deals", 1, "--criteria", "id = f01000",
                   "--allowed-pieces", large)
@@ -120,7 +121,7 @@ def a_lost_copy_keeps_its_place_in_a_replication(folder: pathlib.Path) -> None:
 
 def a_renewal_goes_first_at_a_providers_daily_limit(folder: pathlib.Path) -> None:
     with funded_node(folder) as node:
-        prepared(node, 800_000)
+        prepared_set(node, 800_000)
         largest = largest_piece(node)
         node.weir("rep", "start", "--dataset-id", "set", "--min-replicas", 1, "--criteria", "id = f01000", "--max-bytes-per-day", 1,
                   "--allowed-pieces", largest)

@@ -2,11 +2,12 @@
 """An index or a part of the catalog keeps its copies until its replacement is as safe, and can be recovered."""
 import pathlib
 
-from cluster_fixture import Cluster, eventually
-from harness import check, run_tests, weir, write_tree
-from recovery import ARCHIVE_OPTIONS, recover, seed_words, start_recovered, warnings
-from warm_recover_test import funded_site
-from warm_test import DAY, WARM, Json, Site, data_of
+from support.cluster.fixture import Cluster
+from support.harness import check, run_tests, weir, write_tree
+from support.polling import eventually
+from support.recovery.steps import ARCHIVE_OPTIONS, recover, seed_words, start_recovered, warnings
+from support.values import Json, data_of
+from support.warm.site import DAY, WARM, Site, funded_site
 
 FILES = {"a": data_of("a"), "b": data_of("b")}
 

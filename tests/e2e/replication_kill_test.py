@@ -4,10 +4,10 @@ import contextlib
 import json
 import pathlib
 
-from dataset_services import Answer, config, post, serving
-from datasets import Node, running, until
-from harness import CRASHED, check, run_tests
-from replication_test import complete, prepared, status
+from support.datasets.node import Node, running, until
+from support.datasets.replications import complete, prepared, status
+from support.datasets.services import Answer, config, post, serving
+from support.harness import CRASHED, check, run_tests
 
 
 def killed_at(node: Node, point: str, *request: object) -> None:

@@ -7,29 +7,10 @@ import random
 import shutil
 import struct
 
-from dataset_services import advance_until, config, control, deals_of, folder_handler, post, serving
-from datasets import Node, running, snapshot, until
-from harness import check, run_tests, weir, write_tree
-
-
-def prepared(node: Node, size: int = 400_000) -> dict:
-    write_tree(node.sources / "set", {"a.bin": random.Random(1).randbytes(size)})
-    return node.prepare("set")
-
-
-def status(node: Node, name: str = "set") -> dict:
-    return node.api.get(f"/api/v1/replications/{name}")
-
-
-def complete(node: Node, name: str = "set") -> dict:
-    advance_until("the replicas", lambda: status(node, name)["state"] == "completed", control(node))
-    return status(node, name)
-
-
-def raise_minimum(node: Node, provider: str, size: int) -> None:
-    control(node).post(f"/devnet/providers/{provider}", {"min-piece": size})
-    check(node.start(), node.process.tail())  # it asks again at its start
-    until("the ask", lambda: any(p["minPiece"] == size for p in node.api.everything("/api/v1/providers")), node)
+from support.datasets.node import running, snapshot
+from support.datasets.replications import complete, prepared_set, raise_minimum, status
+from support.datasets.services import advance_until, config, control, deals_of, folder_handler, post, serving
+from support.harness import check, run_tests, weir, write_tree
 
 
 def small_cars_are_padded_after_approval(folder: pathlib.Path) -> None:
@@ -56,7 +37,7 @@ def small_cars_are_padded_after_approval(folder: pathlib.Path) -> None:
 
 def deals_are_limited_by_number_and_by_piece(folder: pathlib.Path) -> None:
     with running(folder, "--devnet") as node:
-        prepared(node)
+        prepared_set(node)
         pieces = [car["pieceCid"] for car in node.weir("prep", "cars", "set")]
         (folder / "pieces").write_bytes(f"{pieces[1]}\r\n".encode("utf-8-sig"))
         node.weir("rep", "start", "--dataset-id", "set", "--min-replicas", 2, "--allowed-pieces-file", folder / "pieces")
@@ -75,7 +56,7 @@ def deals_are_limited_by_number_and_by_piece(folder: pathlib.Path) -> None:
 
 def providers_download_by_piece_cid(folder: pathlib.Path) -> None:
     with running(folder, "--devnet") as node, serving(folder_handler(folder / "cars")) as server:
-        prepared(node, 100_000)
+        prepared_set(node, 100_000)
         for car in node.weir("prep", "export", "set", "--for-deals", "-o", folder / "cars"):
             (folder / "cars" / f"{car['dataCid']}.car").rename(folder / "cars" / car["pieceCid"])
         for wrong in (f"{server}/a.car", server + "/{PIECECID}", "ftp://host/{PIECE_CID}"):
@@ -87,7 +68,7 @@ def providers_download_by_piece_cid(folder: pathlib.Path) -> None:
 
 def its_own_listener_is_no_other_server_and_risk_is_shown(folder: pathlib.Path) -> None:
     with running(folder, "--devnet") as node:
-        prepared(node, 1000)
+        prepared_set(node, 1000)
         node.weir("rep", "start", "--dataset-id", "set", "--min-replicas", 1, "--criteria", "id = f01001",
                   "--url-prefix", node.process.addresses["pieces"].replace("127.0.0.1", "localhost"))
         complete(node)
@@ -133,7 +114,7 @@ def outside_services_that_fail_stop_nothing_else(folder: pathlib.Path) -> None:
 
     with serving(service) as server, running(folder, "--devnet", *config(
             folder, f'[replication_service]\nauctioneer = "{server}"\n[deal_tracking_service]\nexplorer = "{server}"')) as node:
-        prepared(node, 1000)
+        prepared_set(node, 1000)
         node.weir("rep", "start", "--dataset-id", "set", "--min-replicas", 1, "--auction")
         node.weir("deal", "track", "f01000")
         advance_until("the second auctions", lambda: len(jobs) == 4 and "database is down" in status(node)["problem"]["message"]

@@ -6,24 +6,12 @@ import pathlib
 import random
 import shutil
 
-from dataset_services import advance_until, config, control, deals_of, folder_handler, post, serving
-from datasets import Node, fetch, running, snapshot, until
-from harness import check, run_tests, weir, write_tree
+from support.datasets.node import fetch, running, snapshot, until
+from support.datasets.replications import complete, prepared, status
+from support.datasets.services import advance_until, config, control, deals_of, folder_handler, post, serving
+from support.harness import check, run_tests, weir, write_tree
 
 THREE = "provider in (f01000, f01001, f01002)"
-
-
-def prepared(node: Node, name: str = "set", size: int = 400_000, *options: str) -> dict:
-    write_tree(node.sources / name, {"a.bin": random.Random(name).randbytes(size)})
-    return node.prepare(name, *options)
-
-
-def status(node: Node, name: str = "set") -> dict:
-    return node.api.get(f"/api/v1/replications/{name}")
-
-
-def complete(node: Node, name: str = "set") -> None:
-    advance_until(f"the replication {name} is complete", lambda: status(node, name)["state"] == "completed", control(node))
 
 
 def a_replication_follows_its_criteria_and_is_updated_repaired_and_removed(folder: pathlib.Path) -> None:

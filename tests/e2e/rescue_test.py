@@ -10,12 +10,13 @@ import subprocess
 import sys
 import urllib.parse
 
-from accounts_test import create
-from cluster_fixture import Cluster
-from encryption_test import OTHER_WORDS, add, await_active, decrypt_with_age, download, export_identities, replace_seed, secret, store
-from harness import DEADLINE, ROOT, Api, Skipped, check, devnet_node, run_tests, weir, write_tree
-from recovery import seed_words
-from warm_test import WARM, Site
+from support.accounts.users import create
+from support.cluster.fixture import Cluster
+from support.contents.encryption import (OTHER_WORDS, add, await_active, decrypt_with_age, download, export_identities, replace_seed,
+                                         secret, store)
+from support.harness import DEADLINE, ROOT, Api, Skipped, check, devnet_node, run_tests, weir, write_tree
+from support.recovery.steps import seed_words
+from support.warm.site import WARM, Site
 
 SCRIPT = ROOT / "docs/examples/rescue.py"
 

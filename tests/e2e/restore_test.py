@@ -4,10 +4,10 @@ import contextlib
 import json
 import shutil
 
-from faults import answer, event, run_weir, six_with_six, small_disk
-from ffs_tenant import HOT, Tenant
-from harness import DEADLINE, Api, Process, check, devnet_node, run_tests, test_tree, weir
-from webhook_receiver import Receiver
+from support.clients.ffs_tenant import HOT, Tenant
+from support.harness import DEADLINE, Api, Process, check, devnet_node, run_tests, test_tree, weir
+from support.node.faults import answer, event, run_weir, six_with_six, small_disk
+from support.servers.webhook_receiver import Receiver
 
 
 def webhook_ids_are_not_reused_after_a_restore(folder):

@@ -8,19 +8,19 @@ import select
 import threading
 from collections.abc import Callable, Iterator
 
-import ipld
-from gateway_test import expect
-from harness import DEADLINE, check, run_tests
-from http_providers import Answer, Block, peer_record, provider, single_blocks
-from ipfs_network_test import KUBO, router
-from ipfs_test import import_dag
-from kubo_rpc_test import Rpc, same
-from public_gateway_test import FETCHING, raw_cid
-from routing_test import get, wait_until
-from swarm import SwarmNode, swarm_node
+from support.checks import same
+from support.clients.gateway import FETCHING, expect, get
+from support.clients.kubo_rpc import KUBO_API, Rpc
+from support.harness import DEADLINE, check, run_tests
+from support.ipfs import ipld
+from support.ipfs.dags import import_dag, raw_cid
+from support.ipfs.peers import wait_until
+from support.ipfs.swarm import SwarmNode, swarm_node
+from support.servers.http_providers import Answer, Block, peer_record, provider, single_blocks
+from support.servers.stubs import router
 
 # No fetch succeeds here by waiting for a timeout.
-READER = (*FETCHING, *KUBO, "--fetch-timeout", 3600, "--private-origins")
+READER = (*FETCHING, *KUBO_API, "--fetch-timeout", 3600, "--private-origins")
 NO_DHT = ("--dht", "off")
 
 
@@ -141,7 +141,7 @@ def another_source_completes_a_bad_car(folder: pathlib.Path) -> None:
 
     with (provider(lambda cid, _: car(faults[cid]) if cid in faults else 404) as bad,
           provider(single_blocks(block for dag in dags.values() for block in dag[1:])) as rest,
-          swarm_node(folder / "node", *KUBO, "--fetch-timeout", 3600, swarm=False) as node):
+          swarm_node(folder / "node", *KUBO_API, "--fetch-timeout", 3600, swarm=False) as node):
         for dag in dags.values():
             pin(node, dag, bad.url, rest.url)
             cat(node, dag)

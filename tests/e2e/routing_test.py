@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Routing, IPNS, DNSLink and the public gateway, with nodes, a DNS server and an HTTP router on loopback."""
-import contextlib
 import http.client
 import http.server
 import json
@@ -8,29 +7,17 @@ import pathlib
 import socketserver
 import struct
 import threading
-import time
 import urllib.parse
-from collections.abc import Callable, Iterator
 
-from gateway_test import Response, expect
-from harness import DEADLINE, Process, Watch, check, run_tests, weir
-from routed_nodes import SWARM, add, peer_id, providers, running_node
+from support.clients.gateway import SITE, expect, get
+from support.harness import DEADLINE, Watch, check, run_tests, weir
+from support.ipfs.peers import wait_until
+from support.ipfs.routed_nodes import SWARM, add, peer_id, providers, running_node
+from support.servers.stubs import serving
 
-SITE = {"index.html": b"<link rel=stylesheet href=a.css>", "a.css": b"p{}", "docs/x.txt": b"x", "404.html": b"lost",
-        "_redirects": b"/old/* /docs/:splat 302\n/app/* /index.html 200\n/gone /404.html 404\n"}
 # What a browser sends for a stylesheet of a sandboxed page.
 FROM_A_PAGE = {"Sec_Fetch_Site": "cross-site", "Sec_Fetch_Mode": "no-cors"}
 SOME_PEER = "12D3KooWRBy97UB99e3J6hiPesre1MZeuNQvfan4gBziswrRJsNK"
-
-
-@contextlib.contextmanager
-def serving(server: socketserver.BaseServer) -> Iterator[str]:
-    threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-    with server:
-        try:
-            yield f"127.0.0.1:{server.server_address[1]}"
-        finally:
-            server.shutdown()
 
 
 def dns_server(records: dict[str, str]) -> socketserver.BaseServer:
@@ -66,21 +53,6 @@ def http_router(documents: dict[str, bytes]) -> socketserver.BaseServer:
             pass
 
     return http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-
-
-def get(node: Process, path: str, **headers: str) -> Response:
-    address = urllib.parse.urlparse(node.addresses["gateway"]).netloc
-    with contextlib.closing(http.client.HTTPConnection(address, timeout=DEADLINE)) as connection:
-        connection.request("GET", path, headers={name.replace("_", "-"): value for name, value in headers.items()})
-        response = connection.getresponse()
-        return Response(response.status, response.headers, response.read())
-
-
-def wait_until(node: Process, what: str, holds: Callable[[], object]) -> None:
-    """Announcements cause no events, so the test asks until they have arrived."""
-    end = time.monotonic() + DEADLINE
-    while not holds():
-        check(time.monotonic() < end and node.wait_exit(0.05) is None, f"timed out waiting until {what}")
 
 
 def names_and_websites_work_without_a_swarm(folder: pathlib.Path) -> None:

@@ -6,9 +6,9 @@ import hmac
 import json
 import zlib
 
-from harness import check, run_tests, weir
-from s3_client import Signer
-from s3_test import LARGE, client, node_with_bucket
+from support.clients.s3 import Signer
+from support.harness import check, run_tests, weir
+from support.node.s3 import LARGE, client, node_with_bucket
 
 
 def encoded(data):

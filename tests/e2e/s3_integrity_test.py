@@ -4,9 +4,9 @@ import base64
 import hashlib
 import zlib
 
-from harness import check, run_tests
-from s3_client import Signer, query_text
-from s3_test import LARGE, node_with_bucket
+from support.clients.s3 import Signer, query_text
+from support.harness import check, run_tests
+from support.node.s3 import LARGE, node_with_bucket
 
 
 def encoded(digest):

@@ -1,31 +1,15 @@
 #!/usr/bin/env python3
 """The S3 API on the wire. tests/interop/s3_test.py runs real clients against it."""
 import base64
-import contextlib
 import hashlib
-import random
 
-from harness import check, devnet_node, run_tests, weir
-from s3_client import EMPTY_HASH, S3, Signer
+from support.clients.s3 import EMPTY_HASH, S3, Signer
+from support.harness import check, run_tests, weir
+from support.node.s3 import LARGE, client, node_with_bucket
 
-MIB = 1 << 20
-LARGE = random.Random(1).randbytes(5 * MIB + 11)
 # The check values of the CRC catalogue, which are those of the text "123456789".
 CHECKSUMS = {"crc32": "cbf43926", "crc32c": "e3069283", "crc64nvme": "ae8b14860a799888",
              "sha1": hashlib.sha1(b"123456789").hexdigest(), "sha256": hashlib.sha256(b"123456789").hexdigest()}
-
-
-def client(node, api, *options):
-    key = weir(api, "s3", "key", "new", *options)[0]
-    return S3(node.addresses["s3"], key["accessKey"], key["secretKey"])
-
-
-@contextlib.contextmanager
-def node_with_bucket(folder):
-    with devnet_node(folder, "--s3", "127.0.0.1:0", "--s3-domain", "s3.test") as (node, api, watch):
-        s3 = client(node, api)
-        s3("PUT", "/bucket").expect(200)
-        yield node, api, watch, s3
 
 
 def only_valid_signatures_get_in(folder):

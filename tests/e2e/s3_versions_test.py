@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Versions, object lock, lifecycle rules and tags through the S3 API, and keys that are limited to a bucket."""
-from cluster_fixture import problem_of
-from cluster_proxy_test import peak_memory
-from harness import check, run_tests, weir
-from s3_test import client, node_with_bucket
+from support.checks import problem_of
+from support.harness import check, run_tests, weir
+from support.node.processes import peak_memory
+from support.node.s3 import client, node_with_bucket
 
 BYPASS = {"x-amz-bypass-governance-retention": "true"}
 

@@ -3,10 +3,10 @@
 import pathlib
 import re
 
-from cluster_fixture import eventually
-from ffs_tenant import BOTH, HOT, Tenant, sealing
-from harness import check, devnet_node, run_tests, weir
-from faults import run_weir
+from support.clients.ffs_tenant import BOTH, HOT, Tenant, sealing
+from support.harness import check, devnet_node, run_tests, weir
+from support.node.faults import run_weir
+from support.polling import eventually
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LANES = ["read", "history", "file", "password", "transfer", "download"]

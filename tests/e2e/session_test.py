@@ -2,7 +2,7 @@
 """GET /session identifies the operator, a user and a tenant."""
 import urllib.error
 
-from harness import check, devnet_node, run_tests
+from support.harness import check, devnet_node, run_tests
 
 SESSION = "/api/v1/session"
 

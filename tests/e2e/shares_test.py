@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Share links."""
 
-from accounts_test import create, refused
-from estuary_client import Estuary
-from harness import check, devnet_node, run_tests, weir
-from version_safety_test import prune, restart
-from versions_test import Files
+from support.accounts.users import create
+from support.checks import refused
+from support.clients.estuary import Estuary
+from support.contents.versions import Files, prune, restart
+from support.harness import check, devnet_node, run_tests, weir
 
 
 def a_link_serves_one_file_until_it_ends(folder):

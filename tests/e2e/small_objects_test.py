@@ -2,8 +2,8 @@
 """A bucket with more contents than one transaction places."""
 import concurrent.futures
 
-from estuary_client import Estuary
-from harness import check, devnet_node, run_tests
+from support.clients.estuary import Estuary
+from support.harness import check, devnet_node, run_tests
 
 
 def thousands_of_small_objects_share_one_piece(folder):

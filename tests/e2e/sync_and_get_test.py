@@ -9,10 +9,10 @@ import random
 import shutil
 import urllib.parse
 
-from datasets import snapshot
-from faults import refused, run_weir
-from harness import DEADLINE, Api, check, devnet_node, run_tests, weir, write_tree
-from told_node import CID, ID, command, node_that, say
+from support.datasets.node import snapshot
+from support.harness import DEADLINE, Api, check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import refused, run_weir
+from support.servers.told_node import CID, ID, command, node_that, say
 
 
 def attributes(top: pathlib.Path) -> dict[str, tuple[int, int]]:

@@ -10,9 +10,9 @@ import stat
 import struct
 import subprocess
 
-from cluster_fixture import eventually
-from harness import DEADLINE, WEIR, Api, Skipped, check, run_tests, weir, write_tree
-from small_files import archive_node
+from support.contents.small_files import archive_node
+from support.harness import DEADLINE, WEIR, Api, Skipped, check, run_tests, weir, write_tree
+from support.polling import eventually
 
 NAMES = ["a", "b c", "ü", "-x", "%41", "\ufffd%E9", os.fsdecode(b"caf\xe9"), os.fsdecode(b"\xff\xfe")]
 ANY = 0xFFFFFFFF

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """The record of each sync: snapshots, diff, the status, and the guard against another source."""
-from accounts_test import As, create, refused
-from cluster_fixture import problem_of
-from harness import check, devnet_node, run_tests, weir, write_tree
-from pinning_service_test import same
-from recover_lists_test import CATALOG, world
+from support.accounts.users import As, create
+from support.checks import problem_of, refused, same
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.recovery.world import CATALOG, world
 
 FILES = "/api/v1/collections/files"
 

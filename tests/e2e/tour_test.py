@@ -3,8 +3,8 @@
 import pathlib
 import re
 
-from guide_runner import Guide, Reader, page_text
-from harness import check, run_tests, same_trees
+from support.clients.guide_runner import Guide, Reader, page_text
+from support.harness import check, run_tests, same_trees
 
 
 def stop_node(reader: Reader) -> None:

@@ -2,16 +2,17 @@
 """The ways in which bytes and entries get into a node share one upload path and one service."""
 import pathlib
 
-from estuary_client import Estuary
-from harness import run_tests
-from pinning_service_test import same
-from usage_test import MIB, data, user_on_node
+from support.accounts.usage import user_on_node
+from support.checks import same
+from support.clients.estuary import Estuary
+from support.harness import run_tests
+from support.values import MIB, data_of
 
 BUCKET = "/api/v1/collections/bucket"
 
 
 def a_body_larger_than_the_window_gets_one_cid_through_every_api(folder: pathlib.Path) -> None:
-    body = data(1, 9 * MIB + 1)
+    body = data_of(1, 9 * MIB + 1)
     with user_on_node(folder) as (node, ann):
         cid = ann.api.upload("file", {"": body})["cid"]
         same(ann.api.request("PUT", f"{BUCKET}/data?path=plain", body)["cid"], cid)
@@ -26,7 +27,7 @@ def an_object_has_the_dag_of_an_upload_at_each_size_boundary(folder: pathlib.Pat
         return [content[field] for field in ("cid", "size", "dagSize", "blocks", "files")]
 
     with user_on_node(folder) as (_, ann):
-        for body in [data(size, size) for size in (0, 4096, MIB // 8, MIB // 8 + 1, MIB, MIB + 1)] + [bytes(3 * MIB)]:
+        for body in [data_of(size, size) for size in (0, 4096, MIB // 8, MIB // 8 + 1, MIB, MIB + 1)] + [bytes(3 * MIB)]:
             path = f"joined-{len(body)}"
             upload = f"{BUCKET}/uploads/" + ann.api.post(f"{BUCKET}/uploads", {"path": path})["id"]
             for number, part in enumerate((body[:MIB], body[MIB:]), 1):

@@ -1,34 +1,11 @@
 #!/usr/bin/env python3
 """Budgets of users, through the command line and the API."""
 import pathlib
-import random
 
-from dataset_services import advance_until, control
-from datasets import Node, running, until
-from harness import Api, check, run_tests, weir
-
-
-def add(node: Node, token: str, seed: int, size: int = 100_000) -> dict:
-    path = node.sources / str(seed)
-    path.write_bytes(random.Random(seed).randbytes(size))
-    added = node.weir("add", path, "--copies", 2, "--token", token)[0]
-    until("the bucket", lambda: current(node, added)["bucket"], node)
-    return added
-
-
-def current(node: Node, content: dict) -> dict:
-    return node.api.get(f"/api/v1/contents/{content['id']}")
-
-
-def close_until(node: Node, content: dict, outcome: str) -> dict:
-    node.weir("bucket", "close", "global")
-    advance_until(outcome, lambda: outcome in (current(node, content)["state"], current(node, content)["problem"]["code"]),
-                  control(node))
-    return current(node, content)
-
-
-def paid(api: Api) -> int:
-    return sum(int(d["pricePerEpoch"]) * (d["end"] - d["start"]) for d in api.everything("/api/v1/deals"))
+from support.accounts.budgets import add, close_until, current, paid
+from support.datasets.node import running, until
+from support.datasets.services import advance_until, control
+from support.harness import check, run_tests, weir
 
 
 def removing_data_does_not_refill_a_budget(folder: pathlib.Path) -> None:

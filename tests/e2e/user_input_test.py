@@ -7,7 +7,7 @@ import os
 import subprocess
 import urllib.error
 
-from harness import DEADLINE, WEIR, check, devnet_node, run_tests, weir
+from support.harness import DEADLINE, WEIR, check, devnet_node, run_tests, weir
 
 KEY = "8f2a55949038a9610f50fb23b5883af3b4ecb3c3bb792cbcefbd1542c692be63"
 # The file "lock" of a key store that the released version sealed, for each content of the passphrase file.

@@ -2,16 +2,15 @@
 """The limits of a user, what a lock can bind, and how settings and deletions meet a quota."""
 import pathlib
 
-from accounts_test import PASSWORD, As, create, refused
-from cluster_fixture import eventually
-from credentials_test import s3_client
-from estuary_client import Estuary
-from harness import check, devnet_node, run_tests, weir, write_tree
-from pinning_service_test import same
-from swarm import swarm_node
-from versions_test import DAY, DAY_MS, Files
+from support.accounts.users import PASSWORD, As, create
+from support.checks import refused, same
+from support.clients.estuary import Estuary
+from support.contents.versions import DAY, DAY_MS, Files
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.ipfs.swarm import swarm_node
+from support.node.s3 import S3_LISTENER, s3_client
+from support.polling import eventually
 
-S3 = ("--s3", "127.0.0.1:0")
 LIMITS = ("maxCopies", "maxLock", "lockModes", "storageKinds")
 
 
@@ -44,7 +43,8 @@ def only_the_operator_sets_limits(folder: pathlib.Path) -> None:
 
 def every_way_in_keeps_to_the_copies_and_the_storage(folder: pathlib.Path) -> None:
     write_tree(folder / "source", {"file": b"data set"})
-    with devnet_node(folder, *S3, "--storage", "warm", "--swarm", "/ip4/127.0.0.1/tcp/0", "--reference-root", folder / "source") as (
+    with devnet_node(folder, *S3_LISTENER, "--storage", "warm", "--swarm", "/ip4/127.0.0.1/tcp/0",
+                     "--reference-root", folder / "source") as (
             node, api, _):
         ann = create(api, "ann")
         files = Files(ann, copies=5, storage="warm")
@@ -92,7 +92,7 @@ def a_pin_job_keeps_to_the_limits(folder: pathlib.Path) -> None:
 
 
 def locks_keep_to_their_length_and_modes(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         files, s3 = Files(ann, objectLock=True), s3_client(node, ann.post("/api/v1/s3/keys"))
         century = Files(ann, "century", objectLock=True, lockMode="compliance", lockYears=100)
@@ -139,7 +139,7 @@ def a_lock_protects_the_copies_of_its_time(folder: pathlib.Path) -> None:
 
 
 def a_default_retention_keeps_its_name(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         files = Files(ann, objectLock=True, lockMode="governance", lockDays=1)
         uuid = files.change(name="files", description="no rename")["id"]
@@ -175,7 +175,7 @@ def settings_count_beyond_their_allowance(folder: pathlib.Path) -> None:
 
 
 def a_full_quota_refuses_no_deletion(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *S3) as (node, api, _):
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         files, s3 = Files(ann, versions=True), s3_client(node, ann.post("/api/v1/s3/keys"))
         a, b, c, absent = ("/".join([letter * 200] * 5) for letter in "abcd")

@@ -7,12 +7,12 @@ import shutil
 import subprocess
 from collections.abc import Callable, Iterator
 
-from cluster_fixture import eventually
-from dataset_services import advance_until, standalone_devnet
-from faults import event
-from ffs_tenant import Tenant
-from harness import WEIR, Api, Process, Watch, check, devnet_node, run_tests, weir, write_tree
-from warm_test import WARM, Site
+from support.clients.ffs_tenant import Tenant
+from support.datasets.services import advance_until, standalone_devnet
+from support.harness import WEIR, Api, Process, Watch, check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import event
+from support.polling import eventually
+from support.warm.site import WARM, Site
 
 DAY = 2880
 EPOCH_MS = 30_000

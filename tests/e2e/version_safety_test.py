@@ -3,29 +3,11 @@
 import pathlib
 from typing import Any
 
-from accounts_test import refused
-from cluster_fixture import eventually
-from faults import run_weir
-from harness import Api, check, devnet_node, run_tests, weir, write_tree
-from pinning_service_test import same
-from versions_test import DAY, DAY_MS, Files
-
-
-def restart(node: Any, offset: str = "0", error: str = "0") -> Api:
-    """Starts the node `offset` later, with a clock that is wrong by `error`, and waits until it has seen the chain."""
-    node.stop()
-    check(node.start(WEIR_DEVNET_CLOCK_OFFSET=offset, WEIR_DEVNET_CLOCK_ERROR=error).wait_ready(), node.tail())
-    api = Api(node.addresses["api"])
-    await_chain(api)
-    return api
-
-
-def await_chain(api: Api) -> None:
-    eventually(lambda: api.get("/api/v1/node")["epoch"] >= 0, "the first head")
-
-
-def prune(files: Files) -> dict[str, Any]:
-    return files.api.post(f"{files.base}/prune")
+from support.checks import refused, same
+from support.contents.versions import DAY, DAY_MS, Files, await_chain, prune, restart
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import run_weir
+from support.polling import eventually
 
 
 def rm_refuses_a_former_path_and_lists_what_goes(folder: pathlib.Path) -> None:

@@ -4,12 +4,13 @@ import pathlib
 import subprocess
 from typing import Any
 
-from accounts_test import As, create, key_of, refused
-from cluster_fixture import Cluster, eventually
-from harness import DEADLINE, WEIR, Api, check, run_tests, weir
-from pinning_service_test import same
-from recovery import ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, recover, seed_words, start_recovered
-from versions_test import Files
+from support.accounts.users import As, create, key_of
+from support.checks import refused, same
+from support.cluster.fixture import Cluster
+from support.contents.versions import Files
+from support.harness import DEADLINE, WEIR, Api, check, run_tests, weir
+from support.polling import eventually
+from support.recovery.steps import ARCHIVE_OPTIONS, are_deals_settled, await_catalog, lose, recover, seed_words, start_recovered
 
 
 def describe(files: Files) -> list[Any]:

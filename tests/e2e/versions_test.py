@@ -3,54 +3,15 @@
 import pathlib
 from typing import Any
 
-from accounts_test import As, create, key_of, refused
-from cluster_fixture import Cluster, eventually
-from estuary_client import Estuary
-from harness import Api, check, devnet_node, run_tests, weir, write_tree
-from pinning_service_test import same
-from usage_test import MIB, crash, data, stored_blocks, user_on_node
-
-DAY = 86_400
-DAY_MS = DAY * 1000
-
-
-class Files:
-    """One collection, through the HTTP API."""
-
-    def __init__(self, api: Api, name: str = "files", **settings: object) -> None:
-        self.api, self.route = api, f"/collections/{name}"
-        self.base = f"/api/v1{self.route}"
-        if settings:
-            api.post("/api/v1/collections", {"name": name, **settings})
-
-    def put(self, path: str, body: bytes, query: str = "") -> dict[str, Any]:
-        return self.api.request("PUT", f"{self.base}/data?path={path}&overwrite=1{query}", body)
-
-    def read(self, path: str, query: str = "") -> bytes:
-        return self.api.request("GET", f"{self.base}/data?path={path}{query}", raw=True)
-
-    def delete(self, path: str) -> None:
-        self.api.request("DELETE", f"{self.base}/entries?path={path}")
-
-    def erase(self, version: dict[str, Any], query: str = "") -> None:
-        self.api.request("DELETE", f"{self.base}/versions?path={version['path']}&version={version['version']}{query}")
-
-    def change(self, **settings: object) -> dict[str, Any]:
-        return self.api.request("PATCH", self.base, settings)
-
-    def versions(self, **query: object) -> list[dict[str, Any]]:
-        return list(self.api.everything(f"{self.base}/versions", recursive=1, **query))
-
-    def history(self, path: str) -> list[bytes | None]:
-        """Newest first, with None for a delete marker."""
-        return [None if each["deleteMarker"] else self.read(path, f"&version={each['version']}")
-                for each in self.versions(path=path, exact=1)]
-
-    def paths(self, **query: object) -> list[str]:
-        return [entry["path"] for entry in self.api.everything(f"{self.base}/entries", **query)]
-
-    def state_of(self, version: dict[str, Any]) -> str:
-        return self.api.get(f"/api/v1/contents/{version['content']}")["state"]
+from support.accounts.usage import crash, stored_blocks, user_on_node
+from support.accounts.users import As, create, key_of
+from support.checks import refused, same
+from support.clients.estuary import Estuary
+from support.cluster.fixture import Cluster
+from support.contents.versions import DAY, DAY_MS, Files
+from support.harness import Api, check, devnet_node, run_tests, weir, write_tree
+from support.polling import eventually
+from support.values import MIB, data_of
 
 
 def restart_later(node: Any, days: float) -> Api:
@@ -106,13 +67,13 @@ def replaced_and_deleted_files_are_kept(folder: pathlib.Path) -> None:
 def old_versions_count_in_the_quota(folder: pathlib.Path) -> None:
     with user_on_node(folder, quota=MIB) as (node, ann):
         files = Files(ann.api, versions=True)
-        first = files.put("dump", data(1, 600_000))
-        refused(507, ann.api, "PUT", f"{files.route}/data?path=dump&overwrite=1", data(2, 600_000))
+        first = files.put("dump", data_of(1, 600_000))
+        refused(507, ann.api, "PUT", f"{files.route}/data?path=dump&overwrite=1", data_of(2, 600_000))
         files.delete("dump")
         same(ann.used(), 600_000)
         refused(409, ann.api, "DELETE", files.route)
         files.erase(first)
-        files.put("dump", data(2, 600_000))
+        files.put("dump", data_of(2, 600_000))
         ann.api.request("DELETE", f"{files.base}?force=1")
         same(ann.used(), 0)
         eventually(lambda: stored_blocks(node) == 0, "the blocks to be released")

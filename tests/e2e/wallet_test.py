@@ -6,8 +6,8 @@ import json
 import os
 import subprocess
 
-from ffs_tenant import Tenant, refused
-from harness import CRASHED, DEADLINE, WEIR, Failure, check, devnet_node, run_tests, weir
+from support.clients.ffs_tenant import Tenant, refused
+from support.harness import CRASHED, DEADLINE, WEIR, Failure, check, devnet_node, run_tests, weir
 
 
 def addresses(api):

@@ -4,10 +4,12 @@ import concurrent.futures
 import pathlib
 import subprocess
 
-from cluster_fixture import eventually, problem_of
-from harness import DEADLINE, WEIR, check, devnet_node, run_tests, weir, write_tree
-from versions_test import Files
-from warm_test import DAY, WARM, Json, Site, data_of, warm_site
+from support.checks import problem_of
+from support.contents.versions import Files
+from support.harness import DEADLINE, WEIR, check, devnet_node, run_tests, weir, write_tree
+from support.polling import eventually
+from support.values import Json, data_of
+from support.warm.site import DAY, WARM, Site, warm_site
 
 
 def content_of(entry: Json) -> Json:

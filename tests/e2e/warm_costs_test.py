@@ -3,10 +3,11 @@
 import concurrent.futures
 import pathlib
 
-from accounts_test import create
-from harness import check, run_tests, weir
-from warm_batches_test import batch_site
-from warm_test import DAY, PERIOD, Json, Site, data_of, warm_site
+from support.accounts.users import create
+from support.harness import check, run_tests, weir
+from support.values import Json, data_of
+from support.warm.batches import batch_site
+from support.warm.site import DAY, PERIOD, Site, warm_site
 
 MILLI = 10**15
 DEPOSIT_GAS, GAS_PREMIUM = 33_000_000, 100_000  # the least that a deposit used on Lotus; the devnet's premium

@@ -6,27 +6,14 @@ import pathlib
 import threading
 import urllib.request
 
-from cluster_fixture import Cluster, eventually
-from harness import DEADLINE, check, run_tests, weir
-from recovery import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
-from warm_devnet import WarmDevnet
-from warm_test import DAY, PERIOD, WARM, Site, data_of
-
-
-def funded_site(cluster: Cluster) -> Site:
-    cluster.members.append(cluster.node("old").restart())
-    site = Site(cluster.members[0].api, WarmDevnet(cluster.control, ""))
-    site.deposit()
-    return site
-
-
-def await_warm_catalog(cluster: Cluster, site: Site, words: str) -> None:
-    marked = site.api.post("/api/v1/collections", {"name": "mark"})["created"]
-
-    def has_mark() -> bool:
-        done = run_recover(cluster, words, "--dry-run")
-        return done.returncode == 0 and (json.loads(done.stdout)["asOf"] or 0) >= marked
-    site.until(has_mark, "the catalog to reach its providers")
+from support.cluster.fixture import Cluster
+from support.harness import DEADLINE, check, run_tests, weir
+from support.polling import eventually
+from support.recovery.steps import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
+from support.values import data_of
+from support.warm.catalog import await_warm_catalog
+from support.warm.devnet import WarmDevnet
+from support.warm.site import DAY, PERIOD, WARM, Site, funded_site
 
 
 def names_come_back_and_nothing_is_rented_twice(folder: pathlib.Path) -> None:

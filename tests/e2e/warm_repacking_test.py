@@ -5,26 +5,19 @@ import json
 import pathlib
 from collections.abc import Callable
 
-from accounts_test import create
-from cluster_fixture import Cluster, eventually
-from harness import CRASHED, check, devnet_node, run_tests, weir, write_tree
-from kills import all_points
-from recovery import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
-from warm_devnet import WarmDevnet
-from warm_recover_test import await_warm_catalog, funded_site
-from warm_test import DAY, PERIOD, WARM, Json, Site, data_of, warm_site
+from support.accounts.users import create
+from support.cluster.fixture import Cluster
+from support.harness import CRASHED, check, devnet_node, run_tests, weir, write_tree
+from support.node.kills import all_points
+from support.polling import eventually
+from support.recovery.steps import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
+from support.values import Json, data_of
+from support.warm.catalog import await_warm_catalog
+from support.warm.devnet import WarmDevnet
+from support.warm.site import DAY, PERIOD, WARM, Site, funded_site, rented_bytes, warm_site
 
 # At this price a year's rent exceeds the fee of a piece from 74 kB on, and the fees of repacking from 254 kB on.
 HIGH_PRICE, LARGE = 1000, 600_000
-
-
-def rented_bytes(site: Site) -> int:
-    """By the piece CIDs on chain, which have the padding and the height of the tree."""
-    total = 0
-    for _, piece in site.rented():
-        *padding, height = base64.b32decode(piece[1:].upper() + "=" * (-len(piece[1:]) % 8))[5:-32]
-        total += (32 << height) // 128 * 127 - sum((byte & 127) << 7 * i for i, byte in enumerate(padding))
-    return total
 
 
 def stop_clock(site: Site, price: int = HIGH_PRICE) -> None:

@@ -1,107 +1,19 @@
 #!/usr/bin/env python3
 """Warm copies from the upload to the end of their rent: proofs, crashes, replacement, funds, budgets and a cluster."""
-import collections
 import concurrent.futures
 import contextlib
 import pathlib
-import random
 import shutil
-import socket
-import urllib.error
-from collections.abc import Callable, Iterator
-from typing import Any
 
-from accounts_test import create
-from cluster_fixture import Cluster, Member, eventually
-from ffs_tenant import Tenant
-from harness import CRASHED, Api, check, devnet_node, run_tests, weir, write_tree
-from kills import all_points
-from warm_devnet import WarmDevnet
-
-Json = dict[str, Any]
-DAY, PERIOD = 2880, 240
-WARM = ("--storage", "warm")
-
-
-def data_of(name: str, size: int = 5000) -> bytes:
-    return random.Random(name).randbytes(size)
-
-
-class Site:
-    def __init__(self, api: Api, net: WarmDevnet | None = None) -> None:
-        self.api, self.net = api, net or WarmDevnet(api)
-
-    def account(self) -> Json:
-        return self.api.get("/api/v1/warm", refresh="true")
-
-    def deposit(self, amount: str = "10USDFC") -> None:
-        before = self.account()
-        self.net.fund(before["ethAddress"], "10FIL")
-        self.net.fund(before["ethAddress"], "100USDFC")
-        self.api.post("/api/v1/warm/deposit", {"amount": amount})
-        self.until(lambda: int(self.account()["funds"]) > int(before["funds"]), "the deposit", 1)
-
-    def until(self, probe: Callable[[], Any], what: str, epochs: int = 20) -> Any:
-        """Moves the chain on until the probe holds."""
-        def advancing() -> Any:
-            if found := probe():
-                return found
-            self.net.advance(epochs)
-            self.account()  # one round trip, which lets the node keep up
-            return None
-        return eventually(advancing, what)
-
-    def content(self, content: Json) -> Json:
-        return self.api.get(f"/api/v1/contents/{content['id']}")
-
-    def add(self, name: str, **options: object) -> Json:
-        return self.api.upload(name, {"": data_of(name)}, **options)
-
-    def close_bucket(self, content: Json) -> None:
-        """A bucket with warm contents also closes by itself after ten epochs, which the devnet may have made already."""
-        route = f"/api/v1/buckets/{eventually(lambda: self.content(content)['bucket'], 'the bucket')}"
-        try:
-            self.api.post(f"{route}/close")
-        except urllib.error.HTTPError as refusal:
-            check((refusal.code, self.api.get(route)["ready"]) == (409, "age"), f"{refusal}: {self.api.get(route)}")
-
-    def await_safe(self, *contents: Json) -> None:
-        for content in contents:
-            self.until(lambda content=content: self.content(content)["verdict"] == "safe", f"{content['name']} to be safe")
-
-    def copies(self, content: Json) -> list[Json]:
-        return [deal for deal in self.content(content)["deals"] if deal["state"] == "active" and not deal["writtenOff"]]
-
-    def holder(self, copy: Json) -> str:
-        return next(found["provider"] for found in self.net.sets() if found["id"] == copy["warm"]["dataSet"])
-
-    def rented(self) -> list[tuple[str, str]]:
-        """The pieces of the sets that are not terminated, with their providers."""
-        return [(found["provider"], piece["cid"]) for found in self.net.sets() if not found["end"] for piece in found["pieces"]]
-
-    def check_no_piece_twice(self) -> None:
-        counts = collections.Counter(self.net.pieces())
-        check(set(counts.values()) <= {1}, f"a piece was added twice: {counts}")
-
-    def remove(self, content: Json) -> None:
-        self.api.request("DELETE", f"/api/v1/contents/{content['id']}")
-
-    def await_no_rent(self) -> None:
-        self.until(lambda: self.net.rent() == 0 and not self.rented(), "the rent to stop")
-
-    def read_from_provider(self, content: Json) -> bytes:
-        return self.api.request("GET", f"/api/v1/contents/{content['id']}/data/?from=provider", raw=True)
-
-
-@contextlib.contextmanager
-def warm_site(folder: pathlib.Path, amount: str = "10USDFC") -> Iterator[Site]:
-    """The node's public URL is a port that refuses every connection, so no provider can reach its piece listener."""
-    with socket.socket() as closed:
-        closed.bind(("127.0.0.1", 0))
-        with devnet_node(folder, *WARM, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
-            site = Site(api)
-            site.deposit(amount)
-            yield site
+from support.accounts.users import create
+from support.clients.ffs_tenant import Tenant
+from support.cluster.fixture import Cluster
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.node.kills import all_points
+from support.polling import eventually
+from support.values import data_of
+from support.warm.devnet import WarmDevnet
+from support.warm.site import DAY, PERIOD, WARM, Site, await_crash, warm_site
 
 
 def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathlib.Path) -> None:
@@ -271,14 +183,6 @@ def a_replication_gets_warm_copies_and_its_removal_ends_them(folder: pathlib.Pat
         check(made["minReplicas"] == 2 and {deal["kind"] for deal in api.everything("/api/v1/deals")} == {"warm"}, f"{made}")
         api.request("DELETE", f"/api/v1/replications/{made['id']}")
         site.await_no_rent()
-
-
-def await_crash(node: Member, net: WarmDevnet, point: str) -> None:
-    def has_ended() -> bool:
-        net.advance(2)
-        return not node.is_running()
-    eventually(has_ended, f"the crash at {point}")
-    check(node.wait_exit() == CRASHED, f"the node did not pass {point}: {node.tail()}")
 
 
 def no_crash_adds_a_piece_twice_or_leaves_rent(folder: pathlib.Path) -> None:

@@ -8,12 +8,13 @@ import os
 import pathlib
 import subprocess
 
-from cluster_fixture import Cluster, Member, eventually
-from harness import DEADLINE, WEIR, check, scratch, weir, write_tree
-from model_timeline import DAY, EPOCH_SECONDS, HOUR, WALL_CLOCK_VARIABLE, get_unchecked, is_idle
-from warm_devnet import WarmDevnet
-from warm_repacking_test import rented_bytes
-from warm_test import Site, data_of
+from support.cluster.fixture import Cluster, Member
+from support.harness import DEADLINE, WEIR, check, scratch, weir, write_tree
+from support.model.timeline import DAY, EPOCH_SECONDS, HOUR, WALL_CLOCK_VARIABLE, get_unchecked, is_idle
+from support.polling import eventually
+from support.values import data_of
+from support.warm.devnet import WarmDevnet
+from support.warm.site import Site, rented_bytes
 
 USDFC, DEPOSIT, COPIES, FILE_SIZE = 10**18, 100, 2, 3000
 # The devnet's default prices, in USDFC.

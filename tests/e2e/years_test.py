@@ -13,7 +13,7 @@ import random
 import re
 import sys
 
-from harness import Api, Process, check, scratch, weir
+from support.harness import Api, Process, check, scratch, weir
 
 FAULTS = ["refuse=not today", "never-publish=on", "never-seal=on", "wrong-commp=on", "hang=on", "disconnect=on",
           "corrupt-retrieval=on", "short-retrieval=on", "retrieval=garbage", "offline=on", "lose-answer=on", "answer=garbage"]

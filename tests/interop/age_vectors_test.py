@@ -8,7 +8,7 @@ import sys
 import zlib
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import ROOT, Skipped, check, run_tests
+from support.harness import ROOT, Skipped, check, run_tests
 
 PLACE = ROOT / "build/interop/cctv-age"
 PROGRAM = os.environ.get("WEIR_STORAGE_TEST", ROOT / "build/release/storage_test")

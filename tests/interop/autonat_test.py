@@ -8,12 +8,12 @@ from collections.abc import Iterator
 
 from gobuild import ROOT
 from installed import kubo_binary
-from libp2p_test import ISOLATED, Kubo, eventually, kubo
+from kubo_daemon import ISOLATED, Kubo, await_network, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import check, run_tests  # noqa: E402
-from reachability_test import metric, node_at, public_server, shown  # noqa: E402
-from simulated_internet import HOME, OUTSIDE, SERVERS, enter  # noqa: E402
+from support.harness import check, run_tests  # noqa: E402
+from support.ipfs.reachability import metric, node_at, public_server, shown  # noqa: E402
+from support.servers.simulated_internet import HOME, OUTSIDE, SERVERS, enter  # noqa: E402
 
 
 @contextlib.contextmanager
@@ -27,11 +27,11 @@ def kubo_tests_the_addresses_of_a_node(folder: pathlib.Path) -> None:
     """Kubo sees every peer at OUTSIDE, so it asks for padding before it dials another address."""
     with kubo_at(folder / "kubo", SERVERS[0]) as ipfs:
         with node_at(folder / "hidden", HOME, "--bootstrap", ipfs.address) as hidden:
-            eventually("the node is unreachable", lambda: shown(hidden)["reachability"] == "unreachable")
+            await_network(lambda: shown(hidden)["reachability"] == "unreachable", "the node is unreachable")
         with node_at(folder / "open", SERVERS[1], "--bootstrap", ipfs.address) as node:
-            eventually("the node is reachable", lambda: shown(node)["reachability"] == "reachable")
+            await_network(lambda: shown(node)["reachability"] == "reachable", "the node is reachable")
             check(shown(node)["confirmedAddresses"] == [node.address.partition("/p2p/")[0]], shown(node))
-            eventually("Kubo lists the node on the public DHT", lambda: node.id in ipfs("stats", "dht", "wan"))
+            await_network(lambda: node.id in ipfs("stats", "dht", "wan"), "Kubo lists the node on the public DHT")
 
 
 def a_node_tests_the_address_of_kubo_and_lists_it(folder: pathlib.Path) -> None:
@@ -39,8 +39,8 @@ def a_node_tests_the_address_of_kubo_and_lists_it(folder: pathlib.Path) -> None:
     with public_server(folder) as server, node_at(folder / "second", SERVERS[1], "--swarm-reachability", "public") as second, \
             kubo_at(folder / "kubo", OUTSIDE) as ipfs:
         ipfs("swarm", "connect", server.address, second.address)
-        eventually("the node has dialed Kubo back", lambda: metric(server, 'weir_dht_peers{dht="public"}') > 0)
-        eventually("Kubo has a confirmed address", lambda: json.loads(ipfs("swarm", "addrs", "autonat", "--enc=json")).get("reachable"))
+        await_network(lambda: metric(server, 'weir_dht_peers{dht="public"}') > 0, "the node has dialed Kubo back")
+        await_network(lambda: json.loads(ipfs("swarm", "addrs", "autonat", "--enc=json")).get("reachable"), "Kubo has a confirmed address")
 
 
 if __name__ == "__main__":

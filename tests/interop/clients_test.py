@@ -11,7 +11,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from document import lines_of
-from harness import ROOT, Skipped, check, run_tests
+from support.harness import ROOT, Skipped, check, run_tests
 from programs import resumes, stored_and_done
 
 BUILD = ROOT / "build/release"

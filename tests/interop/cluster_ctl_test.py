@@ -8,11 +8,12 @@ import sys
 
 from gobuild import ROOT
 from installed import cluster_ctl_binary
-from libp2p_test import Kubo, kubo
+from kubo_daemon import Kubo, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import DEADLINE, check, run_tests, test_tree, write_tree  # noqa: E402
-from pin_cluster import Member, cluster, eventually  # noqa: E402
+from support.cluster.pins import Member, cluster  # noqa: E402
+from support.harness import DEADLINE, check, run_tests, test_tree, write_tree  # noqa: E402
+from support.polling import eventually_strict  # noqa: E402
 
 EMPTY_FOLDER = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn"  # a new Kubo pins it
 LISTENERS = ("--cluster-api", "127.0.0.1:0", "--ipfs-proxy", "127.0.0.1:0")
@@ -83,9 +84,9 @@ def ctl_manages_a_cluster(folder: pathlib.Path) -> None:
         check(ctl(a, "--force-http", f"--basic-auth=alice:{token}", "pin", "ls") == [], "a user sees the operator's pins")
         ctl(a, "pin", "rm", inner["cid"])  # a member with the only copy of a pin cannot be removed
         third.process.kill()
-        eventually("there is an alert", lambda: third.id in ctl_text(a, "health", "alerts"))
+        eventually_strict(lambda: third.id in ctl_text(a, "health", "alerts"), "there is an alert")
         ctl_text(a, "peers", "rm", third.id)
-        eventually("the member is gone", lambda: len(ctl(a, "peers", "ls")) == 2)
+        eventually_strict(lambda: len(ctl(a, "peers", "ls")) == 2, "the member is gone")
 
 
 def has_bytes(path: pathlib.Path, data: bytes) -> bool:
@@ -100,7 +101,7 @@ def a_scrub_restores_a_pin_that_kubo_has_lost(folder: pathlib.Path) -> None:
         cid = a.put(1)
         a("cluster", "pin", "add", cid, "--wait")
         daemon("pin", "rm", cid)
-        eventually("the pin is back", lambda: cid in daemon("pin", "ls", "-q", "--type=recursive"))
+        eventually_strict(lambda: cid in daemon("pin", "ls", "-q", "--type=recursive"), "the pin is back")
 
 
 def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
@@ -113,7 +114,7 @@ def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
         def pins(daemon: Kubo) -> set[str]:
             return set(daemon("pin", "ls", "-q", "--type=recursive").split()) - {EMPTY_FOLDER}
 
-        eventually("the daemons are known", lambda: {p["ipfs"]["id"] for p in ctl(a, "peers", "ls")} == {d.id for d in daemons})
+        eventually_strict(lambda: {p["ipfs"]["id"] for p in ctl(a, "peers", "ls")} == {d.id for d in daemons}, "the daemons are known")
         write_tree(folder / "tree", test_tree(2))
         first = daemons[0]("add", "-rQ", "--pin=false", folder / "tree")
         pin = b("cluster", "pin", "add", first, "--wait")[0]
@@ -129,17 +130,17 @@ def a_cluster_pins_into_kubo(folder: pathlib.Path) -> None:
 
         daemons[1]("pin", "rm", first)
         a("cluster", "recover", first)
-        eventually("the lost pin is back", lambda: first in pins(daemons[1]))
+        eventually_strict(lambda: first in pins(daemons[1]), "the lost pin is back")
         leaf = next(path for path in (daemons[1].folder / "blocks").glob("*/*.data") if b"through Weir" in path.read_bytes())
         intact = leaf.read_bytes()
         leaf.write_bytes(intact.replace(b"through", b"damaged", 1))
         a("queue", "run", "check")
-        eventually("the damaged block is repaired", lambda: has_bytes(leaf, intact) and len(a.holders(added)) == 2)
+        eventually_strict(lambda: has_bytes(leaf, intact) and len(a.holders(added)) == 2, "the damaged block is repaired")
         own = daemons[0]("add", "-Q", folder / "tree/folder0/file0.bin")
         a("cluster", "pin", "add", own, "--wait")
         for cid in (own, first, added):
             daemons[0](*through, "pin", "rm", cid)
-        eventually("only the daemon's own pin is left", lambda: pins(daemons[0]) == {own} and not pins(daemons[1]))
+        eventually_strict(lambda: pins(daemons[0]) == {own} and not pins(daemons[1]), "only the daemon's own pin is left")
 
 
 if __name__ == "__main__":

@@ -10,13 +10,13 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from dataset_services import config  # noqa: E402
-from datasets import fetch, running, snapshot, survey, until  # noqa: E402
+from support.datasets.node import fetch, running, snapshot, survey, until  # noqa: E402
+from support.datasets.services import config  # noqa: E402
 from gobuild import built, run  # noqa: E402
-from harness import check, run_tests, write_tree  # noqa: E402
+from support.harness import check, run_tests, write_tree  # noqa: E402
 from installed import minio_binary  # noqa: E402
-from libp2p_test import kubo  # noqa: E402
-from s3_client import S3  # noqa: E402
+from kubo_daemon import kubo  # noqa: E402
+from support.clients.s3 import S3  # noqa: E402
 
 
 def go_and_kubo_read_the_cars_and_the_index(folder: pathlib.Path) -> None:

@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import DEADLINE, ROOT, Skipped, check, run_tests
+from support.harness import DEADLINE, ROOT, Skipped, check, run_tests
 
 SOURCE = ROOT / "tests/interop/ethereum"
 PLACE = ROOT / "build/interop/ethereum"

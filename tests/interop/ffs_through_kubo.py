@@ -6,8 +6,8 @@ import urllib.request
 import uuid
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from ffs_tenant import COLD, ENDS, HOT, Tenant, active  # noqa: E402
-from harness import check, devnet_node, weir  # noqa: E402
+from support.clients.ffs_tenant import COLD, ENDS, HOT, Tenant, active  # noqa: E402
+from support.harness import check, devnet_node, weir  # noqa: E402
 
 NOWHERE = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy"
 DATA = b"jobs of FFS through Kubo" * 9000

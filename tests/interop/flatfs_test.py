@@ -15,7 +15,7 @@ from gobuild import ROOT, run
 from installed import kubo_binary
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import Api, Process, check, devnet_node, same_trees, weir, write_tree  # noqa: E402
+from support.harness import Api, Process, check, devnet_node, same_trees, weir, write_tree  # noqa: E402
 
 PROFILE = ["--cid-version=1", "--raw-leaves=true", "--chunker=size-1048576", "--max-file-links=1024"]
 

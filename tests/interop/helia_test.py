@@ -8,8 +8,8 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import DEADLINE, ROOT, Skipped, check, run_tests, same_trees, test_tree, write_tree
-from swarm import swarm_node
+from support.harness import DEADLINE, ROOT, Skipped, check, run_tests, same_trees, test_tree, write_tree
+from support.ipfs.swarm import swarm_node
 
 SOURCE = ROOT / "tests/interop/helia"
 PLACE = ROOT / "build/interop/helia"

@@ -5,13 +5,14 @@ import random
 import sys
 
 from gobuild import ROOT
-from libp2p_test import kubo
+from kubo_daemon import kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import check, run_tests, same_trees, write_tree  # noqa: E402
-from kubo_rpc_test import EMPTY_FOLDER, LISTENER, Rpc, same  # noqa: E402
-from routing_test import get  # noqa: E402
-from swarm import swarm_node  # noqa: E402
+from support.checks import same  # noqa: E402
+from support.clients.gateway import get  # noqa: E402
+from support.clients.kubo_rpc import EMPTY_FOLDER, KUBO_API, Rpc  # noqa: E402
+from support.harness import check, run_tests, same_trees, write_tree  # noqa: E402
+from support.ipfs.swarm import swarm_node  # noqa: E402
 
 
 def contents_of(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:
@@ -21,7 +22,7 @@ def contents_of(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:
 def blocks_pins_and_keys_arrive(folder: pathlib.Path) -> None:
     write_tree(folder / "tree", {"a": b"hello", "sub/large": random.Random(1).randbytes(3 << 20)})
     write_tree(folder, {"unpinned": b"unpinned", "direct": b"direct", "in-files": b"in files", "blake3": b"blake3"})
-    with swarm_node(folder / "node", *LISTENER, swarm=False) as node:
+    with swarm_node(folder / "node", *KUBO_API, swarm=False) as node:
         with kubo(folder / "kubo") as ipfs:
             root = ipfs("add", "-r", "-Q", "--pin-name=tree", folder / "tree")
             blake3 = ipfs("add", "-r", "-Q", "--hash=blake3", folder / "tree")

@@ -13,7 +13,7 @@ import sys
 from typing import NamedTuple, NoReturn
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import ROOT, SKIPPED, Skipped, check  # noqa: E402
+from support.harness import ROOT, SKIPPED, Skipped, check  # noqa: E402
 
 
 class CondaPackage(NamedTuple):

@@ -6,11 +6,11 @@ import subprocess
 import uuid
 
 from installed import kubo_binary
-from libp2p_test import QUIC, TIMEOUT, WEBSOCKET, Kubo, ask_response, forwarded, kubo, make_tree
+from kubo_daemon import QUIC, TIMEOUT, WEBSOCKET, Kubo, ask_response, forwarded, kubo, make_tree
 
 # isort: split
-from harness import check, devnet_node, run_tests, same_trees, weir
-from swarm import swarm_node
+from support.harness import check, devnet_node, run_tests, same_trees, weir
+from support.ipfs.swarm import swarm_node
 
 
 def can_get(ipfs: Kubo, cid: str) -> bool:

@@ -12,12 +12,13 @@ import urllib.request
 from gobuild import ROOT, run
 from installed import cluster_binary, kubo_binary
 from isolation import UNSHARE, enable_loopback, require_namespaces
-from libp2p_test import TIMEOUT, Kubo, eventually, kubo
+from kubo_daemon import TIMEOUT, Kubo, await_network, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import check, run_tests, same_trees, write_tree  # noqa: E402
-from kubo_rpc_test import EMPTY_FOLDER, LISTENER, Rpc, multipart, same  # noqa: E402
-from swarm import SwarmNode, swarm_node  # noqa: E402
+from support.checks import same  # noqa: E402
+from support.clients.kubo_rpc import EMPTY_FOLDER, KUBO_API, Rpc, multipart  # noqa: E402
+from support.harness import check, run_tests, same_trees, write_tree  # noqa: E402
+from support.ipfs.swarm import SwarmNode, swarm_node  # noqa: E402
 
 FILES = {"a b.txt": b"hello", "sub/empty": b"", "sub/deep/large": random.Random(1).randbytes(3 << 20), "ü+%": b"x"}
 
@@ -31,7 +32,7 @@ def the_command_line_prints_what_it_prints_with_kubo(folder: pathlib.Path) -> No
     write_tree(tree, FILES)
     (tree / "link").symlink_to("a b.txt")
     (tree / "nothing").mkdir()
-    with kubo(folder / "kubo") as ipfs, swarm_node(folder / "node", *LISTENER) as node:
+    with kubo(folder / "kubo") as ipfs, swarm_node(folder / "node", *KUBO_API) as node:
         client = Kubo(folder / "client")  # has no repository, so it cannot run a command by itself
 
         def weir(*arguments: object) -> str:
@@ -143,7 +144,7 @@ def ipfs_cluster_uses_weir_as_its_daemon(folder: pathlib.Path) -> None:
 
 
 def drive_cluster(program: str, folder: pathlib.Path) -> None:
-    with kubo(folder / "kubo") as ipfs, swarm_node(folder / "node", *LISTENER) as node:
+    with kubo(folder / "kubo") as ipfs, swarm_node(folder / "node", *KUBO_API) as node:
         rest, rpc, log = configure_cluster(program, folder / "cluster", rpc_address(node)), Rpc(node), folder / "log"
 
         def cluster(method: str, path: str, body: bytes | None = None) -> list[dict]:
@@ -158,19 +159,19 @@ def drive_cluster(program: str, folder: pathlib.Path) -> None:
         with log.open("wb") as output, subprocess.Popen([program, "--config", folder / "cluster", "daemon"],
                                                         stdout=output, stderr=output) as service:
             try:
-                eventually("the cluster is ready", lambda: service.poll() is not None or "is READY" in log.read_text())
+                await_network(lambda: service.poll() is not None or "is READY" in log.read_text(), "the cluster is ready")
                 check(service.poll() is None, f"ipfs-cluster-service ended: {log.read_text()}")
                 same(cluster("GET", "/id")[0]["ipfs"]["id"], rpc("id")[0]["ID"])
-                eventually("it knows the free space", lambda: cluster("GET", "/monitor/metrics/freespace")[0])
+                await_network(lambda: cluster("GET", "/monitor/metrics/freespace")[0], "it knows the free space")
                 large = FILES["sub/deep/large"]
                 added = cluster("POST", "/add?cid-version=1", multipart({"large": large}))[-1]["cid"]
                 write_tree(folder, {"theirs": b"added to Kubo"})
                 fetched = ipfs("add", "-Q", folder / "theirs")
                 cluster("POST", f"/pins/{fetched}?origins={ipfs.address}")
-                eventually("both are pinned", lambda: statuses() == {added: "pinned", fetched: "pinned"})
+                await_network(lambda: statuses() == {added: "pinned", fetched: "pinned"}, "both are pinned")
                 same(rpc.raw("cat", added, fetched, offline=True), large + b"added to Kubo")
                 cluster("DELETE", "/pins/" + added)
-                eventually("one is unpinned", lambda: list(rpc("pin/ls", type="recursive")[0]["Keys"]) == [fetched])
+                await_network(lambda: list(rpc("pin/ls", type="recursive")[0]["Keys"]) == [fetched], "one is unpinned")
                 collected = next(iter(cluster("POST", "/ipfs/gc")[0]["peer_map"].values()))
                 check(len(collected["keys"]) > 12 and not collected.get("error"), f"collected {collected}")
                 rpc.refused(500, "cat", added, offline=True)

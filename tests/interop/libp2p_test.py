@@ -1,127 +1,18 @@
 #!/usr/bin/env python3
 """weir::ipfs against Kubo on loopback: bitswap, the DHT, IPNS, all key types, and a Boost protocol over go-libp2p."""
 import base64
-import contextlib
 import json
-import os
 import pathlib
-import queue
 import random
-import socketserver
 import subprocess
 import sys
-import threading
-import time
-from collections.abc import Callable, Iterator, Sequence
 
 from gobuild import ROOT
-from installed import kubo_binary
+from kubo_daemon import QUIC, TIMEOUT, WEBSOCKET, ask_response, await_network, forwarded, kubo, make_tree
+from libp2p_peer import peer
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import check, run_tests, same_trees  # noqa: E402
-
-PEER = os.environ.get("WEIR_LIBP2P_PEER", str(ROOT / "build/release/libp2p_peer"))
-TIMEOUT = 240
-QUIC, WEBSOCKET = "/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0/ws"
-# The test profile already turns off bootstrap peers, mDNS and port mapping. Nothing here may leave the machine.
-ISOLATED = {
-    "Addresses": {"API": "/ip4/127.0.0.1/tcp/0", "Gateway": [], "Swarm": ["/ip4/127.0.0.1/tcp/0"]},
-    "AutoConf": {"Enabled": False},
-    "AutoTLS": {"Enabled": False},
-    "Bootstrap": [],
-    "Discovery": {"MDNS": {"Enabled": False}},
-    "DNS": {"Resolvers": {}},
-    "Experimental": {"Libp2pStreamMounting": True},
-    "HTTPRetrieval": {"Enabled": False},
-    "Ipns": {"DelegatedPublishers": []},
-    "Plugins": {"Plugins": {"telemetry": {"Disabled": True}}},
-    "Provide": {"DHT": {"SweepEnabled": False}},
-    "Routing": {"Type": "dhtserver", "DelegatedRouters": [], "LoopbackAddressesOnLanDHT": True},
-}
-
-
-def eventually(what: str, holds: Callable[[], object]) -> None:
-    deadline = time.monotonic() + TIMEOUT
-    while not holds():
-        check(time.monotonic() < deadline, f"timed out waiting until {what}")
-        time.sleep(0.2)
-
-
-class Kubo:
-    def __init__(self, folder: pathlib.Path, prefix: Sequence[str] = ()) -> None:
-        self.folder, self.command = folder, [*prefix, kubo_binary()]
-        self.environment = dict(os.environ, IPFS_PATH=str(folder), IPFS_TELEMETRY="off")
-        self.id = self.address = ""
-        self.pid = 0
-
-    def __call__(self, *arguments: object) -> str:
-        done = subprocess.run([*self.command, *map(str, arguments)], env=self.environment, capture_output=True,
-                              text=True, timeout=TIMEOUT, check=False)
-        check(done.returncode == 0, f"ipfs {arguments} failed: {done.stderr}")
-        return done.stdout.strip()
-
-
-@contextlib.contextmanager
-def kubo(folder: pathlib.Path, private_key: bytes = b"", *, listen: Sequence[str] = (),
-         settings: dict[str, object] | None = None, prefix: Sequence[str] = ()) -> Iterator[Kubo]:
-    """Runs a daemon. `private_key` is an identity in libp2p's protobuf encoding, and `prefix` precedes each command."""
-    ipfs = Kubo(folder, prefix)
-    ipfs("init", "--profile=test", "--empty-repo")
-    config = json.loads((folder / "config").read_text()) | ISOLATED | (settings or {})
-    if listen:
-        config["Addresses"] = {**config["Addresses"], "Swarm": list(listen)}
-    if private_key:
-        (folder / "key").write_bytes(private_key)
-        peer = ipfs("key", "import", "--allow-any-key-type", "--ipns-base=b58mh", "identity", folder / "key")
-        config["Identity"] = {"PeerID": peer, "PrivKey": base64.b64encode(private_key).decode()}
-    (folder / "config").write_text(json.dumps(config))
-    log = folder / "log"
-    with log.open("wb") as output, subprocess.Popen([*ipfs.command, "daemon"], env=ipfs.environment, stdout=output,
-                                                    stderr=output) as daemon:
-        try:
-            eventually("Kubo is ready", lambda: daemon.poll() is not None or "Daemon is ready" in log.read_text())
-            check(daemon.poll() is None, f"Kubo ended: {log.read_text()}")
-            described = json.loads(ipfs("id"))
-            ipfs.id, ipfs.address, ipfs.pid = described["ID"], (described["Addresses"] or [""])[0], daemon.pid
-            yield ipfs
-        finally:
-            daemon.kill()
-
-
-class Peer:
-    """A running libp2p_peer.cpp."""
-
-    def __init__(self, process: subprocess.Popen[str]) -> None:
-        self.process, self.pid = process, process.pid
-        self.address = process.stdout.readline().strip()
-        self.id = self.address.rpartition("/")[2]
-
-    def __call__(self, *words: object) -> list[str]:
-        print(*words, file=self.process.stdin, flush=True)
-        answer = self.process.stdout.readline().split()
-        check(answer[:1] == ["ok"], f"{words} failed: {' '.join(answer)}")
-        return answer[1:]
-
-
-@contextlib.contextmanager
-def peer(folder: pathlib.Path, *options: str) -> Iterator[Peer]:
-    folder.mkdir()
-    with subprocess.Popen([PEER, folder, *options], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            yield Peer(process)
-            process.stdin.close()
-            check(process.wait(TIMEOUT) == 0, f"the peer exited with {process.returncode}")
-        finally:
-            process.kill()
-
-
-def make_tree(folder: pathlib.Path, seed: str) -> pathlib.Path:
-    dice = random.Random(seed)
-    (folder / "small").mkdir(parents=True)
-    (folder / "large").write_bytes(dice.randbytes(12_000_000))
-    for number in range(300):
-        (folder / "small" / str(number)).write_bytes(dice.randbytes(dice.randrange(3000)))
-    return folder
+from support.harness import check, run_tests, same_trees  # noqa: E402
 
 
 def bitswap_works_both_ways(folder: pathlib.Path, security: str, protocol: str, *listen: str) -> None:
@@ -161,8 +52,8 @@ def bitswap_works_both_ways_over_websocket(folder: pathlib.Path) -> None:
 def providers_peers_and_names_are_found_through_kubo(folder: pathlib.Path) -> None:
     with kubo(folder / "hub") as hub, kubo(folder / "kubo") as ipfs, peer(folder / "weir") as ours:
         ipfs("swarm", "connect", hub.address)
-        eventually("the hub routes to the other Kubo", lambda: ipfs.id in hub("stats", "dht", "lan"))
-        eventually("the other Kubo routes to the hub", lambda: hub.id in ipfs("stats", "dht", "lan"))
+        await_network(lambda: ipfs.id in hub("stats", "dht", "lan"), "the hub routes to the other Kubo")
+        await_network(lambda: hub.id in ipfs("stats", "dht", "lan"), "the other Kubo routes to the hub")
         # Kubo stores these before Weir joins, so Weir can only learn them by asking.
         (folder / "theirs").write_text("theirs")
         theirs = ipfs("add", "-Q", folder / "theirs")
@@ -187,14 +78,14 @@ def kubo_nodes_find_each_other_through_weir(folder: pathlib.Path) -> None:
     with peer(folder / "weir") as ours:
         with kubo(folder / "publisher") as publisher:
             publisher("swarm", "connect", ours.address)
-            eventually("Kubo routes to Weir", lambda: ours.id in publisher("stats", "dht", "lan"))
+            await_network(lambda: ours.id in publisher("stats", "dht", "lan"), "Kubo routes to Weir")
             (folder / "file").write_text("content")
             root = publisher("add", "-Q", folder / "file")
             publisher("routing", "provide", root)
             publisher("name", "publish", root)
         with kubo(folder / "reader") as reader:  # the publisher has gone, so only Weir has its records
             reader("swarm", "connect", ours.address)
-            eventually("Kubo routes to Weir", lambda: ours.id in reader("stats", "dht", "lan"))
+            await_network(lambda: ours.id in reader("stats", "dht", "lan"), "Kubo routes to Weir")
             check(reader("routing", "findprovs", root) == publisher.id, "Kubo found other providers")
             check(reader("name", "resolve", publisher.id) == f"/ipfs/{root}", "Kubo resolved another path")
 
@@ -221,35 +112,6 @@ def peers_with_other_key_types_are_verified(folder: pathlib.Path) -> None:
             for ours in (tls, noise):
                 ours("connect", ipfs.address)
             check(noise("resolve", ipfs.id) == ["/ipfs/bafkqaaa"], f"the {name} record has another path")
-
-
-def ask_response(miner: bytes) -> bytes:
-    """`miner` is an id address of three bytes."""
-    terms = bytes.fromhex("655072696365450002faf080655365714e6f03664578706972791a006acfc06954696d657374616d701a005b8d806c4d61"
-                          "78506965636553697a651b00000008000000006c4d696e506965636553697a651901006d566572696669656450726963"
-                          "6540")
-    return b"\xa1\x63Ask\xa2\x63Ask\xa8\x65Miner\x43" + miner + terms + b"\x69Signature\xf6"
-
-
-@contextlib.contextmanager
-def forwarded(ipfs: Kubo, protocol: str, response: bytes) -> Iterator[queue.Queue[bytes]]:
-    """Kubo forwards the protocol's streams to a socket that plays the provider. Yields the requests."""
-    requests: queue.Queue[bytes] = queue.Queue()
-
-    class Provider(socketserver.StreamRequestHandler):
-        def handle(self) -> None:
-            self.rfile.peek(1)
-            self.wfile.write(response)
-            requests.put(self.rfile.read())
-
-    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Provider) as server:
-        server.daemon_threads = True
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            ipfs("p2p", "listen", "--allow-custom-protocol", protocol, f"/ip4/127.0.0.1/tcp/{server.server_address[1]}")
-            yield requests
-        finally:
-            server.shutdown()
 
 
 def a_boost_ask_travels_over_go_libp2p(folder: pathlib.Path, *listen: str) -> None:

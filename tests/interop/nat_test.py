@@ -15,11 +15,12 @@ import sys
 from collections.abc import Iterator, Sequence
 
 from installed import kubo_binary
-from libp2p_test import Kubo, eventually, kubo, make_tree, peer
+from kubo_daemon import Kubo, await_network, kubo, make_tree
+from libp2p_peer import peer
 
 # isort: split
-from harness import SKIPPED, check, run_tests, same_trees
-from swarm import swarm_node
+from support.harness import SKIPPED, check, run_tests, same_trees
+from support.ipfs.swarm import swarm_node
 
 TCP, QUIC = "/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1"
 RELAY_IP, WEIR_IP, KUBO_IP = "11.0.0.1", "11.0.0.2", "11.0.0.3"
@@ -94,8 +95,8 @@ def network(folder: pathlib.Path, listen: Sequence[str], weir_nat: bool, kubo_na
                       "Swarm": {"DisableNatPortMap": True, "RelayClient": {"StaticRelays": [relay.address]}}}))
         if kubo_nat:
             # Kubo starts to punch holes only some seconds after it has learned its outside address.
-            eventually("Kubo can be reached", lambda: (own := json.loads(ipfs("id"))) and circuits(own["Addresses"] or [])
-                       and "/libp2p/dcutr" in own["Protocols"])
+            await_network(lambda: (own := json.loads(ipfs("id"))) and circuits(own["Addresses"] or [])
+                          and "/libp2p/dcutr" in own["Protocols"], "Kubo can be reached")
             ipfs.address = circuits(json.loads(ipfs("id"))["Addresses"])[0]
         yield relay.address, ipfs
 
@@ -118,7 +119,7 @@ def kubo_fetches(folder: pathlib.Path, listen: str, kubo_nat: bool) -> None:
         [root] = ours("add", make_tree(folder / "ours", "ours"))
         ours("connect", relay)
         ours("unreachable")
-        eventually("Weir has a reservation", lambda: circuits(ours("addresses")))
+        await_network(lambda: circuits(ours("addresses")), "Weir has a reservation")
         ipfs("swarm", "connect", circuits(ours("addresses"))[0])
         ipfs("get", root, "-o", folder / "copy")
         check(same_trees(folder / "ours", folder / "copy"), "Kubo received other files")
@@ -154,7 +155,7 @@ def a_node_and_kubo_exchange_data_through_two_nats(folder: pathlib.Path) -> None
           swarm_node(folder / "node", "--swarm", f"{TCP},{QUIC}", "--swarm-reachability", "private", "--bootstrap", relay,
                      "--dht", "off", swarm=False) as node):
         ours = node("add", make_tree(folder / "ours", "ours"), "--public")[0]["cid"]
-        eventually("the node has a reservation", lambda: circuits(node.api.get("/api/v1/swarm")["addresses"]))
+        await_network(lambda: circuits(node.api.get("/api/v1/swarm")["addresses"]), "the node has a reservation")
         ipfs("swarm", "connect", circuits(node.api.get("/api/v1/swarm")["addresses"])[0])
         ipfs("get", ours, "-o", folder / "from-weir")
         check(same_trees(folder / "ours", folder / "from-weir"), "Kubo received other files")

@@ -2,7 +2,7 @@
 import subprocess
 import sys
 
-from harness import ROOT
+from support.harness import ROOT
 from installed import skip
 
 

@@ -3,7 +3,7 @@ import json
 import subprocess
 import sys
 
-from harness import Failure, check, devnet_node
+from support.harness import Failure, check, devnet_node
 
 TIME = 240
 

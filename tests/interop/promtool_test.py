@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import ROOT, Skipped, check, devnet_node, run_tests, weir  # noqa: E402
+from support.harness import ROOT, Skipped, check, devnet_node, run_tests, weir  # noqa: E402
 
 
 def promtool(*arguments, text=None):

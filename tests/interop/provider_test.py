@@ -13,7 +13,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from gobuild import built
-from harness import check, devnet_node, run_tests, test_tree, weir
+from support.harness import check, devnet_node, run_tests, test_tree, weir
 
 
 def takes_a_deal(folder, *options):

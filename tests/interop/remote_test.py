@@ -8,7 +8,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from document import lines_of
-from harness import ROOT, run_tests
+from support.harness import ROOT, run_tests
 from packages import python_with
 from programs import operates, resumes, stored_and_done
 

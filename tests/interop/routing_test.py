@@ -4,11 +4,11 @@ import pathlib
 import sys
 
 from gobuild import ROOT
-from libp2p_test import Kubo, eventually, kubo
+from kubo_daemon import Kubo, await_network, kubo
 
 sys.path.insert(0, str(ROOT / "tests/e2e"))
-from harness import check, run_tests, weir  # noqa: E402
-from routed_nodes import SWARM, add, peer_id, providers, running_node  # noqa: E402
+from support.harness import check, run_tests, weir  # noqa: E402
+from support.ipfs.routed_nodes import SWARM, add, peer_id, providers, running_node  # noqa: E402
 
 
 def knows_peers(ipfs: Kubo) -> bool:
@@ -20,10 +20,10 @@ def providers_and_names_travel_both_ways(folder: pathlib.Path, hub_address: str)
     with kubo(folder / "kubo") as ipfs, \
             running_node(folder / "node", *SWARM, "--dht", "client", "--bootstrap", hub_address) as (node, api):
         ipfs("swarm", "connect", hub_address)
-        eventually("both have joined", lambda: knows_peers(ipfs) and api.get("/api/v1/routing")["localPeers"])
+        await_network(lambda: knows_peers(ipfs) and api.get("/api/v1/routing")["localPeers"], "both have joined")
         secret = add(api, folder / "secret", {"a": b"secret"})
         ours = add(api, folder / "ours", {"a": b"from weir"}, "--public")
-        eventually("Kubo finds the node", lambda: peer_id(node) in ipfs("routing", "findprovs", ours))
+        await_network(lambda: peer_id(node) in ipfs("routing", "findprovs", ours), "Kubo finds the node")
         check(ipfs("routing", "findprovs", secret) == "", "a private root was announced")
         name = weir(api, "name", "publish", ours)[0]["name"]
         check(ipfs("cat", f"/ipns/{name}/a") == "from weir", "Kubo did not resolve the node's name")
@@ -31,7 +31,7 @@ def providers_and_names_travel_both_ways(folder: pathlib.Path, hub_address: str)
         (folder / "theirs").write_text("from kubo")
         theirs = ipfs("add", "-Q", folder / "theirs")
         ipfs("routing", "provide", theirs)
-        eventually("the node finds Kubo", lambda: ipfs.id in providers(api, theirs))
+        await_network(lambda: ipfs.id in providers(api, theirs), "the node finds Kubo")
         weir(api, "pin", "add", theirs, "--fetch", "--wait")
         name = ipfs("name", "publish", "-Q", theirs)
         check(weir(api, "name", "resolve", name)[0]["path"] == f"/ipfs/{theirs}", "the node did not resolve Kubo's name")

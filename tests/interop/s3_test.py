@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import ROOT, Skipped, check, devnet_node, run_tests, same_trees, weir, write_tree
+from support.harness import ROOT, Skipped, check, devnet_node, run_tests, same_trees, weir, write_tree
 from packages import python_with
 
 MIB = 1 << 20

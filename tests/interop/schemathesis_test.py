@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import Api, check, devnet_node, run_tests, test_tree
+from support.harness import Api, check, devnet_node, run_tests, test_tree
 from isolation import enter_own_namespace
 from packages import python_with
 

@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
-from harness import DEADLINE, ROOT, Process, Skipped, check, run_tests
+from support.harness import DEADLINE, ROOT, Process, Skipped, check, run_tests
 
 SOURCE = ROOT / "tests/interop/synapse"
 PLACE = ROOT / "build/interop/synapse"

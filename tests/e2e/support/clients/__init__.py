@@ -1,0 +1,1 @@
+"""Clients of a node's interfaces."""

@@ -1,0 +1,21 @@
+"""pycapnp. Importing this module restarts the program in an environment that has it, or skips the test."""
+import asyncio
+import importlib
+import importlib.util
+import os
+import sys
+
+from support.harness import DEADLINE, ROOT, Failure
+
+sys.path.append(str(ROOT / "tests/interop"))
+if not importlib.util.find_spec("capnp"):
+    python = importlib.import_module("packages").python_with("pycapnp==2.0.0")
+    os.execv(python, [python, *sys.argv])
+capnp = importlib.import_module("capnp")
+
+
+def finish(work):
+    try:
+        asyncio.run(capnp.run(asyncio.wait_for(work, DEADLINE)))
+    except capnp.KjException as problem:
+        raise Failure(problem.description) from problem

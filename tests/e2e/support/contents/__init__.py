@@ -1,0 +1,1 @@
+"""Contents and collections, and damage to their copies."""

@@ -1,0 +1,1 @@
+"""Blocks, DAGs and nodes of the IPFS network."""

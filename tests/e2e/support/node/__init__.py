@@ -1,0 +1,1 @@
+"""One node: its process, its files and its faults."""

@@ -1,0 +1,1 @@
+"""Losing a node and recovering it from its seed words."""
