@@ -5,12 +5,17 @@ import re
 import urllib.request
 
 KINDS = {"string": str, "integer": int, "boolean": bool, "array": list, "object": dict}
+programs = {}  # The program behind the URL of each API that the harness has started.
+documents = {}
 
 
-@functools.lru_cache
 def document(base):
-    with urllib.request.urlopen(base + "/api/v1/openapi.json") as reply:
-        return parse(reply.read().decode())
+    """Fetches the document once for each program, because it is large and the same on all of that program's nodes."""
+    key = programs.get(base, base)
+    if key not in documents:
+        with urllib.request.urlopen(base + "/api/v1/openapi.json") as reply:
+            documents[key] = parse(reply.read().decode())
+    return documents[key]
 
 
 @functools.lru_cache
@@ -19,14 +24,15 @@ def parse(text):
     strange = set(re.findall(r'#/components/schemas/([^"]*)', text)) - set(whole["components"]["schemas"])
     assert not strange, f"shapes that there are not: {strange}"
     # the names in braces that take more than one part of a path are the last ones
-    forms = [(re.compile(re.sub(r"\{[^}]*\}", "[^/]+", re.sub(r"\{path\}$", ".*", path)) + "$"), operations)
+    forms = [(path.partition("{")[0], re.sub(r"\{[^}]*\}", "[^/]+", re.sub(r"\{path\}$", ".*", path)) + "$", operations)
              for path, operations in whole["paths"].items()]
-    return whole["components"]["schemas"], sorted(forms, key=lambda form: "[^/]+" in form[0].pattern)
+    return whole["components"]["schemas"], sorted(forms, key=lambda form: "[^/]+" in form[1])
 
 
 def schema_of(base, method, path, status):
-    for form, operations in document(base)[1]:
-        if form.match(path) and method.lower() in operations:
+    for prefix, form, operations in document(base)[1]:
+        # The prefix comes first, so that only the patterns that a test needs are compiled.
+        if path.startswith(prefix) and method.lower() in operations and re.match(form, path):
             content = operations[method.lower()]["responses"][str(status)].get("content", {})
             return content.get("application/json", {}).get("schema", {})
     return {}
@@ -43,7 +49,7 @@ def wrong(schemas, schema, value, at="answer"):
     kinds = schema["type"] if isinstance(schema["type"], list) else [schema["type"]]
     if type(value) not in [KINDS[kind] for kind in kinds]:
         return f"{at} is no {schema['type']}: {value!r}"
-    if value not in schema.get("enum", [value]) or not re.search(schema.get("pattern", ""), str(value)):
+    if value not in schema.get("enum", [value]) or ("pattern" in schema and not re.search(schema["pattern"], str(value))):
         return f"{at} has another form: {value!r}"
     if isinstance(value, list):
         return next(filter(None, (wrong(schemas, schema["items"], v, f"{at}[{i}]") for i, v in enumerate(value))), None)

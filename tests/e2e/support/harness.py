@@ -24,7 +24,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from support.description import not_as_described
+from support.description import not_as_described, programs
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 WEIR = pathlib.Path(os.environ.get("WEIR_BINARY", ROOT / "build/release/weir"))
@@ -99,12 +99,11 @@ class Process:
         while time.monotonic() < end:
             with contextlib.suppress(FileNotFoundError, json.JSONDecodeError):
                 self.addresses = json.loads(path.read_text())
+                programs[self.addresses.get("api")] = self.child.args[0]
                 return True
-            try:
-                self.child.wait(0.01)
+            time.sleep(0.01)  # Popen.wait would wake five times in this time.
+            if self.child.poll() is not None:
                 return False
-            except subprocess.TimeoutExpired:
-                pass
         raise Failure(f"{self.name} does not listen; its log: {self.tail()}")
 
     def wait_exit(self, seconds=DEADLINE):
