@@ -66,7 +66,7 @@ struct devnet_bench : testing::Test {
   std::string refusal_of(const mk12::deal_params& d);
   mk12::status_response status_of(const mk12::uuid& id, std::size_t provider = 0);
   json chain_deal(std::uint64_t id) {
-    return rpc("StateMarketDeals", {json::array()}).value(std::to_string(id), json{});
+    return rpc("StateMarketDeals", json::array({json::array()})).value(std::to_string(id), json{});
   }
   std::size_t deals_in(const std::string& step, std::size_t provider = 0) {
     return get("/devnet/providers")[provider]["deals"].value(step, std::size_t{0});

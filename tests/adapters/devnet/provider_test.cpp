@@ -294,7 +294,7 @@ TEST_F(provider_test, a_provider_publishes_again_after_a_reorg) {
   EXPECT_TRUE(chain_deal(1).is_null());
   go(40);
   EXPECT_EQ(deals_in("active"), 1u);
-  EXPECT_FALSE(rpc("StateMarketDeals", {json::array()}).empty());
+  EXPECT_FALSE(rpc("StateMarketDeals", json::array({json::array()})).empty());
 }
 
 TEST_F(provider_test, a_slashed_deal_is_noticed) {
@@ -315,7 +315,7 @@ TEST_F(provider_test, everything_is_there_after_a_restart) {
   start();
   EXPECT_EQ(provider_url(), url);
   EXPECT_GE(rpc("ChainHead", json::array())["Height"], head["Height"]);
-  EXPECT_EQ(rpc("ChainGetTipSet", {head["Cids"]}), head);
+  EXPECT_EQ(rpc("ChainGetTipSet", json::array({head["Cids"]})), head);
   EXPECT_TRUE(status_of(d.id).deal.has_value());
   EXPECT_EQ(get("/devnet/providers")[0]["behaviour"]["price"], "77");
   for (int i = 0; i < 20; ++i) { // between any two steps
@@ -323,7 +323,7 @@ TEST_F(provider_test, everything_is_there_after_a_restart) {
     start();
   }
   EXPECT_EQ(deals_in("active"), 1u);
-  EXPECT_EQ(rpc("StateMarketDeals", {json::array()}).size(), 1u);
+  EXPECT_EQ(rpc("StateMarketDeals", json::array({json::array()})).size(), 1u);
 }
 
 } // namespace

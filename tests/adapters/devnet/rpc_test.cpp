@@ -93,8 +93,8 @@ TEST_F(rpc_test, a_tipset_has_lotus_shape_and_its_cid_is_that_of_its_block) {
   EXPECT_EQ(block["Timestamp"], 1598306400 + 30 * height);
   EXPECT_EQ(rpc("ChainGetTipSetByHeight", {height, json::array()}), head);
   EXPECT_EQ(rpc("ChainGetTipSetByHeight", {height, nullptr}), head);
-  EXPECT_EQ(rpc("ChainGetTipSet", {head["Cids"]}), head);
-  EXPECT_EQ(rpc("ChainGetBlock", {head["Cids"][0]}), block);
+  EXPECT_EQ(rpc("ChainGetTipSet", json::array({head["Cids"]})), head);
+  EXPECT_EQ(rpc("ChainGetBlock", json::array({head["Cids"][0]})), block);
   EXPECT_LE(rpc("ChainGetFinalizedTipSet", json::array())["Height"].get<std::int64_t>(), height);
   EXPECT_THAT(error_of("ChainGetTipSetByHeight", {height + 1, json::array()})["message"].get<std::string>(),
               HasSubstr("greater than start point"));
@@ -134,7 +134,7 @@ TEST_F(rpc_test, a_batch_is_answered_as_one) {
 }
 
 TEST_F(rpc_test, miners_are_described_as_lotus_does) {
-  EXPECT_EQ(rpc("StateListMiners", {json::array()}).size(), 8u);
+  EXPECT_EQ(rpc("StateListMiners", json::array({json::array()})).size(), 8u);
   auto info = rpc("StateMinerInfo", {"f01000", json::array()});
   EXPECT_EQ(info["SectorSize"], 34359738368);
   EXPECT_EQ(info["Multiaddrs"].size(), 1u);
@@ -156,10 +156,10 @@ TEST_F(rpc_test, messages_land_and_are_found) {
   EXPECT_EQ(found["Receipt"]["ExitCode"], 0);
   EXPECT_GT(found["Receipt"]["GasUsed"].get<int>(), 0);
   EXPECT_EQ(found["TipSet"], rpc("ChainGetTipSetByHeight", {found["Height"], json::array()})["Cids"]);
-  EXPECT_EQ(rpc("ChainGetMessage", {found["Message"]})["Value"], "5");
+  EXPECT_EQ(rpc("ChainGetMessage", json::array({found["Message"]}))["Value"], "5");
   EXPECT_EQ(rpc("StateWaitMsg", {found["Message"], 0, -1, true}), found);
   EXPECT_EQ(rpc("MpoolGetNonce", {filecoin::to_text(key.address())}), 1);
-  EXPECT_EQ(rpc("MpoolPending", {json::array()}).size(), 0u);
+  EXPECT_EQ(rpc("MpoolPending", json::array({json::array()})).size(), 0u);
   EXPECT_EQ(rpc("WalletBalance", {"f1q4lfq4ndghuwprws3pwcvt7obmenyxw3sig2wca"}), "0");
 }
 
@@ -220,7 +220,7 @@ TEST_F(rpc_test, market_events_can_be_asked_for_and_subscribed_to) {
   EXPECT_EQ(e["entries"][0], (json{{"Flags", 3}, {"Key", "$type"}, {"Codec", 81}, {"Value", "bmRlYWwtcHVibGlzaGVk"}}));
   EXPECT_EQ(s->next()["params"][1]["entries"][0]["Value"], "bmRlYWwtYWN0aXZhdGVk");
   filter["fields"] = {{"$type", {{{"codec", 81}, {"value", "bmRlYWwtYWN0aXZhdGVk"}}}}};
-  auto found = rpc("GetActorEventsRaw", {filter});
+  auto found = rpc("GetActorEventsRaw", json::array({filter}));
   ASSERT_EQ(found.size(), 1u);
   EXPECT_EQ(found[0]["entries"][1]["Key"], "id");
   EXPECT_EQ(found[0]["entries"][1]["Value"], "AQ==");

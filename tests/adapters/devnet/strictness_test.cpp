@@ -149,7 +149,7 @@ TEST_F(strict_devnet, the_real_profile_has_curios_ask_and_hides_why_it_refuses) 
   start_with_money();
   EXPECT_EQ(get("/devnet/providers")[0]["behaviour"]["price"], "45211226852");
   EXPECT_EQ(refusal_of(params()), "internal server error: failed to apply filters");
-  EXPECT_EQ(rpc("StateNetworkVersion", {json::array()}), 29);
+  EXPECT_EQ(rpc("StateNetworkVersion", json::array({json::array()})), 29);
   EXPECT_THAT(control("/devnet/datacap", {{"address", "f01000"}, {"bytes", 1 << 20}}).dump(), HasSubstr("version 29"));
 }
 
@@ -159,7 +159,7 @@ TEST_F(strict_devnet, an_older_folder_of_the_real_profile_keeps_its_version_and_
   older.network_version = 28;
   ASSERT_TRUE(durable_chain::open(settings().folder, older).ok());
   start();
-  EXPECT_EQ(rpc("StateNetworkVersion", {json::array()}), 28);
+  EXPECT_EQ(rpc("StateNetworkVersion", json::array({json::array()})), 28);
   EXPECT_EQ(get("/devnet/providers")[0]["behaviour"]["price"], "50000000");
 }
 
