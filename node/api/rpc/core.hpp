@@ -227,6 +227,7 @@ public:
   explicit guarded(session_ptr s, instance_id instance = {})
       : session_{std::move(s)}, instance_{std::move(instance)}, counted_{counter(session_->books(),
                                                                                  &connection_books::capabilities)} {}
+  virtual ~guarded() noexcept(false) = default;
 
   capnp::Capability::Server::DispatchCallResult
   dispatchCall(std::uint64_t interface_id, std::uint16_t method,

@@ -70,7 +70,7 @@ void notice_dead_peers(kj::AsyncIoStream& stream) {
 
 } // namespace
 
-struct server::impl : private kj::TaskSet::ErrorHandler {
+struct server::impl final : private kj::TaskSet::ErrorHandler {
   impl(caf::actor_system& s, server_options o, services& n, std::function<std::string()> network)
       : system{s}, options{std::move(o)}, door{places_among(options.max_connections, open_file_limit())} {
     node.node = &n;

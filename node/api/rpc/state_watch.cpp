@@ -50,7 +50,7 @@ std::shared_ptr<shown<Record, Wire>> shown_of(const std::string& encoded) {
 
 /// The items that wait are records as they are encoded.
 template <class Record, class Client>
-class state_outlet : public outlet_of<state_listener, Client, std::string> {
+class state_outlet final : public outlet_of<state_listener, Client, std::string> {
   using base = outlet_of<state_listener, Client, std::string>;
   using base::client_, base::ended_, base::owes_credit_, base::session_, base::unanswered_, base::waiting_;
 

@@ -14,7 +14,7 @@ namespace {
 
 constexpr capnp::MessageSize small_call{64, 0}; // words: the message's first segment, not 8 KiB
 
-class outlet : public outlet_of<log_listener, wire::Watcher::Client, committed_ptr> {
+class outlet final : public outlet_of<log_listener, wire::Watcher::Client, committed_ptr> {
 public:
   outlet(session_ptr s, watch_wish wish, wire::Watcher::Client client)
       : outlet_of{std::move(s), kj::mv(client), [this] { pump(); }}, wish_{std::move(wish)}, told_{wish_.after} {}
