@@ -9,7 +9,8 @@
 
 namespace weir {
 
-inline const owner_id operator_owner{"local"};
+inline constexpr const char* operator_name = "local";
+inline const owner_id operator_owner{operator_name};
 
 struct caller {
   owner_id owner;
@@ -24,7 +25,8 @@ struct caller {
   bool sees(const bucket& b) const { return b.global() || sees(b.owner); }
 };
 
-inline const caller local_operator{operator_owner, true, {}, ffs::scope::all, {}, {}};
+// Clang initializes the inline variables of a precompiled header in any order, so none may read another.
+inline const caller local_operator{owner_id{operator_name}, true, {}, ffs::scope::all, {}, {}};
 
 /// What an operation requires of its caller.
 struct access {
