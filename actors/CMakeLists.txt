@@ -5,4 +5,4 @@ weir_library(weir_actors BATCH 28 FOLDERS . LIBS weir_messages weir_storage CAF:
 pkg_check_modules(WEIR_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
 find_package(ZLIB REQUIRED)
 target_link_libraries(weir_actors PRIVATE PkgConfig::WEIR_ARGON2 PkgConfig::WEIR_UTF8PROC ZLIB::ZLIB)
-weir_precompile(weir_actors REUSE_FROM weir_messages)
+weir_precompile(weir_actors support/pch.hpp)

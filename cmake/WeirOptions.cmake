@@ -25,10 +25,24 @@ endif()
 add_compile_options(
   $<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
   $<$<COMPILE_LANGUAGE:CXX>:-Wno-missing-field-initializers>)
-if(WEIR_FUZZ) # clang warns about GCC's own headers, and the GCC build already enforces the warnings
+if(WEIR_FUZZ) # the release build enforces the warnings
   add_compile_options(-w)
 endif()
+# Clang 19 reports a deprecated function inside libstdc++ 12's std::stable_sort. A capture can be there only to keep
+# an object alive.
+add_compile_options("$<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations;-Wno-unused-lambda-capture>")
 add_link_options(-fuse-ld=lld)
+
+# Cold code (WEIR_COLD_FOLDERS) shares the precompiled header of -O1. GCC accepts that at -Og, where its
+# -Wmaybe-uninitialized is unreliable. Clang's -Og is its -O1, so it gets -O0.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-O0>)
+  # Otherwise Clang refuses the header at -O0, and after an upgrade of a system package. Ninja keeps it current.
+  add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-validate-pch>")
+else()
+  set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-Og> $<$<CONFIG:Release>:-Wno-maybe-uninitialized>)
+endif()
+
 # A compile takes up to a GB: so the compiler looks for garbage among its templates seldom, which saves it a tenth of its time.
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1000000>)
 # ccache can only cache what includes a precompiled header with this.

@@ -11,8 +11,8 @@ function(_weir_sources out)
   set(${out} ${found} PARENT_SCOPE)
 endfunction()
 
-# Folders, with their subfolders, whose code runs rarely or waits for the network. A release build compiles them at -Og,
-# which unlike -O0 can use the precompiled header of -O1. GCC's -Wmaybe-uninitialized is unreliable at that level.
+# Folders, with their subfolders, whose code runs rarely or waits for the network. A release build compiles them with
+# WEIR_COLD_OPTIONS (WeirOptions.cmake).
 set(WEIR_COLD_FOLDERS
   "actors/(ffs_settings|providers|queue|recovery/rebuild|replication|users|wallet|warm)"
   "actors/model/providers|actors/model/queue|actors/model/warm" # CMake allows only nine groups in all
@@ -102,14 +102,13 @@ function(_weir_write_batches out name title kind size)
       cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
       string(APPEND text "#include \"${source}\"\n") # relative: ccache knows it in another checkout
     endforeach()
-    set(file "${CMAKE_CURRENT_BINARY_DIR}/${name}_batches/${title}_${number}.cpp")
+    set(file "${CMAKE_CURRENT_BINARY_DIR}/${name}_batches/${title}_${number}_${kind}.cpp")
     file(CONFIGURE OUTPUT "${file}" CONTENT "${text}" @ONLY)
     # A type with a member of an anonymous namespace is taken for one of a header.
     set_source_files_properties("${file}" PROPERTIES COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
     if(PROJECT_IS_TOP_LEVEL AND kind STREQUAL "cold")
-      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS
-        $<$<CONFIG:Release>:-Og> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
+      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS ${WEIR_COLD_OPTIONS})
     endif()
     list(APPEND ${out} "${file}")
   endforeach()
@@ -129,6 +128,30 @@ function(weir_library name)
   endif()
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PUBLIC ${A_LIBS})
+endfunction()
+
+# weir_link_optimized_first(PROGRAM LIBRARY...): links the optimized objects of these libraries, and of those that they
+# need, before all others. The linker keeps the first copy of an inline function for the whole program, so a copy
+# from cold code or from a test would otherwise slow down hot code.
+function(weir_link_optimized_first program)
+  set(needed)
+  set(pending ${ARGN})
+  while(pending)
+    list(POP_FRONT pending library)
+    if(TARGET ${library} AND NOT library IN_LIST needed)
+      list(APPEND needed ${library})
+      get_target_property(dependencies ${library} LINK_LIBRARIES)
+      list(FILTER dependencies INCLUDE REGEX "^weir_")
+      list(APPEND pending ${dependencies})
+    endif()
+  endwhile()
+  # The hash kernels are left out: their copies may use instructions that the processor lacks.
+  set(left_out "_cold\\.cpp\\.o$|/commp/kernel_|\\.[gp]ch$")
+  foreach(library weir_storage weir_types weir_messages weir_net weir_ipfs weir_adapters weir_actors weir_node)
+    if(library IN_LIST needed)
+      target_sources(${program} PRIVATE "$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,${left_out}>")
+    endif()
+  endforeach()
 endfunction()
 
 # The cases of a test program that tests/slow_cases.txt lists, separated by colons.
@@ -155,6 +178,7 @@ function(weir_test name)
   weir_precompile(${name} REUSE_FROM weir_test_pch)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>) # compiling tests takes longer than running them
   target_link_libraries(${name} PRIVATE ${A_LIBS} weir_test_base GTest::gtest_main)
+  weir_link_optimized_first(${name} ${A_LIBS})
   weir_slow_cases(slow ${name})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
   set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
@@ -166,7 +190,10 @@ function(weir_precompile name header)
   if(header STREQUAL "REUSE_FROM")
     target_precompile_headers(${name} REUSE_FROM ${ARGV2})
   else()
-    target_precompile_headers(${name} PRIVATE ${header})
+    # CMake writes the path into a header that ccache hashes, so it must be the same in every checkout.
+    cmake_path(ABSOLUTE_PATH header NORMALIZE)
+    cmake_path(RELATIVE_PATH header BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    target_precompile_headers(${name} PRIVATE "\"${header}\"")
   endif()
   if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache")
     set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/cmake/compile_with_pch.sh")

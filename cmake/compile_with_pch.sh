@@ -16,13 +16,20 @@ for word in "$@"; do
   case $word in
     -o) while_output=1 ;;
     -c | -MD | -MT | -MF) ;;
-    *.gch | *.gch.d) ;; # names of what is written
+    *.[gp]ch | *.[gp]ch.d) ;; # names of what is written
+    -emit-pch) unset 'text[-1]' ;; # with its -Xclang
     *) text+=("$word") ;;
   esac
 done
-if [[ $output != *.gch ]]; then
+if [[ $output != *.[gp]ch ]]; then
   export CCACHE_PCH_EXTSUM=1
-  exec ccache "$@"
+  # ccache 4.7 would hash the absolute path of the header that Clang includes.
+  arguments=()
+  for word in "$@"; do
+    [[ $word != */cmake_pch.hxx ]] || word=${word#"$PWD"/}
+    arguments+=("$word")
+  done
+  exec ccache "${arguments[@]}"
 fi
 rm -f "$output" # or it would be taken for the text
 # -dD: macros are part of it, but for the kernel's version: each update of its headers has another one.

@@ -6,6 +6,6 @@ if(NOT WEIR_BUILD_NODE)
   return()
 endif()
 weir_library(weir_messages FOLDERS actors support LIBS weir_types CAF::core spdlog::spdlog)
-weir_precompile(weir_messages support/pch.hpp) # of all rooms above this one
+weir_precompile(weir_messages support/pch.hpp) # shared with adapters/
 file(GLOB _compiled actors/compiled*.cpp) # where messages are compiled for all others: they read them otherwise
 set_source_files_properties(${_compiled} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

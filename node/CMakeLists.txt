@@ -13,7 +13,7 @@ find_package(ZLIB REQUIRED)
 pkg_check_modules(WEIR_FUSE REQUIRED IMPORTED_TARGET fuse3)
 pkg_check_modules(WEIR_XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 target_link_libraries(weir_node PRIVATE pugixml::pugixml ZLIB::ZLIB PkgConfig::WEIR_FUSE PkgConfig::WEIR_XXHASH)
-weir_precompile(weir_node REUSE_FROM weir_messages)
+weir_precompile(weir_node support/pch.hpp)
 
 # The commit is checked at every build. It has a library of its own, so that a new commit costs one small file and a link.
 set(_commit_source "${CMAKE_CURRENT_BINARY_DIR}/source_commit.cpp")
@@ -26,6 +26,7 @@ target_link_libraries(weir_node PRIVATE weir_commit)
 
 add_executable(weir main.cpp)
 target_link_libraries(weir PRIVATE weir_node)
+weir_link_optimized_first(weir weir_node)
 # What threads hand to one another is many small pieces of memory; sanitizers bring an allocator of their own.
 find_library(WEIR_ALLOCATOR jemalloc)
 if(WEIR_ALLOCATOR AND NOT WEIR_SANITIZE)

@@ -1,5 +1,5 @@
 ## setup: install the Debian packages that are missing
-apt_packages="g++ cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
+apt_packages="g++ clang-19 cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
   libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev libcurl4-openssl-dev zlib1g-dev libxxhash-dev
   libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev
