@@ -30,5 +30,8 @@ weir_link_optimized_first(weir weir_node)
 # What threads hand to one another is many small pieces of memory; sanitizers bring an allocator of their own.
 find_library(WEIR_ALLOCATOR jemalloc)
 if(WEIR_ALLOCATOR AND NOT WEIR_SANITIZE)
-  target_link_libraries(weir PRIVATE ${WEIR_ALLOCATOR})
+  # The loader searches the libraries in this order for each of 20,000 symbols, so those that define most of them come
+  # first. The allocator must precede the C and C++ libraries, whose functions it replaces.
+  target_link_options(weir PRIVATE ${WEIR_ALLOCATOR} ${CAF_CORE_LIBRARY} -lstdc++ -lc ${OPENSSL_CRYPTO_LIBRARY}
+    -lcapnp-rpc -lkj-async -lkj -lcapnp -lspdlog -lgnutls)
 endif()
