@@ -4,16 +4,42 @@ use_ccache() {
   export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
 }
 
+configured_compiler() { # PRESET
+  sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "build/$1/CMakeCache.txt" 2>/dev/null || true
+}
+
+# Succeeds if build/release has another compiler than CXX names. Without CXX, the folder keeps its compiler, unless that
+# is the system's `c++`, which earlier releases took by default.
+compiler_changes() {
+  local current
+  current=$(configured_compiler release)
+  if [ -n "$current" ] && [ -n "${CXX:-}" ]; then
+    [ "$(command -v "$CXX")" != "$(command -v "$current")" ]
+  else
+    [ "${current##*/}" = c++ ]
+  fi
+}
+
 configure() { # PRESET
   use_ccache
-  [ -f "build/$1/build.ninja" ] || cmake --preset "$1" >"build-$1.log" 2>&1 || { cat "build-$1.log"; return 1; }
+  local options=()
+  if [ "$1" = release ] && [ -n "${CXX:-}" ]; then
+    command -v "$CXX" >/dev/null || { echo "CXX must name an installed compiler, and '$CXX' is none." >&2; return 1; }
+    options=("-DCMAKE_CXX_COMPILER=$CXX" "-DCMAKE_C_COMPILER=${CC:-cc}")
+  fi
+  if [ "$1" = release ] && compiler_changes; then
+    echo "build/release was built with $(configured_compiler release), and is rebuilt with ${CXX:-Clang}."
+    rm -rf build/release/*
+  fi
+  [ -f "build/$1/build.ninja" ] || cmake --preset "$1" "${options[@]}" >"build-$1.log" 2>&1 || { cat "build-$1.log"; return 1; }
   rm -f "build-$1.log"
 }
 
-# As many compilers as keep the cores busy and fit into memory: each takes up to 1.8 GB.
-compilers() {
-  local busy=$(($(nproc) + 1)) fit
-  fit=$(awk '/^MemAvailable/ {print int($2 / 1800000)}' /proc/meminfo)
+# As many compilers as keep the cores busy and fit into memory.
+compilers() { # [PRESET]
+  local busy=$(($(available_cores) + 1)) compiler=${CXX:-$(configured_compiler "${1:-release}")} mib_each=1800 fit
+  [[ ${1:-release} != release || ${compiler:-clang} != *clang* ]] || mib_each=1000
+  fit=$(($(available_memory) / mib_each))
   [ "$fit" -lt "$busy" ] && busy=$fit
   [ "$busy" -lt 1 ] && busy=1
   echo "$busy"

@@ -6,9 +6,9 @@ dev_fuzz() {
     return 2
   fi
   dev_setup
-  install_missing clang-19 libclang-rt-19-dev
+  install_missing libclang-rt-19-dev
   configure fuzz
-  cmake --build --preset fuzz --target "fuzz_$1"
+  cmake --build --preset fuzz --parallel "$(compilers fuzz)" --target "fuzz_$1"
   mkdir -p "build/fuzz/corpus/$1" "tests/fuzz/corpus/$1"
   "build/fuzz/fuzz_$1" -max_total_time="${2:-60}" -timeout=10 -rss_limit_mb=2048 -print_final_stats=1 \
     "build/fuzz/corpus/$1" "tests/fuzz/corpus/$1"
