@@ -21,7 +21,7 @@ def includes_by_folders() -> dict[Edge, list[str]]:
     found = collections.defaultdict(list)
     for path in tracked(".hpp", ".cpp"):
         name = relative(path)
-        if name.startswith(("tests/", "docs/")):
+        if name.startswith(("tests/", "docs/")) or path.name == "pch.hpp":  # only the build includes those
             continue
         for target in INCLUDE.findall(path.read_text()):
             if posixpath.dirname(target) != posixpath.dirname(name):

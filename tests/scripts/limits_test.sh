@@ -2,6 +2,7 @@
 # ./dev starts no more compilers than fit into a container's memory and CPU quota.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+# shellcheck source=/dev/null
 source scripts/dev/build.sh
 source scripts/dev/limits.sh
 scratch=$(mktemp -d)
