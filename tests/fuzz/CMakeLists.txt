@@ -1,5 +1,5 @@
 # Where WEIR_FUZZ is on, each NAME_fuzz.cpp is the libFuzzer program fuzz_NAME. Otherwise all are linked into fuzz_replay,
-# and each has a quick test that replays corpus/NAME.
+# and each has a test that replays corpus/NAME.
 file(GLOB fuzzers CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *_fuzz.cpp)
 list(TRANSFORM fuzzers REPLACE "_fuzz\\.cpp$" "")
 
@@ -22,22 +22,33 @@ if(WEIR_FUZZ)
   return()
 endif()
 
-add_executable(fuzz_replay replay_main.cpp "${CMAKE_CURRENT_BINARY_DIR}/fuzzers.cpp")
-target_link_libraries(fuzz_replay PRIVATE weir_node)
-weir_precompile(fuzz_replay "${PROJECT_SOURCE_DIR}/storage/support/pch.hpp")
-set(declarations)
+# One source includes all fuzzers, each in a namespace of its own. Their headers come first, outside of any namespace.
+set(includes "#include \"tests/fuzz/fuzz.hpp\"")
+set(bodies)
 set(rows)
 foreach(name ${fuzzers})
-  target_sources(fuzz_replay PRIVATE ${name}_fuzz.cpp)
-  set_source_files_properties(${name}_fuzz.cpp PROPERTIES COMPILE_DEFINITIONS LLVMFuzzerTestOneInput=fuzz_${name})
-  string(APPEND declarations "extern \"C\" int fuzz_${name}(const std::uint8_t*, std::size_t);\n")
-  string(APPEND rows "  if (name == \"${name}\") return fuzz_${name};\n")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${name}_fuzz.cpp)
+  file(STRINGS ${name}_fuzz.cpp own_includes REGEX "^#include ")
+  list(APPEND includes ${own_includes})
+  string(APPEND bodies "namespace replay_${name} {
+#define LLVMFuzzerTestOneInput fuzz_${name}
+#include \"tests/fuzz/${name}_fuzz.cpp\"
+#undef LLVMFuzzerTestOneInput
+}
+")
+  string(APPEND rows "  if (name == \"${name}\") return replay_${name}::fuzz_${name};\n")
   add_test(NAME fuzz_${name} COMMAND fuzz_replay ${name} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
   set_tests_properties(fuzz_${name} PROPERTIES LABELS quick TIMEOUT 120)
 endforeach()
-file(CONFIGURE OUTPUT fuzzers.cpp CONTENT "#include \"tests/fuzz/fuzz.hpp\"
-${declarations}weir::fuzz::entry_point weir::fuzz::find_fuzzer(std::string_view name) {
+list(REMOVE_DUPLICATES includes)
+list(JOIN includes "\n" includes)
+file(CONFIGURE OUTPUT fuzzers.cpp CONTENT "${includes}
+${bodies}weir::fuzz::entry_point weir::fuzz::find_fuzzer(std::string_view name) {
 ${rows}  return nullptr;
 }
 " @ONLY)
+add_executable(fuzz_replay replay_main.cpp "${CMAKE_CURRENT_BINARY_DIR}/fuzzers.cpp")
+set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/fuzzers.cpp" PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O0>)
+target_link_libraries(fuzz_replay PRIVATE weir_node)
+weir_link_optimized_first(fuzz_replay weir_node)
 set_tests_properties(fuzz_hamt PROPERTIES COST 1000 TIMEOUT 600) # the only long replay, so it starts early

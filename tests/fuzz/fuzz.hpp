@@ -1,7 +1,7 @@
 #pragma once
-// One fuzzer a file: NAME_fuzz.cpp defines LLVMFuzzerTestOneInput. With clang
-// it is linked to libFuzzer (./dev fuzz NAME), with g++ to replay_main.cpp,
-// which ./dev test runs over corpus/NAME.
+// One fuzzer a file: NAME_fuzz.cpp defines LLVMFuzzerTestOneInput. It is linked
+// to libFuzzer (./dev fuzz NAME), or to replay_main.cpp, which
+// ./dev test full runs over corpus/NAME.
 #include "messages/types/bytes.hpp"
 
 #include <algorithm>
