@@ -179,6 +179,7 @@ function(weir_test name)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>) # compiling tests takes longer than running them
   target_link_libraries(${name} PRIVATE ${A_LIBS} weir_test_base GTest::gtest_main)
   weir_link_optimized_first(${name} ${A_LIBS})
+  add_dependencies(quick_tests ${name})
   weir_slow_cases(slow ${name})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
   set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken

@@ -1,5 +1,8 @@
 # One program a room: what a change of that room has to rebuild.
 
+add_custom_target(quick_tests) # what the tests with the label `quick` need
+add_dependencies(quick_tests weir)
+
 # Only who needs it gets the folder's path: with it in the command, ccache knows no file again in another checkout.
 set_source_files_properties(node/api/conformance_test.cpp storage/unixfs/golden_test.cpp storage/blocks/flatfs_test.cpp
   storage/records/lasting_test.cpp node/cluster/formats_test.cpp
@@ -57,9 +60,11 @@ add_subdirectory(libp2p)
 if(TARGET weir_webui)
   find_package(ZLIB REQUIRED)
   weir_test(webui_test FOLDERS webui LIBS weir_webui ZLIB::ZLIB)
-  add_test(NAME webui_browser COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/webui/run.sh" "${CMAKE_BINARY_DIR}")
+  add_test(NAME webui_quick COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/webui/run.sh" "${CMAKE_BINARY_DIR}" quick)
+  add_test(NAME webui_browser COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/webui/run.sh" "${CMAKE_BINARY_DIR}" rest)
   weir_slow_cases(slow webui_browser)
-  set_tests_properties(webui_browser PROPERTIES LABELS quick TIMEOUT 2400 COST 2000 SKIP_RETURN_CODE 77
+  set_tests_properties(webui_quick webui_browser PROPERTIES LABELS full TIMEOUT 2400 COST 2000 SKIP_RETURN_CODE 77
+    RESOURCE_LOCK node_modules # either may install them
     ENVIRONMENT "WEIR_SLOW_CASES=${slow}")
 endif()
 if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/fuzz/CMakeLists.txt")
@@ -81,14 +86,18 @@ if(TARGET weir)
   foreach(name ${e2e_tests})
     add_test(NAME e2e_${name} COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
     weir_slow_cases(slow e2e_${name})
-    set_tests_properties(e2e_${name} PROPERTIES LABELS quick TIMEOUT 1500 SKIP_RETURN_CODE 77
+    set_tests_properties(e2e_${name} PROPERTIES LABELS full TIMEOUT 1500 SKIP_RETURN_CODE 77
       ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>;WEIR_SLOW_CASES=${slow}")
   endforeach()
   add_test(NAME e2e_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/kill_test.py" --quick)
   add_test(NAME e2e_ffs_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/ffs_kill_test.py" --quick)
   set_tests_properties(e2e_kill_test e2e_ffs_kill_test
-    PROPERTIES LABELS quick TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
+    PROPERTIES LABELS full TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
 endif()
+add_test(NAME limits_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/scripts/limits_test.sh")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS quick_tests.txt)
+file(STRINGS quick_tests.txt quick_tests REGEX "^[^#]")
+set_tests_properties(limits_test ${quick_tests} PROPERTIES LABELS quick)
 # CTest starts the tests with the highest cost first, and has no timings of its own in a new build folder.
 foreach(name actors_test storage_test adapters_test rpc_test node_test e2e_install_test e2e_released_test e2e_guides_test
     e2e_recover_lists_test

@@ -1,7 +1,7 @@
 # `./dev test fresh [CODENAME...]`: the two commands, the Debian package and the archive, in a bare Debian 12 and 13.
 #
 # For each release, debootstrap makes a minimal system in a temporary folder; a clone of HEAD is
-# put in it, and `./dev run --once` and `./dev test` run there as root, with
+# put in it, and `./dev run --once` and `./dev test full` run there as root, with
 # nothing of this machine but its way to the package registries, and ccache's
 # folder: the same compiler makes the same objects, in a tenth of the time.
 # The package and the archive built there are then tried in untouched copies of the minimal systems.
@@ -48,8 +48,8 @@ fresh_release() { # CODENAME
   # An archive needs the glibc that it was built with, or a later one.
   [ "$1" != bookworm ] || archive_releases+=(trixie)
   scripts/debian/test-archive.sh "$system"/srv/weir/build/weir-*.tar.gz "${archive_releases[@]}"
-  in_system "$system" "$inside; ./dev test" "${cache[@]}"
-  echo "fresh: ./dev run --once and ./dev test passed in a bare $1"
+  in_system "$system" "$inside; ./dev test full" "${cache[@]}"
+  echo "fresh: ./dev run --once and ./dev test full passed in a bare $1"
 }
 
 dev_test_fresh() {

@@ -18,7 +18,7 @@ build_previous_release() { # prints the program's path
       sed -i "s|^prefix=.*|prefix=$folder/raft/usr|" raft/usr/lib/*/pkgconfig/raft.pc
       use_ccache
       PKG_CONFIG_PATH=$(echo "$folder"/raft/usr/lib/*/pkgconfig) cmake --preset release
-      cmake --build --preset release --parallel "$(compilers)" --target weir
+      cmake --build --preset release --parallel "$(CXX=g++ compilers)" --target weir
     ) >&2
   fi
   echo "$folder/build/release/weir"
@@ -52,6 +52,12 @@ run_seeds() { # COUNT PROGRAM
     xargs -P "$((2 * $(nproc)))" -I {} env WEIR_MODEL_SEEDS={} python3 "tests/e2e/$2"
 }
 
+# Clang is the default compiler, so nothing else shows that GCC still builds the program and the libraries.
+long_gcc() {
+  configure gcc && cmake --build --preset gcc --parallel "$(compilers gcc)" --target weir weir_client weir_ipfs &&
+    build/gcc/weir demo --once
+}
+
 long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
@@ -70,7 +76,7 @@ long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
   local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
-    cluster_model_years years warm_year)
+    cluster_model_years years warm_year gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do

@@ -5,6 +5,7 @@ add_executable(libp2p_test ${sources})
 target_compile_options(libp2p_test PRIVATE $<$<CONFIG:Release>:-O0>)
 target_link_libraries(libp2p_test PRIVATE weir_ipfs GTest::gtest_main)
 weir_link_optimized_first(libp2p_test weir_ipfs)
+add_dependencies(quick_tests libp2p_test)
 add_test(NAME libp2p_test COMMAND libp2p_test --gtest_brief=1)
 set_tests_properties(libp2p_test PROPERTIES LABELS quick COST 1000 TIMEOUT 1500)
 
