@@ -1,4 +1,5 @@
-#include "node/cli/datasets/commands.hpp"
+#include "node/cli/program/commands.hpp"
+
 #include "node/cli/cluster/pin_commands.hpp"
 #include "node/cli/commands/cluster.hpp"
 #include "node/cli/commands/collections.hpp"
@@ -8,6 +9,7 @@
 #include "node/cli/commands/routing.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/datasets/commands.hpp"
 #include "node/cli/kubo/import_kubo.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
@@ -15,6 +17,7 @@
 #include "node/cli/setup/init.hpp"
 #include "node/cli/tools/tools.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace weir::cli {
@@ -74,14 +77,25 @@ constexpr std::array command_groups{
 };
 // clang-format on
 
+std::vector<command> commands_for(std::span<const std::string> words) {
+  // `devnet` is the only command whose subcommands are in a later group.
+  const bool is_devnet_subcommand = words.size() > 1 && words[0] == "devnet" && !words[1].starts_with('-');
+  std::vector<command> out;
+  bool found = false;
+  for (auto group : command_groups) {
+    for (auto& c : group()) {
+      const auto name = split_views(c.name, ' ');
+      found = found || std::ranges::mismatch(name, words).in1 == name.end();
+      out.push_back(std::move(c));
+    }
+    if (found && !is_devnet_subcommand)
+      break;
+  }
+  return out;
+}
+
 std::span<const command> commands() {
-  static const std::vector<command> all = [] {
-    std::vector<command> out;
-    for (auto part : command_groups)
-      for (auto& c : part())
-        out.push_back(std::move(c));
-    return out;
-  }();
+  static const auto all = commands_for({});
   return all;
 }
 

@@ -6,6 +6,7 @@
 #include "node/cli/commands/names.hpp"
 #include "node/cli/help.hpp"
 #include "node/cli/program/aliases.hpp"
+#include "node/cli/program/commands.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -89,12 +90,11 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
     words[0] = "rep";
   if (!words.empty() && words[0] == "preparation")
     words[0] = "prep";
-  replace_alias(commands(), words);
+  const auto known = commands_for(words);
+  replace_alias(known, words);
   const bool no_command = words.empty();
   const auto operation = words.size() > 1 && words[0] == "api" ? operation_command(words[1]) : std::nullopt;
-  auto which = no_command  ? fail(errc::usage)
-               : operation ? found_command{&*operation, 2}
-                           : find_command(commands(), words);
+  auto which = no_command ? fail(errc::usage) : operation ? found_command{&*operation, 2} : find_command(known, words);
   if (const auto hint = which ? std::nullopt : unknown_command_hint(words))
     which = *hint;
   words.insert(which ? words.begin() + static_cast<std::ptrdiff_t>(which->words) : words.end(), leading.begin(),

@@ -1,5 +1,6 @@
 #include "adapters/json/value.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/program/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/table.hpp"
 #include "tests/node/cli/typed.hpp"
@@ -25,6 +26,17 @@ TEST(command_line, every_command_has_help_with_an_example) {
     EXPECT_EQ(help.status, 0) << c.name << help.err;
     EXPECT_NE(help.out.find("Example:\n  weir " + std::string{c.name}), std::string::npos) << help.out;
   }
+}
+
+TEST(command_line, every_command_is_found_without_building_later_groups) {
+  for (const auto& c : commands()) {
+    const auto words = split_at(c.name, ' ');
+    const auto known = commands_for(words);
+    const auto found = find_command(known, words);
+    ASSERT_TRUE(found) << c.name;
+    EXPECT_EQ(found->which->name, c.name) << "it must be in the group of the shorter command, or an earlier one";
+  }
+  EXPECT_LT(commands_for(split_at("add file", ' ')).size(), commands().size() / 10);
 }
 
 TEST(command_line, typos_get_the_nearest_word) {
