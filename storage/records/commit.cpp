@@ -36,6 +36,8 @@ std::vector<result<committed_ptr>> record_store::journal_group(transaction_group
       g.not_there = written.error();
       ++impl_->failures;
     }
+  if (const auto& refusal = g.closed ? g.closed : g.not_there; refusal || g.upto != g.base)
+    impl_->last_commit.set(refusal ? status{*refusal} : status{});
   {
     std::lock_guard ending{g.ending};
     g.target.reset();

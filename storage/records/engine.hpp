@@ -3,6 +3,7 @@
 // LevelDB's own block checksums and ours of each value.
 #include "storage/records/group_changes.hpp"
 #include "storage/records/key_filter.hpp"
+#include "storage/records/last_error.hpp"
 #include "storage/records/recent.hpp"
 #include "storage/records/store.hpp"
 
@@ -43,6 +44,14 @@ public:
 
   recent_records recent;
   key_filter keys;
+  last_error damaged_read; ///< the last read that failed with errc::corrupt
+
+  /// Returns `outcome`, and sets `damaged_read` if it is errc::corrupt.
+  status note_read(status outcome) {
+    if (!outcome && outcome.error().code == errc::corrupt)
+      damaged_read.set(outcome);
+    return outcome;
+  }
 
   leveldb::DB& db() { return *db_; }
   /// Why it is read-only, if it is. Writes to such a database succeed, but stay in memory.
@@ -61,7 +70,7 @@ public:
   result<std::optional<std::string>> get(std::string_view key, const leveldb::Snapshot* at, Where where) {
     auto found = get_unsealed(key, at);
     if (!found && found.error().code == errc::corrupt)
-      return fail(errc::corrupt, found.error().message, where());
+      return note_read(fail(errc::corrupt, found.error().message, where())).error();
     return found;
   }
 

@@ -35,8 +35,10 @@ status record_store::local_write(std::span<const local_mutation> mutations, dura
       batch.Delete(key);
   }
   std::lock_guard lock{impl_->writing_local};
-  WEIR_TRY(auto target, impl_->local.writable());
-  WEIR_CHECK(impl_->local.write(*target, batch, durable == durability::synced));
+  const auto target = impl_->local.writable();
+  const auto written = target ? impl_->local.write(**target, batch, durable == durability::synced) : target.error();
+  impl_->last_local_write.set(written);
+  WEIR_CHECK(written);
   impl_->local_compactor.add(std::ranges::count_if(mutations, [](const auto& m) { return !m.value; }));
   return {};
 }
@@ -56,12 +58,12 @@ status record_store::local_scan(std::string_view table, const scan_range& range,
   for (; at.valid(); at.next()) {
     auto value = layout::unseal(at.full_key(), at.sealed());
     if (!value)
-      return layout::damaged(place(table, at.key()));
+      return source->note_read(layout::damaged(place(table, at.key())));
     if (!visit(at.key(), *value))
       return {};
   }
   if (!at.status().ok())
-    return from_leveldb(at.status(), place(table, {}));
+    return source->note_read(from_leveldb(at.status(), place(table, {})));
   return {};
 }
 

@@ -192,7 +192,8 @@ status newest_reader::scan_raw(table_id table, const scan_range& range, const ra
     }
     return ended(at, table, {});
   };
-  return pin_.pending() != nullptr ? pin_.pending()->scan_over(scan_applied, table, range, visit) : scan_applied(visit);
+  return pin_.source()->note_read(
+      pin_.pending() != nullptr ? pin_.pending()->scan_over(scan_applied, table, range, visit) : scan_applied(visit));
 }
 
 result<std::optional<raw_record>> past_reader::find_raw(table_id table, std::string_view key) const {

@@ -81,6 +81,9 @@ struct damage {
   std::string what;
 };
 
+/// Whether only the journal is affected, and the newest records are not.
+bool is_journal_damage(const damage& found);
+
 using local_visitor = std::function<bool(std::string_view key, std::string_view value)>;
 
 /// Transactions on their way to one write and one sync. It can be filled by
@@ -178,6 +181,16 @@ public:
 
   /// Reads everything and returns what is damaged, at most `limit` things.
   result<std::vector<damage>> check(std::size_t limit = 1000) const;
+
+  /// The outcome of the last attempt to write a commit to the disk. A conflict is no such attempt.
+  status last_commit() const;
+  /// The same for the local tables.
+  status last_local_write() const;
+  /// One damaged record that a read or a check has met. The call stores it, so that it is known after a restart, until
+  /// `remember_check` is given a check that found nothing.
+  std::optional<damage> known_damage();
+  /// Takes the result of a complete `check`.
+  status remember_check(std::span<const damage> found);
 
 private:
   struct impl;

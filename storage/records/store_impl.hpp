@@ -29,6 +29,7 @@ struct record_store::impl {
   std::atomic<std::uint64_t> oldest{1};
   /// Groups that could not be written: one that was filled before counts on records that are not there.
   std::atomic<std::uint64_t> failures{0};
+  last_error last_commit, last_local_write;
 
   std::mutex writing;       ///< one write at a time
   std::mutex writing_local; ///< the same of local tables
