@@ -8,6 +8,7 @@
 #include "actors/maintenance/pin_claims.hpp"
 #include "actors/maintenance/store_report.hpp"
 #include "actors/member_copies/dag_copy.hpp"
+#include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/ipfs/public_roots.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "actors/model/replicas/pins.hpp"
@@ -83,6 +84,9 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
       [done, d, ledger, restorer](const check_store& wanted) {
         auto found = check_whole_store(ledger->blocks(), d.records(), {wanted.repair, until_stopped(d)},
                                        d.cluster ? &d : nullptr, piece_keys_of(d));
+        const auto* keys = d.archive ? d.archive->keys.get() : nullptr;
+        if (const auto finished = found ? finish_store_check(d.records(), keys, *found) : status{}; !finished)
+          found = finished.error();
         if (found && wanted.repair && restorer)
           bring_missing(*found, d.records(), restorer);
         if (found && !wanted.repair && restorer)

@@ -2,6 +2,7 @@
 
 #include "actors/holdings/holdings.hpp"
 #include "actors/maintenance/car_check.hpp"
+#include "actors/maintenance/seed_check.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/pins.hpp"
@@ -93,7 +94,7 @@ status compare_pieces(const block_store& blocks, const records::reader& state, c
 }
 
 bool store_report::whole() const {
-  return missing.empty() && records.empty() && blocks.unreadable.empty()
+  return missing.empty() && records.empty() && !seed.any() && blocks.unreadable.empty()
          && std::all_of(blocks.damaged.begin(), blocks.damaged.end(), [&](const cid& id) {
               return std::find(blocks.mended.begin(), blocks.mended.end(), id) != blocks.mended.end();
             });
@@ -123,6 +124,16 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
     return read.error();
   WEIR_CHECK(failed);
   return out;
+}
+
+status finish_store_check(records::record_store& state, const filecoin::keystore* keys, store_report& report) {
+  std::ignore = state.remember_check(report.records); // a disk that refuses writes is reported by itself
+  if (keys == nullptr)
+    return {};
+  const auto newest = state.snapshot();
+  const auto seed = check_seed(*newest, *keys, seeds_in_use(*newest).value_or({}));
+  report.seed = seed.value_or({});
+  return seed || !report.records.empty() ? status{} : seed.error();
 }
 
 } // namespace weir

@@ -10,6 +10,9 @@
 namespace weir {
 
 struct domain;
+namespace filecoin {
+class keystore;
+}
 
 struct store_report {
   store_check blocks; ///< among the unreadable are files that are not the piece whose name they have
@@ -21,6 +24,7 @@ struct store_report {
   };
   std::vector<missing_block> missing;   ///< at most 1,000 of each content
   std::vector<records::damage> records; ///< at most 1,000
+  problem seed;
 
   /// Nothing is wrong any more.
   bool whole() const;
@@ -36,5 +40,9 @@ status compare_pieces(const block_store& blocks, const records::reader& state, c
 result<store_report> check_whole_store(block_store& blocks, const records::record_store& state,
                                        const store_check_options& o, const domain* member = nullptr,
                                        const piece_keys& keys = {});
+
+/// Completes a check of the node's own store: it reads the seed, and lets the store remember whether its records are
+/// damaged. `keys` may be null.
+status finish_store_check(records::record_store& state, const filecoin::keystore* keys, store_report& report);
 
 } // namespace weir

@@ -72,6 +72,18 @@ result<bool> is_lost_seed(const records::reader& state, const filecoin::keystore
   return recorded && !retired && !keys.load(first.address());
 }
 
+/// Repairs a seed that cannot be read from its words. The words of a replaced seed do not repair its successor.
+status repair_seed(const records::reader& state, filecoin::keystore& keys, const std::string& words) {
+  if (keys.seed())
+    return {};
+  WEIR_TRY(const auto line, filecoin::key_line::of(words));
+  WEIR_TRY(const auto retired, state.find<retired_seed>(line.id()));
+  if (retired)
+    return {};
+  const auto rewritten = keys.rewrite_seed(words);
+  return rewritten || rewritten.error().code == errc::not_found ? status{} : rewritten.error();
+}
+
 } // namespace
 
 task<seed_answer> wallet_service::seed(const request_context&, const show_seed& q) {
@@ -119,6 +131,7 @@ status wallet_service::may_restore(const restore_seed& wish, const filecoin::see
 }
 
 task<restored_seed> wallet_service::restore(const request_context&, const restore_seed& q) {
+  WEIR_CO_CHECK(repair_seed(*newest(), *keys, q.words));
   WEIR_CO_TRY(const auto known, keys->look_at(q.words));
   WEIR_CO_CHECK(may_restore(q, known));
   WEIR_CO_TRY(const auto line, filecoin::key_line::of(q.words));

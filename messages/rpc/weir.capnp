@@ -879,6 +879,7 @@ struct StoreReport {
   unindexed @7 :UInt64;       # good blocks that the index did not know of
   missing @8 :List(MissingBlock);
   records @9 :List(DamagedRecord);
+  seed @10 :Problem;          # why the seed cannot be read
 }
 
 struct MissingBlock {

@@ -254,6 +254,24 @@ result<seed_info> keystore::look_at(const std::string& words) const {
 result<seed_info> keystore::take_over(const std::string& words, std::uint32_t next) {
   WEIR_TRY(auto known, look_at(words));
   known.next = std::max(known.next, next);
+  return install_seed(words, std::move(known));
+}
+
+result<seed_info> keystore::rewrite_seed(const std::string& words) {
+  WEIR_TRY(const auto line, key_line::of(words));
+  seed_info found{line.id(), 0};
+  if (std::error_code failed; !fs::exists(folder_ / ("seed-" + found.id), failed))
+    return fail(errc::not_found, "The keystore has no file of this seed.", found.id);
+  if (const auto file = read_seed(found.id))
+    found.next = file->next;
+  WEIR_TRY(const auto addresses, list());
+  for (const auto& each : addresses)
+    if (const auto from = origin(each); from && *from && (*from)->seed == found.id)
+      found.next = std::max(found.next, (*from)->index + 1);
+  return install_seed(words, std::move(found));
+}
+
+result<seed_info> keystore::install_seed(const std::string& words, seed_info known) {
   WEIR_TRY(auto entropy, entropy_of(words));
   WEIR_TRY(auto plain, words_of(entropy));
   wipe_memory(entropy.data(), entropy.size());

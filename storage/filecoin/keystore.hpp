@@ -61,6 +61,9 @@ public:
   /// New keys come out of this seed from now on, from `next` on at least; the
   /// one before stays, sealed. Durable when it returns.
   result<seed_info> take_over(const std::string& words, std::uint32_t next);
+  /// Rewrites the files of a seed that this keystore has, whether or not they can be read, and makes it the current
+  /// one. The next index follows the keys that are here. errc::not_found if the seed has no file.
+  result<seed_info> rewrite_seed(const std::string& words);
 
 private:
   struct seed_file {
@@ -75,6 +78,7 @@ private:
   result<std::string> current_seed() const;
   result<seed_file> read_seed(const std::string& id) const;
   status write_seed(const std::string& id, const seed_file& what) const;
+  result<seed_info> install_seed(const std::string& words, seed_info known);
 
   std::filesystem::path folder_;
   key_lock lock_;

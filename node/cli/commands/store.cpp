@@ -7,7 +7,9 @@
 #include "node/cli/tools/stand_in.hpp"
 #include "node/cli/tools/tools.hpp"
 #include "node/operations/store/report.hpp"
+#include "node/runtime/startup/first_start.hpp"
 #include "storage/blocks/flatfs.hpp"
+#include "storage/filecoin/keystore.hpp"
 #include "storage/records/repair.hpp"
 #include "storage/support/data_folder.hpp"
 
@@ -167,6 +169,24 @@ std::vector<std::string> lines_of(const records::repair_report& repaired) {
   return lines;
 }
 
+/// Nothing if the folder has no keystore yet, or if a passphrase is needed and none was given.
+result<std::optional<filecoin::keystore>> open_keys(context& c, const fs::path& folder) {
+  if (std::error_code ignored; fs::is_empty(folder, ignored) || ignored)
+    return std::optional<filecoin::keystore>{};
+  WEIR_TRY(const auto secret, wallet_secret(c.given().get("wallet-key-file")));
+  // A passphrase that is given to a keystore without one would seal it.
+  auto keys = filecoin::keystore::open(folder);
+  const bool needs_secret = !keys && keys.error().code == errc::precondition && keys.error().value == folder.string();
+  if (needs_secret && secret.words.empty()) {
+    c.note("The seed was not checked. " + keys.error().message);
+    return std::optional<filecoin::keystore>{};
+  }
+  if (needs_secret)
+    keys = filecoin::keystore::open(folder, secret);
+  WEIR_TRY(auto opened, std::move(keys));
+  return std::optional{std::move(opened)};
+}
+
 result<json::value> report_of(context& c, records::repair_report& repaired) {
   bool repair = repairs(c);
   if (c.given().has("salvage") && !c.given().has("data"))
@@ -176,6 +196,10 @@ result<json::value> report_of(context& c, records::repair_report& repaired) {
   WEIR_TRY(auto node, stopped_node::open(c, repair));
   WEIR_TRY(auto records, open_records(c, node.folder.records(), repaired));
   WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));
+  const auto keys = open_keys(c, node.folder.keys());
+  WEIR_CHECK(finish_store_check(*records, keys && *keys ? &**keys : nullptr, found));
+  if (!keys)
+    found.seed = {keys.error().code, "The keystore cannot be opened. " + keys.error().message};
   return json::parse(json::to_json(found));
 }
 
@@ -202,6 +226,8 @@ void tell(context& c, const json::value& r, const records::repair_report& repair
   for (const auto& m : r["missing"].items)
     c.line("missing  " + m["cid"].text + "  of " + m["name"].text + " (" + m["content"].text + ")");
   tell_records(c, r["records"]);
+  if (const auto& seed = r["seed"]["message"].text; !seed.empty())
+    c.line("seed  " + seed + " Run `weir wallet restore` with the seed words.");
   for (const auto& line : lines_of(repaired))
     c.line(line);
   if (!r["whole"].boolean())
@@ -306,13 +332,13 @@ std::vector<command> store_commands() {
   return {
       {"store stat", "Show the number and size of the stored blocks.", "", store_stat, {data}},
       {"store check",
-       "Verify every block and record, and list what is damaged, duplicated or missing.",
+       "Verify every block, every record and the seed, and list what is damaged, duplicated or missing.",
        "--data ~/weir --repair",
        check,
        {data,
         {"repair", "", "repair from other copies and the journal, remove duplicates and rebuild the pack index"},
-        {"salvage", "",
-         "like --repair, but also give up transactions that a damaged journal has lost, and list them"}}},
+        {"salvage", "", "like --repair, but also give up transactions that a damaged journal has lost, and list them"},
+        {"wallet-key-file", "FILE", "with --data: as for `weir node`"}}},
       {"store export DIR",
        "Copy every block into a folder in Kubo's flatfs format.",
        "~/.ipfs/blocks --data ~/weir",

@@ -75,6 +75,7 @@ struct check_view : store_report {
     f("unindexed", blocks.unindexed);
     f("missing", missing);
     f("records", records);
+    f("seed", seed, "Why the seed cannot be read, or does not open the encrypted pieces.");
   }
 };
 
@@ -124,7 +125,8 @@ result<held_list> list_held(const context& c, const no_request&) {
 operations table() {
   return {
       define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
-      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block and record.").local(),
+      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block, every record and the seed.")
+          .local(),
       define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
                             "Show what garbage collection would delete."),
       define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to.").local(),
