@@ -11,17 +11,21 @@ namespace {
 
 class regrouper final : public service {
 public:
-  regrouper() : service{{.events = kinds(), .contents = content_events::per_set}} {}
+  regrouper() : service{{.events = kinds(), .contents = content_events::per_set}} {
+    serve(&regrouper::on_merge_request);
+  }
 
 private:
-  static constexpr const char *all_pieces = "all pieces", *empty_groups = "empty groups";
+  static constexpr const char *all_pieces = "all pieces", *empty_groups = "empty groups",
+                              *open_buckets = "open buckets";
+  static constexpr std::chrono::milliseconds bucket_delay = std::chrono::minutes{10};
   /// One pass serves the changes of this long.
   static constexpr std::chrono::seconds collection_time{10};
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
     return {content_changed, content_offloaded, content_restored, content_removed, content_active, piece_built,
-            piece_placed,    piece_restored,    store_damaged,    member_seen,     member_removed};
+            piece_placed,    piece_restored,    store_damaged,    member_seen,     member_removed, bucket_filled};
   }
 
   status start(const records::reader& /* state */) override {
@@ -35,7 +39,14 @@ private:
       mark(all_pieces);
   }
 
+  task<nothing> on_merge_request(const request_context& /* c */, const merge_open_buckets& /* q */) {
+    mark(open_buckets);
+    return nothing{};
+  }
+
   void on_event(const event& e) override {
+    if (e.kind == event_kind::bucket_filled)
+      return mark_at(open_buckets, unix_ms{now().value + bucket_delay.count()});
     if (awaits_level_)
       return mark_soon(all_pieces);
     if (!to_string(e.kind).starts_with("content.")) {
@@ -72,7 +83,21 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     if (key == all_pieces)
       return to_result(mark_all(*newest()));
+    if (key == open_buckets)
+      return merge_buckets();
     return key == empty_groups ? commit_until_empty(remove_empty_groups) : regroup(cid_of(key));
+  }
+
+  task<nothing> merge_buckets() {
+    std::vector<bucket_id> open;
+    WEIR_CO_CHECK(newest()->each<bucket>([&open](const stored<bucket>& b) {
+      if (b.value.ready == bucket_ready::open && b.value.count > 1)
+        open.push_back(b.value.id);
+    }));
+    for (const auto& id : open)
+      WEIR_AWAIT_CHECK(
+          commit_until_empty([id](const records::reader& state) { return merge_waiting_sets(state, id); }));
+    co_return nothing{};
   }
 
   task<nothing> regroup(cid id) {

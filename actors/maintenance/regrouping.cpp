@@ -83,6 +83,31 @@ result<transaction_builder> merge_small_group(const records::reader& state, cons
   return transaction_builder{};
 }
 
+result<transaction_builder> merge_waiting_sets(const records::reader& state, const bucket_id& id) {
+  constexpr std::size_t min_sets = 16, max_small_set = max_regrouped_contents / min_sets;
+  WEIR_TRY(const auto open, state.find<bucket>(id));
+  if (!open || open->value.ready != bucket_ready::open)
+    return transaction_builder{};
+  std::vector<stored<content>> contents;
+  std::size_t sets = 0;
+  WEIR_CHECK(records::each_set_of_bucket(state, id, [&](const content_set& set) -> result<bool> {
+    if (set.count > max_small_set || set.sample.state != content_state::in_bucket
+        || !records::has_groupable_fields(set.sample))
+      return true;
+    WEIR_TRY(auto members, records::members_of(state, set));
+    std::ranges::move(members, std::back_inserter(contents));
+    ++sets;
+    return contents.size() + max_small_set <= max_regrouped_contents;
+  }));
+  if (sets < min_sets)
+    return transaction_builder{};
+  transaction_builder t;
+  for (const auto& c : contents)
+    records::write_loose(t, c);
+  WEIR_TRY(const auto merged, records::group_contents(state, t));
+  return 2 * merged.size() <= sets ? std::move(t) : transaction_builder{};
+}
+
 result<transaction_builder> remove_empty_groups(const records::reader& state) {
   std::vector<group_id> empty;
   WEIR_CHECK(state.scan_raw(table_id::content_groups, {}, [&](std::string_view key, std::string_view, revision) {

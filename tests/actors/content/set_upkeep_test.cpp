@@ -115,6 +115,26 @@ TEST_F(set_upkeep, regrouping_is_bounded_keeps_owners_apart_and_comes_to_rest) {
   EXPECT_EQ(regroup(), 0U);
 }
 
+TEST_F(set_upkeep, contents_that_arrived_one_by_one_merge_while_their_bucket_is_open) {
+  const bucket open{.id = bucket_id{"open"}, .count = 100};
+  transaction_builder t;
+  t.create(open);
+  for (std::size_t i = 0; i < open.count; ++i) {
+    content made{content_id{"c" + std::to_string(i)}, owner_id{i % 2 == 0 ? "ann" : "bob"}};
+    made.cid = held.root;
+    made.state = content_state::in_bucket;
+    made.bucket = open.id;
+    t.create(made);
+  }
+  apply(std::move(t));
+  const auto before = records::encode(load<content>(content_id{"c7"}));
+  ASSERT_EQ(records::sets_of_bucket(*store->snapshot(), open.id)->size(), open.count);
+  ASSERT_EQ(commit(checked(merge_waiting_sets(*store->snapshot(), open.id))), errc::none);
+  EXPECT_EQ(records::sets_of_bucket(*store->snapshot(), open.id)->size(), 2U);
+  EXPECT_EQ(records::encode(load<content>(content_id{"c7"})), before);
+  EXPECT_TRUE(checked(merge_waiting_sets(*store->snapshot(), open.id)).mutations.empty());
+}
+
 TEST_F(set_upkeep, a_partial_offload_splits_the_group_and_equal_groups_merge_again) {
   const auto ids = add_group("ann", 10);
   const auto others = add_group("bob", 2);
