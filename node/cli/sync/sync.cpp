@@ -27,25 +27,35 @@ result<json::value> read_settings(context& c, const std::string& name) {
   return !found && found.error().code == errc::not_found ? c.node().get(route) : found;
 }
 
+struct destination {
+  std::string name, folder;
+  result<json::value> settings;
+};
+
+destination find_destination(context& c) {
+  constexpr std::string_view s3_prefix = "s3://";
+  destination to{c.argument(1), c.given().get("to"), read_settings(c, c.argument(1))};
+  if (!to.settings && to.settings.error().code == errc::not_found && to.name.starts_with(s3_prefix)) {
+    const auto [bucket, path] = take_apart(to.name.substr(s3_prefix.size()));
+    to.name = bucket;
+    to.folder = path.empty() ? to.folder : path + "/" + to.folder;
+    to.settings =
+        bucket.empty() ? fail(errc::usage, "Give the name of the collection after s3://.") : read_settings(c, bucket);
+  }
+  to.folder += to.folder.empty() || to.folder.ends_with('/') ? "" : "/";
+  return to;
+}
+
 /// Creates or changes the collection, unless this is a dry run.
 result<sync_target> prepare_target(context& c) {
-  constexpr std::string_view s3_prefix = "s3://";
   const auto& given = c.given();
   const bool dry_run = given.has("dry-run");
   WEIR_TRY(const auto encryption, chosen_encryption(c));
-  auto name = c.argument(1);
-  sync_target target{{}, given.get("to")};
-  auto found = read_settings(c, name);
+  auto to = find_destination(c);
+  const auto& name = to.name;
+  auto& found = to.settings;
+  sync_target target{{}, to.folder};
   const auto is_missing = [&found] { return !found && found.error().code == errc::not_found; };
-  if (is_missing() && name.starts_with(s3_prefix)) {
-    const auto [bucket, path] = take_apart(name.substr(s3_prefix.size()));
-    if (bucket.empty())
-      return fail(errc::usage, "Give the name of the collection after s3://.");
-    name = bucket;
-    target.folder = path.empty() ? target.folder : path + "/" + target.folder;
-    found = read_settings(c, name);
-  }
-  target.folder += target.folder.empty() || target.folder.ends_with('/') ? "" : "/";
   if (!target.folder.empty() && !is_safe_path(target.folder.substr(0, target.folder.size() - 1)))
     c.note("warning: '" + target.folder + "' is not a plain relative path, so `weir get " + name + "` leaves it out.");
   target.keeps_versions = given.has("versions");
@@ -195,9 +205,22 @@ result<sync_totals> plan_and_apply(context& c, const sync_target& target, const 
   return c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan);
 }
 
+/// A disk that is not mounted must count as a failed run. Creates no collection.
+void record_missing_source(context& c) {
+  const auto [name, folder, found] = find_destination(c);
+  if (!found)
+    return;
+  run_recorder recorder{c.node(), "/collections/" + (*found)["id"].text, c.argument(0), folder};
+  if (recorder.begin(false))
+    (void)recorder.end({}, {}, "The source is not a folder. Its disk may not be mounted.");
+}
+
 result<int> run(context& c) {
-  if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored))
+  if (std::error_code ignored; !std::filesystem::is_directory(c.argument(0), ignored)) {
+    if (!c.given().has("dry-run"))
+      record_missing_source(c);
     return fail(errc::invalid_argument, "The first argument must be a folder.", printable(c.argument(0)));
+  }
   WEIR_CHECK(check_outside_data_folders(c.argument(0))); // before the collection is created
   WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(0)));
   WEIR_TRY(const auto retry_for, parse_seconds(c.given().get("retry-for", "2m")));
