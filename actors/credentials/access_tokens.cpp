@@ -48,12 +48,14 @@ task<created_token> create_node_token(const request_context& c, const create_tok
   if (q.admin && q.append_only)
     return fail(errc::invalid_argument,
                 "An admin token cannot be append-only. Use `owner` local for the operator's data.");
+  if (q.metrics && (q.admin || q.append_only || !q.owner.value.empty()))
+    return fail(errc::invalid_argument, "`metrics` cannot be combined with `admin`, `appendOnly` or `owner`.");
   const auto text = make_token();
   const auto now = c.now();
   const auto owner = !q.owner.value.empty() ? q.owner : q.admin ? operator_owner : owner_id{q.name};
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
   access_token made{token_hash(text), q.name, owner, q.admin, now, expires};
-  made.scopes = q.append_only ? append_scopes : 0;
+  made.scopes = q.metrics ? metrics_scope : q.append_only ? append_scopes : 0;
   auto add = [made](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(const auto taken, token_named(newest, {}, made.name));
     if (taken)

@@ -45,13 +45,14 @@ struct create_token {
   owner_id owner;
   bool admin = false;
   std::optional<std::int64_t> lifetime; ///< in milliseconds
-  bool append_only = false;
+  bool append_only = false, metrics = false;
   void describe(schema::builder& f) {
     f("name", name, "A unique name of at most 100 bytes.").required();
     f("owner", owner, "The user that the token acts as. The default is its name, or `local` for an admin token.");
     f("admin", admin, "Give it the operator's rights.");
     f("expires", lifetime, token_lifetime_help).in(schema::unit::duration_ms);
     f("appendOnly", append_only, append_only_help);
+    f("metrics", metrics, "Allow only reading /metrics, as Prometheus needs.");
   }
 };
 

@@ -230,7 +230,7 @@ private:
 
   task<nothing> check_chain() {
     const auto evidence = chain().evidence();
-    if (!evidence.is_stale && !evidence.is_provisional) {
+    if (evidence.lapse != chain_lapse::old_head && !evidence.is_provisional) {
       mark_at(chain_key, chain().stale_at());
       if (std::exchange(is_chain_reported_, false)) {
         event cleared{event_kind::risk_cleared, chain_key, {}, {}};
@@ -253,7 +253,7 @@ private:
     }
     event alert{event_kind::risk_raised, chain_key, {}, {}};
     alert.fields.emplace_back("cause", chain_key);
-    alert.fields.emplace_back("message", stale_chain_problem().message);
+    alert.fields.emplace_back("message", lapse_problem(chain_lapse::old_head).message);
     WEIR_AWAIT_CHECK(emit(alert));
     is_chain_reported_ = true;
     mark(chain_key); // a head may have arrived meanwhile

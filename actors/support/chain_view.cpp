@@ -16,6 +16,8 @@ constexpr const char* seen_head_key = "head";
 constexpr std::int64_t head_save_interval_ms = 600'000;
 /// After a longer absence the old head is not trusted even while the node connects.
 constexpr std::chrono::milliseconds max_provisional_age = std::chrono::days{5};
+/// A member can get a head before the leader has reported it.
+constexpr std::int64_t leader_report_delay_ms = 10'000;
 
 } // namespace
 
@@ -24,20 +26,31 @@ unix_ms chain_evidence::time_of(epoch at) const {
 }
 
 chain_evidence evidence_of(const outside_world& world) {
-  return world.chain ? world.chain->evidence() : chain_evidence{};
+  auto evidence = world.chain ? world.chain->evidence() : chain_evidence{};
+  evidence.lacks_seed = world.lacks_seed && *world.lacks_seed;
+  return evidence;
 }
 
 chain_view::chain_view(const std::shared_ptr<records::record_store>& records, options given)
     : records_{records}, options_{std::move(given)} {
   if (const auto text = records->local_find(seen_head_table, seen_head_key); text && *text)
     saved_ = head_ = records::decode<seen_head>(**text).value_or({});
+  recordable_ = head_.height;
 }
 
 void chain_view::on_head(epoch height, std::int64_t timestamp) {
   std::unique_lock lock{mutex_};
   const unix_ms time{timestamp * 1000 + options_.head_offset.count()};
   const auto now = options_.wall();
-  head_ = {height, time, options_.is_simulated ? now : std::min(now, time)};
+  if (options_.is_simulated && is_connected_)
+    simulated_epochs_ += std::max<epoch_delta>(height - head_.height, 0);
+  if (!is_live_ || head_.height - head_.of_leader <= epochs_per_day)
+    passed_leader_at_ = now;
+  // A member that has never heard a leader's report waits for one from its own first head on.
+  const auto of_leader = is_follower_ && head_.of_leader != no_epoch ? head_.of_leader
+                         : is_live_ || head_.of_leader == no_epoch   ? height
+                                                                     : head_.of_leader;
+  head_ = {height, time, options_.is_simulated ? now : std::min(now, time), of_leader};
   const bool is_first = !std::exchange(is_live_, true);
   is_connected_ = true;
   const bool is_due = is_first || std::abs(now.value - saved_.current_at.value) >= head_save_interval_ms
@@ -45,6 +58,28 @@ void chain_view::on_head(epoch height, std::int64_t timestamp) {
   lock.unlock();
   if (is_due)
     save();
+  if (refuses_writes())
+    return;
+  lock.lock();
+  recordable_ = height;
+}
+
+void chain_view::follow_leader(epoch followed) {
+  const std::lock_guard lock{mutex_};
+  is_follower_ = true;
+  head_.of_leader = std::max(head_.of_leader, followed);
+}
+
+void chain_view::follow_self() {
+  const std::lock_guard lock{mutex_};
+  is_follower_ = false;
+  if (is_live_)
+    head_.of_leader = std::max(head_.of_leader, head_.height);
+}
+
+bool chain_view::refuses_writes() const {
+  const auto store = records_.lock();
+  return store && !(store->last_commit() && store->last_local_write());
 }
 
 void chain_view::on_connection_lost() {
@@ -59,7 +94,7 @@ void chain_view::save() {
   const auto store = records_.lock();
   if (!is_live_ || !store)
     return;
-  saved_ = {head_.height, head_.time, current_at()};
+  saved_ = {head_.height, head_.time, current_at(), head_.of_leader};
   const records::local_mutation row{seen_head_table, seen_head_key, records::encode(saved_)};
   lock.unlock();
   if (const auto written = store->local_write({&row, 1}, records::durability::lazy); !written)
@@ -75,18 +110,46 @@ std::chrono::milliseconds chain_view::age() const {
   return std::chrono::milliseconds{std::abs(options_.wall().value - current_at().value)};
 }
 
-chain_evidence chain_view::evidence() const {
-  const std::lock_guard lock{mutex_};
+chain_evidence chain_view::locked_evidence(bool refuses_writes) const {
   const bool is_old = age() > max_age;
   const bool is_connecting = options_.is_configured && !is_live_ && !has_failed_;
   // The folder of an earlier release has no stored head.
   const bool is_tolerated = is_connecting && (head_.height == no_epoch || age() <= max_provisional_age);
-  return {head_.height, head_.time, is_old && !is_tolerated, is_old && is_tolerated};
+  chain_evidence found{.head = head_.height, .head_time = head_.time, .is_provisional = is_old && is_tolerated};
+  const auto behind = [this](bool applies, epoch followed) {
+    return applies && followed != no_epoch ? std::max<epoch_delta>(head_.height - followed, 0) : 0;
+  };
+  const auto unrecorded = behind(refuses_writes, recordable_), unreported = behind(is_follower_, head_.of_leader);
+  found.behind = std::max(unrecorded, unreported);
+  if (is_old && !is_tolerated)
+    found.lapse = chain_lapse::old_head;
+  else if (unrecorded > epochs_per_day)
+    found.lapse = chain_lapse::refused_writes;
+  else if (unreported > epochs_per_day && options_.wall().value - passed_leader_at_.value > leader_report_delay_ms)
+    found.lapse = chain_lapse::blind_leader;
+  return found;
+}
+
+chain_evidence chain_view::evidence() const {
+  const bool is_refusing = refuses_writes();
+  const std::lock_guard lock{mutex_};
+  return locked_evidence(is_refusing);
+}
+
+epoch chain_view::followed() const {
+  const auto found = evidence();
+  return found.head - found.behind;
 }
 
 bool chain_view::is_current() const {
   const std::lock_guard lock{mutex_};
-  return is_live_ && age() <= max_age;
+  const auto found = locked_evidence(false); // refused writes stop a release by themselves
+  return is_live_ && !found.is_stale() && (options_.is_simulated || found.behind <= epochs_per_day);
+}
+
+epoch_delta chain_view::simulated_epochs() const {
+  const std::lock_guard lock{mutex_};
+  return simulated_epochs_;
 }
 
 std::optional<unix_ms> chain_view::live_time() const {

@@ -1,6 +1,6 @@
 #pragma once
-// The newest head of the chain that this node has seen, and whether it is recent enough to count as evidence. The chain
-// watcher writes it, and any thread may read it.
+// The newest head of the chain that this node has seen, and whether the deals were followed recently enough to count as
+// evidence. The chain watcher and the peer monitor write it, and any thread may read it.
 // Survives a restart: the head, in a local table, so that a node that starts without its chain knows how old its
 // records of deals are.
 #include "messages/types/ids.hpp"
@@ -18,14 +18,27 @@ class record_store;
 }
 struct outside_world;
 
-/// What a verdict knows about the chain. The default knows nothing, and objects to nothing.
+/// Why the records of deals are over a day behind the chain.
+enum class chain_lapse : std::uint8_t {
+  none,
+  old_head,       ///< no new head has arrived
+  refused_writes, ///< heads arrive, but what they change cannot be recorded
+  blind_leader,   ///< heads arrive at this member, but no leader follows them
+};
+
+/// What a verdict knows besides the records. The default knows nothing, and objects to nothing.
 struct chain_evidence {
   epoch head = no_epoch;
   unix_ms head_time{};
-  bool is_stale = false; ///< the head is over a day old
+  chain_lapse lapse = chain_lapse::none;
   /// The head is over a day old, but the node has just started and its first attempt to connect is still running.
   bool is_provisional = false;
+  epoch_delta behind = 0;  ///< the deals were followed up to this many epochs before `head`
+  bool lacks_seed = false; ///< the node cannot decrypt its pieces
 
+  bool is_stale() const { return lapse != chain_lapse::none; }
+  /// The time of the newest head up to which the deals were followed; 0 without a head.
+  unix_ms as_of() const { return time_of(head - behind); }
   /// Returns 0 without a head, and for no_epoch.
   unix_ms time_of(epoch at) const;
 };
@@ -50,11 +63,18 @@ public:
   /// `timestamp` is in seconds since 1970.
   void on_head(epoch height, std::int64_t timestamp);
   void on_connection_lost();
+  /// In a cluster only the leader follows the deals. A member that does not lead calls this with each `followed` that
+  /// the leader reports, and with no_epoch while it hears none.
+  void follow_leader(epoch followed);
+  /// Makes this node's own heads count again.
+  void follow_self();
   /// Stores the head. `on_head` does so only now and then, so call it when the node stops.
   void save();
 
   chain_evidence evidence() const;
-  /// Whether a head has arrived since the start, and is at most a day old.
+  /// The newest head up to which the deals were followed.
+  epoch followed() const;
+  /// Whether a head has arrived since the start, and the deals were followed to within a day of the present.
   bool is_current() const;
   /// The time of the newest head since the start.
   std::optional<unix_ms> live_time() const;
@@ -63,30 +83,41 @@ public:
   unix_ms stale_at() const;
   /// How long after a start an old head raises no alert.
   std::chrono::milliseconds grace_period() const;
+  /// The epochs that a devnet has advanced while this process was connected to it. 0 on a real network.
+  epoch_delta simulated_epochs() const;
+  bool is_simulated() const { return options_.is_simulated; }
 
 private:
   struct seen_head {
-    static constexpr std::uint32_t version = 1;
+    static constexpr std::uint32_t version = 2;
     epoch height = no_epoch;
     unix_ms time{};
-    unix_ms current_at{}; ///< the last time, by the node's clock, at which it was known to be the newest
+    unix_ms current_at{};       ///< the last time, by the node's clock, at which it was known to be the newest
+    epoch of_leader = no_epoch; ///< the newest head that the cluster's leader is known to have followed
 
     template <class Self, class V>
     static void fields(Self& s, V& v) {
       v("height", s.height);
       v("time", s.time);
       v("currentAt", s.current_at);
+      v("ofLeader", s.of_leader, 2);
     }
   };
 
+  bool refuses_writes() const;
   // These need the mutex.
   unix_ms current_at() const;
   std::chrono::milliseconds age() const;
+  chain_evidence locked_evidence(bool refuses_writes) const;
 
   std::weak_ptr<records::record_store> records_; ///< the view must not keep the store open
   options options_;
   mutable std::mutex mutex_;
   seen_head head_, saved_;
+  epoch recordable_ = no_epoch; ///< the newest head that arrived while the store accepted writes
+  unix_ms passed_leader_at_{};  ///< when a head first was over a day ahead of the leader's
+  epoch_delta simulated_epochs_ = 0;
+  bool is_follower_ = false;
   bool is_live_ = false, is_connected_ = false, has_failed_ = false;
 };
 

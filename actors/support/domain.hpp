@@ -30,6 +30,8 @@ struct outside_world {
   std::function<void(std::span<std::uint8_t>)> random;
   /// See chain_view.hpp. Null in tests that drive the ticker by hand.
   std::shared_ptr<chain_view> chain = {};
+  /// Set while the seed does not open the encrypted pieces. May be null.
+  std::shared_ptr<std::atomic<bool>> lacks_seed = {};
 };
 
 /// The newest tick for whoever only wants to read the clock. Written by the ticker.

@@ -1,5 +1,6 @@
 #include "actors/warm/copy_planner.hpp"
 
+#include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
@@ -142,9 +143,9 @@ private:
     if (owner.value.empty())
       return fail(errc::over_budget, "The missing warm copies would exceed the node's budget of " + usdfc_text(limit)
                                          + " a month for rent and fees. Raise it with `weir warm budget`.");
-    return fail(errc::over_budget, "The missing warm copies would exceed the rent budget of an owner of this data, "
-                                   "which fees count against too. The operator can set it "
-                                   "with `weir warm budget AMOUNT --owner "
+    return fail(errc::over_budget, std::string{"The missing warm copies would exceed "} + budgets::rent_budget_words
+                                       + ", which fees count against too. The operator can set it "
+                                         "with `weir warm budget AMOUNT --owner "
                                        + (request_.own.value.empty() ? "OWNER" : owner.value) + "`.");
   }
 

@@ -72,6 +72,7 @@ struct Api @0xaa3c62d65ff55bb5 {
   buckets @38 :BucketsApi;
   warm @39 :WarmApi;
   denylists @40 :DenylistsApi;
+  conditions @41 :ConditionsApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -246,6 +247,18 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   endRun @15 (request :CollectionsEndRunRequest) -> SyncRun;
   # Record the outcome of a run. A run that has ended stays as it is.
   # `collections.endRun`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+}
+
+interface ConditionsApi @0xdbe95220501e1705 {
+  list @0 () -> Conditions;
+  # List what needs a person. The operator sees the node's conditions and every user's.
+  # `conditions.list`. For any caller. An FFS token needs the scope `read`.
+  mute @1 (request :ConditionsMuteRequest) -> Attention;
+  # Keep one condition from stopping the heartbeat and from sending alerts. The mute ends with the condition, and that of a loss when more is lost. In a cluster it applies to this member.
+  # `conditions.mute`. For the operator.
+  unmute @2 (request :ConditionsUnmuteRequest) -> Attention;
+  # End the mute of a condition.
+  # `conditions.unmute`. For the operator.
 }
 
 interface ContentsApi @0xa331cbcb2f5953ac {
@@ -656,7 +669,7 @@ interface MonitoringApi @0xd82eaec63057e5d8 {
   # `monitoring.readyCluster`. No API token is needed.
   metrics @4 (sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Get the metrics in Prometheus' text format.
-  # `monitoring.metrics`. For the operator.
+  # `monitoring.metrics`. For the operator. A token for metrics is enough.
 }
 
 interface MultipartApi @0xb637452a10eea0d3 {
@@ -721,7 +734,7 @@ interface NodeApi @0x815829eb825007ca {
   # Show the node's version, network, resources and settings.
   # `node`. For any caller. An FFS token needs the scope `read`.
   doctor @1 () -> DoctorResult;
-  # Check whether the node is ready to make deals.
+  # Check the set-up of the node, and list its conditions.
   # `doctor`. For the operator.
   summary @2 (request :SummaryRequest) -> Summary;
   # Summarise the replication status of your contents and what needs attention.
@@ -738,6 +751,9 @@ interface NodeApi @0x815829eb825007ca {
   cost @6 () -> CostResult;
   # Show what your contents cost, including old versions. The operator sees all.
   # `cost`. For any caller. An FFS token needs the scope `read`.
+  status @7 () -> Status;
+  # Show the verdict, the conditions, the monthly bill and the next step.
+  # `node.status`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface PeeringApi @0xa6e3f1d91cff59ed {
@@ -946,7 +962,7 @@ interface StoreApi @0xb4cdc35940782e0f {
   # Show statistics of the block store.
   # `store.stat`. For the operator.
   check @3 (request :StoreCheckRequest) -> StoreCheck;
-  # Verify every block and record.
+  # Verify every block, every record and the seed.
   # `store.check`. For the operator.
   gc @4 () -> StoreGcResult;
   # Delete blocks that nothing refers to.
@@ -1127,6 +1143,14 @@ struct Attention @0x8304cab33d25d73d {
   pieces @5 :UInt64;
   problem @6 :Problem;
   action @7 :Text;
+  id @8 :Text; # Names the condition. Causes of the same kind share it.
+  code @9 :Text; # The kind of the condition.
+  severity @10 :Text; # To the operator, what only a user can cause and resolve is at most a warning. One of: notice, warning, serious.
+  since @11 :Int64; # When it began, as far as this node knows.
+  remedy @12 :Text;
+  muted @13 :Bool; # It does not stop the heartbeat, and sends no alert.
+  mutedUntil @14 :Int64; # 0 unless it is muted for a time.
+  contentName @15 :Text; # The name of one affected content, if the node knows one.
 }
 
 struct BlocksGetRequest @0xbef136e812d0d9a0 {
@@ -1294,7 +1318,7 @@ struct CidWithDeals @0xa9f3190dc6b226ca {
   hotLeft @15 :List(Text);
   deals @16 :List(DealBrief);
   verdict @17 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @18 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @18 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @19 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem @20 :Problem; # Why the data cannot become safe.
 }
@@ -1333,7 +1357,7 @@ struct CidWithProposals @0x88906949497bfa65 {
   selections @17 :List(Selection); # Which providers were selected, and why the others were not.
   unverified @18 :Bool; # The CID was imported by a deal's label, and the piece has not been read.
   verdict @19 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @20 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @20 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @21 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem @22 :Problem; # Why the data cannot become safe.
 }
@@ -1765,10 +1789,11 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   oldVersionsSize @31 :UInt64; # The sum of their sizes.
   keepWithinApplied @32 :UInt64; # In seconds. It exceeds `keepWithin` while that can also mean months.
   warning @33 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
-  asOf @34 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @34 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @35 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   lastCompleteRun @36 :SyncRun;
   incompleteRun @37 :SyncRun; # The newest run that is not complete, unless a later one of its folder is.
+  files @38 :UInt64; # The entries that are not folders.
 }
 
 struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
@@ -1966,6 +1991,20 @@ struct CollectionsSettingsRequest @0xd363b2ca75055647 {
   id @0 :Text; # The id or the name of the collection.
 }
 
+struct Conditions @0xb9d2a568f13eaa94 {
+  items @0 :List(Attention); # One for each id, the most urgent first. At most 1,000.
+  serious @1 :UInt64; # The number of those that are serious and not muted.
+}
+
+struct ConditionsMuteRequest @0xe91d2968f2753da2 {
+  condition @0 :Text; # Required. Its id, or its code if only one condition has that.
+  for @1 :Int64; # How long. The default is until it affects more than it does now. In seconds.
+}
+
+struct ConditionsUnmuteRequest @0x95bf314571967bf2 {
+  condition @0 :Text; # Required. Its id, or its code if only one condition has that.
+}
+
 struct Content @0xf2eef15283df9d76 {
   id @0 :Text;
   owner @1 :Text;
@@ -1997,7 +2036,7 @@ struct Content @0xf2eef15283df9d76 {
   encryption @27 :Text; # One of: inherit, on, off.
   storage @28 :Text; # One of: inherit, market, warm.
   ipfsIndexing @29 :Bool;
-  asOf @30 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @30 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @31 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -2047,7 +2086,7 @@ struct ContentWithDeals @0xdf477917d5398be1 {
   storage @30 :Text; # One of: inherit, market, warm.
   ipfsIndexing @31 :Bool;
   paths @32 :List(CollectionPath); # Its current paths in collections.
-  asOf @33 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @33 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @34 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -2090,7 +2129,7 @@ struct ContentWithPlacements @0xf2bdd7be2d3ea875 {
   deals @29 :List(DealBrief);
   pieces @30 :List(Text);
   verdict @31 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @32 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @32 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   paths @34 :List(CollectionPath); # Its current paths in collections.
   placements @35 :List(Placement);
@@ -2339,7 +2378,7 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   earlierIndexes @29 :List(Text); # The indexes that rescans have replaced, oldest first. Empty during a scan.
   sourceMissing @30 :Bool; # The source folder is gone or empty.
   encryption @31 :Text; # With `on`, providers and exports get only ciphertext. One of: inherit, on, off.
-  asOf @32 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @32 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   risk @34 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
 }
@@ -2420,7 +2459,7 @@ struct DatasetWithVerdict @0xcdb1a596cdbe6918 {
   skipped @19 :UInt64; # Paths that the current scan left out.
   index @20 :Text; # The root of the index; empty until the first preparation completes.
   verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @22 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @22 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @23 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   risk @24 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
 }
@@ -3140,7 +3179,7 @@ struct Explanation @0xc2b90622755379cf {
   state @1 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
   safe @2 :Bool; # Every copy is active, final and sound.
   verdict @3 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @4 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @4 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @5 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   sentences @6 :List(Text);
   next @7 :ExplanationNext;
@@ -3752,7 +3791,7 @@ struct FolderSummary @0xf6f4dcb589119f27 {
   modified @3 :Int64; # When the newest file was stored.
   verdict @4 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @5 :Problem; # Why the data cannot become safe.
-  asOf @6 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @6 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @7 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -4148,6 +4187,11 @@ struct MonitoringReadyResult @0xc20ea338da37d6f9 {
   status @0 :Text;
 }
 
+struct MonthlyBill @0x914dfb0ca0948b30 {
+  market @0 :Text; # The price of the running market deals for 30 days, in attoFIL, without gas.
+  warm @1 :Text; # The rent and fees of warm storage for 30 days, in attoUSDFC.
+}
+
 struct MultipartAbortRequest @0xde1b3bb71803827a {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
@@ -4263,7 +4307,7 @@ struct NameSummary @0xba983069a6b7008a {
   activeDeals @13 :OptionalUInt64; # With `cost`.
   cost @14 :Text; # With `cost`: the contents' share of the price of their current deals, in attoFIL.
   rent @15 :Text; # With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
-  asOf @16 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @16 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @17 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   provisional @18 :Bool; # The node has just started, and the verdict awaits the chain's head.
   parts @19 :List(Text); # With `parts`: the ids of the contents that hold the data.
@@ -4346,6 +4390,12 @@ struct NewS3Key @0xb8e31640ad2cc43a {
   bucket @7 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance @8 :Bool;
   appendOnly @9 :Bool;
+}
+
+struct NextStep @0x86334ce6b2bb41c6 {
+  code @0 :Text; # One of: chain, wallet, funds, data.
+  text @1 :Text;
+  command @2 :Text;
 }
 
 struct Node @0xed9541d15c3c3189 {
@@ -4463,7 +4513,7 @@ struct PieceCheck @0xe4ecdb3ea6565e38 {
   readable @0 :Bool; # At least one provider returned the blocks.
   detail @1 :Text; # Why none did.
   verdict @2 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
-  asOf @3 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @3 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @4 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem @5 :Problem; # Why the data cannot become safe.
 }
@@ -5327,7 +5377,7 @@ struct Replication @0xfc53fa1126a05f5e {
   pendingDeals @27 :UInt64;
   skipped @28 :UInt64; # Entries of the source or the folder that are in no CAR. 0 with `brief`.
   skippedPaths @29 :List(ReplicationSkippedPaths); # The first 1,000 of them.
-  asOf @30 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @30 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @31 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -5688,6 +5738,18 @@ struct SkippedPathsRecord @0x9d17c0a7551ffccc {
   reason @2 :Text;
 }
 
+struct Status @0xe3ea857dcc7b34b7 {
+  verdict @0 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  asOf @1 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
+  keptUntil @2 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  contents @3 :Sum;
+  conditions @4 :List(Attention); # One for each id, the most urgent first. At most 1,000.
+  serious @5 :UInt64; # The number of conditions that are serious and not muted.
+  bill @6 :MonthlyBill; # Of the whole node. Only for the operator, and null if the records cannot be read.
+  encrypted @7 :Bool; # Whether new data without a choice of its own is encrypted.
+  nextStep @8 :NextStep; # What a node that is not set up, unfunded or empty needs next.
+}
+
 struct StoreCheck @0x8f2e22f3bac3463a {
   whole @0 :Bool; # No damage remains.
   blocks @1 :UInt64;
@@ -5699,6 +5761,7 @@ struct StoreCheck @0x8f2e22f3bac3463a {
   unindexed @7 :UInt64;
   missing @8 :List(StoreCheckMissing);
   records @9 :List(StoreCheckRecords);
+  seed @10 :Problem; # Why the seed cannot be read, or does not open the encrypted pieces.
 }
 
 struct StoreCheckMissing @0xad04d20d3cbccf1b {
@@ -5777,7 +5840,7 @@ struct Summary @0xadcfdb9147ba6cc8 {
   buckets @10 :SummaryBuckets;
   deals @11 :List(SummaryDeals);
   revision @12 :UInt64;
-  asOf @13 :Int64; # The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf @13 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @14 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -5895,6 +5958,7 @@ struct TokensCreateRequest @0xd2ab1dd2d1dccd57 {
   admin @2 :Bool; # Give it the operator's rights.
   expires @3 :OptionalInt64; # How long the token is valid. The default is forever, or as long as the token that creates it. In milliseconds.
   appendOnly @4 :Bool; # Allow only reading, and adding files and delete markers to collections that keep versions.
+  metrics @5 :Bool; # Allow only reading /metrics, as Prometheus needs.
 }
 
 struct TokensListResult @0xef5eb773f162f328 {

@@ -53,7 +53,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
         {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",
-       {{"status, explain, watch", "Show deals and what they wait for, follow events"},
+       {{"status, explain, watch", "Show whether data is safe and why, follow events"},
         {"offload, restore, store", "Delete, retrieve or check the local copy"},
         {"deal, provider, piece", "Inspect deals, storage providers and pieces"},
         {"wallet, estimate, bucket", "Manage keys, estimate costs, group data for deals"},
@@ -157,7 +157,7 @@ std::string overview() {
       append_wrapped(out, task + ": " + rows[0].first, 0);
     else
       out += task + ":\n" + two_columns(rows, 28);
-  return out + "\nRun `weir COMMAND --help` for details, or `weir help --all` for every command.\n";
+  return out + "Run `weir COMMAND --help` for details, or `weir help --all` for every command.\n";
 }
 
 } // namespace weir::cli

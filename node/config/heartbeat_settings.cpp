@@ -10,11 +10,19 @@ namespace weir {
 
 namespace {
 
-status into_heartbeat_url(node_options& o, const std::string& text) {
-  o.heartbeat.clear();
-  if (text == "none" || into_http_url(o.heartbeat, text))
+status into_secret_url(std::string& url, const std::string& text, const std::string& receiver) {
+  url.clear();
+  if (text == "none" || into_http_url(url, text))
     return {};
-  return fail(errc::invalid_argument, "The value must be the http or https URL of a push monitor, or none.");
+  return fail(errc::invalid_argument, "The value must be the http or https URL of " + receiver + ", or none.");
+}
+
+status into_heartbeat_url(node_options& o, const std::string& text) {
+  return into_secret_url(o.heartbeat, text, "a push monitor");
+}
+
+status into_alert_url(node_options& o, const std::string& text) {
+  return into_secret_url(o.alert_url, text, "a webhook");
 }
 
 status into_heartbeat_interval(node_options& o, const std::string& text) {
@@ -25,9 +33,11 @@ status into_heartbeat_interval(node_options& o, const std::string& text) {
 
 constexpr auto heartbeat_table = std::to_array<setting>({
     {"heartbeat", "URL",
-     "request this URL of a push monitor, such as Healthchecks or Uptime Kuma, while nothing is at risk or lost",
-     "none", into_heartbeat_url},
+     "request this URL of a push monitor, such as Healthchecks or Uptime Kuma, while no condition is serious", "none",
+     into_heartbeat_url},
     {"heartbeat-interval", "DURATION", "time between two requests of --heartbeat", "1min", into_heartbeat_interval},
+    {"alert-url", "URL", "post JSON to this webhook, such as Slack's or ntfy's, when a condition begins and ends",
+     "none", into_alert_url},
 });
 
 } // namespace
@@ -41,7 +51,8 @@ std::vector<setting> with_heartbeat_settings(std::span<const setting> others) {
 
 std::map<std::string, std::string> heartbeat_settings_in_force(const node_options& options) {
   return {{"heartbeat", options.heartbeat.empty() ? "none" : "(hidden)"},
-          {"heartbeat-interval", std::to_string(options.heartbeat_interval_ms) + "ms"}};
+          {"heartbeat-interval", std::to_string(options.heartbeat_interval_ms) + "ms"},
+          {"alert-url", options.alert_url.empty() ? "none" : "(hidden)"}};
 }
 
 } // namespace weir

@@ -1,5 +1,5 @@
 #pragma once
-// The settings of the heartbeat. Its URL is a secret, so no error and no listing of the settings contains it.
+// The settings of the heartbeat and the alerts. Their URLs are secrets, so no error and no listing contains them.
 #include "node/config/options.hpp"
 
 namespace weir {

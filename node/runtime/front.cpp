@@ -17,11 +17,11 @@
 #include "node/api/singularity/listeners.hpp"
 #include "node/api/streams/watch.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/core/instance_actors.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
 #include "node/operations/node/devnet.hpp"
-#include "node/operations/node/heartbeat.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/runtime/chain_ear.hpp"
 #include "node/runtime/chain_question.hpp"
@@ -51,7 +51,8 @@ cluster::api_actor::behavior_type api_component(cluster::api_actor::pointer self
         return nothing{};
       },
       [self, node](atom::close) {
-        node->heartbeat.reset();
+        if (node->conditions)
+          node->conditions->stop();
         if (node->watches)
           node->watches->end_all();
         node->tally->prepare_stop();
@@ -217,10 +218,8 @@ void front::impl::meet(const tree& all, const chain_actor& chain, const std::str
   node.chain = chain;
   node.watches = std::make_shared<api::watch_service>(node, *host, loop);
   node.watches->follow_tally();
-  if (!node.options.heartbeat.empty()) {
-    node.heartbeat = std::make_shared<api::heartbeat>(node);
-    node.heartbeat->start();
-  }
+  node.conditions = std::make_shared<api::condition_monitor>(node);
+  node.conditions->start();
   if (!control.empty())
     node.devnet = host->spawn(api::devnet_control, client.get(), control);
   if (chain)
@@ -240,7 +239,6 @@ status front::open_doors(const tree& domain, const outside_world& world, const f
   auto& i = *impl_;
   WEIR_CHECK(load_tally(*i.node.tally, *i.parts.records));
   i.node.world = world;
-  i.node.tally->follow_chain(world.chain);
   i.node.config_limits = limits;
   i.component = i.host->spawn(
       api_component, [&i, chain, control](const tree& all) { i.meet(all, chain, control); }, &i.node);
@@ -287,7 +285,7 @@ void front::stop() {
     return;
   i.loop.run([&i] {
     i.hour.reset();
-    i.node.heartbeat.reset();
+    i.node.conditions.reset();
     i.question.reset();
     i.node.actors = tree{};
     i.node.chain = chain_actor{};

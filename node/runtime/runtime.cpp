@@ -139,6 +139,7 @@ status runtime::impl::grow() {
   const std::chrono::milliseconds head_offset{is_devnet ? devnet_clock_offset_ms() : 0};
   world.chain =
       std::make_shared<chain_view>(records, chain_view::options{net->exists(), is_devnet, head_offset, world.wall});
+  world.lacks_seed = std::make_shared<std::atomic<bool>>(false);
   auto rules = tree_settings(options, folder.network());
   config_limits = rules.ffs.limits;
   if (member) {

@@ -50,7 +50,7 @@ def the_status_warns_until_the_node_is_recoverable(folder: pathlib.Path) -> None
         store_with_spare_room(api)
         await_up_to_date(api)
         shown = weir(api, "status", json_lines=False)
-        check(shown.startswith("Recoverable as of 2") and "Warning" not in shown, shown)
+        check("recovery    Recoverable as of 2" in shown and "Warning" not in shown, shown)
         check(piece_count(api) == 1, "the part did not travel with the data")
 
         (folder / "key").write_text(LOTUS_KEY)

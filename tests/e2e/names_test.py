@@ -73,8 +73,10 @@ def a_node_without_its_seed_verifies_nothing(folder: pathlib.Path) -> None:
         weir(api, "verify", "photos", source)
     (folder / "node/keys").rename(folder / "lost-keys")
     with devnet_node(folder) as (_, api, _watch):
+        check([item["code"] for item in api.get("/api/v1/conditions")["items"] if item["severity"] == "serious"] == ["seed-unreadable"],
+              "the missing seed is no condition")
         found = differences(api, "photos", source)
-        check(found == {"2026/a.jpg": "unreadable", "later": "unreadable"}, f"not one file of each piece: {found}")
+        check(found == dict.fromkeys([*PICTURES, "later"], "unsafe"), f"a file is safe without the seed: {found}")
 
 
 def verify_lists_every_difference(folder: pathlib.Path) -> None:

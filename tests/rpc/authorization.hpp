@@ -36,6 +36,10 @@ inline constexpr access_row http_rows[] = {
     // the node
     {"GET /api/v1/node", "ruo"},
     {"GET /api/v1/summary", "ruo"},
+    {"GET /api/v1/status", "ruo"},
+    {"GET /api/v1/conditions", "ruo"},
+    {"POST /api/v1/conditions/mute", "o"},
+    {"POST /api/v1/conditions/unmute", "o"},
     {"GET /api/v1/doctor", "o"},
     {"GET /api/v1/catalog", "o"},
     {"POST /api/v1/catalog/write", "o"},

@@ -2,6 +2,8 @@
 #include "actors/cluster/replication/allocation_service.hpp"
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
@@ -66,6 +68,8 @@ struct monitor_state {
         p.heard = std::min(now, p.heard + late);
     for (const auto& [id, p] : peers)
       send_heartbeat(id, true);
+    if (const auto& chain = d.world.chain)
+      d.cluster->leading ? chain->follow_self() : chain->follow_leader(no_epoch);
     evaluate();
     run_after(self, d.commits.timer, interval(), [this] { tick(); });
   }
@@ -94,6 +98,8 @@ struct monitor_state {
       return;
     heartbeat beat{incarnation, d.cluster->settings.metric_interval_ms, regular, peers[d.cluster->self].report.metrics};
     beat.metrics.push_back({metrics::revision, std::to_string(d.records().head().value)});
+    const bool follows_deals = d.cluster->leading && d.world.chain && d.directory->handle_of(service_ids::deal_tracker);
+    beat.metrics.push_back({metrics::followed, follows_deals ? std::to_string(d.world.chain->followed().value) : "-"});
     request_by(
         self, d.cluster->peers, std::chrono::seconds{10}, [](const peer_reply&) {}, [](const caf::error&) {},
         peer_call{to, heartbeat_method, records::encode(beat), std::chrono::seconds{2}});
@@ -121,11 +127,23 @@ struct monitor_state {
     const auto head = d.records().head().value;
     const auto lag = static_cast<std::int64_t>(head - p.report.number(metrics::revision, head));
     p.report.metrics.push_back({metrics::lag, std::to_string(lag)});
+    note_followed(p.report);
     if (!p.report.responsive || !beat.regular || has_moved)
       evaluate();
     if (has_moved) // a fetch dials again if this fails
       (void)ask_actor(self, std::chrono::minutes{1}, components_of(*d.cluster).connector, atom::dial_v);
     return peer_reply{};
+  }
+
+  /// A member of an earlier release may be the leader, and is taken to see what this one sees.
+  void note_followed(const member_report& report) const {
+    const auto& chain = d.world.chain;
+    if (!chain || d.cluster->leading)
+      return;
+    if (value_of(report.metrics, metrics::followed).empty())
+      chain->follow_leader(chain->evidence().head);
+    else if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX)
+      chain->follow_leader(epoch{static_cast<std::int64_t>(height)});
   }
 
   void evaluate() {
@@ -163,7 +181,8 @@ struct monitor_state {
       auto all = p.report.metrics;
       all.push_back({metrics::ping, std::to_string(p.report.received.value)});
       for (const auto& m : all)
-        if (wanted.empty() ? m.name != metrics::revision && m.name != metrics::lag : m.name == wanted)
+        if (wanted.empty() ? m.name != metrics::revision && m.name != metrics::lag && m.name != metrics::followed
+                           : m.name == wanted)
           found.items.push_back({m.name, id, m.value, p.report.received, p.report.responsive});
     }
     return found;

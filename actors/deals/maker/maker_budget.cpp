@@ -2,6 +2,7 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/holdings/quota.hpp"
 #include "actors/model/budgets/budget.hpp"
+#include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/budgets/user_budgets.hpp"
 #include "messages/support/log.hpp"
 
@@ -151,12 +152,14 @@ result<budgets::owner_set> deal_maker::keep_to_user_budgets(target_plan& p) {
         const auto needed = keep_first_intents(p, i, "a user's");
         const auto& owner = *blocking.begin();
         // The problem of a piece is shown to every owner who has its data, also to one who adds it later.
-        p.over_budget = !p.key.own.value.empty()
-                            ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed, others(owner))
-                            : fail(errc::over_budget,
-                                   "The budget of a user who has data in this piece is spent, or is kept free for "
-                                   "repairs and renewals. `weir user show me` shows yours, and the operator can raise "
-                                   "it with `weir user set NAME --budget`.");
+        p.over_budget =
+            !p.key.own.value.empty()
+                ? budgets::user_budget_exceeded(limits.at(owner), spent[owner], needed, others(owner))
+                : fail(errc::over_budget,
+                       std::string{budgets::shared_budget_words}
+                           + " is spent, or is kept free for "
+                             "repairs and renewals. `weir user show me` shows yours, and the operator can raise "
+                             "it with `weir user set NAME --budget`.");
         if (i < p.upkeep) {
           upkeep.set_obstacle(p.key, budgets::upkeep_reserve::obstacle::own_limit);
           upkeep.set_refused(p.key, owner, needed);

@@ -1,6 +1,7 @@
 #include "actors/model/budgets/user_budgets.hpp"
 
 #include "actors/model/budgets/budget.hpp"
+#include "actors/model/budgets/owner_budget_problem.hpp"
 
 namespace weir::budgets {
 
@@ -74,7 +75,7 @@ result<token_amount> user_spent(const records::reader& state, const user_budget&
 error user_budget_exceeded(const user_budget& budget, const token_amount& spent, const token_amount& needed,
                            const token_amount& upkeep) {
   return fail(errc::over_budget,
-              "The missing deals cost " + needed.fil() + ", and " + spent.fil() + " of the user's budget of "
+              "The missing deals cost " + needed.fil() + ", and " + spent.fil() + own_budget_words
                   + budget_text({budget.limit, budget.period}) + " is spent." + upkeep_text(upkeep)
                   + " The operator can raise it with `weir user set " + budget.owner.value
                   + " --budget`. Otherwise the deals wait until earlier ones leave its period.",

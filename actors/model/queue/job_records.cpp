@@ -162,17 +162,6 @@ result<std::optional<queue_run>> lasting_failure(const records::reader& state, c
   return failed.size() == needed && !job.paused ? std::optional{std::move(failed.front())} : std::nullopt;
 }
 
-result<std::vector<queue_run>> lasting_failures(const records::reader& state, const owner_id& owner) {
-  WEIR_TRY(const auto jobs, list_jobs(state, owner));
-  std::vector<queue_run> runs;
-  for (const auto& job : jobs) {
-    WEIR_TRY(auto run, job.runs == 0 ? std::optional<queue_run>{} : lasting_failure(state, job));
-    if (run)
-      runs.push_back(*std::move(run));
-  }
-  return runs;
-}
-
 result<transaction_builder> put_job(const records::reader& state, const queue_job& wanted, unix_ms now) {
   WEIR_CHECK(check_job(wanted));
   const auto known = find_job(state, {wanted.owner, wanted.name});

@@ -44,8 +44,6 @@ result<std::vector<queue_job>> list_jobs(const records::reader& state, const std
 result<std::vector<queue_run>> runs_of(const records::reader& state, const job_key& key, std::size_t limit = kept_runs);
 /// The job's last failed run, if it is not paused and has failed with all its retries, or four times in a row.
 result<std::optional<queue_run>> lasting_failure(const records::reader& state, const queue_job& job);
-/// The same for each job of the owner.
-result<std::vector<queue_run>> lasting_failures(const records::reader& state, const owner_id& owner);
 
 /// Creates the job, or gives an existing one these settings.
 result<transaction_builder> put_job(const records::reader& state, const queue_job& wanted, unix_ms now);

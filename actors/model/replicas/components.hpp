@@ -25,6 +25,8 @@ inline constexpr const char* queue = "pinqueue";
 inline constexpr const char* ipfs = "ipfs";         ///< the IPFS node's addresses, separated by spaces
 inline constexpr const char* revision = "revision"; ///< the last one that the member has applied
 inline constexpr const char* lag = "lag"; ///< this member's revision minus that one when it arrived; may be negative
+/// Of the leader: the newest head up to which it has followed the deals. Earlier releases do not report it.
+inline constexpr const char* followed = "followed";
 inline constexpr std::array informed{free_space, repo_size, tags, bandwidth, queue, ipfs};
 } // namespace metrics
 

@@ -51,7 +51,7 @@ status detect_stopped_config(const records::reader& state, const content& c, ass
 result<assessment> assess_progress(const records::reader& state, const content& c) {
   assessment found{verdict_of(c), c.problem};
   if (found.verdict == data_verdict::lost && !found.problem.any())
-    found.problem = {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
+    found.problem = lost_content_problem();
   const bool lacks_copies = found.verdict == data_verdict::in_progress || found.verdict == data_verdict::at_risk;
   if (c.state == content_state::in_bucket && !found.problem.any()) {
     WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
@@ -123,9 +123,23 @@ data_verdict when_stopped(data_verdict verdict, bool has_copies) {
   return has_copies ? data_verdict::at_risk : data_verdict::unprotected;
 }
 
-problem stale_chain_problem() {
+problem lapse_problem(chain_lapse lapse) {
+  if (lapse == chain_lapse::refused_writes)
+    return {errc::io, "The disk has refused writes for over a day, so the deals are neither followed nor renewed."};
+  if (lapse == chain_lapse::blind_leader)
+    return {errc::out_of_sync, "No leader of the cluster has followed the deals for over a day, so their state is "
+                               "unknown. Check the leader's connection to the chain."};
   return {errc::out_of_sync, "The node has seen no new head of the chain for over a day, so the state of its deals is "
                              "unknown. Check the chain node and the clock."};
+}
+
+problem lost_content_problem() {
+  return {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
+}
+
+problem unreadable_seed_problem() {
+  return {errc::precondition, "The node cannot read the seed that decrypts the providers' copies. Run `weir wallet "
+                              "restore` with the seed words."};
 }
 
 void assessment::add(const assessment& part) {
@@ -154,11 +168,13 @@ result<assessment> assessor::operator()(const content& c) {
 result<assessment> assessor::assess_content(const content& c) {
   WEIR_TRY(auto found, assess_progress(state_, c));
   WEIR_TRY(const auto outlook, copies_.inspect(c));
-  found.dates = {chain_.head_time, chain_.time_of(outlook.kept_until)};
+  found.dates = {chain_.as_of(), chain_.time_of(outlook.kept_until)};
   if (outlook.has_copies && found.verdict != data_verdict::lost && found.verdict != data_verdict::unprotected) {
     found.is_provisional = chain_.is_provisional;
-    if (chain_.is_stale && found.verdict != data_verdict::in_progress)
-      found.add({data_verdict::at_risk, stale_chain_problem()});
+    if (chain_.lacks_seed && c.encryption == encryption_choice::on && found.verdict != data_verdict::in_progress)
+      found.add({data_verdict::at_risk, unreadable_seed_problem()});
+    if (chain_.is_stale() && found.verdict != data_verdict::in_progress)
+      found.add({data_verdict::at_risk, lapse_problem(chain_.lapse)});
     for (const auto& risk : outlook.risks)
       found.add({data_verdict::at_risk, risk.problem});
   }
@@ -170,6 +186,7 @@ result<assessment> assessor::operator()(const collection& c) {
   const auto add = [&](const records::content_set& set, const records::collection_share&) -> result<bool> {
     WEIR_TRY(const auto part, (*this)(set.sample));
     found.add(part);
+    unpacked_sets_ += set.sample.state == content_state::in_bucket ? 1 : 0;
     return found.verdict != data_verdict::lost;
   };
   WEIR_CHECK(each_entry_set(state_, c.id, add));

@@ -25,12 +25,16 @@ data_verdict verdict_of(const content& c);
 /// Corrects a verdict for data whose missing deals nothing is making any more.
 data_verdict when_stopped(data_verdict verdict, bool has_copies);
 
-/// The cause of the risk of all data with deals while the chain's newest head is over a day old.
-problem stale_chain_problem();
+/// The cause of the risk of all data with deals while those are not followed.
+problem lapse_problem(chain_lapse lapse);
+/// The problem of a lost content whose record has none.
+problem lost_content_problem();
+/// The cause of the risk of all encrypted data while the seed does not open it.
+problem unreadable_seed_problem();
 
 /// A time that is not known is 0.
 struct verdict_dates {
-  unix_ms as_of{};      ///< of the newest head that the node has seen
+  unix_ms as_of{};      ///< of the newest head up to which the deals were followed
   unix_ms kept_until{}; ///< when providers would no longer have the data, if the node did nothing more
 };
 
@@ -52,7 +56,9 @@ public:
       : state_{state}, chain_{chain}, copies_{state, chain.head} {}
 
   /// The assessment of a group without parts.
-  assessment empty_group() const { return {.dates = {chain_.head_time}}; }
+  assessment empty_group() const { return {.dates = {chain_.as_of()}}; }
+  /// The number of sets in buckets that the verdicts of collections have read so far.
+  std::size_t unpacked_sets() const { return unpacked_sets_; }
 
   result<assessment> operator()(const content& c);
   /// Reads one content of each group that has an entry. An empty collection is safe.
@@ -71,6 +77,7 @@ private:
   chain_evidence chain_;
   copy_inspector copies_;
   std::map<group_id, assessment> groups_;
+  std::size_t unpacked_sets_ = 0;
 };
 
 template <class Record>

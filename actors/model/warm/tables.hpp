@@ -61,6 +61,8 @@ struct account_record {
   weir::problem problem; ///< an alert
   account_costs costs;
 
+  /// The forecast for 30 days: the rent at today's prices, and the fees.
+  token_amount monthly_cost() const { return rent + costs.rent_rise + costs.monthly_fees; }
   bool is_in_debt(epoch now) const { return top_up_by != no_epoch && top_up_by < now; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {

@@ -3,6 +3,8 @@
 namespace weir {
 
 status authorize(const caller& who, access rule) {
+  if (who.scopes == metrics_scope && rule.needs != access::role::anyone)
+    return rule.is_metrics ? status{} : fail(errc::forbidden, "This token can only read /metrics.");
   if (rule.needs == access::role::admin && !who.admin)
     return fail(errc::forbidden, "Only the operator may do this. Use an admin token.");
   if (rule.needs == access::role::account && !who.instance.value.empty())

@@ -41,12 +41,16 @@ struct access {
   std::uint32_t scope = 0; ///< that an FFS token or an API key must have
   bool is_upload = false;  ///< an upload-only API key is enough
   bool is_append = false;  ///< an append-only key is enough
+  bool is_metrics = false; ///< a token for metrics is enough
 };
 
 /// The only scope of an upload-only API key.
 inline constexpr std::uint32_t upload_scope = ffs::scope::all + 1;
 /// The scopes of an append-only key. It lacks `store`, so it is a read-only key wherever a rule does not name it.
 inline constexpr std::uint32_t append_scopes = ffs::scope::read | (upload_scope << 1);
+
+/// The only scope of a token for metrics.
+inline constexpr std::uint32_t metrics_scope = upload_scope << 2;
 
 inline bool is_append_only(const caller& who) {
   return who.scopes == append_scopes;
@@ -66,6 +70,7 @@ inline constexpr access tenant_writer{access::role::tenant, ffs::scope::store};
 inline constexpr access tenant_wallet{access::role::tenant, ffs::scope::wallet};
 inline constexpr access tenant_admin{access::role::tenant, ffs::scope::admin};
 inline constexpr access admin{access::role::admin};
+inline constexpr access metrics_reader{.needs = access::role::admin, .is_metrics = true};
 } // namespace allow
 
 /// errc::forbidden when the caller lacks the role or the scope.

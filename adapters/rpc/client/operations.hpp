@@ -14,7 +14,7 @@ public:
   template <class Fill = no_parameters>
   auto node_get(Fill fill = {}) { return call(api().getNode().getRequest(), fill); }
 
-  /// Check whether the node is ready to make deals.
+  /// Check the set-up of the node, and list its conditions.
   template <class Fill = no_parameters>
   auto node_doctor(Fill fill = {}) { return call(api().getNode().doctorRequest(), fill); }
 
@@ -45,6 +45,22 @@ public:
   /// Show the bytes that were added, packed, proposed and activated over time.
   template <class Fill = no_parameters>
   auto node_flow(Fill fill = {}) { return call(api().getNode().flowRequest(), fill); }
+
+  /// Show the verdict, the conditions, the monthly bill and the next step.
+  template <class Fill = no_parameters>
+  auto node_status(Fill fill = {}) { return call(api().getNode().statusRequest(), fill); }
+
+  /// List what needs a person. The operator sees the node's conditions and every user's.
+  template <class Fill = no_parameters>
+  auto conditions_list(Fill fill = {}) { return call(api().getConditions().listRequest(), fill); }
+
+  /// Keep one condition from stopping the heartbeat and from sending alerts.
+  template <class Fill = no_parameters>
+  auto conditions_mute(Fill fill = {}) { return call(api().getConditions().muteRequest(), fill); }
+
+  /// End the mute of a condition.
+  template <class Fill = no_parameters>
+  auto conditions_unmute(Fill fill = {}) { return call(api().getConditions().unmuteRequest(), fill); }
 
   /// Find the content, collection, data set or FFS CID that a name means.
   template <class Fill = no_parameters>
@@ -398,7 +414,7 @@ public:
   template <class Fill = no_parameters>
   auto store_stat(Fill fill = {}) { return call(api().getStore().statRequest(), fill); }
 
-  /// Verify every block and record.
+  /// Verify every block, every record and the seed.
   template <class Fill = no_parameters>
   auto store_check(Fill fill = {}) { return call(api().getStore().checkRequest(), fill); }
 

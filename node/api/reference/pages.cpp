@@ -102,7 +102,8 @@ std::string access_text(access rule) {
   constexpr std::array roles{"No API token is needed.", "For any caller.", "For the instance and the operator.",
                              "For the operator.", "For a user and the operator."};
   return roles.at(static_cast<std::size_t>(rule.needs)) + scope
-         + (rule.is_append ? " An append-only key is enough." : "");
+         + (rule.is_append ? " An append-only key is enough." : "")
+         + (rule.is_metrics ? " A token for metrics is enough." : "");
 }
 
 const std::vector<std::string_view>& allowed_values(const schema::field& f, const schema::type& of) {

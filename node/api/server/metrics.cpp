@@ -4,8 +4,8 @@
 #include "messages/support/log.hpp"
 #include "node/api/server/network_metrics.hpp"
 #include "node/config/schedulers.hpp"
-#include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/divergence.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
 #include "node/operations/routing/routing_services.hpp"
 #include "node/operations/summary/tally.hpp"
 #include "node/support/version.hpp"
@@ -18,10 +18,9 @@ namespace {
 
 /// One scrape. Records that cannot be read are left out of the counts.
 struct scrape {
-  scrape(const services& of, const cluster_condition& condition, const network_metrics& peers)
-      : node{of}, cluster{condition}, swarm{peers.swarm}, dhts{peers.dhts} {
-    node.tally->reach(figures.now);
-    summary = totals.summary(local_operator);
+  scrape(const services& of, const condition_report& report, const network_metrics& peers)
+      : node{of}, summary{report.summary},
+        conditions{report.conditions}, cluster{report.cluster}, swarm{peers.swarm}, dhts{peers.dhts} {
     for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
       open_jobs[s.name] = 0;
     for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
@@ -62,12 +61,13 @@ struct scrape {
   }
 
   const services& node;
-  const cluster_condition& cluster;
+  const summary_view& summary;
+  const std::vector<condition>& conditions;
+  const cluster_survey& cluster;
   const swarm_figures& swarm;
   const std::vector<routing::dht_figures>& dhts;
   const tally& totals = *node.tally;
   node_figures figures = node.figures();
-  summary_view summary{};
   snapshot records = node.newest();
   std::vector<service_status> statuses = node.actors.directory->statuses();
   std::vector<blocking_pool::lane_load> lanes = node.actors.pool->load();
@@ -112,14 +112,25 @@ constexpr metric_family metric_families[] = {
        for (const char* verdict : {"safe", "at-risk", "in-progress", "lost", "unprotected"})
          s.put(s.summary.health.at(i++).count, verdict);
      }},
-    {"weir_risks", "gauge", "cause",
-     "Pieces with a risk by cause. For `chain`, 1 while its old head puts data at risk.",
+    {"weir_conditions", "gauge", "code, severity",
+     "[Conditions](monitoring.md#conditions) that are not muted, by code and by the severity `warning` or `serious`.",
+     [](scrape& s) {
+       for (const auto& kind : condition_kinds())
+         for (const auto level : {severity::warning, severity::serious})
+           s.text += fmt::format("{}{{code=\"{}\",severity=\"{}\"}} {}\n", s.name, kind.name, to_string(level),
+                                 std::ranges::count_if(s.conditions, [&](const condition& c) {
+                                   return c.type == kind.code && c.severity == level && !c.is_muted;
+                                 }));
+     }},
+    {"weir_muted_conditions", "gauge", "", "Conditions that the operator has muted.",
+     [](scrape& s) { s.put(std::ranges::count(s.conditions, true, &condition::is_muted)); }},
+    {"weir_risks", "gauge", "cause", "Pieces with a risk by cause. For `chain`, 1 while the deals are not followed.",
      [](scrape& s) {
        for (const auto cause : {risk_cause::renewal, risk_cause::retrieval})
          s.put(s.totals.risks().pieces_with(cause), to_string(cause));
-       s.put(std::ranges::count(s.summary.attention, "chain", &attention_item::kind), "chain");
+       s.put(std::ranges::count(s.conditions, "chain", &condition::kind), "chain");
      }},
-    {"weir_as_of_timestamp_seconds", "gauge", "", "Time of the newest head that the node has seen, or 0.",
+    {"weir_as_of_timestamp_seconds", "gauge", "", "Time of the newest head up to which the deals were followed, or 0.",
      [](scrape& s) { s.put(s.summary.dates.as_of.value / 1000); }},
     {"weir_kept_until_timestamp_seconds", "gauge", "",
      "When the first piece would be with no provider if the node did nothing more, or 0.",
@@ -173,14 +184,14 @@ constexpr metric_family metric_families[] = {
     {"weir_cluster_members", "gauge", "state", "Members by state, as this member sees them.",
      [](scrape& s) {
        for (const char* state : {"healthy", "draining", "silent", "failed"})
-         s.put(std::ranges::count(s.cluster.members, state, &member_condition::state), state);
+         s.put(std::ranges::count(s.cluster.members, state, &member_survey::state), state);
      }},
     {"weir_cluster_lag_revisions", "gauge", "member", "Revisions that each member is behind the newest one.",
      [](scrape& s) {
        if (s.cluster.members.empty())
          s.put(0);
        for (const auto& m : s.cluster.members)
-         s.put(m.lag, std::ranges::count(s.cluster.members, m.name, &member_condition::name) == 1 ? m.name : m.id);
+         s.put(m.lag, std::ranges::count(s.cluster.members, m.name, &member_survey::name) == 1 ? m.name : m.id);
      }},
     {"weir_cluster_objects", "gauge", "state", "Pins, contents and pieces by the state of their copies on members.",
      [](scrape& s) { s.put_each(s.cluster.objects.states); }},
@@ -261,8 +272,8 @@ constexpr metric_family metric_families[] = {
 
 } // namespace
 
-std::string metrics_text(const services& node, const cluster_condition& cluster, const network_metrics& network) {
-  scrape s{node, cluster, network};
+std::string metrics_text(const services& node, const condition_report& report, const network_metrics& network) {
+  scrape s{node, report, network};
   for (const auto& family : metric_families) {
     s.name = family.name;
     s.label = family.labels;

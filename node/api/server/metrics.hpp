@@ -3,11 +3,11 @@
 
 namespace weir::api {
 
-struct cluster_condition;
+struct condition_report;
 struct network_metrics;
 
 /// The current values in Prometheus' text format. HTTP thread only.
-std::string metrics_text(const services& node, const cluster_condition& cluster, const network_metrics& network);
+std::string metrics_text(const services& node, const condition_report& report, const network_metrics& network);
 /// The same families as a Markdown page. Needs no running node.
 std::string metrics_reference();
 

@@ -3,8 +3,8 @@
 #include "node/api/reference/reference.hpp"
 #include "node/api/server/metrics.hpp"
 #include "node/api/server/network_metrics.hpp"
-#include "node/operations/cluster/condition.hpp"
 #include "node/operations/cluster/pin_requests.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
 
 namespace weir::api {
 
@@ -38,11 +38,17 @@ task<health_view> ready_for_writes(const context& c, const no_request&) {
   });
 }
 
-status metrics(const http_call& c, const no_request&) {
+/// A token for metrics sees the whole node here, and nowhere else.
+status metrics(const http_call& given, const no_request&) {
+  auto c = given;
+  c.who = local_operator;
   read_network_metrics(c).then([c](const result<network_metrics>& read) {
-    read_condition(c).then([c, network = read.value_or({})](const result<cluster_condition>& cluster) {
-      const auto text = metrics_text(*c.node, cluster.value_or({}), network);
-      c.respond({200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, text});
+    read_conditions(c).then([c, network = read.value_or({})](const result<condition_report>& report) {
+      if (!report)
+        return c.fail(report.error());
+      c.respond({200,
+                 {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
+                 metrics_text(*c.node, *report, network)});
     });
   });
   return {};
@@ -67,8 +73,8 @@ operations monitoring_operations() {
       define<ready_for_writes>("monitoring.readyCluster", "GET /ready/cluster", allow::anyone,
                                "Check that this member reaches a majority of its cluster and is up to date.",
                                {.description = "It succeeds on a node that is alone.", .prefix = ""}),
-      define<metrics>("monitoring.metrics", "GET /metrics", allow::admin, "Get the metrics in Prometheus' text format.",
-                      {.produces = "text/plain", .prefix = ""}),
+      define<metrics>("monitoring.metrics", "GET /metrics", allow::metrics_reader,
+                      "Get the metrics in Prometheus' text format.", {.produces = "text/plain", .prefix = ""}),
   };
 }
 

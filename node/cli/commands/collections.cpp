@@ -104,7 +104,7 @@ std::vector<command> collection_commands() {
                   with_policy(with_warning(print_created_collection)), policy_options()),
       api_command("collection ls", "collections.list", "",
                   as_table({{"NAME", "{name}"},
-                            {"FILES", "{entries}"},
+                            {"FILES", file_count_cell},
                             {"SIZE", "{size:size}"},
                             {"OLD VERSIONS", "{oldVersionsSize:size}"},
                             {"VERDICT", "{verdict}"},

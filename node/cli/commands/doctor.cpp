@@ -45,7 +45,8 @@ void print_services(context& c, const json::value& report) {
 } // namespace
 
 std::vector<command> doctor_commands() {
-  return {{"doctor", "Check that the node is ready to make deals. If it is not, show the fixes and exit with 1.", "",
+  return {{"doctor",
+           "Check the set-up and the conditions of the node, and show the fixes. Exit with 1 if a check fails.", "",
            run_doctor},
           api_command("debug services", "debug.services", "", with_printer(print_services))};
 }

@@ -94,8 +94,8 @@ result<int> remove_token(context& c, const api_request& request) {
   return code;
 }
 
-std::string append_only_cell(const json::value& token) {
-  return token["scopes"].u64() == append_scopes ? "yes" : "";
+column scope_column(const char* heading, std::uint32_t scopes) {
+  return {heading, [scopes](const json::value& token) { return token["scopes"].u64() == scopes ? "yes" : ""; }};
 }
 
 } // namespace
@@ -112,10 +112,12 @@ std::vector<command> pin_and_token_commands() {
       api_command("pin ls", "pins.list", "", list_pins_and_fetches)
           .with_summary("List your pins, and the fetches that are queued, running or failed. The operator sees all."),
       api_command("pin rm CID", "pins.remove", "photos", remove_pin, {dry_run_option}),
-      api_command(
-          "token ls", "tokens.list", "",
-          as_table(
-              {{"NAME", "{name}"}, {"OWNER", "{owner}"}, {"ADMIN", "{admin:yes}"}, {"APPEND-ONLY", append_only_cell}})),
+      api_command("token ls", "tokens.list", "",
+                  as_table({{"NAME", "{name}"},
+                            {"OWNER", "{owner}"},
+                            {"ADMIN", "{admin:yes}"},
+                            scope_column("APPEND-ONLY", append_scopes),
+                            scope_column("METRICS", metrics_scope)})),
       api_command("token new NAME", "tokens.create", "laptop", as_line("{token}"))
           .with_summary("Create an access token. It is shown only once."),
       api_command("token rm NAME", "tokens.revoke", "laptop", remove_token, {dry_run_option})

@@ -6,6 +6,7 @@
 #include "node/cli/commands/wait.hpp"
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/node_status.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/patience.hpp"
 
@@ -14,14 +15,6 @@ namespace weir::cli {
 namespace status_command {
 
 constexpr std::chrono::milliseconds head_wait{1000};
-
-void print_recovery_state(context& c, const json::value& catalog, const std::string& label) {
-  for (const auto& check : catalog["checks"].items)
-    if (check["status"].text == "warning")
-      c.line(label + "Warning: " + check["detail"].text + " " + check["fix"].text);
-    else if (check["name"].text == "catalog")
-      c.line(label + check["detail"].text);
-}
 
 void print_names_state(context& c, const json::value& names) {
   if (!names.is_object())
@@ -180,10 +173,10 @@ result<int> show_status(context& c) {
   if (c.given().arguments.empty()) {
     if (waits)
       return fail(errc::usage, "--wait needs a name.");
-    WEIR_TRY(const auto catalog, c.node().get("/catalog"));
-    c.json() ? c.object(catalog) : print_recovery_state(c, catalog, "");
-    return 0;
+    return show_node_status(c);
   }
+  if (c.given().has("check"))
+    return fail(errc::usage, "--check covers the whole node, so it takes no name.");
   WEIR_TRY(const auto verdict, waits ? await_verdict(c) : std::string{"safe"});
   WEIR_TRY(const auto name, resolve_with_summary(c, true));
   WEIR_TRY(const int printed, has_summary(name) ? print_summary(c, name) : show_content_status(c, name.id));
@@ -226,10 +219,11 @@ result<int> explain(context& c) {
 std::vector<command> status_commands() {
   return {
       {"status [NAME[@TIME][/PATH]]",
-       "Show whether data is safe, with its deals. Without a name, show as of when the node is recoverable.",
+       "Show whether data is safe, with its deals. Without a name, show the whole node and what needs attention.",
        "photos",
        status_command::show_status,
-       {{"wait", "", "first wait until it is safe; the exit status is 1 if it is lost or unprotected"}}},
+       {{"wait", "", "first wait until it is safe; the exit status is 1 if it is lost or unprotected"},
+        {"check", "", "without a name: exit with 1 if a condition is serious and not muted"}}},
       {"explain NAME[@TIME][/PATH]", "Explain what data is waiting for, and what happens next.", "photos",
        status_command::explain},
   };

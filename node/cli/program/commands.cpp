@@ -12,6 +12,7 @@
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/kubo/import_kubo.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/node_status.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/cli/setup/init.hpp"
@@ -71,6 +72,7 @@ constexpr std::array command_groups{
     recovery_commands,
     demo_commands,
     doctor_commands,
+    mute_commands,
     shell_commands,
     reference_commands,
     operation_commands,

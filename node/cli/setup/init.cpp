@@ -241,20 +241,19 @@ result<int> run(context& c) {
 } // namespace init_command
 
 std::vector<command> init_commands() {
-  return {
-      {"init",
-       "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
-       "configuration file with encryption, the catalog and versions turned on.",
-       "--network devnet --budget 10FIL/30d",
-       init_command::run,
-       {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
-        {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
-        {"budget", "BUDGET",
-         "spending cap as in 10FIL/30d; for warm storage a month's rent and fees, as in 5USDFC; or none"},
-        {"heartbeat", "URL", "a push monitor that the node requests while nothing is at risk or lost (default: none)"},
-        {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
-        {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
-        {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
+  return {{"init",
+           "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
+           "configuration file with encryption, the catalog and versions turned on.",
+           "--network devnet --budget 10FIL/30d",
+           init_command::run,
+           {{"network", "URL|devnet|none", "a Lotus node or gateway, a simulated network, or no deals"},
+            {"storage", "KIND", "the kind of deals (default: market)", false, {"market", "warm"}},
+            {"budget", "BUDGET",
+             "spending cap as in 10FIL/30d; for warm storage a month's rent and fees, as in 5USDFC; or none"},
+            {"heartbeat", "URL", "a push monitor that the node requests while no condition is serious (default: none)"},
+            {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
+            {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
+            {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
 }
 
 } // namespace weir::cli

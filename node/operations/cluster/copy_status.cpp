@@ -5,7 +5,7 @@
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
-#include "node/operations/cluster/condition.hpp"
+#include "node/operations/cluster/survey.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/hash/cid_names.hpp"
 

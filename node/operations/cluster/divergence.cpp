@@ -10,21 +10,6 @@ namespace weir::api {
 
 namespace {
 
-consensus_check check_cluster_records(const services& node) {
-  consensus_check check{"cluster-records", "ok", "No member's records are known to differ.", {}};
-  std::string names;
-  for (const auto& name : diverged_members(node))
-    names += (names.empty() ? "" : ", ") + name;
-  const auto kept = std::filesystem::path{node.options.data} / diverged_records_folder;
-  if (!names.empty())
-    return {check.name, "failed", "The records of " + names + " differ from the cluster's.",
-            "Start all members. One that differs then copies the records again."};
-  if (std::error_code ignored; std::filesystem::exists(kept, ignored))
-    return {check.name, "warning", "This member's records differed and were replaced, so writes may have been lost.",
-            "Check your recent writes, then delete the old records in " + kept.string() + "."};
-  return check;
-}
-
 struct table_digest {
   std::string table, digest;
   std::uint64_t count = 0;
@@ -99,36 +84,6 @@ std::vector<std::string> diverged_members(const services& node) {
     if (const auto known = node.newest()->get<cluster::member>(id))
       id = known->value.name;
   return members;
-}
-
-std::vector<consensus_check> check_consensus(const services& node) {
-  if (!node.cluster)
-    return {};
-  const auto level = cluster::feature_level_in(*node.newest()).value_or(1);
-  const bool is_behind = level < cluster::supported_feature_level;
-  return {check_cluster_records(node),
-          {"cluster-level", is_behind ? "warning" : "ok",
-           "The feature level is " + std::to_string(level) + ", and this member supports "
-               + std::to_string(cluster::supported_feature_level) + ".",
-           is_behind ? "Upgrade and start all members, or remove those that are gone." : ""}};
-}
-
-void add_divergence_attention(const context& c, summary_view& summary) {
-  if (!c.node->cluster || !c.who.admin)
-    return;
-  const auto check = check_cluster_records(*c.node);
-  if (check.fix.empty())
-    return;
-  attention_item item;
-  item.kind = "cluster";
-  item.subject = check.name;
-  item.name = "Records";
-  item.problem.code = errc::corrupt;
-  item.problem.message = check.detail;
-  item.action = check.fix;
-  item.count = 1;
-  summary.attention.insert(summary.attention.begin(), std::move(item));
-  ++summary.needs;
 }
 
 operation cluster_digest_operation() {

@@ -1,6 +1,8 @@
 #include "node/operations/collections/assessed_collections.hpp"
 
+#include "actors/maintenance/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "storage/records/set_counts.hpp"
 
 #include <algorithm>
 
@@ -12,20 +14,44 @@ void assessed_collection::describe(schema::builder& f) {
   f.named("CollectionWithVerdict");
   schema::describe_assessment(f, safety);
   runs.describe(f);
+  f("files", files, "The entries that are not folders.");
 }
+
+namespace {
+
+result<assessed_collection> assess_collection(const records::reader& state, assessor& judge, collection_view view) {
+  assessed_collection found{std::move(view)};
+  WEIR_TRY(found.safety, judge(found));
+  WEIR_TRY(found.runs, collections::last_runs_of(state, found.id));
+  WEIR_CHECK(records::each_collection_share(state, found.id, [&found](const records::collection_share& share) {
+    found.files += share.files;
+    return true;
+  }));
+  return found;
+}
+
+/// Files that arrive one by one are one set each, until they are merged or packed.
+void merge_if_scattered(const context& c, const assessor& judge) {
+  constexpr std::size_t max_sets = 64;
+  if (judge.unpacked_sets() > max_sets)
+    c.node->actors.directory->notify(merge_open_buckets{});
+}
+
+} // namespace
 
 task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q) {
   return c.run_blocking(pool_lane::read, [c, q]() -> result<assessed_collection> {
     const auto state = c.newest();
     WEIR_TRY(const auto found, find_collection(c.who, *state, q.id));
-    WEIR_TRY(auto safety, assess(*state, found, evidence_for(c)));
     WEIR_TRY(auto view, collection_view::of(*state, found));
     if (collections::latest_time_of(view.old).value > c.node->world.wall().value + clock_reading::tolerance_ms)
       view.warning += std::string{view.warning.empty() ? "" : " "}
                       + "Files were written while the clock was ahead. A read of a time may get the version before "
                         "such a file.";
-    WEIR_TRY(auto runs, collections::last_runs_of(*state, found.id));
-    return assessed_collection{std::move(view), std::move(safety), std::move(runs)};
+    assessor judge{*state, evidence_for(c)};
+    auto assessed = assess_collection(*state, judge, std::move(view));
+    merge_if_scattered(c, judge);
+    return assessed;
   });
 }
 
@@ -34,11 +60,11 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     WEIR_TRY(const auto listed, collection_ops::list(c, q));
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
+    assessor judge{*state, evidence_for(c)};
     for (const auto& each : listed.items) {
-      WEIR_TRY(auto safety, assess(*state, each, evidence_for(c)));
-      WEIR_TRY(auto runs, collections::last_runs_of(*state, each.id));
-      found.items.push_back({each, std::move(safety), std::move(runs)});
+      WEIR_TRY(found.items.emplace_back(), assess_collection(*state, judge, each));
     }
+    merge_if_scattered(c, judge);
     return found;
   });
 }

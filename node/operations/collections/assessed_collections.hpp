@@ -11,6 +11,7 @@ namespace weir::api {
 struct assessed_collection : collection_view {
   assessment safety{};
   collections::last_runs runs{};
+  std::uint64_t files = 0;
   void describe(schema::builder& f);
 };
 

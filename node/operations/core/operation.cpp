@@ -8,6 +8,7 @@ namespace weir::api {
 #define WEIR_EACH_OPERATION_GROUP(X)                                                                                   \
   X(node)                                                                                                              \
   X(summary)                                                                                                           \
+  X(condition)                                                                                                         \
   X(resolve)                                                                                                           \
   X(content)                                                                                                           \
   X(evidence)                                                                                                          \

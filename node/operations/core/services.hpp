@@ -27,7 +27,7 @@ class deal_feed;
 
 namespace weir::api {
 
-class heartbeat;
+class condition_monitor;
 class instance_actors;
 class summary_cache;
 class tally;
@@ -102,7 +102,7 @@ struct services {
   std::function<node_figures()> figures;
   std::shared_ptr<api::tally> tally;
   std::shared_ptr<watch_service> watches;
-  std::shared_ptr<api::heartbeat> heartbeat; ///< null without --heartbeat
+  std::shared_ptr<condition_monitor> conditions;
   upload_owners uploads;
   std::set<std::string> busy_keys; ///< idempotency keys whose first request is still running
   /// Time until the response's head, by method and route pattern.

@@ -6,10 +6,9 @@
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
-#include "node/operations/cluster/condition.hpp"
-#include "node/operations/cluster/divergence.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
 #include "node/operations/node/catalog_status.hpp"
-#include "node/operations/node/heartbeat.hpp"
+#include "node/operations/node/condition_checks.hpp"
 #include "node/operations/node/info.hpp"
 #include "node/operations/node/reachability_check.hpp"
 #include "node/operations/node/setup_checks.hpp"
@@ -172,28 +171,20 @@ private:
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
     if (reachability_)
       checks.push_back(*reachability_);
-    if (call_.node->heartbeat)
-      checks.push_back(call_.node->heartbeat->check());
-    for (const auto& one : checks) {
-      report.ok = report.ok && one.status != check_status::failed;
-      report.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
-    }
+    const auto add = [](doctor_report& to, const std::vector<setup_check>& more) {
+      for (const auto& one : more) {
+        to.ok = to.ok && one.status != check_status::failed;
+        to.checks.push_back({std::string{one.name}, std::string{to_string(one.status)}, one.detail, one.fix});
+      }
+    };
+    add(report, checks);
     for (const auto& one : recovery_checks_)
       report.checks.push_back({one.name, one.status, one.detail, one.fix});
-    for (const auto& one : check_consensus(*call_.node)) {
-      report.ok = report.ok && one.status != "failed";
-      report.checks.push_back({one.name, one.status, one.detail, one.fix});
-    }
-    read_condition(call_).then([report, done = done_](const result<cluster_condition>& cluster) {
+    read_conditions(call_).then([report, add, c = call_, done = done_](const result<condition_report>& found) {
+      if (!found)
+        return done(found.error());
       auto all = report;
-      for (const auto& f : findings_of(cluster.value_or({}))) {
-        all.ok = all.ok && !f.severe;
-        all.checks.push_back({std::string{f.check},
-                              f.severe               ? "failed"
-                              : f.code == errc::none ? "ok"
-                                                     : "warning",
-                              f.detail, f.fix});
-      }
+      add(all, check_conditions(*c.node, found->conditions));
       done(all);
     });
   }
@@ -219,7 +210,8 @@ task<doctor_report> run_doctor(const context& c, const no_request&) {
 } // namespace
 
 operation doctor_operation() {
-  return define<run_doctor>("doctor", "GET /doctor", allow::admin, "Check whether the node is ready to make deals.");
+  return define<run_doctor>("doctor", "GET /doctor", allow::admin,
+                            "Check the set-up of the node, and list its conditions.");
 }
 
 } // namespace weir::api

@@ -1,9 +1,7 @@
 // The overview: totals by replication status, what needs attention, and the recent flow of data.
-#include "actors/model/queue/job_records.hpp"
-#include "node/operations/cluster/attention.hpp"
-#include "node/operations/cluster/divergence.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
+#include "node/operations/conditions/data_conditions.hpp"
 #include "node/operations/core/pages.hpp"
-#include "node/operations/node/heartbeat.hpp"
 #include "node/operations/resolve/name_summary.hpp"
 #include "node/operations/summary/tally.hpp"
 
@@ -16,38 +14,21 @@ struct summary_request {
   void describe(schema::builder& f) { describe_revision(f, at); }
 };
 
-void add_job_attention(const context& c, summary_view& summary) {
-  constexpr std::size_t max_items = 100;
-  const auto state = c.newest();
-  for (const auto& run : queue::lasting_failures(*state, c.who.admin ? queue::node_owner : c.who.owner).value_or({})) {
-    if (!c.who.admin && queue::find_job(*state, {run.owner, run.job}).value_or({}).by_operator)
-      continue;
-    attention_item item;
-    item.kind = "job";
-    item.subject = item.name = run.job;
-    item.owner = run.owner;
-    item.problem = {errc::io, "The job keeps failing. " + run.message};
-    item.action = "weir queue log " + run.job;
-    item.count = 1;
-    if (summary.attention.size() < max_items)
-      summary.attention.push_back(std::move(item));
-    ++summary.needs;
-  }
+/// The past has only the conditions that its records show.
+result<summary_view> past_summary(summary_cache& cache, const records::reader& past, const caller& who) {
+  WEIR_TRY(auto view, cache.summary_at(past, who));
+  auto causes = take_data_conditions(view);
+  sort_conditions(causes);
+  show_causes(causes, view);
+  return view;
 }
 
 task<summary_view> summary(const context& c, const summary_request& q) {
-  if (q.at) {
-    WEIR_TRY(const auto past, c.view(q.at));
-    return c.run_blocking(pool_lane::history,
-                          [cache = c.node->summaries, who = c.who, past] { return cache->summary_at(*past, who); });
-  }
-  c.node->tally->reach(c.current_epoch());
-  auto now = c.node->tally->summary(c.who);
-  add_divergence_attention(c, now);
-  add_job_attention(c, now);
-  if (c.node->heartbeat && c.who.admin)
-    c.node->heartbeat->add_attention(now);
-  return with_cluster_attention(c, std::move(now));
+  if (!q.at)
+    return read_conditions(c, disk_test::started).map([](const condition_report& report) { return report.summary; });
+  WEIR_TRY(const auto past, c.view(q.at));
+  return c.run_blocking(pool_lane::history,
+                        [cache = c.node->summaries, who = c.who, past] { return past_summary(*cache, *past, who); });
 }
 
 struct flow_request {

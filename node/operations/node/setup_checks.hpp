@@ -2,6 +2,7 @@
 // The checks of `weir doctor`, as a pure function of what the node observed.
 #include "actors/support/service/directory.hpp"
 #include "adapters/http/client_types.hpp"
+#include "node/operations/conditions/setup_check.hpp"
 #include "node/operations/core/services.hpp"
 
 #include <optional>
@@ -24,15 +25,7 @@ struct setup_facts {
 
 inline constexpr std::int64_t max_backup_age_days = 7;
 
-enum class check_status : std::uint8_t { ok, warning, failed, skipped };
 std::string_view to_string(check_status status);
-
-struct setup_check {
-  std::string_view name;
-  check_status status = check_status::ok;
-  std::string detail;
-  std::string fix{}; ///< set for every warning and failure
-};
 
 /// Whether providers of a real network would be sent to an address that they cannot reach.
 bool public_url_is_unusable(const setup_facts& facts);

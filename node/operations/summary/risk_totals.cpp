@@ -32,8 +32,8 @@ void risk_totals::forget_piece(const cid& piece_id) {
     by_end_.erase({known.mapped().listed, piece_id});
 }
 
-std::vector<attention_item> risk_totals::report(summary_view& view, const caller& who,
-                                                const chain_evidence& chain) const {
+std::vector<attention_item> risk_totals::report(summary_view& view, const caller& who, const chain_evidence& chain,
+                                                content_sum encrypted) const {
   auto& replicated = view.health.at(static_cast<std::size_t>(content_health::replicated));
   auto& at_risk = view.health.at(static_cast<std::size_t>(content_health::under_replicated));
   const auto endanger = [&](content_sum wanted) {
@@ -49,14 +49,22 @@ std::vector<attention_item> risk_totals::report(summary_view& view, const caller
       endanger({r.safe_contents, r.safe_bytes});
       auto [item, is_new] = by_message.try_emplace(r.problem.message);
       if (is_new)
-        item->second = {{"content", r.example.value, r.name, r.owner, r.problem, "explain", trouble::weight::fewer}};
+        item->second = {{"content", r.example.value, r.name, r.owner, r.problem, "explain", trouble::weight::fewer,
+                         data_verdict::at_risk}};
       item->second.count += r.contents;
     }
   std::vector<attention_item> items;
-  if (chain.is_stale && replicated.count + at_risk.count > 0) {
-    endanger(replicated);
+  const auto add = [&items](const char* kind, problem why, std::uint64_t count) {
     items.push_back(
-        {{"chain", "chain", "chain", {}, stale_chain_problem(), "weir doctor", trouble::weight::fewer}, at_risk.count});
+        {{kind, kind, kind, {}, std::move(why), "weir doctor", trouble::weight::fewer, data_verdict::at_risk}, count});
+  };
+  if (chain.lacks_seed && encrypted.count > 0) {
+    endanger(encrypted);
+    add("seed", unreadable_seed_problem(), encrypted.count);
+  }
+  if (chain.is_stale() && replicated.count + at_risk.count > 0) {
+    endanger(replicated);
+    add("chain", lapse_problem(chain.lapse), at_risk.count);
   }
   for (auto& [message, item] : by_message)
     items.push_back(std::move(item));

@@ -20,7 +20,9 @@ public:
   void set_warm_end(epoch kept_until) { warm_end_ = kept_until; }
 
   /// Moves the endangered contents from `replicated` to `underReplicated`. Returns one item for each cause.
-  std::vector<attention_item> report(summary_view& view, const caller& who, const chain_evidence& chain) const;
+  /// `encrypted` is the part of `replicated` that needs the seed.
+  std::vector<attention_item> report(summary_view& view, const caller& who, const chain_evidence& chain,
+                                     content_sum encrypted) const;
   /// When the first of the caller's pieces would be with no provider; no_epoch if none is with one.
   epoch kept_until(const caller& who, const deal_counts& places) const;
   /// The number of pieces with a risk of this cause.

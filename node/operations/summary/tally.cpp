@@ -88,6 +88,7 @@ void tally::apply(const committed& t) {
   catch_up(*this, store_, revision{t.rev.value - 1});
   at_ = revision{t.rev.value - 1};
   now_ = t.time;
+  troubles_.set_time(now_);
   // A placement belongs to the owner of its content, so it is counted while that content exists.
   std::map<std::string_view, const mutation*> placements; // the last of each key
   for (const auto& m : t.mutations)
@@ -169,9 +170,10 @@ void tally::count(const content_entry& e, std::int64_t sign) {
   };
   add(owners_);
   if (e.state != content_state::removed) {
-    auto& total = health_[e.owner.value][static_cast<std::size_t>(e.health())];
-    total.count += static_cast<std::uint64_t>(sign) * e.members;
-    total.bytes += static_cast<std::uint64_t>(sign) * e.size;
+    const sum change{static_cast<std::uint64_t>(sign) * e.members, static_cast<std::uint64_t>(sign) * e.size};
+    health_[e.owner.value][static_cast<std::size_t>(e.health())].add(change);
+    if (e.is_encrypted)
+      encrypted_[e.owner.value][static_cast<std::size_t>(e.health())].add(change);
   }
   if (!e.promised || e.verdict == data_verdict::lost || e.stands == upkeep::standing::none
       || e.stands == upkeep::standing::unmade)
@@ -184,15 +186,20 @@ void tally::count(const content_entry& e, std::int64_t sign) {
 tally::counted_content tally::counted(const content& c) {
   counted_content made{
       {c.owner, c.state, c.size, c.blocks, c.local, c.copies != 0, upkeep::standing::kept, verdict_of(c), c.group}, {}};
-  if (c.problem.any())
-    made.issue = {
-        "content",
-        c.id.value,
-        c.name,
-        c.owner,
-        c.problem,
-        advice(c),
-        weight_of(c.problem, c.state == content_state::failed || is_lost(c), c.state == content_state::degraded)};
+  made.entry.is_encrypted = c.encryption == encryption_choice::on;
+  if (!c.problem.any() && !is_lost(c))
+    return made;
+  const bool has_failed = c.state == content_state::failed;
+  made.issue = {"content",
+                c.id.value,
+                c.name,
+                c.owner,
+                c.problem.any() ? c.problem : lost_content_problem(),
+                advice(c),
+                weight_of(c.problem, has_failed || is_lost(c), c.state == content_state::degraded),
+                made.entry.verdict,
+                has_failed,
+                c.state < content_state::packed};
   return made;
 }
 
@@ -249,7 +256,7 @@ void tally::put(const content& c, bool live, bool fresh) {
   troubles_.add_counted(now.issue);
   if (recent_[0].size() >= max_recent)
     recent_[1] = std::exchange(recent_[0], {});
-  if (live && !c.problem.any())
+  if (live && !now.issue.problem.any() && !c.problem.any())
     recent_[0][c.id.value] = now.entry;
 }
 
@@ -266,8 +273,9 @@ void tally::look_after(const content_id& id) {
 }
 
 void tally::tell(const content_id& id, const upkeep::entry& e, upkeep::standing s) {
-  troubles_.put("k" + id.value, {"config", e.cid.text(), e.name, e.owner, e.has_problem ? problem{} : problem_of(s),
-                                 "push", weight_of(s)});
+  troubles_.put("k" + id.value,
+                {"config", e.cid.text(), e.name, e.owner, e.has_problem ? problem{} : problem_of(s), "push",
+                 weight_of(s), s == upkeep::standing::fewer ? data_verdict::at_risk : data_verdict::unprotected});
 }
 
 void tally::reach(epoch now) {
@@ -311,6 +319,7 @@ void tally::put(const piece& p) {
   pieces_[key] = bytes;
   local_piece_bytes_ += bytes;
   risks_.put(p);
+  piece_index_.put(p);
   troubles_.put("p" + p.cid.text(), {"piece",
                                      p.cid.text(),
                                      p.cid.text(),
@@ -353,6 +362,7 @@ void tally::forget(table_id table, const std::string& key) {
     if (auto id = cid::from_bytes(as_bytes(key))) {
       troubles_.forget("p" + id->text());
       risks_.forget_piece(*id);
+      piece_index_.forget(*id);
     }
   }
   if (table == table_id::piece_risks)

@@ -14,6 +14,7 @@
 #include "messages/types/records.hpp"
 #include "messages/types/transaction.hpp"
 #include "node/operations/summary/deal_counts.hpp"
+#include "node/operations/summary/piece_index.hpp"
 #include "node/operations/summary/risk_totals.hpp"
 #include "node/operations/summary/troubles.hpp"
 #include "node/operations/summary/upkeep.hpp"
@@ -55,14 +56,12 @@ public:
   /// Writes a checkpoint unless the store is small, so that the next start has no journal to apply.
   void prepare_stop();
 
-  /// Makes the summary take the chain's newest head into account.
-  void follow_chain(std::shared_ptr<const chain_view> chain) { chain_ = std::move(chain); }
   /// What ends soon is told from this epoch on.
   void reach(epoch now);
 
   revision at() const { return at_; }
-  /// Of the caller's contents (an admin: of all).
-  summary_view summary(const caller& who) const;
+  /// Of the caller's contents (an admin: of all). `attention` has every cause, without the fields of a condition.
+  summary_view summary(const caller& who, const chain_evidence& chain = {}) const;
   /// Bytes of the caller's contents for each step of the last `window` seconds: in, packed, proposed, active.
   flow_view recent_flow(const caller& who, unix_ms now, std::int64_t window) const;
   /// Transactions since the start, by the kind of their events, for metrics.
@@ -70,6 +69,7 @@ public:
   std::map<std::string_view, std::uint64_t> contents_by_state() const;
   const deal_counts& deals() const { return deals_; }
   const risk_totals& risks() const { return risks_; }
+  const piece_index& pieces() const { return piece_index_; }
   /// Jobs of FFS that an actor works on.
   std::uint64_t running_jobs() const { return running_jobs_.size(); }
   /// Blocks of the contents that are held here (one that two contents share counts twice).
@@ -94,6 +94,7 @@ private:
     data_verdict verdict = data_verdict::in_progress; ///< of the record alone
     group_id group{};
     std::uint64_t members = 1; ///< the number of contents that it stands for
+    bool is_encrypted = false;
 
     content_health health() const;
   };
@@ -188,9 +189,10 @@ private:
   std::map<std::string, by_state> let_go_;          ///< those of them of which nothing is promised any more
   std::map<std::string, std::uint64_t> unrepaired_; ///< degraded ones of each owner that nothing repairs
   std::map<std::string, by_health> health_;
+  std::map<std::string, by_health> encrypted_; ///< the part of `health_` that needs the seed
   upkeep upkeep_;
   risk_totals risks_;
-  std::shared_ptr<const chain_view> chain_;
+  piece_index piece_index_;
   troubles troubles_;
   std::deque<step> steps_;
   std::map<std::string_view, std::uint64_t> event_counts_;

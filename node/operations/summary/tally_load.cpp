@@ -15,7 +15,8 @@ namespace {
 constexpr std::uint64_t flow_revisions = 5000;
 constexpr std::int64_t flow_kept_ms = 24LL * 3600 * 1000;
 constexpr const char* checkpoint_table = "summary";
-constexpr const char* checkpoint_key = "checkpoint";
+constexpr const char* checkpoint_key = "checkpoint-2";
+constexpr const char* earlier_checkpoint_key = "checkpoint"; ///< lacks the encrypted sums and the lost contents
 
 struct checkpoint_row {
   std::string name;
@@ -97,7 +98,7 @@ private:
 
 /// What the totals need of a group. It reads a member only as the example of a problem.
 result<std::optional<records::content_set>> summarized_set(const records::reader& state, records::content_group group) {
-  if (group.shared.problem.any())
+  if (group.shared.problem.any() || verdict_of(group.shared) == data_verdict::lost)
     return records::find_set(state, group.id);
   WEIR_TRY(const auto sums, records::totals_of_group(state, group.id));
   group.shared.group = group.id;
@@ -164,6 +165,7 @@ void tally::save_checkpoint(std::uint64_t min_contents) {
   save_sums("states", owners_, saved.sums);
   save_sums("released", let_go_, saved.sums);
   save_sums("health", health_, saved.sums);
+  save_sums("encrypted", encrypted_, saved.sums);
   for (const auto& [id, entry] : contents_)
     count(entry, 1);
   deals_.each_place_count([&](const cid& piece, const owner_id& owner, std::uint32_t number) {
@@ -177,8 +179,9 @@ void tally::save_checkpoint(std::uint64_t min_contents) {
     for (const auto& [owner, moved] : each.bytes)
       saved.flow.push_back(
           {{}, owner, {static_cast<std::uint64_t>(each.begins), moved[0], moved[1], moved[2], moved[3]}});
-  const records::local_mutation row{checkpoint_table, checkpoint_key, records::encode(saved)};
-  if (const auto written = store_->local_write({&row, 1}, records::durability::lazy); !written)
+  const std::array rows{records::local_mutation{checkpoint_table, checkpoint_key, records::encode(saved)},
+                        records::local_mutation{checkpoint_table, earlier_checkpoint_key, std::nullopt}};
+  if (const auto written = store_->local_write(rows, records::durability::lazy); !written)
     spdlog::warn("Cannot save the summary's checkpoint, so the next start is slower: {}", to_string(written.error()));
 }
 
@@ -192,7 +195,10 @@ status tally::load_checkpoint() {
   reset(saved.at);
   local_blocks_ = saved.local_blocks;
   for (const auto& row : saved.sums)
-    row.name == "health" ? restore_sums(row, health_) : restore_sums(row, row.name == "states" ? owners_ : let_go_);
+    if (row.name == "health" || row.name == "encrypted")
+      restore_sums(row, row.name == "health" ? health_ : encrypted_);
+    else
+      restore_sums(row, row.name == "states" ? owners_ : let_go_);
   for (const auto& row : saved.places) {
     WEIR_TRY(const auto piece, cid::parse(row.name));
     deals_.count_places(piece, row.owner, static_cast<std::int64_t>(row.numbers.at(0)));
@@ -230,11 +236,12 @@ status tally::load_checkpoint() {
 
 void tally::reset(revision at) {
   auto* store = store_;
-  auto chain = chain_;
   *this = tally{checkpoint_interval_};
-  chain_ = std::move(chain);
   store_ = store;
   at_ = at;
+  if (store != nullptr && at.value > 0)
+    for (const auto& entry : store->read_log(revision{at.value - 1}, {.count = 1}).value_or({}))
+      troubles_.set_time(entry->time);
 }
 
 status tally::load(const records::reader& r) {

@@ -20,11 +20,10 @@ Sums visible_total(const std::map<std::string, Sums>& by_owner, const caller& wh
 
 } // namespace
 
-summary_view tally::summary(const caller& who) const {
+summary_view tally::summary(const caller& who, const chain_evidence& chain) const {
   summary_view view{.health = visible_total(health_, who), .at = at_};
-  const auto chain = chain_ ? chain_->evidence() : chain_evidence{};
-  const auto risks = risks_.report(view, who, chain);
-  view.dates = {chain.head_time, chain.time_of(risks_.kept_until(who, deals_))};
+  const auto risks = risks_.report(view, who, chain, visible_total(encrypted_, who).front());
+  view.dates = {chain.as_of(), chain.time_of(risks_.kept_until(who, deals_))};
   const auto all = visible_total(owners_, who), released = visible_total(let_go_, who);
   for (std::size_t i = 0; i < all.size(); ++i) {
     using enum content_state;
@@ -38,7 +37,7 @@ summary_view tally::summary(const caller& who) const {
     view.unprotected.add(released[i]);
     view.contents.add(all[i]);
   }
-  const auto of = [&view](content_health part) { return view.health.at(static_cast<std::size_t>(part)); };
+  const auto of = [&view](content_health part) { return view.of(part); };
   const auto sound = of(content_health::replicated); // the other active contents are at risk
   view.in_progress.add({view.safe.count - sound.count, view.safe.bytes - sound.bytes});
   view.safe = sound;

@@ -8,7 +8,6 @@ namespace weir::api {
 
 namespace {
 
-constexpr std::size_t most_shown = 100;
 constexpr std::size_t max_examples = 100;
 
 /// A content and its piece say the same words; what a config keeps is looked at in its instance.
@@ -19,11 +18,15 @@ std::string cause_of(const trouble& t) {
 
 } // namespace
 
+troubles::cause& troubles::cause_for(const trouble& t) {
+  return causes_.try_emplace(cause_of(t), cause{.since = now_}).first->second;
+}
+
 void troubles::put(const std::string& key, trouble t) {
   forget(key);
   if (!t.problem.any())
     return;
-  auto& c = causes_[cause_of(t)];
+  auto& c = cause_for(t);
   (t.kind == "piece" ? c.pieces : c.keys[t.owner]).insert(key);
   all_.emplace(key, std::move(t));
 }
@@ -33,7 +36,7 @@ void troubles::forget(const std::string& key) {
   if (known == all_.end())
     return;
   auto of = causes_.find(cause_of(known->second));
-  auto& [counted, keys, pieces] = of->second;
+  auto& [counted, keys, pieces, since] = of->second;
   pieces.erase(key);
   if (auto mine = keys.find(known->second.owner); mine != keys.end() && mine->second.erase(key) && mine->second.empty())
     keys.erase(mine);
@@ -45,7 +48,7 @@ void troubles::forget(const std::string& key) {
 void troubles::add_counted(const trouble& t, std::uint64_t count) {
   if (!t.problem.any())
     return;
-  auto& group = causes_[cause_of(t)].counted[t.owner];
+  auto& group = cause_for(t).counted[t.owner];
   group.count += count;
   if (std::exchange(group.outdated, false))
     group.examples.clear();
@@ -57,7 +60,7 @@ void troubles::remove_counted(const trouble& t, std::uint64_t count) {
   const auto of = t.problem.any() ? causes_.find(cause_of(t)) : causes_.end();
   if (of == causes_.end() || !of->second.counted.contains(t.owner))
     return;
-  auto& [counted, keys, pieces] = of->second;
+  auto& [counted, keys, pieces, since] = of->second;
   auto& group = counted[t.owner];
   group.count -= std::min(group.count, count);
   if (group.count == 0)
@@ -77,21 +80,20 @@ void troubles::each_counted(const std::function<void(const trouble&, std::uint64
 }
 
 troubles::seen troubles::look(const cause& c, const caller& who) const {
-  seen s;
-  for (const auto& [owner, group] : c.counted) {
-    if (!who.sees(owner))
-      continue;
-    s.count += group.count;
+  seen s{.since = c.since};
+  const auto add = [&s](const trouble& example, std::size_t count) {
+    s.count += count;
     if (s.first == nullptr)
-      s.first = &group.examples.begin()->second;
-  }
-  for (const auto& [owner, keys] : c.keys) {
-    if (!who.sees(owner))
-      continue;
-    s.count += keys.size();
-    if (s.first == nullptr)
-      s.first = &all_.at(*keys.begin());
-  }
+      s.first = &example;
+    if (s.worst == nullptr || example.verdict > s.worst->verdict)
+      s.worst = &example;
+  };
+  for (const auto& [owner, group] : c.counted)
+    if (who.sees(owner))
+      add(group.examples.begin()->second, group.count);
+  for (const auto& [owner, keys] : c.keys)
+    if (who.sees(owner))
+      add(all_.at(*keys.begin()), keys.size());
   if (who.admin && !c.pieces.empty()) {
     s.pieces = c.pieces.size();
     s.first = &all_.at(*c.pieces.begin());
@@ -111,8 +113,18 @@ void troubles::report(summary_view& into, const caller& who, const std::vector<a
     return std::pair{a.first->heavy, a.count} > std::pair{b.first->heavy, b.count};
   });
   into.needs = found.size();
-  for (std::size_t i = 0; i < std::min(found.size(), most_shown); ++i)
-    into.attention.push_back({*found[i].first, found[i].count, found[i].pieces});
+  for (const auto& each : found) {
+    auto& item = into.attention.emplace_back(attention_item{*each.first, each.count, each.pieces});
+    item.since = each.since;
+    if (each.worst != nullptr) {
+      item.verdict = each.worst->verdict;
+      item.has_failed = each.worst->has_failed;
+    }
+    if (each.worst != nullptr && each.worst->kind == "content") {
+      item.content = each.worst->subject;
+      item.content_name = each.worst->name;
+    }
+  }
 }
 
 } // namespace weir::api

@@ -2,6 +2,7 @@
 // What needs somebody, by cause: a piece that lacks providers holds up hundreds
 // of contents, and is one problem. Kept as it changes; the worst is told first.
 #include "actors/model/credentials/tokens.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "messages/types/records.hpp"
 
 #include <map>
@@ -21,6 +22,9 @@ struct trouble {
   weir::problem problem;
   std::string action;
   weight heavy = weight::waits;
+  data_verdict verdict = data_verdict::in_progress; ///< of the contents that it names
+  bool has_failed = false;                          ///< nothing tries to make their copies any more
+  bool is_unpacked = false;                         ///< they are in no piece yet
 };
 
 struct attention_item;
@@ -28,6 +32,8 @@ struct summary_view;
 
 class troubles {
 public:
+  /// A cause that appears from now on gets this time.
+  void set_time(unix_ms now) { now_ = now; }
   /// Without a problem it is forgotten.
   void put(const std::string& key, trouble t);
   void forget(const std::string& key);
@@ -37,7 +43,7 @@ public:
   /// Visits one example and the count of each cause and owner.
   void each_counted(const std::function<void(const trouble&, std::uint64_t)>& visit) const;
 
-  /// Sets `attention`, to at most a hundred causes, and `needs`, to how many there are. `more` are sorted in.
+  /// Sets `attention`, to all causes, and `needs`, to their number. `more` are sorted in.
   void report(summary_view& into, const caller& who, const std::vector<attention_item>& more) const;
 
 private:
@@ -50,14 +56,19 @@ private:
     std::map<owner_id, counted_contents> counted;
     std::map<owner_id, std::set<std::string>> keys; ///< of contents, buckets, and what configs keep
     std::set<std::string> pieces;                   ///< nobody's but the operator's
+    unix_ms since;                                  ///< it began then or earlier
   };
   struct seen {
     const trouble* first = nullptr; ///< stands for the others
     std::size_t count = 0, pieces = 0;
+    const trouble* worst = nullptr; ///< the example with the worst verdict
+    unix_ms since{};
   };
 
   seen look(const cause& c, const caller& who) const;
+  cause& cause_for(const trouble& t);
 
+  unix_ms now_;
   std::unordered_map<std::string, trouble> all_;
   std::map<std::string, cause> causes_;
 };

@@ -4,7 +4,16 @@
 
 #include <algorithm>
 
+namespace weir::schema {
+WEIR_DEFINE_SCHEMA_TYPE(api::severity, enumeration("notice warning serious", "Severity"))
+}
+
 namespace weir::api {
+
+const char* to_string(severity level) {
+  constexpr std::array names{"notice", "warning", "serious"};
+  return names.at(static_cast<std::size_t>(level));
+}
 
 void content_sum::describe(schema::builder& f) {
   f.named("Sum");
@@ -22,6 +31,14 @@ void attention_item::describe(schema::builder& f) {
   f("pieces", pieces);
   f("problem", problem);
   f("action", action);
+  f("id", id, "Names the condition. Causes of the same kind share it.");
+  f("code", code, "The kind of the condition.");
+  f("severity", severity, "To the operator, what only a user can cause and resolve is at most a warning.");
+  f("since", since, "When it began, as far as this node knows.");
+  f("remedy", remedy);
+  f("muted", is_muted, "It does not stop the heartbeat, and sends no alert.");
+  f("mutedUntil", muted_until, "0 unless it is muted for a time.");
+  f("contentName", content_name, "The name of one affected content, if the node knows one.");
 }
 
 void summary_view::describe(schema::builder& f) {

@@ -26,9 +26,26 @@ struct content_sum {
   void describe(schema::builder& f);
 };
 
+enum class severity : std::uint8_t {
+  notice,  ///< the node is working on it
+  warning, ///< it needs a person
+  serious, ///< data is in danger, or has stopped getting copies
+};
+
+/// Returns "notice", "warning" or "serious".
+const char* to_string(severity level);
+
 /// One cause. Its subject stands for everything that the cause holds up.
 struct attention_item : trouble {
   std::uint64_t count = 0, pieces = 0;
+  // Of the condition that it belongs to: see node/operations/conditions.
+  std::string id{}, code{}, remedy{};
+  api::severity severity = api::severity::notice;
+  unix_ms since{};
+  bool is_muted = false;
+  unix_ms muted_until{};
+  std::string content{}, content_name{}; ///< one of the affected contents
+
   void describe(schema::builder& f);
 };
 
@@ -43,6 +60,8 @@ struct summary_view {
   revision at;
   data_verdict verdict = data_verdict::safe; ///< the worst of all contents
   verdict_dates dates{};
+
+  const content_sum& of(content_health part) const { return health.at(static_cast<std::size_t>(part)); }
   void describe(schema::builder& f);
 };
 
@@ -65,3 +84,7 @@ private:
 };
 
 } // namespace weir::api
+
+namespace weir::schema {
+WEIR_SCHEMA_TYPE(api::severity)
+}

@@ -87,7 +87,7 @@ result<account_view> view_of(const records::reader& state, const archive_context
                              const warm::account_record& account) {
   account_view view{account};
   view.rent = account.rent + account.costs.rent_rise;
-  view.monthly_cost = view.rent + account.costs.monthly_fees;
+  view.monthly_cost = account.monthly_cost();
   if (account.costs.runs_out_at != no_epoch) {
     view.top_up_by = account.costs.runs_out_at;
     view.kept_until = view.top_up_by + account.costs.lockup_epochs;

@@ -29,6 +29,14 @@ export type Attention = {
   pieces: number
   problem: Problem
   action: string
+  id: string // Names the condition. Causes of the same kind share it.
+  code: string // The kind of the condition.
+  severity: Severity // To the operator, what only a user can cause and resolve is at most a warning.
+  since: number // When it began, as far as this node knows.
+  remedy: string
+  muted: boolean // It does not stop the heartbeat, and sends no alert.
+  mutedUntil: number // 0 unless it is muted for a time.
+  contentName: string // The name of one affected content, if the node knows one.
 }
 
 export type Bucket = {
@@ -117,7 +125,7 @@ export type CidWithDeals = {
   hotLeft: string[]
   deals: DealBrief[]
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
@@ -152,7 +160,7 @@ export type CidWithProposals = {
   selections: Selection[] // Which providers were selected, and why the others were not.
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
@@ -355,11 +363,17 @@ export type CollectionWithVerdict = {
   keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
   warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
   lastCompleteRun: SyncRun | null
   incompleteRun: SyncRun | null // The newest run that is not complete, unless a later one of its folder is.
+  files: number // The entries that are not folders.
+}
+
+export type Conditions = {
+  items: Attention[] // One for each id, the most urgent first. At most 1,000.
+  serious: number // The number of those that are serious and not muted.
 }
 
 export type Content = {
@@ -397,7 +411,7 @@ export type Content = {
   storage: Storage
   ipfsIndexing: boolean
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
 }
 
@@ -446,7 +460,7 @@ export type ContentWithDeals = {
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   paths: CollectionPath[] // Its current paths in collections.
 }
@@ -488,7 +502,7 @@ export type ContentWithPlacements = {
   deals: DealBrief[]
   pieces: string[]
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   paths: CollectionPath[] // Its current paths in collections.
   placements: Placement[]
@@ -616,7 +630,7 @@ export type DatasetDetails = {
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
   noStore: boolean
@@ -687,7 +701,7 @@ export type DatasetWithVerdict = {
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
 }
@@ -896,7 +910,7 @@ export type Explanation = {
   state: ContentState
   safe: boolean // Every copy is active, final and sound.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   sentences: string[]
   next: {
@@ -964,7 +978,7 @@ export type FolderSummary = {
   offloaded: number // The number of files that only providers have.
   modified: number // When the newest file was stored.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
@@ -1271,6 +1285,11 @@ export type MetricSource = {
   problem: Problem
 }
 
+export type MonthlyBill = {
+  market: string // The price of the running market deals for 30 days, in attoFIL, without gas.
+  warm: string // The rent and fees of warm storage for 30 days, in attoUSDFC.
+}
+
 export type MultipartUpload = {
   id: string
   path: string
@@ -1309,7 +1328,7 @@ export type NameRecovery = {
 
 export type NameSummary = {
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
   provisional: boolean // The node has just started, and the verdict awaits the chain's head.
@@ -1344,6 +1363,12 @@ export type NewS3Key = {
   bypassGovernance: boolean
   appendOnly: boolean
   secretKey: string // Shown only once.
+}
+
+export type NextStep = {
+  code: 'chain' | 'wallet' | 'funds' | 'data'
+  text: string
+  command: string
 }
 
 export type Node = {
@@ -1417,7 +1442,7 @@ export type PieceCheck = {
   readable: boolean // At least one provider returned the blocks.
   detail: string // Why none did.
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   problem: Problem // Why the data cannot become safe.
 }
@@ -1811,7 +1836,7 @@ export type Replication = {
   urlPrefix: string
   urlTemplate: string
   verdict: Verdict | null // Whether all of its data is safe. Absent with `brief`.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   state: 'active' | 'paused' | 'completed' | 'failed' | 'removed' // A completed replication is still repaired and renewed.
   problem: Problem
@@ -1937,6 +1962,8 @@ export type Session = {
   instanceName: string
 }
 
+export type Severity = 'notice' | 'warning' | 'serious'
+
 export type Share = {
   id: string
   owner: string
@@ -1944,6 +1971,18 @@ export type Share = {
   path: string
   created: number
   expires: number
+}
+
+export type Status = {
+  verdict: Verdict // Whether the data is safe with providers.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
+  keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
+  contents: Sum
+  conditions: Attention[] // One for each id, the most urgent first. At most 1,000.
+  serious: number // The number of conditions that are serious and not muted.
+  bill: MonthlyBill | null // Of the whole node. Only for the operator, and null if the records cannot be read.
+  encrypted: boolean // Whether new data without a choice of its own is encrypted.
+  nextStep: NextStep | null // What a node that is not set up, unfunded or empty needs next.
 }
 
 export type Storage = 'inherit' | 'market' | 'warm'
@@ -1966,6 +2005,7 @@ export type StoreCheck = {
     where: string
     what: string
   }[]
+  seed: Problem // Why the seed cannot be read, or does not open the encrypted pieces.
 }
 
 export type StoreStat = {
@@ -1994,7 +2034,7 @@ export type Sum = {
 export type Summary = {
   contents: Sum
   verdict: Verdict // Whether the data is safe with providers.
-  asOf: number // The time of the chain's newest head that the node has seen; 0 if unknown.
+  asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   safe: Sum // Contents whose deals are all active and sound.
   onTheirWay: Sum // Contents whose deals are being made or replaced.

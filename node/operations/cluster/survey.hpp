@@ -1,11 +1,11 @@
 #pragma once
-// The condition of the cluster as this member sees it. Metrics, `weir doctor` and the summary all report this.
+// The cluster as this member sees it, for the metrics and the list of conditions.
 #include "actors/model/replicas/components.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api {
 
-struct member_condition {
+struct member_survey {
   cluster::member_id id;
   std::string name;
   std::string state;     ///< healthy, draining, silent or failed
@@ -13,17 +13,10 @@ struct member_condition {
 };
 
 /// A node that is alone has no members here.
-struct cluster_condition {
+struct cluster_survey {
   bool has_majority = true, leading = true;
-  std::vector<member_condition> members;
+  std::vector<member_survey> members;
   cluster::object_census objects;
-};
-
-struct cluster_finding {
-  std::string_view check; ///< majority, members, lag or copies
-  errc code = errc::none; ///< none if all is well
-  bool severe = false;
-  std::string detail, fix{};
 };
 
 std::string state_of_member(const cluster::candidate& c);
@@ -33,9 +26,6 @@ result<cluster::object_census> take_census(const cluster::cluster_context& clust
 
 /// Counting objects takes at most a twentieth of the time, so the counts of a large cluster may be some time old. The
 /// task does not fail.
-task<cluster_condition> read_condition(context c);
-
-/// One finding for each check, and none on a node that is alone.
-std::vector<cluster_finding> findings_of(const cluster_condition& condition);
+task<cluster_survey> survey_cluster(context c);
 
 } // namespace weir::api

@@ -1,4 +1,4 @@
-#include "node/operations/cluster/condition.hpp"
+#include "node/operations/cluster/survey.hpp"
 
 #include "actors/model/replicas/batches.hpp"
 #include "node/operations/cluster/copy_status.hpp"
@@ -14,7 +14,6 @@ using census_ptr = std::shared_ptr<const cluster::object_census>;
 constexpr int census_validity_factor = 20;
 /// A request does not wait for a census that takes longer. It gets the previous one.
 constexpr std::chrono::seconds max_census_wait{1};
-constexpr std::uint64_t max_normal_lag = 1000;
 
 bool is_current(const census_ptr& census, revision head) {
   return census
@@ -44,11 +43,11 @@ std::int64_t lag_of(const cluster::member_report& report, revision head) {
   return lag;
 }
 
-cluster_condition present_condition(const services& node) {
+cluster_survey present_survey(const services& node) {
   const auto& cluster = *node.cluster;
   const auto state = node.newest();
   const auto census = components_of(cluster).census.load();
-  cluster_condition found{hears_majority(cluster), cluster.leading, {}, census ? *census : cluster::object_census{}};
+  cluster_survey found{hears_majority(cluster), cluster.leading, {}, census ? *census : cluster::object_census{}};
   auto reports = *components_of(cluster).reports();
   std::int64_t own_lag = 0;
   for (const auto& [id, report] : reports)
@@ -58,54 +57,6 @@ cluster_condition present_condition(const services& node) {
     found.members.push_back({c.member.id, c.member.name, state_of_member(c), static_cast<std::uint64_t>(lag)});
   }
   return found;
-}
-
-template <class Predicate>
-std::string names_of_members(const cluster_condition& condition, const Predicate& wanted) {
-  std::string names;
-  for (const auto& m : condition.members)
-    if (wanted(m))
-      names.append(names.empty() ? "" : ", ").append(m.name);
-  return names;
-}
-
-cluster_finding check_majority(const cluster_condition& condition) {
-  if (condition.has_majority)
-    return {"majority", errc::none, false, "This member hears a majority of the cluster."};
-  return {"majority", errc::no_quorum, true, "This member hears no majority of the cluster, so it accepts no writes.",
-          "Start the members that are down, or repair the network between them."};
-}
-
-cluster_finding check_members(const cluster_condition& condition) {
-  const auto failed = names_of_members(condition, [](const auto& m) { return m.state == "failed"; });
-  const auto down =
-      names_of_members(condition, [](const auto& m) { return m.state == "failed" || m.state == "silent"; });
-  if (down.empty())
-    return {"members", errc::none, false, "Every member responds."};
-  return {"members", errc::unreachable, !failed.empty(), "These members do not respond: " + down + ".",
-          "Start them, or remove them with `weir cluster remove`."};
-}
-
-cluster_finding check_lag(const cluster_condition& condition) {
-  const auto behind = names_of_members(
-      condition, [](const auto& m) { return m.lag > max_normal_lag && m.state != "failed" && m.state != "silent"; });
-  if (behind.empty())
-    return {"lag", errc::none, false, "The members that respond are up to date."};
-  return {"lag", errc::out_of_sync, false,
-          "These members are more than " + std::to_string(max_normal_lag) + " revisions behind: " + behind + ".",
-          "Check their disks, their logs and their versions."};
-}
-
-cluster_finding check_copies(const cluster_condition& condition) {
-  if (const auto lost = condition.objects.lost; lost > 0)
-    return {"copies", errc::not_found, true,
-            "Pins, contents or pieces without a copy on any member: " + std::to_string(lost) + ".",
-            "Start the members that held them. `weir cluster status --state failed` lists them."};
-  if (const auto degraded = condition.objects.states.at("degraded"); degraded > 0)
-    return {"copies", errc::precondition, false,
-            "Pins, contents or pieces with too few copies: " + std::to_string(degraded) + ".",
-            "Start or add members, or free some space. `weir cluster status --state degraded` lists them."};
-  return {"copies", errc::none, false, "All data has its copies, or is being copied."};
 }
 
 } // namespace cluster_checking
@@ -135,10 +86,10 @@ result<cluster::object_census> take_census(const cluster::cluster_context& clust
   return census;
 }
 
-task<cluster_condition> read_condition(context c) {
+task<cluster_survey> survey_cluster(context c) {
   using namespace cluster_checking;
   if (!require_replication(c))
-    co_return cluster_condition{};
+    co_return cluster_survey{};
   if (const auto census = components_of(*c.node->cluster).census.load(); !is_current(census, c.newest()->at())) {
     c.cancelled = {};
     auto counting = c.run_blocking(pool_lane::read, [node = c.node] { return refresh_census(*node); });
@@ -146,14 +97,7 @@ task<cluster_condition> read_condition(context c) {
       WEIR_AWAIT_RESULT(std::ignore, std::move(counting)); // the previous census is reported instead
     }
   }
-  co_return present_condition(*c.node);
-}
-
-std::vector<cluster_finding> findings_of(const cluster_condition& condition) {
-  using namespace cluster_checking;
-  if (condition.members.empty())
-    return {};
-  return {check_majority(condition), check_members(condition), check_lag(condition), check_copies(condition)};
+  co_return present_survey(*c.node);
 }
 
 } // namespace weir::api

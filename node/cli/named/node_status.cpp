@@ -1,0 +1,185 @@
+#include "node/cli/named/node_status.hpp"
+
+#include "actors/support/service/access.hpp"
+#include "adapters/json/build.hpp"
+#include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/warm.hpp"
+
+namespace weir::cli {
+
+namespace node_status {
+
+/// The screen shows this many of each, and says how many more there are.
+constexpr std::size_t max_conditions = 20, max_collections = 20;
+
+bool is_set(const json::value& time) {
+  return time.i64().value_or(0) != 0;
+}
+
+std::string bill_text(context& c, const json::value& status) {
+  const auto& bill = status["bill"];
+  std::vector<std::string> parts;
+  if (bill.is_object()) {
+    if (bill["warm"].text != "0")
+      parts.push_back(usdfc_of(bill["warm"]) + " a month for warm storage, with its sets and fees");
+    if (bill["market"].text != "0")
+      parts.push_back(fil_of(bill["market"]) + " a month for market deals, without gas");
+  } else if (const auto share = c.node().get("/cost")) {
+    if ((*share)["rent"].text != "0")
+      parts.push_back("your share of the rent is " + usdfc_of((*share)["rent"]) + " a month");
+    if ((*share)["cost"].text != "0")
+      parts.push_back("your share of the current deals is " + fil_of((*share)["cost"]));
+  } else {
+    return "unknown";
+  }
+  return parts.empty() ? "nothing yet" : join_with(parts, "; ");
+}
+
+void print_facts(context& c, const json::value& status) {
+  const bool is_empty = status["contents"]["count"].u64() == 0U;
+  c.line("verdict     "
+         + (is_empty ? "no data yet"
+                     : fill("{verdict}: {contents.bytes:size}", status)
+                           + (is_set(status["asOf"]) ? fill(", as of {asOf:minute}", status) : "")));
+  c.line("kept until  "
+         + (is_set(status["keptUntil"]) ? fill("{keptUntil:minute}, if the node does nothing more", status)
+                                        : "no provider has a copy"));
+  c.line("bill        " + bill_text(c, status));
+  c.line(status["encrypted"].boolean() ? "encryption  on for new data"
+                                       : "encryption  off: providers can read new data");
+}
+
+/// "photo.jpg and 3 more: ", or nothing for a condition of the node.
+std::string subject_text(const json::value& item) {
+  const auto& kind = item["kind"].text;
+  const auto count = item["count"].u64().value_or(0);
+  if (kind == "node" || kind == "cluster")
+    return "";
+  if (kind == "piece" && count == 0)
+    return counted(item["pieces"].u64().value_or(1), "piece") + ": ";
+  auto name = item["contentName"].text;
+  if (name.empty() && (kind == "piece" || kind == "chain" || kind == "seed" || kind == "contents"))
+    return counted(count, "content") + ": ";
+  if (name.empty())
+    name = item["name"].text.empty() ? item["subject"].text : item["name"].text;
+  return name + (count > 1 ? " and " + std::to_string(count - 1) + " more" : "") + ": ";
+}
+
+void print_condition(context& c, const json::value& item) {
+  auto label = item["muted"].boolean()              ? "muted"
+               : item["severity"].text == "serious" ? "SERIOUS"
+                                                    : item["severity"].text;
+  label.resize(9, ' ');
+  c.line(label + fill("{id}, since {since:minute}", item)
+         + (is_set(item["mutedUntil"]) ? fill(", muted until {mutedUntil:minute}", item) : ""));
+  const std::string indent(label.size(), ' ');
+  const auto& owner = item["owner"].text;
+  c.line(indent + subject_text(item) + item["problem"]["message"].text
+         + (owner.empty() || owner == operator_name ? "" : " Owner: " + owner + "."));
+  c.line(indent + "Fix: " + item["remedy"].text);
+}
+
+void print_conditions(context& c, const json::value& status) {
+  const auto& items = status["conditions"].items;
+  c.line("");
+  if (items.empty() && !status["nextStep"].is_object())
+    c.line("The node has no conditions to report.");
+  for (std::size_t i = 0; i < std::min(items.size(), max_conditions); ++i)
+    print_condition(c, items[i]);
+  if (items.size() > max_conditions)
+    c.line("There are " + std::to_string(items.size() - max_conditions) + " more. --json lists them.");
+  if (status["nextStep"].is_object())
+    c.line(fill("Next step: {nextStep.text}  `{nextStep.command}`", status));
+}
+
+std::string last_run_text(const json::value& collection) {
+  const auto &complete = collection["lastCompleteRun"], &later = collection["incompleteRun"];
+  const auto text = complete.is_object() ? fill("{ended:minute}", complete) : later.is_object() ? "none" : "-";
+  return later.is_object() ? text + fill(" (the run of {started:minute} is {state})", later) : text;
+}
+
+void print_collections(context& c, std::vector<json::value> collections, bool has_more) {
+  if (collections.empty())
+    return;
+  std::vector<column> columns{{"COLLECTION", "{name}"},
+                              {"VERDICT", "{verdict}"},
+                              {"FILES", file_count_cell},
+                              {"SIZE", "{size:size}"},
+                              {"LAST COMPLETE RUN", last_run_text}};
+  if (std::ranges::any_of(collections,
+                          [&](const auto& each) { return each["owner"].text != collections[0]["owner"].text; }))
+    columns.insert(columns.begin() + 1, column{"OWNER", "{owner}"});
+  c.line("");
+  print_table(c, columns, collections);
+  if (has_more)
+    c.line("`weir collection ls` lists the others.");
+}
+
+/// The members of the catalog's status come first and keep their names, so the data's `keptUntil` has another.
+json::value status_object(json::value object, const json::value& status, std::vector<json::value> collections) {
+  for (const auto& [name, value] : status.members)
+    member_at(object, name == "keptUntil" ? "dataKeptUntil" : name) = value;
+  (member_at(object, "collections") = json::array()).items = std::move(collections);
+  return object;
+}
+
+result<int> show_mute(context& c, const api_request& request) {
+  return with_printer(print_condition)(c, request);
+}
+
+} // namespace node_status
+
+void print_recovery_state(context& c, const json::value& catalog, const std::string& label) {
+  for (const auto& check : catalog["checks"].items)
+    if (check["status"].text == "warning")
+      c.line(label + "Warning: " + check["detail"].text + " " + check["fix"].text);
+    else if (check["name"].text == "catalog")
+      c.line(label + check["detail"].text);
+}
+
+result<int> show_node_status(context& c) {
+  using namespace node_status;
+  const auto status = c.node().get("/status");
+  const bool checks = c.given().has("check");
+  if (!status && (checks || status.error().code != errc::not_found)) // an earlier release has only the catalog's
+    return status.error();
+  const auto catalog = c.node().get("/catalog");
+  if (!status) {
+    WEIR_TRY(const auto only, catalog);
+    c.json() ? c.object(only) : print_recovery_state(c, only, "");
+    return 0;
+  }
+  const auto limit = c.json() ? SIZE_MAX : max_collections;
+  std::vector<json::value> collections;
+  bool has_more = false;
+  const auto listed =
+      c.node().each("/collections", {{"limit", std::to_string(max_collections + 1)}}, [&](const json::value& each) {
+        has_more = collections.size() == limit;
+        if (!has_more)
+          collections.push_back(each);
+        return !has_more;
+      });
+  if (c.json()) {
+    c.object(status_object(catalog.value_or(json::object()), *status, std::move(collections)));
+  } else {
+    print_facts(c, *status);
+    print_recovery_state(c, catalog.value_or({}), "recovery    ");
+    print_conditions(c, *status);
+    print_collections(c, std::move(collections), has_more);
+  }
+  if (!catalog && catalog.error().code != errc::forbidden) { // only the operator may read it
+    if (!checks)
+      return catalog.error();
+    c.note("The catalog cannot be read. " + catalog.error().message);
+  }
+  if (!listed && listed.error().code != errc::forbidden)
+    c.note("The collections cannot be listed. " + listed.error().message);
+  return checks && (*status)["serious"].u64() != 0U ? 1 : 0;
+}
+
+std::vector<command> mute_commands() {
+  return {api_command("mute CONDITION", "conditions.mute", "data-lost", node_status::show_mute),
+          api_command("unmute CONDITION", "conditions.unmute", "data-lost", node_status::show_mute)};
+}
+
+} // namespace weir::cli

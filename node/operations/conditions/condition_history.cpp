@@ -1,0 +1,153 @@
+#include "node/operations/conditions/condition_history.hpp"
+
+#include <algorithm>
+
+namespace weir::api {
+
+namespace {
+
+severity severity_for_operator(const condition& c, severity level) {
+  return c.is_users_own ? std::min(level, severity::warning) : level;
+}
+
+} // namespace
+
+std::vector<condition_history::entry>::iterator condition_history::place_of(const std::string& id) {
+  return std::ranges::lower_bound(entries_, id, {}, &entry::id);
+}
+
+const condition_history::entry* condition_history::find(const std::string& id) const {
+  const auto place = std::ranges::lower_bound(entries_, id, {}, &entry::id);
+  return place != entries_.end() && place->id == id ? &*place : nullptr;
+}
+
+condition_history::entry condition_history::first_entry(const condition& c, const history_time& now) {
+  const auto since = c.since.value != 0 ? std::min(c.since, now.wall) : now.wall;
+  return {c.id,           c.code,     c.collection,       c.owner, since, now.head,
+          now.running_ms, c.progress, c.count + c.pieces, c.bytes};
+}
+
+void condition_history::follow(entry& known, const condition& c, const history_time& now) {
+  if (std::exchange(known.progress, c.progress) != c.progress) {
+    known.since = now.wall;
+    known.since_running_ms = now.running_ms;
+  }
+  known.since = std::min(known.since, first_entry(c, now).since);
+  if (known.since_head == no_epoch)
+    known.since_head = now.head;
+  if (known.seen_first < 0)
+    known.seen_first = now.uptime_ms;
+  known.seen_last = now.uptime_ms;
+  const bool has_grown = c.count + c.pieces > known.count || c.bytes > known.bytes;
+  const bool has_lost_more =
+      has_grown && (c.type == condition_code::data_lost || c.type == condition_code::replicas_lost);
+  known.count = c.count + c.pieces;
+  known.bytes = c.bytes;
+  const bool ends_mute =
+      known.is_muted && (has_lost_more || (known.muted_until.value == 0 ? has_grown : known.muted_until <= now.wall));
+  known.is_muted = known.is_muted && !ends_mute;
+  known.needs_report = known.needs_report || ends_mute || has_lost_more;
+}
+
+std::optional<severity> condition_history::aged_severity(const entry& known, const condition& c,
+                                                         const history_time& now, const history_delays& delays) {
+  bool has_aged = false;
+  if (c.ageing == ageing::calendar) // a devnet's chain can run ahead of the clock
+    has_aged = now.wall.value - known.since.value >= max_delay_ms
+               || (known.since_head != no_epoch && now.head - known.since_head >= max_delay);
+  else if (c.ageing == ageing::running_time)
+    has_aged = now.running_ms - known.since_running_ms >= max_delay_ms;
+  else if (c.type == condition_code::state_unknown)
+    has_aged = known.seen_first >= 0 && now.uptime_ms - known.seen_first >= delays.grace;
+  if (has_aged)
+    return severity::serious;
+  return c.is_pending ? std::nullopt : std::optional{c.severity};
+}
+
+std::optional<condition_change> condition_history::report(entry& known, const condition& c, const history_time& now,
+                                                          const history_delays& delays) {
+  const auto level = severity_for_operator(c, aged_severity(known, c, now, delays).value_or(severity::notice));
+  const auto before = static_cast<severity>(known.reported);
+  const bool awaits_chain =
+      now.uptime_ms < delays.grace
+      && (c.type == condition_code::deals_not_followed || c.type == condition_code::chain_unreachable);
+  if (level == severity::notice || known.is_muted || awaits_chain || now.uptime_ms - known.seen_first < delays.report
+      || (level <= before && !known.needs_report))
+    return std::nullopt;
+  known.reported = static_cast<std::uint8_t>(level);
+  known.needs_report = false;
+  return condition_change{before == severity::notice ? "began" : "worsened",
+                          c.type,
+                          c.id,
+                          c.collection,
+                          c.owner,
+                          level,
+                          c.count,
+                          known.since};
+}
+
+std::vector<condition_change> condition_history::update(const std::vector<condition>& present, const history_time& now,
+                                                        const history_delays& delays, bool is_complete) {
+  std::vector<condition_change> changes;
+  std::set<std::string_view> ids;
+  for (const auto& c : present) {
+    ids.insert(c.id);
+    auto known = place_of(c.id);
+    if (known == entries_.end() || known->id != c.id) {
+      if (entries_.size() >= max_entries)
+        continue;
+      known = entries_.insert(known, first_entry(c, now));
+      known->is_from_last_run = false;
+    }
+    follow(*known, c, now);
+    if (auto change = report(*known, c, now, delays))
+      changes.push_back(*std::move(change));
+  }
+  // A passing problem, such as a link that is off at night, replaces the record of a block without lifting it.
+  const bool may_hide_blocks = std::ranges::any_of(present, [](const condition& c) {
+    return c.type == condition_code::data_waiting && c.problem.code != errc::overloaded;
+  });
+  std::erase_if(entries_, [&](const entry& known) {
+    if (ids.contains(known.id) || !is_complete || (known.is_from_last_run && now.uptime_ms < delays.settle)
+        || (known.reported != 0 && now.uptime_ms - known.seen_last < delays.report)
+        || (may_hide_blocks && known.code == kind_of(condition_code::data_blocked).name))
+      return false;
+    const auto kind = std::ranges::find(condition_kinds(), known.code, &condition_kind::name);
+    if (known.reported != 0 && kind != condition_kinds().end())
+      changes.push_back({"ended", kind->code, known.id, known.collection, known.owner,
+                         static_cast<severity>(known.reported), 0, known.since});
+    return true;
+  });
+  return changes;
+}
+
+void condition_history::annotate(std::vector<condition>& causes, bool for_operator, const history_time& now,
+                                 const history_delays& delays) const {
+  for (auto& c : causes) {
+    const auto* stored = find(c.id);
+    const auto known = stored != nullptr ? *stored : first_entry(c, now);
+    const auto level = aged_severity(known, c, now, delays);
+    c.is_pending = !level;
+    c.severity = for_operator ? severity_for_operator(c, level.value_or(c.severity)) : level.value_or(c.severity);
+    c.since = known.since;
+    c.is_muted = for_operator && known.is_muted;
+    c.muted_until = c.is_muted ? known.muted_until : unix_ms{};
+  }
+  std::erase_if(causes, [](const condition& c) { return c.is_pending; });
+}
+
+bool condition_history::mute(const std::string& id, unix_ms until) {
+  if (find(id) == nullptr)
+    return false;
+  const auto known = place_of(id);
+  known->is_muted = true;
+  known->muted_until = until;
+  return true;
+}
+
+void condition_history::unmute(const std::string& id) {
+  if (find(id) != nullptr)
+    place_of(id)->is_muted = false;
+}
+
+} // namespace weir::api

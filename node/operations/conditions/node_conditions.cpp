@@ -1,0 +1,187 @@
+#include "node/operations/conditions/node_conditions.hpp"
+
+#include "actors/maintenance/seed_check.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/deals/requests.hpp"
+#include "actors/model/warm/tables.hpp"
+#include "actors/support/chain_view.hpp"
+#include "messages/types/text.hpp"
+#include "node/operations/cluster/divergence.hpp"
+#include "node/operations/conditions/run_conditions.hpp"
+#include "storage/support/write_probe.hpp"
+
+#include <algorithm>
+#include <sys/stat.h>
+
+namespace weir::api {
+
+namespace node_checks {
+
+using enum condition_code;
+
+constexpr std::uint64_t max_normal_lag = 1000;
+
+result<std::vector<condition>> find_account_problems(const records::reader& state) {
+  std::vector<condition> found;
+  WEIR_TRY(const auto pause, state.find<cluster::payment_pause>(cluster::payment_pause::key));
+  if (pause) {
+    auto& paused = found.emplace_back(
+        condition::of(payments_paused, "node", "payments", {errc::precondition, kind_of(payments_paused).headline}));
+    paused.ageing = ageing::calendar;
+    paused.since = pause->value.since;
+  }
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  if (account && account->value.problem.any())
+    found.push_back(condition::of(warm_account, "node", "warm storage", account->value.problem));
+  return found;
+}
+
+result<std::vector<condition>> find_seed_problem(const services& node, const records::reader& state,
+                                                 const std::set<std::string>& seeds) {
+  const auto& archive = node.actors.archive;
+  WEIR_TRY(const auto why, archive && archive->keys ? check_seed(state, *archive->keys, seeds) : problem{});
+  if (node.world.lacks_seed)
+    *node.world.lacks_seed = why.any();
+  return why.any() ? std::vector{condition::of(seed_unreadable, "node", "seed", why)} : std::vector<condition>{};
+}
+
+condition damage_condition(const records::damage& found) {
+  auto made = condition::of(records_damaged, "node", "records", {errc::corrupt, found.where + ": " + found.what});
+  if (records::is_journal_damage(found))
+    made.severity = severity::warning;
+  return made;
+}
+
+void add_chain_conditions(const services& node, const summary_view& summary, std::vector<condition>& found) {
+  const auto& chain = node.world.chain;
+  if (!chain)
+    return;
+  const auto lapse = chain->evidence().lapse;
+  const bool has_deals = std::ranges::any_of(summary.deals, [](const auto& entry) { return entry.second > 0; });
+  const bool is_reported = lapse != chain_lapse::none && summary.of(content_health::under_replicated).count > 0;
+  if (has_deals && !chain->is_current() && !is_reported)
+    found.push_back(unknown_state("chain", "The node has not seen a current head of the chain."));
+  const auto waiting = summary.of(content_health::in_progress).count;
+  if (waiting > 0 && chain->has_chain() && (lapse == chain_lapse::old_head || lapse == chain_lapse::blind_leader)) {
+    auto& unreachable = found.emplace_back(
+        condition::of(chain_unreachable, "node", "chain", {errc::out_of_sync, kind_of(chain_unreachable).headline}));
+    unreachable.ageing = ageing::calendar;
+  }
+  for (const auto& service : node.actors.directory->statuses())
+    if (service.name == service_ids::deal_tracker.name && service.failing > 0) {
+      auto failing = condition::of(deals_not_followed, "node", "deals",
+                                   {errc::chain_error, "Deals cannot be read from the chain: " + service.last_error});
+      failing.id += ":tracker";
+      failing.is_pending = true;
+      failing.ageing = ageing::running_time;
+      found.push_back(std::move(failing));
+    }
+}
+
+template <class Predicate>
+std::string names_of_members(const cluster_survey& survey, const Predicate& wanted) {
+  std::vector<std::string> names;
+  for (const auto& m : survey.members)
+    if (wanted(m))
+      names.push_back(m.name);
+  return join_with(names, ", ");
+}
+
+} // namespace node_checks
+
+condition unknown_state(const std::string& key, std::string message) {
+  auto made = condition::of(condition_code::state_unknown, "node", key, {errc::out_of_sync, std::move(message)});
+  made.id += ":" + key;
+  return made;
+}
+
+std::vector<condition> read_stored_conditions(const services& node, const stored_query& query) {
+  using namespace node_checks;
+  const auto state = node.newest();
+  std::vector<condition> found;
+  const auto add = [&found](const char* key, const result<std::vector<condition>>& more) {
+    if (more)
+      found.insert(found.end(), more->begin(), more->end());
+    else
+      found.push_back(unknown_state(key, "The records cannot be read. " + more.error().message));
+  };
+  add("seed", find_seed_problem(node, *state, query.seeds));
+  add("account", find_account_problems(*state));
+  add("runs", find_failing_runs(*state, query.now));
+  if (node.has_network()) {
+    add("progress", find_stalled_data(*state, query.stalls));
+    add("replications", find_blocked_replications(*state));
+  }
+  if (const auto damage = node.commits.records->known_damage())
+    found.push_back(damage_condition(*damage));
+  return found;
+}
+
+status probe_disks(const services& node) {
+  const std::filesystem::path root{node.options.data};
+  std::set<dev_t> disks;
+  for (const auto& folder : {root, root / "records", root / "blocks", root / "pieces"})
+    if (struct stat about{}; ::stat(folder.c_str(), &about) != 0 || disks.insert(about.st_dev).second)
+      WEIR_CHECK(probe_write(folder));
+  auto& store = *node.commits.records;
+  const records::local_mutation absent{"write-probe", "none", std::nullopt};
+  return store.last_local_write() ? status{} : store.local_write({&absent, 1}, records::durability::synced);
+}
+
+std::vector<condition> present_conditions(const services& node, const summary_view& summary, const status& probe) {
+  using namespace node_checks;
+  std::vector<condition> found;
+  const auto& store = *node.commits.records;
+  for (const auto& write : {probe, store.last_commit(), store.last_local_write()})
+    if (!write && found.empty())
+      found.push_back(condition::of(disk_refuses_writes, "node", "disk",
+                                    {write.error().code, "The disk refuses writes. " + write.error().message}));
+  if (node.cluster && !node.cluster->caught_up)
+    found.push_back(unknown_state("cluster", "This member has not caught up with a majority of its cluster."));
+  add_chain_conditions(node, summary, found);
+  return found;
+}
+
+std::vector<condition> cluster_conditions(const services& node, const cluster_survey& survey) {
+  using namespace node_checks;
+  std::vector<condition> found;
+  if (!node.cluster)
+    return found;
+  const auto add = [&found](condition_code code, const char* check, errc why, std::string detail) -> condition& {
+    auto& made = found.emplace_back(condition::of(code, "cluster", check, {why, std::move(detail)}));
+    made.action = "weir cluster health";
+    return made;
+  };
+  const auto kept = std::filesystem::path{node.options.data} / diverged_records_folder;
+  if (const auto names = join_with(diverged_members(node), ", "); !names.empty()) {
+    add(records_diverged, "cluster-records", errc::corrupt, "The records of " + names + " differ from the cluster's.");
+  } else if (std::error_code ignored; std::filesystem::exists(kept, ignored)) {
+    auto& replaced = add(records_diverged, "cluster-records", errc::corrupt,
+                         "This member's records differed and were replaced, so writes may have been lost.");
+    replaced.severity = severity::warning;
+    replaced.remedy = "Check your recent writes, then delete the old records in " + kept.string() + ".";
+  }
+  if (!survey.has_majority)
+    add(no_majority, "majority", errc::no_quorum,
+        "This member hears no majority of the cluster, so it accepts no writes.");
+  const auto is_down = [](const member_survey& m) { return m.state == "failed" || m.state == "silent"; };
+  if (const auto down = names_of_members(survey, is_down); !down.empty())
+    add(std::ranges::count(survey.members, "failed", &member_survey::state) > 0 ? member_failed : member_silent,
+        "members", errc::unreachable, "These members do not respond: " + down + ".")
+        .bytes = static_cast<std::uint64_t>(std::ranges::count_if(survey.members, is_down));
+  const auto is_behind = [&](const member_survey& m) { return m.lag > max_normal_lag && !is_down(m); };
+  if (const auto behind = names_of_members(survey, is_behind); !behind.empty())
+    add(member_lagging, "lag", errc::out_of_sync,
+        "These members are more than " + std::to_string(max_normal_lag) + " revisions behind: " + behind + ".");
+  if (const auto lost = survey.objects.lost; lost > 0)
+    add(replicas_lost, "copies", errc::not_found,
+        "Pins, contents or pieces without a copy on any member: " + std::to_string(lost) + ".")
+        .bytes = lost;
+  else if (const auto degraded = survey.objects.states.at("degraded"); degraded > 0)
+    add(replicas_missing, "copies", errc::precondition,
+        "Pins, contents or pieces with too few copies: " + std::to_string(degraded) + ".")
+        .bytes = degraded;
+  return found;
+}
+
+} // namespace weir::api

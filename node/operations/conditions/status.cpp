@@ -1,0 +1,203 @@
+// The status of the node, its conditions, and muting them.
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/warm/storage_rules.hpp"
+#include "actors/model/warm/tables.hpp"
+#include "actors/wallet/requests.hpp"
+#include "node/operations/conditions/condition_monitor.hpp"
+#include "node/operations/core/operation.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+#include <algorithm>
+
+namespace weir::api::condition_ops {
+
+constexpr std::size_t max_listed = 1000;
+
+struct condition_list {
+  std::vector<attention_item> items;
+  std::uint64_t serious = 0;
+
+  static condition_list of(const std::vector<condition>& all) {
+    return {{all.begin(), all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), max_listed))},
+            static_cast<std::uint64_t>(std::ranges::count_if(all, &condition::is_alarm))};
+  }
+  void describe(schema::builder& f) {
+    f.named("Conditions");
+    f("items", items, "One for each id, the most urgent first. At most 1,000.");
+    f("serious", serious, "The number of those that are serious and not muted.");
+  }
+};
+
+task<condition_list> list(const context& c, const no_request&) {
+  return read_conditions(c).map([](const condition_report& report) { return condition_list::of(report.conditions); });
+}
+
+struct unmute_request {
+  std::string condition;
+  void describe(schema::builder& f) {
+    f("condition", condition, "Its id, or its code if only one condition has that.").required();
+  }
+};
+
+struct mute_request : unmute_request {
+  std::int64_t duration = 0;
+  void describe(schema::builder& f) {
+    constexpr std::int64_t max_duration = 366LL * 24 * 3600;
+    unmute_request::describe(f);
+    f("for", duration, "How long. The default is until it affects more than it does now.")
+        .in(schema::unit::seconds)
+        .range(1, max_duration);
+  }
+};
+
+result<condition> find_condition(const std::vector<condition>& all, const std::string& name) {
+  if (const auto exact = std::ranges::find(all, name, &condition::id); exact != all.end())
+    return *exact;
+  const auto matches = std::ranges::count(all, name, &condition::code);
+  if (matches == 1)
+    return *std::ranges::find(all, name, &condition::code);
+  return matches == 0 ? fail(errc::not_found, "There is no such condition. `weir status` lists them.", name)
+                      : fail(errc::invalid_argument,
+                             "Several conditions have this code. Give the whole id that `weir status` shows.", name);
+}
+
+/// Without a duration it ends the mute.
+task<attention_item> set_mute(context c, std::string name, std::optional<std::int64_t> duration) {
+  WEIR_AWAIT(const auto before, read_conditions(c, disk_test::none));
+  WEIR_CO_TRY(const auto found, find_condition(before.conditions, name));
+  duration ? c.node->conditions->mute(found.id, *duration) : c.node->conditions->unmute(found.id);
+  WEIR_AWAIT(const auto after, read_conditions(c, disk_test::none));
+  WEIR_CO_TRY(attention_item shown, find_condition(after.conditions, found.id));
+  co_return shown;
+}
+
+task<attention_item> mute(const context& c, const mute_request& q) {
+  return set_mute(c, q.condition, q.duration);
+}
+
+task<attention_item> unmute(const context& c, const unmute_request& q) {
+  return set_mute(c, q.condition, std::nullopt);
+}
+
+struct monthly_bill {
+  token_amount market, warm;
+  void describe(schema::builder& f) {
+    f.named("MonthlyBill");
+    f("market", market, "The price of the running market deals for 30 days, in attoFIL, without gas.");
+    f("warm", warm, "The rent and fees of warm storage for 30 days, in attoUSDFC.");
+  }
+};
+
+struct next_step {
+  std::string code, text, command;
+  void describe(schema::builder& f) {
+    f.named("NextStep");
+    f("code", code).one_of("chain wallet funds data");
+    f("text", text);
+    f("command", command);
+  }
+};
+
+struct status_view {
+  data_verdict verdict = data_verdict::safe;
+  verdict_dates dates{};
+  content_sum contents{};
+  condition_list conditions{};
+  std::optional<monthly_bill> bill{};
+  bool is_encrypted = false;
+  std::optional<next_step> step{};
+  void describe(schema::builder& f) {
+    f.named("Status");
+    schema::describe_verdict(f, verdict, dates);
+    f("contents", contents);
+    f("conditions", conditions.items, "One for each id, the most urgent first. At most 1,000.");
+    f("serious", conditions.serious, "The number of conditions that are serious and not muted.");
+    f("bill", bill, "Of the whole node. Only for the operator, and null if the records cannot be read.");
+    f("encrypted", is_encrypted, "Whether new data without a choice of its own is encrypted.");
+    f("nextStep", step, "What a node that is not set up, unfunded or empty needs next.");
+  }
+};
+
+/// An imported deal is paid by its own client.
+result<monthly_bill> read_bill(const records::reader& state) {
+  monthly_bill bill;
+  WEIR_CHECK(state.each<deal>([&bill](const stored<deal>& d) {
+    if (is_good(d.value.state) && d.value.state >= deal_state::published && !d.value.imported)
+      bill.market = bill.market + d.value.price_per_epoch;
+  }));
+  bill.market = bill.market * token_amount{static_cast<std::uint64_t>(30 * epochs_per_day)};
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  if (account)
+    bill.warm = account->value.monthly_cost();
+  return bill;
+}
+
+/// Only a node that pays for nothing yet asks the chain. One that runs out of funds later has a condition.
+task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
+  using step = std::optional<next_step>;
+  constexpr std::chrono::seconds balance_timeout{3};
+  if (!c.node->has_network())
+    co_return step{{"chain", "Connect the node to a chain. Until then, its data is only on this machine.",
+                    "weir node --chain URL"}};
+  if (!bill.market.zero() || !bill.warm.zero())
+    co_return step{};
+  const auto state = c.newest();
+  WEIR_CO_TRY(const auto wallets, state->list<wallet_address>());
+  WEIR_CO_TRY(const auto account, state->find<warm::account_record>(warm::account_record::key));
+  WEIR_CO_TRY(const bool is_warm,
+              warm::resolves_to_warm(*state, c.node->actors.archive.get(), storage_choice::inherit));
+  const auto payer =
+      std::ranges::find_if(wallets, [](const auto& w) { return w.value.is_default && w.value.instance.value.empty(); });
+  if (is_warm && account && !account->value.funds.zero())
+    co_return step{};
+  if (payer == wallets.end())
+    co_return step{{"wallet", "Create the node's wallet.", "weir wallet new"}};
+  if (is_warm)
+    co_return step{{"funds",
+                    "Send USDFC and a little FIL to the account that `weir warm` shows, and deposit the USDFC.",
+                    "weir wallet deposit 10USDFC"}};
+  const list_balances request{std::vector{payer->value.addr}, balance_timeout};
+  WEIR_AWAIT(const auto balances, c.ask(request));
+  if (!balances.empty() && balances[0].balance.zero() && balances[0].market.escrow.zero())
+    co_return step{{"funds", "Send FIL to " + filecoin::to_text(payer->value.addr) + ", which pays for the deals.",
+                    "weir estimate DIR"}};
+  co_return step{};
+}
+
+/// It answers with the conditions even if the rest cannot be read.
+task<status_view> get_status(const context& c, const no_request&) {
+  WEIR_AWAIT(const auto report, read_conditions(c));
+  const auto& summary = report.summary;
+  status_view view{summary.verdict, summary.dates, summary.contents, condition_list::of(report.conditions)};
+  view.is_encrypted = effective_archive_settings(*c.newest(), c.node->actors.archive.get()).value_or({}).encrypt;
+  if (c.who.admin) {
+    const auto read = [state = c.newest()] { return read_bill(*state); };
+    WEIR_AWAIT_RESULT(const auto bill, c.run_blocking(pool_lane::read, read));
+    if (bill) {
+      view.bill = *bill;
+      WEIR_AWAIT_RESULT(const auto step, find_setup_step(c, *bill));
+      view.step = step.value_or(std::nullopt);
+    }
+  }
+  if (!view.step && summary.contents.count == 0 && c.who.instance.value.empty())
+    view.step = {"data", "Store a folder.", "weir sync DIR NAME"};
+  co_return view;
+}
+
+operations table() {
+  return {
+      define<get_status>("node.status", "GET /status", allow::reader,
+                         "Show the verdict, the conditions, the monthly bill and the next step."),
+      define<list>("conditions.list", "GET /conditions", allow::reader,
+                   "List what needs a person. The operator sees the node's conditions and every user's."),
+      define<mute>("conditions.mute", "POST /conditions/mute", allow::admin,
+                   "Keep one condition from stopping the heartbeat and from sending alerts.",
+                   {.description = "The mute ends with the condition, and that of a loss when more is lost. In a "
+                                   "cluster it applies to this member."})
+          .local(),
+      define<unmute>("conditions.unmute", "POST /conditions/unmute", allow::admin, "End the mute of a condition.")
+          .local(),
+  };
+}
+
+} // namespace weir::api::condition_ops

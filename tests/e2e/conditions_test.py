@@ -1,0 +1,355 @@
+#!/usr/bin/env python3
+"""Raises and clears every kind of condition, and checks that all signals agree."""
+import os
+import pathlib
+import re
+import shutil
+
+from support.clients.ffs_tenant import COLD, Tenant
+from support.cluster.condition_rows import CLUSTER_ROWS
+from support.harness import check, run_tests, weir, write_tree
+from support.node.condition_table import Steps, case_of, row_decorator
+from support.node.signals import DAY, Rig, flip_bit, refusing_writes, signal_rig
+from support.polling import eventually
+from support.recovery.steps import await_catalog, recover, seed_words
+from support.warm.devnet import WarmDevnet
+from support.warm.site import Site
+
+ROWS = [*CLUSTER_ROWS]
+row = row_decorator(ROWS)
+TOO_LONG = "/".join(["d" * 200] * 6)
+
+
+@row("disk-refuses-writes", "serious", chain=False)
+def a_full_disk(rig: Rig) -> Steps:
+    with refusing_writes(rig.start()):
+        (rig.folder / "file").write_text("refused")
+        rig.weir("add", rig.folder / "file", expect=1)
+        rig.weir("collection", "create", "refused", expect=1)
+        yield
+
+
+@row("records-damaged", "serious", chain=False)
+def a_wrong_bit_in_a_record(rig: Rig) -> Steps:
+    node = rig.start()
+    rig.api.post("/api/v1/collections", {"name": "photos", "description": "a description to damage"})
+    node.stop()
+    for table in (node.folder / "records").glob("*.ldb"):
+        flip_bit(table, table.read_bytes().index(b"to damage"))
+    node.restart()
+    yield
+    node.stop()
+    weir(None, "store", "check", "--data", node.folder, "--repair")
+    node.restart()
+
+
+@row("seed-unreadable", "serious")
+def a_wrong_bit_in_the_seed(rig: Rig) -> Steps:
+    node = rig.start("--encrypt")
+    words, content = seed_words(rig.api), rig.add_safe("diary")
+    flip_bit(next((node.folder / "keys").glob("seed-*")))
+    yield
+    check(rig.content(content)["verdict"] == rig.api.get("/api/v1/summary")["verdict"] == "at-risk", "the data is safe")
+    check(rig.weir("store", "check", expect=1)[0]["seed"]["code"] == "corrupt", "the check does not name the seed")
+    node.stop()
+    check("seed cannot be read" in weir(None, "store", "check", "--data", node.folder, expect=1, json_lines=False), "it passes offline")
+    node.restart().api.post("/api/v1/wallets/restore", {"words": words})
+    rig.weir("store", "check")
+    check(rig.api.post("/api/v1/wallets", {"name": "second"})["addr"] != rig.address, "an address is used twice")
+
+
+@row("data-lost", "serious")
+def the_only_copy_is_slashed(rig: Rig) -> Steps:
+    rig.start()
+    rig.lose(content := rig.add_safe("film"))
+    yield
+    screen = rig.exit_status("status")[1]
+    check("film: " in screen and f"weir explain {content['id']}" in screen, screen)
+    rig.weir("rm", content["id"])
+
+
+@row("data-at-risk", "serious")
+def a_slashed_copy_is_not_replaced(rig: Rig) -> Steps:
+    rig.start()
+    content = rig.add_safe("film", copies=2)
+    rig.set_providers(max_piece="256")
+    rig.set_providers([content["deals"][0]["provider"]], slash_at="1")
+    yield lambda: rig.advance(100)
+    rig.set_providers(max_piece=str(1 << 30))
+    yield lambda: rig.advance(300)
+
+
+@row("deals-not-followed", "serious")
+def the_chain_moves_on_while_the_disk_is_full(rig: Rig) -> Steps:
+    rig.start()
+    content = rig.add_safe("film")
+    with refusing_writes(rig.node):
+        rig.advance(10 * DAY)
+        yield
+        for found in (rig.content(content), rig.api.get("/api/v1/summary")):
+            check(found["verdict"] == "at-risk" and found["asOf"] - content["asOf"] < 86_400_000, f"{found}")
+
+
+@row("data-blocked", "warning")
+def no_funds_since_today(rig: Rig) -> Steps:
+    rig.start(funded=False)
+    rig.add("ledger")
+    yield
+    check(rig.weir("status")[0]["nextStep"]["code"] == "funds", "the next step is not to add funds")
+    rig.fund()
+    yield lambda: rig.advance(100)
+
+
+@row("data-blocked", "serious")
+def no_funds_for_four_days_in_which_the_node_was_off(rig: Rig) -> Steps:
+    rig.start(funded=False)
+    rig.add("ledger")
+    eventually(lambda: rig.severity("data-blocked"), "the block")
+    rig.restart(off_for=4)
+    yield
+    rig.fund()
+    yield lambda: rig.advance(100)
+
+
+@row("data-waiting", "notice")
+def too_few_providers_since_today(rig: Rig) -> Steps:
+    rig.start()
+    content = rig.add("ledger", copies=20)
+    yield
+    rig.weir("rm", content["id"])
+
+
+@row("data-stalled", "serious")
+def providers_never_publish(rig: Rig) -> Steps:
+    rig.start()
+    rig.set_providers(never_publish="on")
+    content = rig.add("ledger")
+    yield lambda: rig.advance(DAY // 2)
+    rig.set_providers(never_publish="")
+    rig.until(lambda: rig.content(content)["verdict"] == "safe", "the copy", DAY // 4)
+
+
+@row("data-failed", "serious")
+def no_provider_takes_it_for_months(rig: Rig) -> Steps:
+    rig.start()
+    rig.set_providers(max_piece="256")
+    content = rig.add("ledger")
+    eventually(lambda: rig.content(content)["failingSince"] > 0 or rig.advance(20), "the refusals")
+    yield lambda: rig.advance(30 * DAY)
+    rig.weir("rm", content["id"])
+
+
+@row("copy-unhealthy", "warning")
+def two_faulty_sectors(rig: Rig) -> Steps:
+    rig.start()
+    providers = [deal["provider"] for deal in rig.add_safe("film", copies=3)["deals"][:2]]
+    rig.set_providers(providers, faulty="on")
+    rig.until(lambda: rig.severity("data-at-risk"), "the faults", DAY // 4)
+    rig.advance(8 * DAY)  # One copy is replaced after a week, and the next a month later.
+    yield lambda: rig.advance(20)
+    rig.set_providers(providers, faulty="")
+    yield lambda: rig.advance(DAY)
+
+
+@row("config-unmet", "warning")
+def a_tenant_without_repair_loses_a_copy(rig: Rig) -> Steps:
+    rig.start()
+    tenant = Tenant(rig.api)
+    rig.cluster.control.post("/devnet/fund", {"address": tenant.get("/wallets")["items"][0]["addr"], "amount": "100FIL"})
+    cid, config = tenant.stage(b"report" * 10_000), {**COLD, "cold": {"enabled": True, "repFactor": 2}, "repairable": False}
+    job = tenant.push(cid, config)
+    rig.until(lambda: tenant.job(job)["state"] == "done", "the job")
+    rig.set_providers([tenant.cid(cid)["proposals"][0]["provider"]], slash_at="1", refuse="gone")
+    yield lambda: rig.advance(100)
+    check([item["severity"] for item in rig.conditions(tenant.made["token"]).values()] == ["serious"], "it is not serious to the tenant")
+    tenant.push(cid, config, override=True)
+    yield lambda: rig.advance(20)
+
+
+@row("chain-unreachable", "warning")
+def the_chain_has_not_answered_for_two_days(rig: Rig) -> Steps:
+    rig.start().environment["WEIR_DEVNET_CLOCK_OFFSET"] = "2d"
+    eventually(lambda: rig.api.get("/api/v1/summary")["asOf"], "a head")
+    rig.cluster.devnet.stop()
+    rig.restart()
+    content = rig.api.upload("ledger", {"": b"ledger"})
+    yield
+    rig.weir("rm", content["id"])
+
+
+@row("state-unknown", "serious")
+def a_start_without_the_chain(rig: Rig) -> Steps:
+    rig.start()
+    rig.add_safe("film")
+    devnet, port = rig.cluster.devnet, rig.cluster.control.base.rsplit(":", 1)[1]
+    devnet.stop()
+    rig.restart()
+    yield
+    devnet.arguments += ["--port", port]
+    check(devnet.start().wait_ready(), devnet.tail())
+
+
+@row("payments-paused", "warning")
+def a_recovered_node(rig: Rig) -> Steps:
+    old = rig.start("--encrypt", "--catalog", "--catalog-interval", "10min")
+    rig.add_safe("film")
+    await_catalog(rig.cluster, rig.api, words := seed_words(rig.api), "mark")
+    old.kill()
+    shutil.rmtree(old.folder)
+    recover(rig.cluster, words, "--data", old.folder)
+    old.restart()
+    yield
+    rig.weir("resume")
+
+
+@row("warm-account", "warning")
+def the_deposit_runs_low(rig: Rig) -> Steps:
+    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site.deposit()
+    site.close_bucket(content := site.add("film", copies=1))
+    site.await_safe(content)
+    rig.api.post("/api/v1/warm/withdraw", {"amount": str(int(site.account()["available"]) - int(site.account()["rent"]) // 2)})
+    yield lambda: (rig.advance(1), site.account())
+    site.deposit()
+
+
+@row("sync-failing", "serious", chain=False)
+def three_syncs_leave_a_file_out(rig: Rig) -> Steps:
+    rig.start()
+    write_tree(source := rig.folder / "source", {"a": b"a", TOO_LONG: b"b"})
+    for _ in range(3):
+        check(not rig.severity("sync-failing"), "it is raised too early")
+        rig.weir("sync", source, "papers", expect=1)
+    yield
+    shutil.rmtree(source / TOO_LONG.split("/")[0])
+    rig.weir("sync", source, "papers")
+
+
+@row("sync-failing", "serious", chain=False)
+def the_source_of_three_syncs_is_missing(rig: Rig) -> Steps:
+    rig.start()
+    write_tree(source := rig.folder / "disk/papers", {"a": b"a"})
+    rig.weir("sync", source, "papers")
+    source.parent.rename(rig.folder / "unmounted")
+    for name in ("papers", "papers", "papers", "other"):
+        rig.weir("sync", source, name, expect=1)
+    yield
+    check([each["name"] for each in rig.weir("collection", "ls")] == ["papers"], "a collection was created")
+    (rig.folder / "unmounted").rename(source.parent)
+    rig.weir("sync", source, "papers")
+
+
+@row("sync-failing", "serious")
+def the_source_is_an_empty_mount_point_for_days(rig: Rig) -> Steps:
+    rig.start()
+    write_tree(source := rig.folder / "disk", {"a": b"a"})
+    rig.weir("sync", source, "papers")
+    (source / "a").unlink()
+    for name in ("papers", "always-empty") * 3:
+        rig.weir("sync", source, name)
+    check(not rig.severity("sync-failing"), "it is raised too early")
+    rig.restart(off_for=4)
+    yield
+    check([key for key in rig.conditions() if key.startswith("sync")] == ["sync-failing:papers:empty"], f"{rig.conditions()}")
+    write_tree(source, {"a": b"a"})
+    rig.weir("sync", source, "papers")
+
+
+def replicate(rig: Rig, *options: object) -> None:
+    write_tree(source := rig.folder / "source", {"a": b"a" * 5000})
+    rig.start("--reference-root", source)
+    rig.weir("prep", "start", "--name", "survey", "--path", source, "--deal-size", "1MiB")
+    rig.weir("rep", "start", "--dataset-id", "survey", "--min-replicas", 1, *options)
+
+
+@row("data-blocked", "serious")
+def the_preparation_of_a_replication_has_failed(rig: Rig) -> Steps:
+    (rig.folder / "source").mkdir()
+    os.mkfifo(rig.folder / "source/pipe")
+    replicate(rig)
+    eventually(lambda: rig.weir("rep", "status", "survey")[0]["problem"]["message"], "the failure")
+    yield lambda: rig.advance(DAY)
+    rig.weir("rep", "remove", "survey")
+
+
+@row("data-blocked", "warning")
+def a_replication_is_paused_before_its_first_copy(rig: Rig) -> Steps:
+    replicate(rig, "--criteria", "price > 1e17")
+    rig.weir("rep", "pause", "survey")
+    yield
+    rig.weir("rep", "remove", "survey")
+
+
+@row("sync-overdue", "warning")
+def a_folder_job_stays_paused(rig: Rig) -> Steps:
+    rig.start()
+    (source := rig.folder / "source").mkdir()
+    rig.weir("queue", "set", "nightly", "--kind", "folder", "--source", source, "--target", "home", "--every", "1d")
+    eventually(lambda: (rig.api.get("/api/v1/queue/jobs/nightly")["lastRun"] or {}).get("state") == "done", "the first run")
+    rig.weir("queue", "pause", "nightly")
+    rig.restart(off_for=5)
+    yield
+    rig.weir("queue", "resume", "nightly")
+
+
+@row("job-failing", "serious", chain=False)
+def the_source_of_a_folder_job_is_missing(rig: Rig) -> Steps:
+    rig.start()
+    source = rig.folder / "source"
+    write_tree(source, {TOO_LONG: b"b"})
+    rig.weir("queue", "set", "nightly", "--kind", "folder", "--source", source, "--target", "home", "--retries", 0)
+    yield
+    check(rig.alerts("job-failing")[0]["collection"] == "home", "the alert does not name the collection")
+    shutil.rmtree(source / TOO_LONG.split("/")[0])
+    rig.weir("queue", "run", "nightly")
+
+
+@row("heartbeat-failing", "serious", chain=False)
+def the_monitor_refuses(rig: Rig) -> Steps:
+    rig.start()
+    rig.monitor.answer = (404, {}, b"")
+    yield
+    rig.monitor.answer = (200, {}, b"OK")
+
+
+@row("heartbeat-failing", "notice", chain=False)
+def the_link_is_off_for_the_night(rig: Rig) -> Steps:
+    rig.start()
+    rig.monitor.answer = (99, {}, b"")  # no valid response
+    yield
+    rig.monitor.answer = (200, {}, b"OK")
+
+
+@row("seed-unreadable", "serious")
+def a_wrong_bit_in_the_name_of_the_seed(rig: Rig) -> Steps:
+    node = rig.start()
+    words = seed_words(rig.api)
+    flip_bit(node.folder / "keys/seed")
+    yield
+    rig.weir("mute", "seed-unreadable")
+    rig.weir("status", "--check")
+    rig.weir("unmute", "seed-unreadable")
+    rig.api.post("/api/v1/wallets/restore", {"words": words})
+
+
+@row("alerts-failing", "warning", chain=False)
+def the_receiver_refuses(rig: Rig) -> Steps:
+    rig.start()
+    rig.receiver.status = 503
+    with refusing_writes(rig.node):
+        eventually(lambda: rig.receiver.refused, "an alert")
+    yield
+    rig.receiver.status = 200
+    eventually(lambda: [alert["event"] for alert in rig.alerts()] == ["began", "ended"], "both alerts, in order")
+
+
+def every_kind_has_a_row(folder: pathlib.Path) -> None:
+    with signal_rig(folder, chain=False) as rig:
+        codes = set(re.findall(r'^weir_conditions\{code="([^"]*)"', rig.start().api.request("GET", "/metrics", raw=True).decode(), re.M))
+    reference = (pathlib.Path(__file__).parents[2] / "docs/reference/monitoring.md").read_text()
+    check(codes == {code for code, *_ in ROWS}, f"{codes ^ {code for code, *_ in ROWS}}")
+    check(not (missing := [code for code in codes if f"`{code}`" not in reference]), f"the reference lacks {missing}")
+
+
+if __name__ == "__main__":
+    run_tests([every_kind_has_a_row, *(case_of(*each) for each in ROWS)])
