@@ -74,7 +74,7 @@ inBrowser('refused files are shown on every page, and a retry sends only those',
   await addFolder(writeFolder('more', { a: 'a', b: 'b', c: 'c' }))
   await goTo('/')
   await page.waitForSelector('.job.failed:has-text("2 of 3 files could not be uploaded")')
-  await page.waitForSelector('.attention li:has-text("Recovery")')
+  await page.waitForSelector('section[aria-label=Recovery] .wait')
   await page.screenshot({ path: shotPath('upload-failures') })
   await api('POST', '/collections/taken/remove-many', { entries: [{ path: 'more/a' }, { path: 'more/b' }] })
   await press('Retry more')

@@ -1,6 +1,6 @@
-// Sessions, repairs and retrieval checks, in Chromium against a real node. WEIR names the binary.
+// Sessions, repairs, retrieval checks and conditions, in Chromium against a real node. WEIR names the binary.
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before } from 'node:test'
 import { test } from './cases.mjs'
@@ -84,6 +84,34 @@ test('an offload is refused while no provider can serve the data, and can be for
   await submit.click()
   await page.waitForSelector('section[aria-label=Details]:has-text("Offloaded")')
   await page.waitForSelector('section[aria-label=Copies]:has-text("Check failed")')
+  assert.deepEqual(faults, [])
+  await context.close()
+})
+
+test('a failing sync is on the overview until a run is complete, and can be muted', { timeout: deadline }, async () => {
+  const source = join(node.folder, 'papers')
+  const tooLong = join(source, ...Array(6).fill('d'.repeat(200)))
+  mkdirSync(join(source, 'empty'), { recursive: true })
+  writeFileSync(join(source, 'thesis.txt'), 'thesis')
+  node.cli('sync', source, 'papers')
+  const { page, context, faults } = await open(browser, `${node.url}/#/`)
+  const row = page.getByRole('region', { name: 'Your collections' }).getByRole('row', { name: /papers/ })
+  assert.equal(await row.locator('[data-label=Files]').innerText(), '1')
+  mkdirSync(tooLong, { recursive: true })
+  writeFileSync(join(tooLong, 'draft.txt'), 'draft')
+  for (let i = 0; i < 3; i++) assert.throws(() => node.cli('sync', source, 'papers'))
+  const condition = page.locator('[data-condition="sync-failing:papers"]')
+  await condition.getByText('Serious: Sync failing').waitFor()
+  await row.getByText('could not store').waitFor()
+  await condition.getByRole('button', { name: 'Mute' }).click()
+  await page.getByRole('menuitem', { name: 'For a day' }).click()
+  await condition.getByText('Muted until').waitFor()
+  assert.ok((await get('/conditions')).items.find((c) => c.code === 'sync-failing').mutedUntil > Date.now())
+  await condition.getByRole('button', { name: 'Unmute' }).click()
+  await condition.getByText('Muted until').waitFor({ state: 'detached' })
+  rmSync(join(source, 'd'.repeat(200)), { recursive: true })
+  node.cli('sync', source, 'papers')
+  await condition.waitFor({ state: 'detached' })
   assert.deepEqual(faults, [])
   await context.close()
 })

@@ -3,32 +3,84 @@
 import assert from 'node:assert/strict'
 import { test } from './cases.mjs'
 import * as scenes from './scenes.mjs'
-import { mock, onStage, page, reads, says, show, soon, text, tidy } from './stage.mjs'
+import { choose, goTo, mock, onStage, page, reads, says, show, soon, text, tidy } from './stage.mjs'
 
 onStage()
+
+const nextStep = 'section[aria-label="Next step"]'
+const terms = 'section[aria-label="Term, cost and encryption"]'
+const collections = 'section[aria-label="Your collections"]'
 
 test('an empty node teaches: what to do, and the command that does the same', async () => {
   await show(scenes.empty(), '/')
   await reads('h1', /No data\s*is stored on this node yet/)
   await reads('.empty', /weir add PATH/)
+  await reads(nextStep, /Store a folder\.\s+weir sync DIR NAME/)
   assert.equal(await page.locator('[role=alert]').count(), 0)
 })
 
 test('the overview says how much is safe, in one sentence', async () => {
   await show(scenes.working(), '/')
   await reads('[data-health=replicated]', /Fully replicated 551 MiB/)
-  await reads('.answer .more', /contents are being replicated\. 1 item needs attention\./)
-  await reads('.attention', /Only 6 of 7 providers are eligible/)
+  await says('h1', 'In progress')
+  await says('.answer .more', 'contents are waiting for their copies.')
+  await reads('section[aria-label=Notices]', /Only 6 of 7 providers are eligible/)
   await soon(() => page.locator('.levels .level').count(), 3)
 })
 
-test('the overview says as of when the node is recoverable, warns, and shows the cost', async () => {
-  await show(Object.assign(scenes.working(), { seedNeverShown: true }), '/')
-  await says('section[aria-label="Recovery"]', 'Recoverable as of 2026-01-02')
-  await says('.attention', 'weir wallet seed show')
-  await says('.answer .more', '2 items need attention.')
-  await says('.badge', '2')
-  await reads('section[aria-label="Cost and term"]', /1\.50* FIL for the current deals\s+Kept until/)
+test('the next step ends when the funds arrive, and when data is stored', async () => {
+  const world = await show(scenes.unfunded(), '/')
+  await says(nextStep, 'Send FIL to')
+  world.isFunded = true
+  await says(nextStep, 'Store a folder.')
+  world.addContent('letters.tar', 1000)
+  await says('h1', '1 content')
+  assert.equal(await page.locator(nextStep).count(), 0)
+})
+
+test('the collections come before the pipeline, with their verdicts, files and last runs', async () => {
+  const world = scenes.backedUp()
+  const [papers, photos] = world.collections
+  papers.incompleteRun = { state: 'partial', started: world.clock, failed: 2, problem: '' }
+  scenes.collection(world, 'uploads', { lastCompleteRun: null, verdict: 'in-progress' })
+  await show(world, '/')
+  await reads(collections, /papers\s+Safe\s+87\s+41 MiB\s+21 Nov.*\s+The run of .* could not store 2 paths\.\s+photos\s+Safe\s+1,200.*\s+uploads\s+In progress.*Not synced/)
+  const top = async (selector) => (await page.locator(selector).boundingBox()).y
+  assert.ok((await top(collections)) < (await top('.course')))
+  assert.equal(await page.getByRole('link', { name: 'photos', exact: true }).getAttribute('href'), `#/collections/${photos.id}`)
+  photos.verdict = 'at-risk'
+  mock.sendNode()
+  await reads(collections, /photos\s+At risk/)
+  await goTo('/files')
+  await choose('Actions for photos', 'Details')
+  await reads('main', /Files\s+1,200/)
+})
+
+test('of many collections the overview shows the first, and links to the others', async () => {
+  const world = scenes.done()
+  for (let i = 10; i < 35; i++) scenes.collection(world, `host-${i}`)
+  await show(world, '/')
+  await says(collections, 'View all collections')
+  assert.equal(await page.locator(`${collections} tbody tr`).count(), 20)
+})
+
+test('the operator sees the whole bill, the term and the encryption', async () => {
+  await show(scenes.done(), '/')
+  await reads('h1', /^Safe/)
+  await reads(terms, /Kept until\s+4 Apr 2028[\s\S]*Monthly bill\s+0\.0482 USDFC for warm storage.*\s+0\.09 FIL for market deals.*\s+Encryption\s+On for new data/)
+})
+
+test('a user sees a share instead of the bill, and no recovery checks', async () => {
+  await show(Object.assign(scenes.done(), { user: 'alice', isEncrypted: false }), '/')
+  await reads(terms, /Your share\s+1\.50* FIL for the current deals\s+Encryption\s+Off: providers can read new data/)
+  assert.doesNotMatch(await text('main'), /Monthly bill|Recovery/)
+})
+
+test('the recovery checks have their own section, and are not counted as conditions', async () => {
+  await show(Object.assign(scenes.troubled(), { seedNeverShown: true }), '/')
+  await reads('section[aria-label=Recovery]', /Recoverable as of 2026-01-02[\s\S]*weir wallet seed show/)
+  assert.doesNotMatch(await text('section[aria-label=Recovery]'), /Payments/)
+  assert.equal(await text('.rail a[href="#/"] .badge'), '3')
 })
 
 test('without a chain nobody is told to wait: no copies will be made', async () => {
@@ -37,7 +89,8 @@ test('without a chain nobody is told to wait: no copies will be made', async () 
   world.assign()
   await show(world, '/')
   await reads('.banner.wait', /No chain is configured, so no deals will be made[\s\S]*weir node --data DIR --chain URL/)
-  await says('section[aria-label="Needs attention"]', 'until the node is connected to a chain')
+  await says(nextStep, 'Connect the node to a chain.')
+  assert.doesNotMatch(await text('main'), /Nothing needs your attention/)
 })
 
 test('a lost copy that nothing replaces is named as such, with the button that mends it', async () => {
@@ -48,8 +101,8 @@ test('a lost copy that nothing replaces is named as such, with the button that m
   world.put('contents', { ...film, state: 'degraded' }, { ...world.event('content.degraded', id, { name: 'film.mp4' }), owner })
   await show(world, '/')
   await reads('.answer .more', /1 content will not be repaired automatically/)
-  assert.doesNotMatch(await text('main'), /being replicated|Weir replaces/)
-  const item = page.locator('.attention li', { hasText: 'film.mp4' })
+  assert.doesNotMatch(await text('main'), /waiting for|Weir replaces/)
+  const item = page.locator('.conditions li', { hasText: 'film.mp4' })
   assert.match(await item.innerText(), /No provider has a copy of it any more/)
   assert.equal(await item.getByRole('link', { name: 'Push config' }).getAttribute('href'), `#/${owner}/push/${film.cid}`)
 })
@@ -58,16 +111,16 @@ test('one cause is one thing that needs somebody, however many contents it holds
   const world = scenes.empty()
   const held = (name, message) => {
     const id = world.addContent(name, 1000)
-    world.put('contents', { ...world.tables.contents.get(id), problem: { code: 'no-providers', message } })
+    world.put('contents', { ...world.tables.contents.get(id), problem: { code: 'insufficient-funds', message } })
   }
   for (let i = 0; i < 30; i++) held(`note ${i}`, 'Only 5 of 6 providers are eligible.')
   for (let i = 0; i < 13; i++) held(`film ${i}`, `Block ${i} is damaged.`)
   await show(world, '/')
-  await reads('.answer .more', /14 items need attention/)
-  const items = page.locator('.attention li')
-  await soon(() => items.filter({ hasText: 'Only 5 of 6' }).locator('b').allInnerTexts(), ['30 contents'])
-  assert.equal(await items.count(), 12)
-  await page.getByRole('button', { name: 'Show all 14' }).click()
+  await reads('.answer .more', /1 condition needs attention/)
+  const items = page.locator('.conditions .cause')
+  await soon(() => items.filter({ hasText: 'Only 5 of 6' }).locator('.subject').allInnerTexts(), ['30 contents'])
+  assert.equal(await items.count(), 3)
+  await page.getByRole('button', { name: 'Show all 14 causes' }).click()
   await soon(() => items.count(), 14)
 })
 

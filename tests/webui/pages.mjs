@@ -1,6 +1,7 @@
 // All tests of pages over the mock of the API. In one process they share the browser and the built dashboard.
 import './shell.test.mjs'
 import './overview.test.mjs'
+import './conditions.test.mjs'
 import './files.test.mjs'
 import './uploads.test.mjs'
 import './content.test.mjs'

@@ -1,4 +1,5 @@
 // Worlds as the tests and the screenshots want them.
+import { condition } from './mock/conditions.mjs'
 import { config } from './mock/ffs.mjs'
 import * as make from './mock/names.mjs'
 import { World } from './mock/world.mjs'
@@ -53,6 +54,39 @@ export function done() {
   for (const b of w.tables.buckets.values()) if (b.state === 'init' && b.count) w.close(b.id)
   w.advance(12)
   return w
+}
+
+export function collection(w, name, fields = {}) {
+  const lastCompleteRun = { state: 'complete', started: w.clock - 7_500_000, ended: w.clock - 7_200_000, problem: '' }
+  const made = {
+    id: make.uuid(), name, owner: 'local', created: w.startedAt, files: 1200, entries: 1234, size: 310 * MiB, oldVersions: 0, oldVersionsSize: 0,
+    verdict: 'safe', lastCompleteRun, incompleteRun: null, ...fields,
+  }
+  w.collections.push(made)
+  return made
+}
+
+export function backedUp() {
+  const w = done()
+  collection(w, 'papers', { files: 87, entries: 90, size: 41 * MiB })
+  collection(w, 'photos')
+  return w
+}
+
+/** A loss, a serious condition of a collection, and a warning. */
+export function troubled() {
+  const w = backedUp()
+  const [papers] = w.collections
+  papers.incompleteRun = { state: 'partial', started: w.clock - 60_000, failed: 2, problem: '' }
+  const id = w.addContent('gone.bin', 2 * MiB)
+  w.put('contents', { ...w.tables.contents.get(id), state: 'degraded', local: false, lost: true })
+  const problem = { code: 'io', message: '5 syncs in a row were not complete. The last one could not store 2 paths.' }
+  w.conditions.push(condition('sync-failing', { id: 'sync-failing:papers', kind: 'collection', subject: papers.id, name: 'papers', owner: 'local', problem }), condition('payments-paused'))
+  return w
+}
+
+export function unfunded() {
+  return Object.assign(empty(), { isFunded: false })
 }
 
 export function pinned() {

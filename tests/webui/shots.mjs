@@ -12,6 +12,11 @@ const tenant = (tab) => (w) => `#/ffs/${w.of.id}${tab}`
 
 const shots = [
   ['empty', 'empty', '#/'],
+  ['unfunded', 'unfunded', '#/'],
+  ['backed-up', 'backedUp', '#/'],
+  ['troubled', 'troubled', '#/'],
+  ['troubled-dark', 'troubled', '#/', dark],
+  ['troubled-narrow', 'troubled', '#/', { viewport: { width: 360, height: 1800 } }],
   ['empty-files', 'empty', '#/files'],
   ['working', 'working', '#/'],
   ['working-files', 'working', '#/files'],

@@ -2,6 +2,7 @@ import { render } from 'preact'
 import { App } from './shell/app'
 import { followAlerts } from './live/alerts'
 import { followRecovery } from './live/recovery'
+import { followStatus } from './live/status'
 import { followSummary } from './live/summary'
 import { listenToKeys } from './parts/keys'
 import { listenToDrops } from './upload/drop'
@@ -12,6 +13,7 @@ keepScroll()
 listenToKeys()
 listenToDrops()
 followSummary()
+followStatus()
 followRecovery()
 followAlerts()
 void begin()

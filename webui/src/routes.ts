@@ -1,6 +1,6 @@
 // The dashboard's own addresses are fragments (#/contents/7?x=y), so that no
 // path of the node's API is taken by a page and every page can be linked to.
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import { leaving } from './scroll'
 
 export interface Route { parts: string[]; query: URLSearchParams; text: string }
@@ -23,6 +23,8 @@ function safeDecode(part: string): string {
 
 export const route = signal<Route>(read())
 addEventListener('hashchange', () => (route.value = read()))
+
+export const isOnOverview = computed(() => route.value.parts.length === 0)
 
 export function link(...parts: string[]): string {
   return '#/' + parts.map(encodeURIComponent).join('/')

@@ -5,6 +5,7 @@ import { readFileSync, existsSync } from 'node:fs'
 import { dirname, extname, join, normalize } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as views from './views.mjs'
+import { merged, nextStep } from './conditions.mjs'
 import * as make from './names.mjs'
 import { FfsApi } from './ffsapi.mjs'
 
@@ -140,10 +141,14 @@ export class Mock {
     res.end()
   }
 
+  get isOperator() {
+    return !this.world.tables['ffs-instances'].has(this.world.ffs.tenant) && !this.world.user
+  }
+
   get_session({ req, res }) {
     const instance = this.world.tables['ffs-instances'].get(this.world.ffs.tenant)
     const signedIn = !!instance || (req.headers.cookie ?? '').includes('session=yes')
-    json(res, { owner: instance?.owner ?? 'local', admin: !instance, signedIn, tokenName: signedIn ? 'first' : '', instance: instance?.id ?? '', instanceName: instance?.name ?? '' })
+    json(res, { owner: instance?.owner ?? this.world.user ?? 'local', admin: this.isOperator, signedIn, tokenName: signedIn ? 'first' : '', instance: instance?.id ?? '', instanceName: instance?.name ?? '' })
   }
 
   delete_session({ res }) {
@@ -163,11 +168,12 @@ export class Mock {
       { name: 'seed-words', status: this.world.seedNeverShown ? 'warning' : 'ok', detail: 'There is no record that the seed words were ever shown.', fix: 'Run `weir wallet seed show --yes`.' },
       { name: 'payer', status: 'ok', detail: 'The paying address derives from the seed.', fix: '' },
     ]
+    if (this.world.conditions.some((c) => c.code === 'payments-paused')) checks.push({ name: 'payments', status: 'warning', detail: 'Payments are paused.', fix: '' })
     json(res, { enabled: true, recoverableAsOf: 1767323045000, upToDate: true, interval: 20160, pieces: [], checks })
   }
 
-  get_collections({ res }) {
-    json(res, { items: [], next: null })
+  get_collections({ res, query }) {
+    json(res, page([...this.world.collections], (c) => c.name, query, this.world.revision))
   }
 
   async post_collections({ req, res }) {
@@ -190,7 +196,36 @@ export class Mock {
   }
 
   get_summary({ res, tables }) {
-    json(res, views.summary(tables))
+    if (this.world.summaryError) throw new Problem(500, 'io', this.world.summaryError)
+    json(res, views.summary(tables, this.world))
+  }
+
+  conditions() {
+    const items = merged(views.causes(this.world.tables, this.world))
+    return { items, serious: items.filter((c) => c.severity === 'serious' && !c.muted).length }
+  }
+
+  get_conditions({ res }) {
+    json(res, this.conditions())
+  }
+
+  async post_conditions({ req, res, parts }) {
+    const { condition: id, for: seconds } = JSON.parse(await bodyOf(req))
+    const find = () => this.conditions().items.find((c) => c.id === id)
+    if (!find()) throw new Problem(404, 'not-found', 'There is no such condition.')
+    if (parts[0] === 'mute') this.world.mutes.set(id, seconds ? this.world.clock + seconds * 1000 : 0)
+    else this.world.mutes.delete(id)
+    json(res, find())
+  }
+
+  get_status({ res }) {
+    const { verdict, asOf, keptUntil, contents } = views.summary(this.world.tables, this.world)
+    const { items, serious } = this.conditions()
+    const bill = keptUntil ? { market: '90000000000000000', warm: '48200000000000000' } : { market: '0', warm: '0' }
+    json(res, {
+      verdict, asOf, keptUntil, contents, conditions: items, serious, bill: this.isOperator ? bill : null,
+      encrypted: this.world.isEncrypted, nextStep: nextStep(this.world, this.isOperator, contents),
+    })
   }
 
   get_flow({ res, query }) {

@@ -1,4 +1,6 @@
 // What the API makes of the tables: the answers of GET.
+import { condition, sorted } from './conditions.mjs'
+
 const lost = ['failed', 'slashed', 'expired', 'rejected']
 
 export function dealsOfContent(t, c) {
@@ -25,7 +27,29 @@ function attention(t) {
     one.kind === 'piece' ? same.pieces++ : same.count++
     causes.set(cause, one.kind === 'piece' ? { ...one, count: same.count, pieces: same.pieces } : same)
   }
-  return [...causes.values()]
+  return [...causes.values()].map(classified)
+}
+
+function classified(cause) {
+  if (cause.kind === 'config') return condition('config-unmet', cause)
+  const code = ['needs-approval', 'insufficient-funds'].includes(cause.problem.code) ? 'data-blocked' : 'data-waiting'
+  return condition(code, { ...cause, id: `${code}:${cause.problem.code}` })
+}
+
+/** The causes that the tables show, and at the present those of `world.conditions`. */
+export function causes(t, world) {
+  const totals = (code, message, has) => {
+    const count = [...t.contents.values()].filter(has).length
+    return count > 0 ? [condition(code, { kind: 'contents', count, problem: { code: 'precondition', message } })] : []
+  }
+  const found = [
+    ...attention(t),
+    ...totals('data-lost', 'Neither this node nor any provider has all of the data.', (c) => c.verdict === 'lost'),
+    ...totals('data-at-risk', 'Some contents have fewer sound copies than they need.', (c) => c.verdict === 'at-risk' && !c.owner.startsWith('ffs/')),
+  ]
+  if (t !== world.tables) return sorted(found)
+  const withHistory = (c) => ({ ...c, since: c.since || world.startedAt, muted: world.mutes.has(c.id), mutedUntil: world.mutes.get(c.id) ?? 0 })
+  return sorted([...found, ...world.conditions].map(withHistory))
 }
 
 function troubles(t) {
@@ -46,7 +70,7 @@ function unrepaired(t) {
     .map((c) => ({ kind: 'config', subject: c.cid, name: c.name, owner: c.owner, problem, action: 'push' }))
 }
 
-export function summary(t) {
+export function summary(t, world) {
   const all = [...t.contents.values()].filter((c) => c.state !== 'removed')
   const partOf = (c) => (c.lost ? 'lost' : c.state === 'degraded' || c.atRisk ? 'underReplicated' : c.state === 'active' ? 'replicated' : c.use === 'stage' || c.state === 'failed' ? 'unprotected' : 'inProgress')
   const health = Object.fromEntries(['replicated', 'underReplicated', 'inProgress', 'lost', 'unprotected'].map((part) => [part, sum(all.filter((c) => partOf(c) === part))]))
@@ -55,8 +79,11 @@ export function summary(t) {
   const deals = {}
   for (const d of t.deals.values()) deals[d.state] = (deals[d.state] ?? 0) + 1
   const buckets = [...t.buckets.values()]
+  const found = causes(t, world)
+  const verdict = ['lost', 'at-risk', 'unprotected', 'in-progress'].find((worst) => all.some((c) => c.verdict === worst)) ?? 'safe'
   return {
-    contents: sum(all), health, attention: attention(t), needs: attention(t).length, unrepaired: unrepaired(t).length, byState, deals,
+    verdict, asOf: world.clock, keptUntil: deals.active ? world.startedAt + 500 * 86_400_000 : 0,
+    contents: sum(all), health, attention: found.slice(0, 100), needs: found.length, unrepaired: unrepaired(t).length, byState, deals,
     buckets: {
       open: buckets.filter((b) => b.state === 'init' && b.ready === 'open').length,
       ready: buckets.filter((b) => b.state === 'init' && b.ready !== 'open').length,

@@ -33,6 +33,12 @@ export class World {
     /// Of this node alone: no events, no past.
     this.pins = new Map()
     this.freeBytes = 181 * 2 ** 30
+    // These change without a transaction. `mutes` maps a condition's id to the end of its mute, or to 0.
+    this.conditions = []
+    this.mutes = new Map()
+    this.collections = []
+    this.isFunded = true
+    this.isEncrypted = true
     for (let i = 0; i < 8; i++) this.addProvider(`t0${1000 + i}`, i)
   }
 

@@ -1,11 +1,13 @@
 // The totals that the overview and the counters show. Asked for again when
-// something was committed, at most once a second.
+// something was committed, at most once a second. Conditions also change without a commit, so they are polled too.
 import { computed, effect, signal } from '@preact/signals'
-import { ApiError, asError, at, get } from '../api/http'
+import type { Conditions } from '../api/generated'
+import { ApiError, asError, at, get, getNow } from '../api/http'
 import type { Flow, Summary } from '../api/types'
 import { onReturn } from './again'
 import { generation, onNode, onTransaction } from './feed'
 import { node } from './node'
+import { poll } from './poll'
 import { throttle } from './throttle'
 
 export const summary = signal<Summary | null>(null)
@@ -15,12 +17,26 @@ export const flow = signal<Flow | null>(null)
 let asked = 0
 let answered = 0
 
-async function loadSummary(): Promise<void> {
+const pollMs = 10_000
+/** A node that hangs must not leave its last verdict on the page. A past revision may take longer. */
+const timeoutMs = 60_000
+
+/** The summary lists at most 100 causes, so one condition with many causes could hide the others. */
+async function readPresent(): Promise<Summary> {
+  const timeout = AbortSignal.timeout(timeoutMs)
+  const found = await getNow<Summary>('/summary', {}, timeout)
+  if (found.needs <= found.attention.length) return found
+  const { items } = await getNow<Conditions>('/conditions', {}, timeout)
+  const listed = new Set(found.attention.map((cause) => cause.id))
+  return { ...found, attention: [...found.attention, ...items.filter((item) => !listed.has(item.id))] }
+}
+
+export async function loadSummary(): Promise<void> {
   const number = ++asked
   const then = at.peek()
   const overtaken = () => at.peek() !== then || number < answered
   try {
-    const answer = await get<Summary>('/summary')
+    const answer = await (then === null ? readPresent() : get<Summary>('/summary'))
     if (overtaken()) return
     answered = number
     summary.value = answer
@@ -57,6 +73,9 @@ export function followSummary(): void {
   })
   // Its hour goes on where nothing happens, too.
   onNode(throttle(60_000, () => at.peek() === null && void loadFlow()))
+  // A change of the node's figures, such as its free space, often comes with a change of the conditions.
+  onNode(throttle(pollMs, () => at.peek() === null && !document.hidden && totals()))
+  poll(() => pollMs, async () => void (at.peek() === null && (await loadSummary())))
   onReturn(() => summaryError.peek(), totals)
   effect(() => {
     void at.value

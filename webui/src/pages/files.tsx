@@ -45,7 +45,7 @@ const contentItem = converter((c: Content): Item => ({
 const collectionItem = converter((c: CollectionWithVerdict): Item => ({
   key: `collection/${c.id}`, name: c.name, kind: 'collection', href: folderLink(c.id), data: '', archive: { collection: c.id },
   target: nameForCommand(c), notes: [!!c.incompleteRun && 'Sync not complete', c.oldVersionsSize > 0 && `${bytes(c.oldVersionsSize)} in old versions`],
-  size: c.size, files: c.entries, modified: c.created, owner: c.owner, verdict: c.verdict, ...datesOf(c), problem: c.problem, choices: () => collectionChoices(c),
+  size: c.size, files: c.files, modified: c.created, owner: c.owner, verdict: c.verdict, ...datesOf(c), problem: c.problem, choices: () => collectionChoices(c),
 }))
 
 const datasetItem = converter((set: DatasetWithVerdict): Item => ({

@@ -1,0 +1,21 @@
+// The node's conditions, as the summary lists them. The dashboard has no test of health of its own.
+import { computed } from '@preact/signals'
+import type { Attention } from '../api/types'
+import { summary } from './summary'
+
+/** The most urgent cause, with all causes that share its id. */
+export type Condition = Attention & { causes: Attention[] }
+
+/** The most urgent first, and the muted ones last. */
+export const conditions = computed(() => {
+  const byId = new Map<string, Condition>()
+  for (const cause of summary.value?.attention ?? []) {
+    if (!byId.has(cause.id)) byId.set(cause.id, { ...cause, causes: [] })
+    byId.get(cause.id)!.causes.push(cause)
+  }
+  return [...byId.values()]
+})
+
+export const needsAttention = (c: Condition) => c.severity !== 'notice' && !c.muted
+
+export const attentionCount = computed(() => conditions.value.filter(needsAttention).length)

@@ -1,0 +1,54 @@
+// How long providers keep the data if the node does nothing more, what it costs, and whether new data is encrypted.
+import type { Summary } from '../../api/types'
+import { useResource } from '../../live/resource'
+import { session } from '../../live/session'
+import { nodeStatus, statusError } from '../../live/status'
+import { Facts, When } from '../../parts/text'
+import { fil, usdfc } from '../../words/amounts'
+
+/** The node reads the deals of every piece for a response. */
+const sharePaceMs = 10_000
+
+function Amounts({ lines }: { lines: (string | false)[] }) {
+  return <>{lines.some(Boolean) ? lines.map((line) => line && <p key={line}>{line}</p>) : 'Nothing yet'}</>
+}
+
+function Share() {
+  const { value, error } = useResource<{ cost: string; rent: string }>('/cost', ['deal', 'content'], {}, sharePaceMs)
+  if (!value) return <>{error ? 'Unknown' : '…'}</>
+  return <Amounts lines={[value.cost !== '0' && `${fil(value.cost)} for the current deals`, value.rent !== '0' && `${usdfc(value.rent)} a month in rent`]} />
+}
+
+function Bill() {
+  const bill = nodeStatus.value?.bill
+  if (!bill) return <>{nodeStatus.value || statusError.value ? 'Unknown' : '…'}</>
+  return (
+    <Amounts lines={[
+      bill.warm !== '0' && `${usdfc(bill.warm)} for warm storage and fees`,
+      bill.market !== '0' && `${fil(bill.market)} for market deals, without gas`,
+    ]} />
+  )
+}
+
+function KeptUntil({ s }: { s: Summary }) {
+  if (!s.keptUntil) return <>No provider has a copy</>
+  return <><When ms={s.keptUntil} /> <span class="quiet line">if the node does nothing more</span></>
+}
+
+function encryptionText(): string {
+  if (!nodeStatus.value) return statusError.value ? 'Unknown' : '…'
+  return nodeStatus.value.encrypted ? 'On for new data' : 'Off: providers can read new data'
+}
+
+export function Terms({ s }: { s: Summary }) {
+  return (
+    <section aria-label="Term, cost and encryption">
+      <h2>Term, cost and encryption</h2>
+      <Facts rows={[
+        ['Kept until', <KeptUntil s={s} />],
+        session.value?.admin ? ['Monthly bill', <Bill />] : ['Your share', <Share />],
+        ['Encryption', encryptionText()],
+      ]} />
+    </section>
+  )
+}
