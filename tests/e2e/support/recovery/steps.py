@@ -97,6 +97,6 @@ def providers_by_piece(deals: dict[int, Json]) -> dict[str, list[str]]:
 
 
 def provider_files(cluster: Cluster, piece: str) -> list[pathlib.Path]:
-    files = [path for path in sorted(cluster.devnet.folder.rglob(f"{piece}*")) if path.is_file()]
+    files = [path for path in sorted(cluster.devnet.folder.rglob(f"{piece}*")) if path.is_file() and path.parent.name != "leases"]
     check(files, f"no provider has {piece}")
     return files
