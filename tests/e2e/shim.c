@@ -1,9 +1,12 @@
 /* What a test cannot wait for, put before libc (LD_PRELOAD):
    SHIM_CLOCK=FILE   the wall clock is off by the seconds that FILE says
    SHIM_FILE=PATH    once a first part of this file was read, it is changed:
-   SHIM_CHANGE=cut   half of it goes; otherwise its last byte becomes another */
+   SHIM_CHANGE=cut   half of it goes; otherwise its last byte becomes another
+   SHIM_SYNCS=FILE   each sync adds its name to FILE, and does nothing else
+   SHIM_SYNC_FAILS   if it is set, syncfs fails */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -33,6 +36,34 @@ int clock_gettime(clockid_t id, struct timespec *out) {
     close(fd);
   }
   return done;
+}
+
+static int logged_sync(const char *name, int fd) {
+  const char *path = getenv("SHIM_SYNCS");
+  if (!path) {
+    int (*real)(int);
+    *(void **)&real = dlsym(RTLD_NEXT, name);
+    return real(fd);
+  }
+  int log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  dprintf(log, "%s\n", name);
+  close(log);
+  return 0;
+}
+
+int fsync(int fd) {
+  return logged_sync("fsync", fd);
+}
+
+int fdatasync(int fd) {
+  return logged_sync("fdatasync", fd);
+}
+
+int syncfs(int fd) {
+  if (!getenv("SHIM_SYNC_FAILS"))
+    return logged_sync("syncfs", fd);
+  errno = EIO;
+  return -1;
 }
 
 static void change_after_reading(int fd, ssize_t got) {

@@ -20,8 +20,8 @@ namespace fs = std::filesystem;
 /// Walks a UnixFS tree and passes its entries to a `tree_writer`. A lost entry of a folder does not stop the others.
 class tree_extraction {
 public:
-  tree_extraction(context& c, block_source& blocks)
-      : writer{c, write_style::extraction}, c_{c}, blocks_{blocks}, tree_{blocks} {}
+  tree_extraction(context& c, block_source& blocks, output_sync& disks)
+      : writer{c, write_style::extraction, disks}, c_{c}, blocks_{blocks}, tree_{blocks} {}
 
   /// Writes to `out`, or under `name` in it if it is a folder and the node is not. Returns that path.
   result<fs::path> run(const unixfs::node_info& node, const std::string& name, const fs::path& out) {
@@ -151,12 +151,14 @@ private:
 };
 
 /// Writes one node and reports it: each lost path on standard error, then the result. Returns the exit status.
+/// It syncs before it reports, unless the caller passes `shared` to sync several nodes at once.
 int write_and_report(context& c, block_source& blocks, const unixfs::node_info& node, const std::string& name,
-                     const fs::path& out) {
-  tree_extraction made{c, blocks};
+                     const fs::path& out, output_sync* shared = nullptr) {
+  output_sync own;
+  tree_extraction made{c, blocks, shared != nullptr ? *shared : own};
   const auto at = made.run(node, name, out);
-  if (!at)
-    return c.fail(at.error());
+  if (const auto synced = own.finish(at ? status{} : at.error()); !synced)
+    return c.fail(synced.error());
   const bool beside = out == "-"; // standard output has the file itself
   if (c.json()) {
     json::writer w;
@@ -202,10 +204,11 @@ result<int> extract_one(context& c, const fs::path& out) {
   return exit_status == 0 && !chose_part && !cars.damage.empty() ? 1 : exit_status;
 }
 
-result<int> extract_root(context& c, block_source& blocks, const cid& root, const fs::path& folder) {
+result<int> extract_root(context& c, block_source& blocks, const cid& root, const fs::path& folder,
+                         output_sync& disks) {
   WEIR_TRY(auto node, unixfs::stat_any(blocks, root));
   if (node.unixfs)
-    return write_and_report(c, blocks, node, {}, folder / root.text());
+    return write_and_report(c, blocks, node, {}, folder / root.text(), &disks);
   const auto path = folder / (root.text() + ".car");
   WEIR_TRY(auto file, whole_output::inside(path, c.given().has("force")));
   WEIR_TRY(auto car, export_car(root, blocks, file->part()));
@@ -229,13 +232,15 @@ result<int> extract_all(context& c, const fs::path& out) {
   auto roots = cars.graph.all_roots();
   if (roots.empty())
     return fail(errc::not_found, "The CAR has no blocks, so nothing was written.", c.argument(0));
-  int worst = std::max(cars.damage.empty() ? 0 : 1, extract_datasets(c, cars, roots, out));
+  output_sync disks;
+  int worst = std::max(cars.damage.empty() ? 0 : 1, extract_datasets(c, cars, roots, out, disks));
   for (const auto& root : roots) {
-    auto written = extract_root(c, *cars.blocks, root, out);
+    auto written = extract_root(c, *cars.blocks, root, out, disks);
     if (!written)
       written.error().message = (out / root.text()).string() + ": " + written.error().message;
     worst = std::max(worst, written ? *written : c.fail(written.error()));
   }
+  WEIR_CHECK(disks.finish());
   return worst;
 }
 

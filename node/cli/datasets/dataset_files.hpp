@@ -7,6 +7,8 @@
 
 namespace weir::cli {
 
+class output_sync;
+
 struct dataset_file {
   std::string path; ///< inside the data set, with escaped names
   std::string type; ///< file, dir or symlink
@@ -42,7 +44,8 @@ struct written_dataset {
   std::uint64_t files = 0, bytes = 0;
 };
 /// Writes the whole data set to the folder `out`. If some files are missing, it writes the others and fails.
-status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, written_dataset& written);
+status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, output_sync& disks,
+                     written_dataset& written);
 
 /// The data set at /datasets/ID of a node. `provider` and `from` limit the sources, unless they are empty.
 std::unique_ptr<dataset_files> open_node_files(const client& node, const std::string& route,

@@ -74,12 +74,13 @@ std::unique_ptr<stored_tree> open_dataset_tree(opened_dataset set) {
   return std::make_unique<dataset_tree>(std::move(set));
 }
 
-status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, written_dataset& written) {
+status write_dataset(context& c, dataset_files& files, const std::filesystem::path& out, output_sync& disks,
+                     written_dataset& written) {
   dataset_tree tree{{files.clone(), {}, {}}};
   WEIR_TRY(const auto top, tree.top(c.node()));
   progress bar{c.err(), error_is_terminal() && !c.json()};
   bar.start("extracting", top.size.value_or(0));
-  tree_download download{c, tree, bar};
+  tree_download download{c, tree, bar, disks};
   auto outcome = download.write_folder(top, out);
   written = {download.files(), download.bytes()};
   return outcome;

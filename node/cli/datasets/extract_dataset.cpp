@@ -103,7 +103,8 @@ void warn_of_split_files(context& c, block_source& blocks, const std::vector<cid
 
 } // namespace dataset_extraction
 
-int extract_datasets(context& c, opened_cars& cars, std::vector<cid>& roots, const std::filesystem::path& out) {
+int extract_datasets(context& c, opened_cars& cars, std::vector<cid>& roots, const std::filesystem::path& out,
+                     output_sync& disks) {
   dataset_extraction::shared_blocks blocks{*cars.blocks};
   const std::set<cid> present{roots.begin(), roots.end()};
   std::set<cid> extracted;
@@ -115,7 +116,7 @@ int extract_datasets(context& c, opened_cars& cars, std::vector<cid>& roots, con
       continue;
     const auto folder = out / root.text();
     written_dataset written;
-    if (const auto outcome = write_dataset(c, files, folder, written); !outcome)
+    if (const auto outcome = write_dataset(c, files, folder, disks, written); !outcome)
       exit_status = std::max(exit_status, c.fail(outcome.error()));
     else
       for (const auto& source : listed)

@@ -69,9 +69,10 @@ result<int> get(context& c) {
   WEIR_TRY(const auto top, tree->top(c.node()));
   progress bar{c.err(), error_is_terminal() && !c.json()};
   bar.start("getting", total_size(c, name, top));
-  tree_download download{c, *tree, bar};
+  output_sync disks;
+  tree_download download{c, *tree, bar, disks};
   const auto out = output_name(c.given());
-  WEIR_CHECK(write_top(download, name, top, out));
+  WEIR_CHECK(disks.finish(write_top(download, name, top, out)));
   json::writer w;
   w.begin_object().member("cid", name.cid).member("bytes", download.bytes()).member("files", download.files());
   return report(c, bar, download, w, out);
@@ -120,11 +121,14 @@ result<int> retrieve(context& c) {
 
   progress bar{c.err(), error_is_terminal() && !c.json()};
   bar.start("retrieving", std::min(size - range.offset, range.max_length));
-  tree_download download{c, *tree, bar};
+  output_sync disks;
+  tree_download download{c, *tree, bar, disks};
+  status written;
   if (top.type == entry_type::file)
-    WEIR_CHECK(into_folder ? download.write_file(top, out, range) : download.write_named_file(top, named, range));
+    written = into_folder ? download.write_file(top, out, range) : download.write_named_file(top, named, range);
   else
-    WEIR_CHECK(top.type == entry_type::folder ? download.write_folder(top, out) : download.write_link(top, out));
+    written = top.type == entry_type::folder ? download.write_folder(top, out) : download.write_link(top, out);
+  WEIR_CHECK(disks.finish(written));
   json::writer w;
   w.begin_object().member("output", datasets::escape_name(out.string()));
   w.member("files", download.files()).member("bytes", download.bytes());

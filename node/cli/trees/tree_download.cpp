@@ -8,6 +8,7 @@
 #include <set>
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace weir::cli {
 
@@ -22,11 +23,32 @@ error differs_from_stored(const fs::path& at) {
   return fail(errc::already_exists, "The local file differs. Pass --force to overwrite it.", at.string());
 }
 
+/// Returns nothing unless a regular file is there. Only a link that the user named is followed.
+std::optional<struct stat> regular_file_at(const fs::path& at, bool is_named) {
+  struct stat local {};
+  if (at == "-" || (is_named ? ::stat(at.c_str(), &local) : ::lstat(at.c_str(), &local)) != 0
+      || !S_ISREG(local.st_mode))
+    return std::nullopt;
+  return local;
+}
+
+bool has_recorded_time(const tree_entry& file, const struct stat& local) {
+  const auto& mtime = file.attributes.mtime;
+  return mtime && mtime->seconds == local.st_mtim.tv_sec && mtime->nanoseconds == local.st_mtim.tv_nsec;
+}
+
+/// After a power cut, a file can have its size and time, and holes in place of the bytes that were not on the disk.
+bool has_holes(const fs::path& at, const struct stat& local) {
+  const auto file = open_descriptor(at, O_RDONLY | O_NONBLOCK);
+  const auto hole = file ? ::lseek(file->get(), 0, SEEK_HOLE) : -1;
+  return hole >= 0 && hole < local.st_size;
+}
+
 } // namespace
 
-tree_download::tree_download(context& c, stored_tree& tree, progress& bar)
+tree_download::tree_download(context& c, stored_tree& tree, progress& bar, output_sync& disks)
     : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")},
-      continues_{c.given().has("continue")}, writer_{c, write_style::download}, bar_{bar} {}
+      continues_{c.given().has("continue")}, writer_{c, write_style::download, disks}, bar_{bar} {}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
   if (out != "-")
@@ -39,17 +61,30 @@ status tree_download::write_file(const tree_entry& file, const fs::path& out, by
   return save(c_.node(), file, out, false, range);
 }
 
-/// An equal size and modification time decide. Otherwise the bytes are compared, unless the entry has no time and no
-/// CID either: that would download it.
+/// Deletes what a power cut has left of a download: an empty file, or one with the recorded time that has only the
+/// first bytes. Neither has anything that the stored file lacks.
+status tree_download::remove_if_truncated(client& node, const tree_entry& file, const fs::path& out, bool is_named) {
+  const auto local = regular_file_at(out, is_named);
+  if (!local || file.type != entry_type::file || static_cast<std::uint64_t>(local->st_size) >= file.size.value_or(0))
+    return {};
+  bool is_truncated = local->st_size == 0;
+  if (!is_truncated && !force_ && has_recorded_time(file, *local)) {
+    WEIR_TRY(is_truncated, reader_.starts_with_file(node, file, out));
+  }
+  std::error_code missing;
+  return is_truncated ? remove_file(fs::canonical(out, missing)) : status{};
+}
+
+/// An equal size and modification time decide, unless the file has holes. Otherwise the bytes are compared, unless the
+/// entry has no time and no CID either: that would download it.
 result<bool> tree_download::is_present(client& node, const tree_entry& file, const fs::path& out, bool is_named) {
-  struct stat local {};
-  if (out == "-" || (is_named ? ::stat(out.c_str(), &local) : ::lstat(out.c_str(), &local)) != 0
-      || !S_ISREG(local.st_mode))
+  WEIR_CHECK(remove_if_truncated(node, file, out, is_named));
+  const auto local = regular_file_at(out, is_named);
+  if (!local)
     return false;
-  const auto& mtime = file.attributes.mtime;
-  bool same = file.size == static_cast<std::uint64_t>(local.st_size)
-              && (mtime ? mtime->seconds == local.st_mtim.tv_sec && mtime->nanoseconds == local.st_mtim.tv_nsec
-                        : file.cid.empty());
+  bool same = file.size == static_cast<std::uint64_t>(local->st_size)
+              && (file.attributes.mtime ? has_recorded_time(file, *local) : file.cid.empty())
+              && !has_holes(out, *local);
   if (!same) {
     WEIR_TRY(same, reader_.is_same_file(node, file, out, true));
   }
@@ -61,6 +96,8 @@ result<bool> tree_download::is_present(client& node, const tree_entry& file, con
 status tree_download::save(client& node, const tree_entry& file, const fs::path& out, bool is_named, byte_range range) {
   WEIR_TRY(const bool present, continues_ ? is_present(node, file, out, is_named) : false);
   if (present) {
+    if (is_named || file.path.empty()) // the folders of a tree are noted when they are made
+      writer_.keep_file(out);
     note_written(file, out);
     const std::lock_guard lock{mutex_};
     ++skipped_;
@@ -115,6 +152,8 @@ void tree_download::note_written(const tree_entry& entry, const fs::path& out) {
 }
 
 status tree_download::write_further_name(const tree_entry& entry, const fs::path& out) {
+  if (continues_)
+    WEIR_CHECK(remove_if_truncated(c_.node(), entry, out, false));
   const auto first = linkable_.find(hard_link_key(entry));
   std::error_code missing;
   const bool may_stay =

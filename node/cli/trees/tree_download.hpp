@@ -14,8 +14,8 @@ inline const option continue_option{"continue", "", "skip the files that are alr
 
 class tree_download {
 public:
-  /// Follows --force, --continue and --all-attributes. The arguments outlive it.
-  tree_download(context& c, stored_tree& tree, progress& bar);
+  /// Follows --force, --continue and --all-attributes. The arguments outlive it. The caller finishes `disks`.
+  tree_download(context& c, stored_tree& tree, progress& bar, output_sync& disks);
 
   /// To a path that the user named, which may be "-", a link or a device.
   status write_named_file(const tree_entry& file, const std::string& out, byte_range range = {});
@@ -40,6 +40,7 @@ private:
   bool save_prefetched(client& node, const tree_entry& file, const std::filesystem::path& out);
   /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
+  status remove_if_truncated(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
   result<bool> is_present(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);
   /// Returns the error that ends the download, if there is one by now.
   status record(client& node, const tree_entry& entry, const status& outcome);

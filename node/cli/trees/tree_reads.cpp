@@ -164,17 +164,27 @@ result<bool> entry_reader::is_same_file(client& node, const tree_entry& file, co
     if (local_cid == file.cid)
       return true;
   }
+  return compare(node, file, opened, {});
+}
+
+result<bool> entry_reader::starts_with_file(client& node, const tree_entry& file, const std::filesystem::path& local) {
+  WEIR_TRY(auto opened, steady_file::open(local.string()));
+  return compare(node, file, opened, {.max_length = opened.size()});
+}
+
+result<bool> entry_reader::compare(client& node, const tree_entry& file, steady_file& local, byte_range range) {
   bool differs = false;
   bytes own;
-  const auto compared = read(node, file, [&](bytes_view data) -> status {
-    WEIR_CHECK(read_local_part(opened, data.size(), own));
+  const auto compare_next = [&](bytes_view data) -> status {
+    WEIR_CHECK(read_local_part(local, data.size(), own));
     differs = !std::ranges::equal(own, data);
     return differs ? status{fail(errc::cancelled)} : status{};
-  });
+  };
+  const auto compared = read(node, file, compare_next, range);
   if (!compared && !differs)
     return compared.error();
-  WEIR_CHECK(opened.unchanged());
-  return !differs && opened.position() == opened.size();
+  WEIR_CHECK(local.unchanged());
+  return !differs && local.position() == local.size();
 }
 
 bool is_safe_path(std::string_view path) {

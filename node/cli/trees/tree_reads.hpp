@@ -5,6 +5,10 @@
 #include <atomic>
 #include <filesystem>
 
+namespace weir {
+class steady_file;
+} // namespace weir
+
 namespace weir::cli {
 
 /// Repeats a request after an error that may pass: three times, within about five seconds. After eight requests in a
@@ -32,8 +36,12 @@ public:
   result<std::string> link_target(client& node, const tree_entry& link);
   /// Whether a local file has the entry's bytes. With `trust_cid`, an equal CID decides and nothing is downloaded.
   result<bool> is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local, bool trust_cid);
+  /// Whether the entry begins with the bytes of a shorter local file. It downloads that many.
+  result<bool> starts_with_file(client& node, const tree_entry& file, const std::filesystem::path& local);
 
 private:
+  result<bool> compare(client& node, const tree_entry& file, steady_file& local, byte_range range);
+
   stored_tree& tree_;
   request_retries retries_;
 };

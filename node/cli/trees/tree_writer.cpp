@@ -45,8 +45,8 @@ status check_relative_path(const std::string& path) {
   return {};
 }
 
-tree_writer::tree_writer(context& c, write_style style)
-    : c_{c}, is_download_{style == write_style::download}, force_{c.given().has("force")},
+tree_writer::tree_writer(context& c, write_style style, output_sync& disks)
+    : c_{c}, disks_{disks}, is_download_{style == write_style::download}, force_{c.given().has("force")},
       continues_{c.given().has("continue")}, attributes_{c.given().has("all-attributes")} {}
 
 tree_writer::~tree_writer() {
@@ -89,7 +89,13 @@ status tree_writer::make_folder(const output_path& at) const {
   } else if (::mkdirat(at.folder, at.name().c_str(), 0755) != 0 && (errno != EEXIST || at.is_named)) {
     return os_error(errno, "The folder cannot be created.", at.path);
   }
+  disks_.add(at);
   return {};
+}
+
+void tree_writer::keep_file(const fs::path& path) const {
+  std::error_code missing;
+  disks_.add({fs::canonical(path, missing).parent_path()});
 }
 
 result<file_descriptor> tree_writer::open_folder(const output_path& at) {
@@ -124,6 +130,8 @@ status tree_writer::write_file(const tree_entry& file, const output_path& out, c
     return already_taken(out.path);
   WEIR_TRY(const auto output, out.is_named ? whole_output::open(out.path, force_) : whole_output::begin(out, force_));
   const bool is_regular = !output->part().empty(), keeps_attributes = is_regular && is_whole;
+  if (is_regular)
+    disks_.add({output->part().parent_path() / ".", out.folder});
   if (is_regular && !is_download_)
     WEIR_CHECK(check_free_space(output->descriptor(), file.size.value_or(0), out.path));
   if (keeps_attributes) // a private file is private while it is written
@@ -166,6 +174,7 @@ status tree_writer::write_link(const tree_entry& link, const output_path& out, c
   WEIR_TRY(const auto parent, out.folder == AT_FDCWD ? open_folder({.path = out.path.parent_path(), .is_named = true})
                                                      : file_descriptor{});
   const int folder = parent ? parent.get() : out.folder;
+  disks_.add({out.path.parent_path() / ".", folder});
   const auto part = unfinished_name();
   if (::symlinkat(target.c_str(), folder, part.c_str()) != 0)
     return os_error(errno, "The link cannot be created.", out.path.filename());

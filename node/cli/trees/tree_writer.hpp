@@ -7,6 +7,7 @@
 #include "node/cli/context.hpp"
 #include "node/cli/tools/output.hpp"
 #include "node/cli/trees/attribute_restorer.hpp"
+#include "node/cli/trees/output_sync.hpp"
 
 #include <atomic>
 
@@ -24,14 +25,17 @@ class tree_writer {
 public:
   using byte_source = std::function<status(const byte_sink&)>;
 
-  /// Follows --force, --continue and --all-attributes. The context outlives it.
-  tree_writer(context& c, write_style style);
+  /// Follows --force, --continue and --all-attributes. The arguments outlive it. The caller finishes `disks` before it
+  /// reports success.
+  tree_writer(context& c, write_style style, output_sync& disks);
   ~tree_writer();
 
   /// Checks that all entries can be written into a folder that exists, so that none is replaced while another is not.
   status check_folder(const std::filesystem::path& out, const std::function<status(const stored_tree::visitor&)>& walk);
 
   status make_folder(const output_path& at) const;
+  /// Includes a file that is already there in the final sync. The command that wrote it may have been killed.
+  void keep_file(const std::filesystem::path& path) const;
   static result<file_descriptor> open_folder(const output_path& at);
   /// With --continue, deletes the unfinished files that a killed command has left. A running one has locked its own.
   void remove_unfinished_files(const std::filesystem::path& folder) const;
@@ -53,6 +57,7 @@ private:
   status name_link(int folder, const std::string& part, const std::string& name);
 
   context& c_;
+  output_sync& disks_;
   const bool is_download_, force_, continues_;
   attribute_restorer attributes_;
   std::atomic<std::uint64_t> files_{0};
