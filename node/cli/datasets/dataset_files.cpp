@@ -41,6 +41,11 @@ public:
     return node_.download(route_ + "/data/" + coded(path, true) + query_text(range), sink);
   }
 
+  std::string version() override {
+    const auto index = node_.get(route_).value_or({})["index"].text;
+    return index.empty() ? index : route_ + " " + index; // the route may name an earlier index
+  }
+
   std::string batch_dataset() const override {
     if (!provider_.empty() || !from_.empty())
       return {};

@@ -30,6 +30,8 @@ public:
   virtual status list(const std::string& folder, bool recursive, const visitor& visit) = 0;
   /// The range is inside the file.
   virtual status read(const std::string& path, std::uint64_t offset, std::uint64_t length, const byte_sink& sink) = 0;
+  /// Names the index that the files are read from. Empty if it is not known.
+  virtual std::string version() { return {}; }
   /// The data set's id, if a node reads the files and may choose their source.
   virtual std::string batch_dataset() const { return {}; }
 };

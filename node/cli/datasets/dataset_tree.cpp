@@ -38,6 +38,11 @@ public:
     return own_reader().read(file.source, offset, length, sink);
   }
 
+  std::string version_of(const tree_entry& file) override {
+    const auto index = own_reader().version();
+    return index.empty() ? index : index + "/" + file.source;
+  }
+
   /// The files may come from providers or from CARs, without a node.
   status check_reachable(client&) override { return {}; }
   std::string batch_dataset() const override { return set_.files->batch_dataset(); }

@@ -43,6 +43,8 @@ public:
 
   std::unique_ptr<dataset_files> clone() const override { return std::make_unique<network_files>(shared_); }
 
+  std::string version() override { return shared_->index.text(); }
+
   status load_pieces() {
     WEIR_TRY(const auto sources, sources_of(""));
     for (const auto& source : sources)

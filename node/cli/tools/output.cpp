@@ -73,8 +73,16 @@ result<std::unique_ptr<whole_output>> whole_output::begin(const output_path& at,
 }
 
 whole_output::~whole_output() {
-  if (!part_.empty())
+  if (!part_.empty() && owns_part_)
     ::unlinkat(folder_, part_.c_str(), 0);
+}
+
+void whole_output::continue_in(fs::path part, file_descriptor file) {
+  ::unlinkat(folder_, part_.c_str(), 0);
+  undo_.reset();
+  part_ = std::move(part);
+  fd_ = std::move(file);
+  owns_part_ = false;
 }
 
 status whole_output::write(bytes_view data) {
@@ -138,6 +146,13 @@ status check_replaceable(const fs::path& path) {
 
 std::string unfinished_name() {
   return ".weir-" + make_uuid().substr(24) + ".part";
+}
+
+bool is_temporary_name(std::string_view name, std::string_view suffix) {
+  constexpr std::string_view prefix = ".weir-";
+  constexpr std::size_t digits = 12;
+  return name.size() == prefix.size() + digits + suffix.size() && name.starts_with(prefix) && name.ends_with(suffix)
+         && name.substr(prefix.size(), digits).find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
 status give_name(int folder, const std::string& part, const std::string& name, bool force) {

@@ -46,6 +46,11 @@ public:
   /// Under its name; the rest when the system likes. For many files.
   status finish_soon();
 
+  /// Before the first write: uses this file, in the target's folder, in place of its own. It does not delete it.
+  void continue_in(std::filesystem::path part, file_descriptor file);
+
+  /// The target, after the links that `open` follows.
+  const std::filesystem::path& path() const { return path_; }
   int descriptor() const { return fd_.get(); }
   /// The file until it has its name, for who writes it by a path; empty when
   /// this is standard output, a pipe or a device.
@@ -59,7 +64,7 @@ private:
   std::filesystem::path path_, part_;
   std::optional<when_interrupted> undo_;
   file_descriptor fd_;
-  bool force_ = false;
+  bool force_ = false, owns_part_ = true;
   int folder_ = AT_FDCWD;
 };
 
@@ -77,6 +82,8 @@ status check_replaceable(const std::filesystem::path& path);
 
 /// For a file that is not whole yet: short, and nobody else's.
 std::string unfinished_name();
+/// Whether the name has the form of an `unfinished_name`, with this suffix.
+bool is_temporary_name(std::string_view name, std::string_view suffix = ".part");
 /// Moves a finished file to its name in the same folder; both relative to an
 /// open folder (AT_FDCWD is the present one). errc::already_exists.
 status give_name(int folder, const std::string& part, const std::string& name, bool force);

@@ -25,6 +25,9 @@ struct tree_entry {
   std::string extra{};                 ///< the text of `extra_attributes`
 };
 
+/// Passes bytes to a sink.
+using byte_feed = std::function<status(const byte_sink&)>;
+
 /// Every call takes the client of the calling thread. `read` may run on several threads.
 class stored_tree {
 public:
@@ -38,6 +41,8 @@ public:
   /// The range is inside the file. The sink may get the bytes after the range too.
   virtual status read(client& node, const tree_entry& file, std::uint64_t offset, std::uint64_t length,
                       const byte_sink& sink) = 0;
+  /// A text that changes whenever the file's bytes do. If it is empty, an unfinished download is not kept.
+  virtual std::string version_of(const tree_entry& file) { return file.cid; }
   /// Fails if nothing more can be read, because the node is gone.
   virtual status check_reachable(client& node) = 0;
   /// The data set in which `batch_name` is a path, if there is one.

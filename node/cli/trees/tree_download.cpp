@@ -3,6 +3,7 @@
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
 #include "node/cli/trees/file_batch.hpp"
+#include "node/cli/trees/partial_download.hpp"
 
 #include <algorithm>
 #include <set>
@@ -93,6 +94,15 @@ result<bool> tree_download::is_present(client& node, const tree_entry& file, con
   return same;
 }
 
+byte_sink tree_download::with_progress(const byte_sink& sink) {
+  return [this, &sink](bytes_view data) -> status {
+    WEIR_CHECK(sink(data));
+    const std::lock_guard lock{mutex_};
+    bar_.update(bytes_ += data.size());
+    return {};
+  };
+}
+
 status tree_download::save(client& node, const tree_entry& file, const fs::path& out, bool is_named, byte_range range) {
   WEIR_TRY(const bool present, continues_ ? is_present(node, file, out, is_named) : false);
   if (present) {
@@ -103,17 +113,17 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
     ++skipped_;
     return {};
   }
-  const auto read = [&](const byte_sink& write) {
-    const auto write_and_count = [&](bytes_view data) -> status {
-      WEIR_CHECK(write(data));
-      const std::lock_guard lock{mutex_};
-      bar_.update(bytes_ += data.size());
-      return {};
-    };
-    return reader_.read(node, file, write_and_count, range);
+  const auto resume = [&](const byte_feed& kept, const byte_sink& write) {
+    const auto replay = [&](const byte_sink& verify) { return kept ? kept(with_progress(verify)) : status{}; };
+    return reader_.read(node, file, with_progress(write), range, replay);
   };
   const bool is_whole = range.offset == 0 && range.max_length >= file.size.value_or(0);
-  WEIR_CHECK(writer_.write_file(file, {.path = out, .is_named = is_named}, read, is_whole));
+  const bool may_resume =
+      is_whole && file.is_unixfs && file.size >= partial_download::min_file_size && writer_.has_continue_option();
+  const auto version = may_resume ? tree_.version_of(file) : std::string{};
+  const output_path to{.path = out, .is_named = is_named};
+  WEIR_CHECK(version.empty() ? writer_.write_file(file, to, std::bind_front(resume, byte_feed{}), is_whole)
+                             : writer_.write_resumable_file(file, to, version, resume));
   note_written(file, out);
   const std::lock_guard lock{mutex_};
   if (!file.is_unixfs)
@@ -179,7 +189,7 @@ status tree_download::make_folders(const fs::path& out, const std::string& path)
 }
 
 /// Runs before anything is written into the folder, so that a private folder is private from the start.
-void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder) const {
+void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder) {
   if (const auto opened = tree_writer::open_folder({at}))
     attribute_restorer::protect(opened->get(), folder);
   writer_.remove_unfinished_files(at);
@@ -254,6 +264,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   std::ranges::stable_sort(links, {}, &tree_entry::type); // symbolic links come after all files
   for (const auto& link : links)
     WEIR_CHECK(record(c_.node(), link, write_further_name(link, out / link.path)));
+  if (failures_ == 0)
+    writer_.remove_unused_partial_files();
   // Last and from the inside, because writing into a folder changes its time, and its mode can forbid entering it.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
     if (const auto opened = tree_writer::open_folder({out / folder->path}))

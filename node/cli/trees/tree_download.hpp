@@ -10,7 +10,8 @@ namespace weir::cli {
 
 class crew;
 
-inline const option continue_option{"continue", "", "skip the files that are already there, and write the others"};
+inline const option continue_option{"continue", "",
+                                    "skip the files that are already there, and resume unfinished ones"};
 
 class tree_download {
 public:
@@ -32,11 +33,13 @@ public:
 
 private:
   status make_folders(const std::filesystem::path& out, const std::string& path);
-  void prepare_folder(const std::filesystem::path& at, const tree_entry& folder) const;
+  void prepare_folder(const std::filesystem::path& at, const tree_entry& folder);
   /// Makes a hard link if another name of the file has been written, and otherwise writes it.
   status write_further_name(const tree_entry& entry, const std::filesystem::path& out);
   void note_written(const tree_entry& entry, const std::filesystem::path& out);
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
+  /// Passes bytes on, and counts them for the progress bar.
+  byte_sink with_progress(const byte_sink& sink);
   bool save_prefetched(client& node, const tree_entry& file, const std::filesystem::path& out);
   /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);

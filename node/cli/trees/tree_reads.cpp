@@ -104,13 +104,19 @@ status request_retries::run(const std::function<status()>& attempt, const std::u
   }
 }
 
-status entry_reader::read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range) {
+status entry_reader::read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range,
+                          const byte_feed& kept) {
   const bool is_sized = file.size && file.is_unixfs;
   const auto rest = is_sized ? *file.size - std::min(range.offset, *file.size) : UINT64_MAX;
   const auto wanted = std::min(rest, range.max_length);
   const bool is_whole = range.offset == 0 && wanted == rest;
   std::uint64_t done = 0;
   file_checksum checksum{file};
+  if (kept)
+    WEIR_CHECK(kept([&](bytes_view data) {
+      done += data.size();
+      return checksum.add(data);
+    }));
   status sunk;
   const auto take = [&](bytes_view data) -> status {
     const bool has_excess = data.size() > wanted - done;

@@ -32,7 +32,9 @@ public:
 
   /// A retry continues after the bytes that the sink has. errc::corrupt if the bytes differ from the entry's size or
   /// checksum; the sink has then received them, so it must not keep them before this returns.
-  status read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range = {});
+  /// `kept` supplies the first bytes of a whole file. They count for the checksum, and the sink gets only the rest.
+  status read(client& node, const tree_entry& file, const byte_sink& sink, byte_range range = {},
+              const byte_feed& kept = {});
   result<std::string> link_target(client& node, const tree_entry& link);
   /// Whether a local file has the entry's bytes. With `trust_cid`, an equal CID decides and nothing is downloaded.
   result<bool> is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local, bool trust_cid);

@@ -1,6 +1,8 @@
 #include "node/cli/trees/tree_writer.hpp"
 
+#include "messages/types/units.hpp"
 #include "node/cli/tools/target_check.hpp"
+#include "node/cli/trees/partial_download.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 
 #include <cerrno>
@@ -17,12 +19,11 @@ namespace fs = std::filesystem;
 
 namespace {
 
-/// Whether `unfinished_name` can have made the name.
-bool is_unfinished_name(std::string_view name) {
-  constexpr std::string_view prefix = ".weir-", suffix = ".part";
-  constexpr std::size_t digits = 12;
-  return name.size() == prefix.size() + digits + suffix.size() && name.starts_with(prefix) && name.ends_with(suffix)
-         && name.substr(prefix.size(), digits).find_first_not_of("0123456789abcdef") == std::string_view::npos;
+/// A running command has locked its files.
+void remove_unless_locked(const fs::path& path) {
+  const auto file = open_descriptor(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
+    ::unlink(path.c_str());
 }
 
 /// A few blocks can make a file of any size.
@@ -71,8 +72,11 @@ status tree_writer::check_folder(const fs::path& out, const std::function<status
     const auto key = hard_link_key(entry);
     const bool needs_room =
         entry.type == entry_type::file && !extra_of(entry).is_sparse && (key.empty() || linked.insert(key).second);
+    auto room = needs_room ? entry.size.value_or(0) : 0;
+    if (room >= partial_download::min_file_size)
+      room -= std::min(room, partial_download::size_for(to));
     if (std::error_code missing; !continues_ || !fs::exists(fs::symlink_status(to, missing)))
-      WEIR_CHECK(places.file(to, needs_room ? entry.size.value_or(0) : 0));
+      WEIR_CHECK(places.file(to, room));
     return false;
   });
   if (!listed && places.needs_force() && can_continue())
@@ -107,52 +111,98 @@ result<file_descriptor> tree_writer::open_folder(const output_path& at) {
   return folder;
 }
 
-void tree_writer::remove_unfinished_files(const fs::path& folder) const {
+void tree_writer::remove_unfinished_files(const fs::path& folder) {
   if (!continues_)
     return;
   std::error_code code;
   for (fs::directory_iterator next{folder.empty() ? "." : folder, code}; !code && next != fs::directory_iterator{};
        next.increment(code)) {
-    if (!is_unfinished_name(next->path().filename().native()))
-      continue;
-    const auto file = open_descriptor(next->path(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-    if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
-      ::unlink(next->path().c_str());
+    if (const auto name = next->path().filename(); is_temporary_name(name.native()))
+      remove_unless_locked(next->path());
+    else if (partial_download::is_own_name(name.native()))
+      partial_files_.push_back(next->path());
   }
 }
 
-status tree_writer::write_file(const tree_entry& file, const output_path& out, const byte_source& read, bool is_whole) {
+void tree_writer::remove_unused_partial_files() const {
+  for (const auto& path : partial_files_)
+    remove_unless_locked(path);
+}
+
+result<tree_writer::open_output> tree_writer::open_file(const tree_entry& file, const output_path& out) {
   if (is_download_ && !out.is_named)
     WEIR_CHECK(target_check{force_}.file(out.path, 0));
   struct stat existing {};
   const bool replaces = ::fstatat(out.folder, out.name().c_str(), &existing, AT_SYMLINK_NOFOLLOW) == 0;
   if (replaces && !force_ && !out.is_named)
     return already_taken(out.path);
-  WEIR_TRY(const auto output, out.is_named ? whole_output::open(out.path, force_) : whole_output::begin(out, force_));
-  const bool is_regular = !output->part().empty(), keeps_attributes = is_regular && is_whole;
+  WEIR_TRY(auto output, out.is_named ? whole_output::open(out.path, force_) : whole_output::begin(out, force_));
+  const bool is_regular = !output->part().empty();
   if (is_regular)
     disks_.add({output->part().parent_path() / ".", out.folder});
   if (is_regular && !is_download_)
     WEIR_CHECK(check_free_space(output->descriptor(), file.size.value_or(0), out.path));
+  return open_output{std::move(output), replaces};
+}
+
+status tree_writer::fill_file(const tree_entry& file, const open_output& to, const byte_feed& read, bool is_whole,
+                              const std::uint64_t& offset) {
+  auto& output = *to.output;
+  const bool keeps_attributes = !output.part().empty() && is_whole;
   if (keeps_attributes) // a private file is private while it is written
-    attribute_restorer::protect(output->descriptor(), file);
+    attribute_restorer::protect(output.descriptor(), file);
   const bool is_sparse = keeps_attributes && extra_of(file).is_sparse;
   std::uint64_t written = 0;
   WEIR_CHECK(read([&](bytes_view data) {
-    const auto offset = std::exchange(written, written + data.size());
-    return is_sparse ? write_sparse(output->descriptor(), data, offset, out.path) : output->write(data);
+    const auto at = offset + std::exchange(written, written + data.size());
+    return is_sparse ? write_sparse(output.descriptor(), data, at, output.path()) : output.write(data);
   }));
   if (keeps_attributes)
-    attributes_.apply(output->descriptor(), file);
+    attributes_.apply(output.descriptor(), file);
   // A power loss must not cost the old file.
-  WEIR_CHECK(replaces && is_download_ ? output->finish() : output->finish_soon());
+  WEIR_CHECK(to.replaces && is_download_ ? output.finish() : output.finish_soon());
   ++files_;
   return {};
 }
 
+status tree_writer::write_file(const tree_entry& file, const output_path& out, const byte_feed& read, bool is_whole) {
+  WEIR_TRY(const auto to, open_file(file, out));
+  return fill_file(file, to, read, is_whole, 0);
+}
+
+status tree_writer::write_resumable_file(const tree_entry& file, const output_path& out, const std::string& version,
+                                         const resuming_feed& read) {
+  WEIR_TRY(const auto to, open_file(file, out));
+  const auto partial = to.output->part().empty() ? nullptr : partial_download::attach(*to.output, version);
+  if (!partial)
+    return fill_file(file, to, std::bind_front(read, byte_feed{}), true, 0);
+  std::uint64_t offset = 0;
+  const auto replay = [&](const byte_sink& sink) -> status {
+    if (continues_)
+      WEIR_CHECK(partial->replay(sink));
+    WEIR_CHECK(partial->truncate());
+    offset = partial->kept_size();
+    return {};
+  };
+  const auto read_rest = [&](const byte_sink& write) {
+    return read(replay, [&](bytes_view data) -> status {
+      WEIR_CHECK(write(data));
+      return partial->note_written(data);
+    });
+  };
+  auto outcome = fill_file(file, to, read_rest, true, offset);
+  if (outcome || outcome.error().code == errc::corrupt || outcome.error().code == errc::disk_full)
+    partial->discard();
+  if (partial->kept_size() == 0)
+    return outcome;
+  auto e = outcome.error();
+  e.message += " The first " + size_text(partial->kept_size()) + " are kept, and --continue resumes after them.";
+  return e;
+}
+
 /// A file without a name changes its folder once, where a temporary name does so three times. It needs a recorded mode,
 /// because Linux before 6.0 may ignore the umask for it.
-bool tree_writer::try_write_new_file(const tree_entry& file, const fs::path& out, const byte_source& read) {
+bool tree_writer::try_write_new_file(const tree_entry& file, const fs::path& out, const byte_feed& read) {
   if (force_ || !file.attributes.mode || extra_of(file).is_sparse)
     return false;
   const file_descriptor unnamed{::open(out.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};

@@ -23,7 +23,8 @@ status check_relative_path(const std::string& path);
 /// Files may be written on several threads.
 class tree_writer {
 public:
-  using byte_source = std::function<status(const byte_sink&)>;
+  /// Reads the bytes that an earlier download has kept, unless that function is empty, and passes the rest to the sink.
+  using resuming_feed = std::function<status(const byte_feed& kept, const byte_sink&)>;
 
   /// Follows --force, --continue and --all-attributes. The arguments outlive it. The caller finishes `disks` before it
   /// reports success.
@@ -38,12 +39,18 @@ public:
   void keep_file(const std::filesystem::path& path) const;
   static result<file_descriptor> open_folder(const output_path& at);
   /// With --continue, deletes the unfinished files that a killed command has left. A running one has locked its own.
-  void remove_unfinished_files(const std::filesystem::path& folder) const;
+  /// Those that can be resumed are only noted.
+  void remove_unfinished_files(const std::filesystem::path& folder);
+  /// Deletes the noted files that no download has used. Call it when all entries of a folder have been written.
+  void remove_unused_partial_files() const;
 
   /// A part of a file gets no attributes.
-  status write_file(const tree_entry& file, const output_path& out, const byte_source& read, bool is_whole = true);
+  status write_file(const tree_entry& file, const output_path& out, const byte_feed& read, bool is_whole = true);
+  /// Writes a whole file as a `partial_download` of this version, which --continue resumes.
+  status write_resumable_file(const tree_entry& file, const output_path& out, const std::string& version,
+                              const resuming_feed& read);
   /// The fast path for a new file whose bytes are in memory. If it returns false, it has left nothing behind.
-  bool try_write_new_file(const tree_entry& file, const std::filesystem::path& out, const byte_source& read);
+  bool try_write_new_file(const tree_entry& file, const std::filesystem::path& out, const byte_feed& read);
   status write_link(const tree_entry& link, const output_path& out, const std::string& target);
   /// Returns false if the file system refuses it.
   result<bool> write_hard_link(const tree_entry& entry, const std::filesystem::path& first,
@@ -51,9 +58,19 @@ public:
 
   attribute_restorer& attributes() { return attributes_; }
   std::uint64_t files() const { return files_; }
-  bool can_continue() const { return !continues_ && c_.which().find_option("continue") != nullptr; }
+  bool has_continue_option() const { return c_.which().find_option("continue") != nullptr; }
+  bool can_continue() const { return !continues_ && has_continue_option(); }
 
 private:
+  struct open_output {
+    std::unique_ptr<whole_output> output;
+    bool replaces = false;
+  };
+
+  result<open_output> open_file(const tree_entry& file, const output_path& out);
+  /// `offset` is the number of bytes that the output has when the first ones arrive.
+  status fill_file(const tree_entry& file, const open_output& to, const byte_feed& read, bool is_whole,
+                   const std::uint64_t& offset);
   status name_link(int folder, const std::string& part, const std::string& name);
 
   context& c_;
@@ -61,6 +78,7 @@ private:
   const bool is_download_, force_, continues_;
   attribute_restorer attributes_;
   std::atomic<std::uint64_t> files_{0};
+  std::vector<std::filesystem::path> partial_files_; ///< of the thread that walks the tree
 };
 
 } // namespace weir::cli
