@@ -10,6 +10,7 @@
 #include "actors/retrieval/download_plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/ask.hpp"
 #include "actors/support/timer.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
@@ -184,10 +185,12 @@ struct reader_state {
       return;
     }
     const auto range = r->reader->wanted();
-    self->request(parts.fetcher, fetch_timeout, fetch_range{*from, r->piece, range.offset, range.length})
-        .then([this, r, answer, who = from->provider](
-                  const chunk& fetched) { accept(r, answer, who, fetched ? bytes_view{*fetched} : bytes_view{}); },
-              [this, r, answer, who = from->provider](const caf::error& e) { retry(r, answer, who, from_caf(e)); });
+    ask_actor(self, own_timeout, parts.fetcher, fetch_range{*from, r->piece, range.offset, range.length})
+        .then([this, r, answer, who = from->provider](const result<chunk>& fetched) {
+          if (!fetched)
+            return retry(r, answer, who, fetched.error());
+          accept(r, answer, who, *fetched ? bytes_view{**fetched} : bytes_view{});
+        });
   }
 
   void accept(const read_ptr& r, const chunk_promise& answer, const address& who, bytes_view fetched) {

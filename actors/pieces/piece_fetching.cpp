@@ -9,6 +9,7 @@
 #include "actors/pieces/provider_sources.hpp"
 #include "actors/pieces/salvage.hpp"
 #include "actors/support/commit_steps.hpp"
+#include "actors/support/service/ask.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
@@ -167,9 +168,10 @@ void piece_fetching::next_source(const cid& id) {
   auto from = x.sources.front();
   x.sources.pop_front();
   auto into = shelf_->path_for(x.what).string() + ".fetch";
-  self_->request(fetcher_, download_time, fetch_piece{from, id, x.what.unpadded_size(), into})
-      .then([this, id, from, into](nothing) { verify(id, from, into); },
-            [this, id, from](const caf::error& e) { failed(id, from, from_caf(e)); });
+  ask_actor(self_, own_timeout, fetcher_, fetch_piece{from, id, x.what.unpadded_size(), into})
+      .then([this, id, from, into](const result<nothing>& fetched) {
+        fetched ? verify(id, from, into) : failed(id, from, fetched.error());
+      });
 }
 
 void piece_fetching::verify(const cid& id, const provider_endpoint& from, const std::filesystem::path& file) {
@@ -200,6 +202,10 @@ void piece_fetching::failed(const cid& id, const provider_endpoint& from, const 
   }
   downloads_[id].problems += " " + filecoin::to_text(from.provider) + ": " + e.message;
   count(from.provider, id, e);
+  downloads_[id].done.emplace_back([this, provider = from.provider, e](const status& from_another) {
+    if (from_another)
+      confirm_failure(self_, domain_.commits, provider, e);
+  });
   next_source(id);
 }
 

@@ -12,6 +12,14 @@ namespace weir {
 
 using records::fact;
 
+namespace {
+
+bool may_be_own_link(const error& e) {
+  return e.code == errc::unreachable || e.code == errc::timeout;
+}
+
+} // namespace
+
 result<std::vector<provider_endpoint>> sources_of(const records::reader& state, const cid& piece_id) {
   struct candidate {
     provider who;
@@ -70,7 +78,8 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
     return t;
   auto after = p->value;
   bool good = problem.code == errc::none;
-  ++(good ? after.retrievals_ok : after.retrievals_failed);
+  if (!may_be_own_link(problem))
+    ++(good ? after.retrievals_ok : after.retrievals_failed);
   t.update(*p, after);
   records::facts fields{fact("provider", filecoin::to_text(from)), fact("piece", piece_id)};
   if (!good)
@@ -78,6 +87,23 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
   fields.insert(fields.end(), details.begin(), details.end());
   t.say(good ? event_kind::retrieval_done : event_kind::retrieval_failed, filecoin::to_text(from), {}, fields);
   return t;
+}
+
+void confirm_failure(caf::scheduled_actor* self, const committer& commits, const address& provider_id,
+                     const error& problem) {
+  if (!may_be_own_link(problem))
+    return;
+  const auto build = [provider_id](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto before, newest.find<provider>(provider_id));
+    if (!before)
+      return t;
+    auto after = before->value;
+    ++after.retrievals_failed;
+    t.update(*before, after);
+    return t;
+  };
+  commits.commit_or_report(self, "cannot count a retrieval", build);
 }
 
 } // namespace weir

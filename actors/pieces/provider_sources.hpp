@@ -30,8 +30,13 @@ result<std::vector<fetch_range>> ranges_of(const records::reader& state, const b
                                            const std::set<address>& avoid = {}, piece_sources_cache* cache = nullptr);
 
 /// A retrieval went well, or did not: counted, with retrieval.done or retrieval.failed. `details` are added to the
-/// event.
+/// event. A failure that an outage of our own link can cause has the event, and is counted only by `confirm_failure`.
 result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece,
                                             const error& problem, const records::facts& details = {});
+
+/// Counts a failure that `count_retrieval` has left out. Call it when another provider has delivered the same bytes,
+/// which shows that our own link works.
+void confirm_failure(caf::scheduled_actor* self, const committer& commits, const address& provider_id,
+                     const error& problem);
 
 } // namespace weir

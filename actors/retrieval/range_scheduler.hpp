@@ -1,8 +1,10 @@
 #pragma once
 // Requests the ranges of one download from several providers at once. A range goes to another provider if one fails or
-// returns wrong bytes, and also if the reader has waited too long for it. Runs in the turns of one actor.
+// returns wrong bytes, and also if the reader waits for it while its provider is stalled or leaves most of the link
+// unused. A slow link of our own is no reason. Runs in the turns of one actor.
 #include "actors/pieces/provider_sources.hpp"
 #include "actors/support/domain.hpp"
+#include "messages/support/download_meter.hpp"
 
 #include <caf/actor_clock.hpp>
 
@@ -43,6 +45,7 @@ struct planned_range {
 
   // The scheduler's state.
   std::set<address> tried{}, running{};
+  std::map<address, error> failures{}; ///< that were recorded
   address first_provider{};
   bool is_done = false, is_awaited = false;
 };
@@ -60,12 +63,18 @@ public:
   void prioritize(const range_ptr& range);
 
 private:
-  std::optional<provider_endpoint> choose_provider(const planned_range& range);
+  std::optional<provider_endpoint> choose_provider(const cid& piece, const std::set<address>& excluded);
   std::size_t load_of(const address& provider) const;
   void request(const range_ptr& range);
   void on_response(const range_ptr& range, const address& from, const result<chunk>& data,
                    std::chrono::milliseconds elapsed);
-  void hedge_after(const range_ptr& range, std::chrono::milliseconds delay);
+  /// Judges the providers of an awaited range after each period, until it has arrived.
+  void watch(const range_ptr& range, std::chrono::milliseconds period);
+  /// Returns whether it has asked another provider for the range.
+  bool hedge_if_slow(const range_ptr& range, const download_counts& gained, std::chrono::milliseconds period);
+  /// Requests a few bytes from another provider, to learn whether the link can carry more.
+  void probe_link(const planned_range& range);
+  void note_rate(std::uint64_t size, std::chrono::milliseconds elapsed);
   /// Requests from other providers what only this one is working on.
   void replace_provider(const address& provider);
 
@@ -75,6 +84,9 @@ private:
   std::set<address> recorded_successes_;
   std::set<std::pair<address, cid>> recorded_failures_;
   std::chrono::milliseconds slowest_{1000}; ///< of the recent successful requests
+  std::uint64_t known_rate_ = 0; ///< bytes a second that the link has carried for one request of this download
+  std::set<address> probed_;
+  bool has_probe_answered_ = false;
 };
 
 } // namespace weir

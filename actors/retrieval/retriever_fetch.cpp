@@ -3,6 +3,7 @@
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/ask.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/unixfs/folder_node.hpp"
@@ -11,7 +12,7 @@ namespace weir {
 
 namespace {
 
-constexpr std::chrono::seconds fetch_time{120}, read_ahead_lifetime{30};
+constexpr std::chrono::seconds read_ahead_lifetime{30};
 
 /// A file of the user that is not what it was: he can do something about it.
 bool names_a_file(const status& s, const cid& block) {
@@ -141,7 +142,11 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
         range.from.provider, range.piece, e,
         {records::fact("block", block), records::fact("offset", range.offset), records::fact("length", range.length)});
     next_source(r, block, damaged, sources, problems + " " + filecoin::to_text(range.from.provider) + ": " + e.message,
-                done);
+                [this, from = range.from.provider, e, done](const status& from_another) {
+                  if (from_another)
+                    confirm_failure(self, d.commits, from, e);
+                  done(from_another);
+                });
   };
   read_ahead.fetch(range, [this, r, block, damaged, range, failed, done](const result<chunk>& data) {
     if (!data)
@@ -161,8 +166,7 @@ void retriever_state::post(std::function<void()> work) {
 range_read_ahead::ports retriever_state::read_ahead_ports() {
   return {
       [this](const fetch_range& range, const range_read_ahead::callback& done) {
-        self->request(parts.fetcher, fetch_time, range)
-            .then([done](const chunk& data) { done(data); }, [done](const caf::error& e) { done(from_caf(e)); });
+        ask_actor(self, own_timeout, parts.fetcher, range).then(done);
       },
       [this](const cid& id) {
         const auto found = d.look()->get<piece>(id);

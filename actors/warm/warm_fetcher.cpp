@@ -15,9 +15,6 @@ namespace weir::warm {
 
 namespace {
 
-constexpr std::chrono::seconds warm_range_timeout{120};
-constexpr std::chrono::minutes warm_piece_timeout{24 * 60};
-
 struct warm_fetcher_state {
   explicit warm_fetcher_state(fetcher_actor::pointer self) : self{self} {}
 
@@ -39,7 +36,7 @@ struct warm_fetcher_state {
         static_cast<std::uint32_t>(std::min<std::uint64_t>(wanted, copy.size - std::min(copy.size, request.offset)));
     bytes filled;
     if (request.length != 0) {
-      WEIR_AWAIT(auto data, ask_actor(self, warm_range_timeout, providers, request));
+      WEIR_AWAIT(auto data, ask_actor(self, own_timeout, providers, request));
       if (!data || request.length == wanted)
         co_return data;
       filled = *data;
@@ -52,7 +49,7 @@ struct warm_fetcher_state {
     const auto wanted = request.size;
     request.piece = copy.piece;
     request.size = std::min(wanted, copy.size);
-    WEIR_AWAIT_CHECK(ask_actor(self, warm_piece_timeout, providers, request));
+    WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, providers, request));
     const auto add_zeros = [path = request.into, wanted]() -> status {
       std::error_code failed;
       std::filesystem::resize_file(path, wanted, failed);

@@ -38,6 +38,7 @@ struct sync_call {
 } // namespace
 
 struct download::range_call {
+  std::uint64_t chunk = 0;
   std::uint64_t at = 0; ///< where the next byte goes
   std::uint64_t end = 0;
   std::uint64_t begin = 0;
@@ -63,8 +64,21 @@ std::uint64_t download::length_of(std::uint64_t chunk) const {
   return std::min(what_.chunk, what_.size - chunk * what_.chunk);
 }
 
-/// One byte a chunk in the file of marks; one of another size is of another
-/// download and counts for nothing.
+/// 0 is nothing and 1 is the whole chunk. A higher mark is one more than the number of complete steps.
+std::uint8_t download::mark_of(std::uint64_t chunk) const {
+  if (present_[chunk] == length_of(chunk))
+    return 1;
+  const auto steps = std::min<std::uint64_t>(present_[chunk] / mark_step(), UINT8_MAX - 1);
+  return static_cast<std::uint8_t>(steps == 0 ? 0 : steps + 1);
+}
+
+void download::set_present(std::uint64_t chunk, std::uint64_t size) {
+  received_ += size - std::exchange(present_[chunk], size); // wraps around for a decrease
+  unmarked_.insert(chunk);
+}
+
+/// One byte a chunk in the file of marks. If either file has another size, the marks are of another download and count
+/// for nothing.
 status download::open() {
   if (what_.size == 0 || what_.chunk == 0)
     return fail(errc::invalid_argument, "The size and the chunk size of a download must be greater than zero.",
@@ -73,7 +87,7 @@ status download::open() {
   WEIR_TRY(marks_, open_descriptor(marks_path_, O_RDWR | O_CREAT));
   bytes marks(chunks() + 1);
   WEIR_TRY(auto got, read_at(marks_.get(), marks, 0, marks_path_));
-  if (got != chunks()) {
+  if (got != chunks() || ::lseek(part_.get(), 0, SEEK_END) != static_cast<off_t>(what_.size)) {
     marks.assign(chunks(), 0);
     if (::ftruncate(marks_.get(), 0) != 0)
       return os_error(errno, "The download could not be started", marks_path_);
@@ -81,19 +95,24 @@ status download::open() {
   }
   if (::ftruncate(part_.get(), static_cast<off_t>(what_.size)) != 0)
     return os_error(errno, "Disk space for the download could not be allocated", part_path_);
-  for (std::uint64_t i = 0; i < chunks(); ++i)
+  present_.resize(chunks());
+  for (std::uint64_t i = 0; i < chunks(); ++i) {
     if (marks[i] != 1)
       missing_.insert(i);
-    else
-      received_ += length_of(i);
+    if (marks[i] != 0)
+      present_[i] = marks[i] == 1 ? length_of(i) : std::min((marks[i] - 1U) * mark_step(), length_of(i) - 1);
+    received_ += present_[i];
+  }
   return {};
 }
 
 void download::fill() {
+  if (!outcome_)
+    return sync_then_mark(true);
   if (what_.pauses && !over_ && !paused_ && !missing_.empty())
     if (const auto wait = what_.pauses->remaining(what_.url); wait.count() > 0)
-      return wait > max_retry_wait ? finish(refused_range(429, what_.url)) : pause_for(wait);
-  while (!over_ && !paused_ && !missing_.empty() && running_.size() < what_.parallel) {
+      return wait > max_retry_wait ? give_up(refused_range(429, what_.url)) : pause_for(wait);
+  while (!over_ && outcome_ && !paused_ && !missing_.empty() && running_.size() < what_.parallel) {
     auto chunk = *missing_.begin();
     missing_.erase(missing_.begin());
     fetch(chunk);
@@ -104,8 +123,9 @@ void download::fill() {
 
 void download::fetch(std::uint64_t chunk) {
   auto c = std::make_shared<range_call>();
-  c->begin = c->at = chunk * what_.chunk;
-  c->end = c->at + length_of(chunk);
+  c->chunk = chunk;
+  c->begin = c->at = chunk * what_.chunk + present_[chunk];
+  c->end = chunk * what_.chunk + length_of(chunk);
   http::client_request r;
   r.url = what_.url;
   r.fields = what_.fields;
@@ -130,7 +150,7 @@ void download::fetch(std::uint64_t chunk) {
 }
 
 void download::on_data(range_call& c, bytes_view data) {
-  if (over_ || !c.problem)
+  if (over_ || !outcome_ || !c.problem)
     return;
   if (data.size() > c.end - c.at) {
     c.problem = fail(errc::protocol, "The server sent more bytes than requested.", what_.url);
@@ -141,7 +161,9 @@ void download::on_data(range_call& c, bytes_view data) {
     return;
   }
   c.at += data.size();
-  received_ += data.size();
+  set_present(c.chunk, c.at - c.chunk * what_.chunk);
+  if (what_.on_received)
+    what_.on_received(data.size());
   this_run_ += data.size();
   if (this_run_ > what_.break_off_after && !std::exchange(breaking_off_, true))
     loop_.post([self = shared_from_this()] { self->cancel(); });
@@ -149,22 +171,24 @@ void download::on_data(range_call& c, bytes_view data) {
 
 void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s) {
   running_.erase(chunk);
-  if (over_ || breaking_off_)
+  if (over_ || !outcome_ || breaking_off_)
     return;
   if (s && c->at != c->end)
     s = fail(errc::protocol, "The server sent fewer bytes than requested.", what_.url);
   if (s) {
     failures_ = 0;
-    unmarked_.push_back(chunk);
-    if (unmarked_.size() >= chunks_per_sync)
+    if (++completed_ % chunks_per_sync == 0)
       sync_then_mark(false);
     fill();
     return;
   }
-  received_ -= c->at - c->begin;
+  if (!is_interruption(s.error().code) || c->at == c->end)
+    set_present(chunk, c->begin - chunk * what_.chunk);
+  else if (c->at - c->begin >= min_resumed_bytes)
+    failures_ = 0;
   missing_.insert(chunk);
   if (!passing(s.error().code) || (!paused_ && ++failures_ >= what_.attempts)) {
-    finish(s);
+    give_up(s.error());
     return;
   }
   if (paused_)
@@ -188,9 +212,10 @@ void download::sync_then_mark(bool last) {
   if (syncing_)
     return; // `last` comes back when the running one is through
   syncing_ = true;
-  auto chunks = std::move(unmarked_);
-  unmarked_.clear();
-  sync_call::run(loop_.raw(), part_.get(), [self = shared_from_this(), chunks, last](int code) {
+  std::map<std::uint64_t, std::uint8_t> marks;
+  for (const auto chunk : std::exchange(unmarked_, {}))
+    marks[chunk] = mark_of(chunk);
+  sync_call::run(loop_.raw(), part_.get(), [self = shared_from_this(), marks, last](int code) {
     self->syncing_ = false;
     if (self->over_)
       return;
@@ -198,17 +223,29 @@ void download::sync_then_mark(bool last) {
       self->finish(os_error(-code, "The download could not be synced to disk", self->part_path_));
       return;
     }
-    for (auto chunk : chunks)
-      if (auto s = write_all_at(self->marks_.get(), bytes{1}, chunk, self->marks_path_); !s)
+    for (const auto& [chunk, mark] : marks)
+      if (auto s = write_all_at(self->marks_.get(), bytes{mark}, chunk, self->marks_path_); !s)
         return self->finish(s);
     if (last && self->unmarked_.empty())
-      return self->finish({});
+      return self->finish(self->outcome_);
     self->fill();
   });
 }
 
 void download::cancel() {
   finish(fail(errc::cancelled, "The download was cancelled.", what_.url));
+}
+
+void download::give_up(const error& why) {
+  if (over_ || !outcome_)
+    return;
+  outcome_ = why;
+  timer_.reset();
+  const auto self = shared_from_this();
+  for (const auto& [chunk, call] : std::exchange(running_, {}))
+    if (call)
+      call->cancel();
+  unmarked_.empty() && !syncing_ ? finish(why) : sync_then_mark(true);
 }
 
 void download::finish(status s) {

@@ -1,12 +1,12 @@
 #pragma once
 // Downloads a file of known size by parallel ranges and takes up a broken
 // download where it stopped. While unfinished the bytes lie in `into + ".part"`
-// and the finished chunks are marked in `into + ".done"` (after a sync of the
+// and `into + ".done"` marks how much of each chunk is there (after a sync of the
 // bytes); at the end the file is synced and renamed. What was downloaded is
 // not looked at: the caller verifies it.
 //
 // After a failure no new range starts until a pause has passed; ranges that fail
-// meanwhile belong to the same round. After `attempts` failed rounds in a row
+// meanwhile belong to the same round. After `attempts` rounds in a row without progress
 // the whole download fails and can be started again. Errors:
 // unreachable, timeout, protocol (not 206 with exactly the range), not_found
 // (404), unauthenticated (401, 403), io, disk_full, cancelled.
@@ -34,6 +34,7 @@ struct download_request {
   std::uint64_t break_off_after = UINT64_MAX;
   /// If set, no range starts before a Retry-After has passed. One of more than a minute fails the download.
   std::shared_ptr<http::retry_after_gate> pauses = {};
+  std::function<void(std::size_t)> on_received = {}; ///< gets the number of bytes as they arrive
 };
 
 /// Loop thread only, but for `received`.
@@ -45,6 +46,8 @@ public:
                                          done_function done);
   /// Ends it with `cancelled`; what was downloaded stays for the next time.
   void cancel();
+  /// Ends it with this error, after it has synced and marked all that has arrived.
+  void give_up(const error& why);
   const std::filesystem::path& into() const { return what_.into; }
   /// Bytes that are there, with those of earlier runs.
   std::uint64_t received() const { return received_.load(std::memory_order_relaxed); }
@@ -56,6 +59,9 @@ private:
   status open();
   std::uint64_t chunks() const { return (what_.size + what_.chunk - 1) / what_.chunk; }
   std::uint64_t length_of(std::uint64_t chunk) const;
+  std::uint64_t mark_step() const { return std::max<std::uint64_t>(1, what_.chunk / 256); }
+  std::uint8_t mark_of(std::uint64_t chunk) const;
+  void set_present(std::uint64_t chunk, std::uint64_t size);
   void fill();
   void pause_for(loop::milliseconds time);
   void fetch(std::uint64_t chunk);
@@ -72,7 +78,10 @@ private:
   file_descriptor part_, marks_;
   std::set<std::uint64_t> missing_; // chunks nobody fetches
   std::map<std::uint64_t, http::call_ptr> running_;
-  std::vector<std::uint64_t> unmarked_; // written, not yet synced
+  std::vector<std::uint64_t> present_; // the bytes at the start of each chunk that are there
+  std::set<std::uint64_t> unmarked_;   // changed since the last sync
+  std::uint64_t completed_ = 0;        // chunks of this run
+  status outcome_;                     // the error of `give_up`
   std::atomic<std::uint64_t> received_{0};
   std::uint64_t this_run_ = 0;
   int failures_ = 0; // in a row

@@ -2,7 +2,9 @@
 
 #include "adapters/deals/boost_client.hpp"
 #include "adapters/retrieval/download.hpp"
+#include "adapters/retrieval/partial_ranges.hpp"
 #include "adapters/retrieval/refusal.hpp"
+#include "messages/support/download_meter.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
 #include <algorithm>
@@ -20,8 +22,16 @@ struct trip {
   http::call_ptr call;
   std::shared_ptr<download> whole;
   std::function<void(const error&)> give_up;
+  bytes received; ///< of a range
+  std::optional<loop::timer> progress_timer;
+  download_counts counts; ///< at the start of the timer's period
+  bool is_too_slow = false;
 };
 using trip_ptr = std::shared_ptr<trip>;
+
+error too_slow(const std::string& url) {
+  return fail(errc::timeout, "The provider sent too little data in time. Check the node's link, and try again.", url);
+}
 
 struct fetcher_state {
   static constexpr const char* name = "fetcher";
@@ -63,6 +73,7 @@ struct fetcher_state {
 
   /// True: the trip goes on at its next address.
   bool goes_on(const trip_ptr& t, const error& why) {
+    t->progress_timer.reset();
     if (elsewhere(why.code) && (t->next < t->bases.size() || t->peer))
       return true;
     running.erase(t);
@@ -88,35 +99,86 @@ struct fetcher_state {
     return true;
   }
 
-  void ask_range(const trip_ptr& t, const fetch_range& what, caf::typed_response_promise<chunk> promise) {
+  /// Calls `stop` at the end of the first period in which the provider has made too little progress.
+  void watch_progress(const trip_ptr& t, const address& provider, loop::milliseconds period,
+                      const std::function<void(trip&)>& stop) {
+    const auto read = [provider] { return download_meter::of_process().read({provider}); };
+    const auto min_bytes = options.min_rate * static_cast<std::uint64_t>(period.count()) / 1000;
+    const auto check = [weak = std::weak_ptr{t}, read, min_bytes, stop] {
+      const auto watched = weak.lock();
+      if (!watched)
+        return;
+      const auto now = read();
+      const auto gained = now.since(std::exchange(watched->counts, now));
+      if (gained.own < min_bytes && (gained.total < min_bytes || gained.is_stalled()))
+        stop(*watched);
+    };
+    t->counts = read();
+    t->progress_timer.emplace(*loop).start(period, check, period);
+  }
+
+  void ask_range(const trip_ptr& t, const fetch_range& what, const caf::typed_response_promise<chunk>& promise) {
     if (awaits_transports(t, [this, what, promise](const trip_ptr& ready) { ask_range(ready, what, promise); }))
       return;
-    http::client_request r;
-    r.url = t->bases[t->next++] + "/piece/" + what.piece.text();
-    r.range = http::byte_range{what.offset, what.length};
-    r.max_body = error_text_limit;
-    r.connect_timeout = options.connect_timeout;
-    r.timeout = options.range_timeout * std::clamp(what.length >> 20U, 1U, 3U);
-    auto url = r.url;
+    const auto url = t->bases[t->next++] + "/piece/" + what.piece.text();
     if (pauses->remaining(url).count() > 0) {
       if (goes_on(t, refused_range(429, url)))
         ask_range(t, what, promise);
       return;
     }
-    std::weak_ptr<trip> weak = t;
-    t->call = client->fetch(std::move(r), [this, weak, what, promise, url](result<http::client_response> got) mutable {
-      auto t = weak.lock();
-      if (!t || !running.contains(t))
-        return; // the actor has ended, and with it `this`
-      if (got)
-        pauses->note(url, got->status, got->fields);
-      if (got && got->status == 206 && got->body.size() == what.length) {
-        running.erase(t);
-        promise.deliver(chunk{std::make_shared<const bytes>(to_bytes(as_bytes(got->body)))});
-      } else if (goes_on(t, got ? refused_range(got->status, url) : got.error())) {
-        ask_range(t, what, promise);
-      }
+    t->received = partials.take(what, loop->now());
+    t->received.reserve(what.length);
+    t->is_too_slow = false;
+    watch_progress(t, what.from.provider, options.progress_period, [](trip& slow) {
+      slow.is_too_slow = true;
+      http::call_ptr {
+        slow.call
+        } -> cancel();
     });
+    request_rest(t, what, promise, url);
+  }
+
+  void request_rest(const trip_ptr& t, const fetch_range& what, const caf::typed_response_promise<chunk>& promise,
+                    const std::string& url) {
+    const auto before = t->received.size();
+    http::client_request r;
+    r.url = url;
+    r.range = http::byte_range{what.offset + before, what.length - before};
+    r.max_body = error_text_limit;
+    r.connect_timeout = options.connect_timeout;
+    const auto http_status = std::make_shared<int>(0);
+    const std::weak_ptr<trip> weak = t;
+    http::call_events events;
+    events.head = [http_status, url, gate = pauses](const http::client_head& head) {
+      *http_status = head.status;
+      gate->note(url, head.status, head.fields);
+    };
+    events.data = [weak, http_status, provider = what.from.provider](bytes_view data) {
+      if (const auto own = weak.lock(); own && *http_status == 206) {
+        own->received.insert(own->received.end(), data.begin(), data.end());
+        download_meter::of_process().add(provider, data.size());
+      }
+    };
+    events.done = [this, weak, http_status, what, answer = promise, url, before](const status& how) mutable {
+      const auto own = weak.lock();
+      if (!own || !running.contains(own))
+        return; // the actor has ended, and with it `this`
+      const bool is_complete = own->received.size() == what.length;
+      if (how && is_complete) {
+        running.erase(own);
+        answer.deliver(chunk{std::make_shared<const bytes>(std::move(own->received))});
+        return;
+      }
+      const auto why = own->is_too_slow ? too_slow(url) : how ? refused_range(*http_status, url) : how.error();
+      const bool may_resume = is_interruption(why.code) && !is_complete;
+      if (may_resume && !own->is_too_slow && own->received.size() - before >= min_resumed_bytes)
+        return request_rest(own, what, answer, url);
+      if (may_resume)
+        partials.keep(what, std::move(own->received), loop->now());
+      if (goes_on(own, why))
+        ask_range(own, what, answer);
+    };
+    t->call = client->stream(std::move(r), std::move(events));
   }
 
   caf::typed_response_promise<chunk> range(const fetch_range& what) {
@@ -146,6 +208,9 @@ struct fetcher_state {
     r.parallel = options.parallel;
     r.busy_pause = options.busy_pause;
     r.pauses = pauses;
+    r.on_received = [from = what.from.provider](std::size_t size) { download_meter::of_process().add(from, size); };
+    watch_progress(t, what.from.provider, 4 * options.progress_period, // longer than a pause for Retry-After
+                   [url = r.url](trip& slow) { slow.whole->give_up(too_slow(url)); });
     std::weak_ptr<trip> weak = t;
     // `done` may come before `start` is back: it is looked at on the loop's next round.
     auto started = download::start(*loop, *client, std::move(r), [this, weak, what, promise](status s) mutable {
@@ -181,6 +246,7 @@ struct fetcher_state {
   http::client* client = nullptr;
   fetcher_options options;
   std::set<trip_ptr> running;
+  partial_ranges partials;
   std::shared_ptr<http::retry_after_gate> pauses = std::make_shared<http::retry_after_gate>();
 };
 

@@ -9,6 +9,14 @@ namespace weir::retrieval {
 /// Bytes of an answer that is an error; the range itself limits the others.
 inline constexpr std::uint64_t error_text_limit = 64 << 10;
 
+/// A response that is cut off after this many bytes has made progress, and the rest is requested.
+inline constexpr std::uint64_t min_resumed_bytes = 16 << 10;
+
+/// Whether the bytes that came before this error are worth keeping.
+inline bool is_interruption(errc code) {
+  return code == errc::unreachable || code == errc::timeout;
+}
+
 /// not_found (404, 410), unauthenticated (401, 403), unreachable (429, 5xx: it
 /// may answer later), protocol (everything else, a 200 too).
 error refused_range(int http_status, const std::string& url);

@@ -142,7 +142,7 @@ def a_link_in_place_of_the_kept_bytes_is_not_followed(folder: pathlib.Path) -> N
 def a_sparse_file_is_resumed(folder: pathlib.Path) -> None:
     with large_file(folder / "out") as file:
         file.data = DATA[:2 * MIB] + bytes(2 * MIB) + DATA[4 * MIB:]
-        file.entry |= {"etag": hashlib.md5(file.data).hexdigest(), "metadata": {"x-amz-meta-weir-attributes": SPARSE}}
+        file.entry |= {"etag": hashlib.md5(file.data).hexdigest(), "metadata": {"x-amz-meta-weir-attributes": "s"}}
         file.get(expect=1)
         file.check_completed_from(3 * MIB, "--continue")
         check((file.out / "large").stat().st_blocks * 512 < 5 * MIB, "the file has no hole")

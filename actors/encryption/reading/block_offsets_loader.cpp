@@ -15,7 +15,6 @@ namespace weir {
 namespace {
 
 constexpr std::uint64_t offsets_range_size = 2 << 20;
-constexpr std::chrono::seconds offsets_range_timeout{120};
 
 /// errc::unsupported if the piece has no usable offsets.
 result<encrypted::attachment_entry> find_block_offsets(bytes_view tail, const piece& p) {
@@ -99,7 +98,7 @@ task<bytes> block_offsets_loader::fetch(fetch_range request, encrypted::extent r
   while (all.size() < range.size) {
     request.offset = range.offset + all.size();
     request.length = static_cast<std::uint32_t>(std::min<std::uint64_t>(offsets_range_size, range.size - all.size()));
-    WEIR_AWAIT_RESULT(const auto data, ask_actor(self_, offsets_range_timeout, fetcher_, request));
+    WEIR_AWAIT_RESULT(const auto data, ask_actor(self_, own_timeout, fetcher_, request));
     if (!data && data.error().code == errc::unsupported) // of this provider; the next one may have the offsets
       co_return fail(errc::unreachable, data.error().message);
     if (!data)

@@ -23,8 +23,6 @@ namespace {
 /// Each holds at most 512 KiB of verified nodes.
 constexpr std::size_t max_open_piece_readers = 64;
 constexpr std::uint64_t max_outer_range = 12 << 20; ///< the fetcher's limit
-constexpr std::chrono::seconds outer_range_timeout{120};
-constexpr std::chrono::minutes outer_piece_timeout{24 * 60};
 
 /// The root is compared before the header is opened, so only a wrong key of this node is errc::forbidden.
 error as_decryption_error(const error& e, const piece& p) {
@@ -76,7 +74,7 @@ struct decrypting_fetcher_state {
     while (all.size() < range.size) {
       request.offset = range.offset + all.size();
       request.length = static_cast<std::uint32_t>(std::min<std::uint64_t>(max_outer_range, range.size - all.size()));
-      WEIR_AWAIT(const auto data, ask_actor(self, outer_range_timeout, providers, request));
+      WEIR_AWAIT(const auto data, ask_actor(self, own_timeout, providers, request));
       if (!data || data->size() != request.length)
         co_return fail(errc::protocol, "The provider returned another number of bytes than requested.");
       all.insert(all.end(), data->begin(), data->end());
@@ -144,7 +142,7 @@ struct decrypting_fetcher_state {
   task<nothing> download(piece p, fetch_piece request) const {
     WEIR_AWAIT(const auto key, key_of(p));
     const auto into = std::exchange(request.into, request.into + "-outer");
-    WEIR_AWAIT_CHECK(ask_actor(self, outer_piece_timeout, providers, request));
+    WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, providers, request));
     const auto decrypt = [p, key, outer = request.into, into, stopping = d.stopping] {
       auto done = decrypt_download(p, key, outer, into, *stopping);
       (void)remove_file(outer);

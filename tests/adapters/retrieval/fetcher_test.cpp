@@ -31,6 +31,8 @@ struct fetcher : test::client_fixture {
         return x->respond(response::empty(404));
       if (ignores_ranges)
         return x->respond(response::text(200, std::string{as_text(piece)}));
+      if (budget >= 0)
+        return send_part(x);
       http::content c;
       c.memory = piece;
       c.size = piece.size();
@@ -44,6 +46,20 @@ struct fetcher : test::client_fixture {
     actor = nullptr;
     end();
   }
+  /// Sends at most `per_response` bytes of the budget, and then cuts the connection or stalls.
+  void send_part(const exchange_ptr& x) {
+    auto plan = http::plan_content(x->request(), piece.size(), "application/piece", {});
+    const auto size = std::min({static_cast<std::int64_t>(plan.length), per_response, budget.load()});
+    budget -= size;
+    plan.first.length = plan.length;
+    x->begin(std::move(plan.first));
+    x->write(to_bytes(bytes_view{piece}.subspan(plan.offset, static_cast<std::size_t>(size))));
+    if (stalls && std::cmp_less(size, plan.length))
+      x->on_close([x] {});
+    else
+      x->end();
+  }
+  bytes part(std::size_t offset, std::size_t size) const { return to_bytes(bytes_view{piece}.subspan(offset, size)); }
   result<chunk> range(std::uint64_t offset, std::uint32_t length, cid what = piece_id) {
     return ask<chunk>(actor, fetch_range{here, what, offset, length});
   }
@@ -55,6 +71,9 @@ struct fetcher : test::client_fixture {
   std::atomic<int> healthy{1000000}; ///< requests before it breaks
   std::atomic<int> busy_for{0};      ///< the first requests get 429
   std::atomic<int> retry_after{0};
+  std::atomic<std::int64_t> budget{-1}; ///< bytes that are still sent; negative is no limit
+  std::int64_t per_response = 100'000;
+  bool stalls = false;
   int broken_status = 404;
   bool ignores_ranges = false;
   fetcher_actor actor;
@@ -119,6 +138,60 @@ TEST_F(fetcher, a_broken_download_goes_on_where_it_stopped) {
   auto got = whole();
   ASSERT_TRUE(got.ok()) << to_string(got.error());
   EXPECT_EQ(requests, 2);
+  EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
+}
+
+TEST_F(fetcher, a_range_that_is_cut_off_continues_where_it_stopped) {
+  budget = 1'000'000;
+  const auto got = range(77, 1'000'000);
+  ASSERT_TRUE(got.ok()) << to_string(got.error());
+  EXPECT_EQ(**got, part(77, 1'000'000));
+  EXPECT_EQ(requests, 10);
+}
+
+TEST_F(fetcher, a_range_continues_after_an_outage_but_only_with_the_same_provider) {
+  budget = 600'000;
+  ASSERT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
+  ASSERT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
+  budget = 1'000'000;
+  const auto first = std::exchange(here.provider, address::from_id(1001));
+  ASSERT_TRUE(range(0, 1'000'000).ok());
+  EXPECT_EQ(budget, 0);
+  here.provider = first;
+  budget = 500'000;
+  const auto got = range(100'000, 1'000'000);
+  ASSERT_TRUE(got.ok()) << to_string(got.error());
+  EXPECT_EQ(**got, part(100'000, 1'000'000));
+}
+
+TEST_F(fetcher, a_provider_that_sends_a_few_bytes_for_each_request_fails) {
+  budget = 1'000'000;
+  per_response = 100;
+  EXPECT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
+  EXPECT_EQ(requests, 1);
+}
+
+TEST_F(fetcher, a_provider_that_stalls_times_out) {
+  actor = retrieval::spawn_fetcher(*host, loop, *client, {.progress_period = loop::milliseconds{20}});
+  budget = 1'000'000;
+  stalls = true;
+  EXPECT_EQ(range(0, 1'000'000).error().code, errc::timeout);
+  EXPECT_EQ(whole().error().code, errc::timeout);
+}
+
+TEST_F(fetcher, a_piece_continues_inside_its_chunks_after_an_outage) {
+  per_response = 1 << 20;
+  budget = 5 << 20;
+  ASSERT_EQ(whole().error().code, errc::unreachable);
+  budget = std::ssize(piece) - (5 << 20);
+  const auto got = whole();
+  ASSERT_TRUE(got.ok()) << to_string(got.error());
+  EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
+}
+
+TEST_F(fetcher, marks_without_their_bytes_count_for_nothing) {
+  ASSERT_TRUE(write_file_durably(dir / "p.done", bytes{1, 9, 0}).ok());
+  ASSERT_TRUE(whole().ok());
   EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
 }
 

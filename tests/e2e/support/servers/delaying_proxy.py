@@ -9,9 +9,26 @@ import time
 from support.values import MIB
 
 
+class Line:
+    """Carries `rate` bytes a second, which its connections share evenly."""
+    PACKET = 8192
+
+    def __init__(self, rate: float) -> None:
+        self.rate, self.free_at, self.lock = rate, 0.0, threading.Lock()
+
+    def send(self, sink: socket.socket, data: bytes) -> None:
+        for start in range(0, len(data), self.PACKET):
+            packet = data[start:start + self.PACKET]
+            with self.lock:
+                due = self.free_at = max(self.free_at, time.monotonic()) + len(packet) / self.rate
+            time.sleep(max(due - time.monotonic(), 0))
+            sink.sendall(packet)
+
+
 class DelayingProxy(socketserver.ThreadingTCPServer):
-    """Holds the bytes of each direction for half of `round_trip` seconds. It does not limit the rate."""
+    """Holds the bytes of each direction for half of `round_trip` seconds. Only a `line` limits the rate."""
     daemon_threads = True
+    line: Line | None = None
 
     def __init__(self, round_trip: float, target_port: int = 0) -> None:
         super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
@@ -42,5 +59,8 @@ class DelayingProxy(socketserver.ThreadingTCPServer):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while (due := held.get())[1]:
                 time.sleep(max(due[0] - time.monotonic(), 0))
-                sink.sendall(due[1])
+                if self.line:
+                    self.line.send(sink, due[1])
+                else:
+                    sink.sendall(due[1])
             sink.shutdown(socket.SHUT_WR)
