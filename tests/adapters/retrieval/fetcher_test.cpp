@@ -5,6 +5,11 @@
 #include "tests/adapters/client_fixture.hpp"
 #include "tests/support/temp_dir.hpp"
 
+#include <thread>
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
 using namespace weir;
 using http::exchange_ptr;
 using http::response;
@@ -31,8 +36,6 @@ struct fetcher : test::client_fixture {
         return x->respond(response::empty(404));
       if (ignores_ranges)
         return x->respond(response::text(200, std::string{as_text(piece)}));
-      if (budget >= 0)
-        return send_part(x);
       http::content c;
       c.memory = piece;
       c.size = piece.size();
@@ -46,19 +49,6 @@ struct fetcher : test::client_fixture {
     actor = nullptr;
     end();
   }
-  /// Sends at most `per_response` bytes of the budget, and then cuts the connection or stalls.
-  void send_part(const exchange_ptr& x) {
-    auto plan = http::plan_content(x->request(), piece.size(), "application/piece", {});
-    const auto size = std::min({static_cast<std::int64_t>(plan.length), per_response, budget.load()});
-    budget -= size;
-    plan.first.length = plan.length;
-    x->begin(std::move(plan.first));
-    x->write(to_bytes(bytes_view{piece}.subspan(plan.offset, static_cast<std::size_t>(size))));
-    if (stalls && std::cmp_less(size, plan.length))
-      x->on_close([x] {});
-    else
-      x->end();
-  }
   bytes part(std::size_t offset, std::size_t size) const { return to_bytes(bytes_view{piece}.subspan(offset, size)); }
   result<chunk> range(std::uint64_t offset, std::uint32_t length, cid what = piece_id) {
     return ask<chunk>(actor, fetch_range{here, what, offset, length});
@@ -71,13 +61,53 @@ struct fetcher : test::client_fixture {
   std::atomic<int> healthy{1000000}; ///< requests before it breaks
   std::atomic<int> busy_for{0};      ///< the first requests get 429
   std::atomic<int> retry_after{0};
-  std::atomic<std::int64_t> budget{-1}; ///< bytes that are still sent; negative is no limit
-  std::int64_t per_response = 100'000;
-  bool stalls = false;
   int broken_status = 404;
   bool ignores_ranges = false;
   fetcher_actor actor;
   provider_endpoint here;
+};
+
+/// The provider sends at most `per_response` bytes of its budget, and then closes the connection or stalls. It has a
+/// socket of its own, because the HTTP server would reset the connection, which can discard bytes that were sent.
+struct interrupted_fetcher : fetcher {
+  void SetUp() override {
+    sockaddr_in at{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof at;
+    ASSERT_EQ(::bind(listener.get(), reinterpret_cast<sockaddr*>(&at), size), 0);
+    ASSERT_EQ(::listen(listener.get(), 16), 0);
+    ASSERT_EQ(::getsockname(listener.get(), reinterpret_cast<sockaddr*>(&at), &size), 0);
+    here.multiaddrs = {"/ip4/127.0.0.1/tcp/" + std::to_string(ntohs(at.sin_port)) + "/http"};
+    serving = std::jthread{[this] {
+      while (file_descriptor connection{::accept(listener.get(), nullptr, nullptr)})
+        answer(std::move(connection));
+    }};
+  }
+  void TearDown() override { ::shutdown(listener.get(), SHUT_RDWR); }
+
+  void answer(file_descriptor connection) {
+    std::string request;
+    for (char next = 0; !request.ends_with("\r\n\r\n"); request += next)
+      if (::read(connection.get(), &next, 1) != 1)
+        return;
+    ++requests;
+    const auto range = request.substr(request.find("bytes=") + 6);
+    const std::uint64_t first = std::stoull(range), last = std::stoull(range.substr(range.find('-') + 1));
+    const auto size = std::min({last + 1 - first, per_response.load(), budget.load()});
+    budget -= size;
+    auto text = "HTTP/1.1 206 Partial Content\r\nConnection: close\r\nContent-Length: "
+                + std::to_string(last + 1 - first) + "\r\nContent-Range: bytes " + std::to_string(first) + "-"
+                + std::to_string(last) + "/" + std::to_string(piece.size()) + "\r\n\r\n";
+    text += as_text(piece).substr(first, size);
+    (void)write_all(connection.get(), as_bytes(text), "socket");
+    if (stalls)
+      stalled.push_back(std::move(connection));
+  }
+
+  std::atomic<std::uint64_t> budget{0}, per_response{100'000};
+  std::atomic<bool> stalls{false};
+  std::vector<file_descriptor> stalled;
+  file_descriptor listener{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  std::jthread serving;
 };
 
 TEST_F(fetcher, a_range_is_exactly_what_was_asked_for) {
@@ -141,7 +171,7 @@ TEST_F(fetcher, a_broken_download_goes_on_where_it_stopped) {
   EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
 }
 
-TEST_F(fetcher, a_range_that_is_cut_off_continues_where_it_stopped) {
+TEST_F(interrupted_fetcher, a_range_that_is_cut_off_continues_where_it_stopped) {
   budget = 1'000'000;
   const auto got = range(77, 1'000'000);
   ASSERT_TRUE(got.ok()) << to_string(got.error());
@@ -149,14 +179,14 @@ TEST_F(fetcher, a_range_that_is_cut_off_continues_where_it_stopped) {
   EXPECT_EQ(requests, 10);
 }
 
-TEST_F(fetcher, a_range_continues_after_an_outage_but_only_with_the_same_provider) {
+TEST_F(interrupted_fetcher, a_range_continues_after_an_outage_but_only_with_the_same_provider) {
   budget = 600'000;
   ASSERT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
   ASSERT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
   budget = 1'000'000;
   const auto first = std::exchange(here.provider, address::from_id(1001));
   ASSERT_TRUE(range(0, 1'000'000).ok());
-  EXPECT_EQ(budget, 0);
+  EXPECT_EQ(budget, 0U);
   here.provider = first;
   budget = 500'000;
   const auto got = range(100'000, 1'000'000);
@@ -164,14 +194,14 @@ TEST_F(fetcher, a_range_continues_after_an_outage_but_only_with_the_same_provide
   EXPECT_EQ(**got, part(100'000, 1'000'000));
 }
 
-TEST_F(fetcher, a_provider_that_sends_a_few_bytes_for_each_request_fails) {
+TEST_F(interrupted_fetcher, a_provider_that_sends_a_few_bytes_for_each_request_fails) {
   budget = 1'000'000;
   per_response = 100;
   EXPECT_EQ(range(0, 1'000'000).error().code, errc::unreachable);
   EXPECT_EQ(requests, 1);
 }
 
-TEST_F(fetcher, a_provider_that_stalls_times_out) {
+TEST_F(interrupted_fetcher, a_provider_that_stalls_times_out) {
   actor = retrieval::spawn_fetcher(*host, loop, *client, {.progress_period = loop::milliseconds{20}});
   budget = 1'000'000;
   stalls = true;
@@ -179,11 +209,11 @@ TEST_F(fetcher, a_provider_that_stalls_times_out) {
   EXPECT_EQ(whole().error().code, errc::timeout);
 }
 
-TEST_F(fetcher, a_piece_continues_inside_its_chunks_after_an_outage) {
+TEST_F(interrupted_fetcher, a_piece_continues_inside_its_chunks_after_an_outage) {
   per_response = 1 << 20;
   budget = 5 << 20;
   ASSERT_EQ(whole().error().code, errc::unreachable);
-  budget = std::ssize(piece) - (5 << 20);
+  budget = piece.size() - (5 << 20);
   const auto got = whole();
   ASSERT_TRUE(got.ok()) << to_string(got.error());
   EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
