@@ -238,14 +238,12 @@ void download_plan::fill_window() {
 void download_plan::merge(const std::vector<position>& blocks) {
   auto sorted = blocks;
   std::ranges::sort(sorted, {}, [](position at) { return std::tie(at->place.piece, at->place.offset); });
-  // On a slow link, short ranges stay within the timeout.
-  const auto max_length = std::min(max_merged_range, context_.traffic.byte_limit / 2);
   std::shared_ptr<merged_range> range;
   for (const auto at : sorted) {
     const auto& place = at->place;
     const auto end = place.offset + at->reserved;
     if (!range || range->piece != place.piece || place.offset > range->offset + range->length + max_merged_gap
-        || end - range->offset > std::max(max_length, range->length)
+        || end - range->offset > std::max(max_merged_range, range->length)
         || (place.length >= large_block_size && place.offset - range->offset >= large_block_range))
       range = make_range(place);
     range->length = std::max(range->length, end - range->offset);
