@@ -9,6 +9,7 @@
 #include "actors/pieces/examiner.hpp"
 #include "actors/pieces/losses.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/records/other_databases.hpp"
 #include "storage/records/tables.hpp"
 
 #include <algorithm>
@@ -107,6 +108,8 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
   of_blocks.is_needed = [&state](bytes_view multihash) { return is_block_held(state, multihash).value_or(true); };
   WEIR_TRY(out.blocks, blocks.check_all(of_blocks));
   WEIR_TRY(out.records, state.check());
+  WEIR_TRY(const auto other_damage, records::check_other_databases(blocks.folder().parent_path()));
+  out.records.insert(out.records.end(), other_damage.begin(), other_damage.end());
   if (o.repair)
     WEIR_CHECK(compare_pieces(blocks, *state.snapshot(), o, keys, out));
   WEIR_CHECK(find_lost(state, out));

@@ -19,6 +19,7 @@
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/ethereum/account.hpp"
+#include "storage/records/mend.hpp"
 #include "storage/records/repair.hpp"
 
 #include <caf/logger.hpp>
@@ -92,8 +93,10 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
 status runtime::impl::open_storage() {
   if (const auto discarded = records::incomplete_write(folder.records()); !discarded.empty())
     spdlog::warn("{}", discarded);
-  WEIR_TRY(auto opened, records::record_store::open(folder.records()));
-  records = std::move(opened);
+  std::vector<std::string> repairs;
+  WEIR_TRY(records, records::open_and_heal(folder.records(), repairs));
+  for (const auto& repair : repairs)
+    spdlog::warn("{}", repair);
   uses = std::make_shared<api::token_uses>(records);
   WEIR_TRY(auto store, block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block),
                                                            .checksum = xxh3_checksum}));

@@ -19,8 +19,7 @@ constexpr std::uint64_t max_replayed_bytes = 256 << 10;
 pack_index::database::database(const std::filesystem::path& folder)
     : files{folder, room_for_index, [this, folder] {
               recent.clear();
-              return records::engine::open(folder,
-                                           {.write_buffer = index_buffer, .block_cache = cache_size, .strict = false});
+              return records::engine::open(folder, {.write_buffer = index_buffer, .block_cache = cache_size});
             }} {}
 
 pack_index::pack_index(std::unique_ptr<database> db) : db_{std::move(db)} {}

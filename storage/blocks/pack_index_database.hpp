@@ -24,6 +24,10 @@ inline constexpr std::size_t cache_size = 12 << 20; ///< the rows of about 250,0
 inline constexpr std::size_t batch_entries = 1000;
 
 inline error from(const leveldb::Status& s) {
+  if (s.IsCorruption())
+    return fail(errc::corrupt,
+                "The pack index is damaged: " + records::status_text(s) + ". Restart the node, which rebuilds it.",
+                "pack index");
   return records::from_leveldb(s, "pack index");
 }
 

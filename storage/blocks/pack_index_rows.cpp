@@ -96,7 +96,8 @@ result<std::vector<std::uint32_t>> pack_index::packs() const {
   std::vector<std::uint32_t> found;
   WEIR_TRY(auto source, db_->opened()); // goes after the iterator
   std::unique_ptr<leveldb::Iterator> at{source->db().NewIterator({})};
-  for (at->Seek({&pack_key, 1}); at->Valid() && at->key()[0] == pack_key && at->key().size() == 5; at->Next()) {
+  for (at->Seek({&pack_key, 1}); records::is_on_row(*at) && at->key()[0] == pack_key && at->key().size() == 5;
+       at->Next()) {
     std::uint32_t id = 0;
     for (std::size_t i = 1; i < 5; ++i)
       id = id << 8 | static_cast<std::uint8_t>(at->key()[i]);
@@ -110,7 +111,7 @@ result<std::vector<std::uint32_t>> pack_index::packs() const {
 status pack_index::for_each(const std::function<status(bytes_view, const pack_places&)>& visit) const {
   WEIR_TRY(auto source, db_->opened()); // goes after the iterator
   std::unique_ptr<leveldb::Iterator> at{source->db().NewIterator({})};
-  for (at->Seek({&block_key, 1}); at->Valid() && at->key()[0] == block_key; at->Next()) {
+  for (at->Seek({&block_key, 1}); records::is_on_row(*at) && at->key()[0] == block_key; at->Next()) {
     WEIR_TRY(auto places, decode({at->value().data(), at->value().size()}));
     WEIR_CHECK(visit(as_bytes({at->key().data() + 1, at->key().size() - 1}), places));
   }

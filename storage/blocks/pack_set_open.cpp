@@ -1,5 +1,6 @@
 // What the disk shows of the packs when a store is opened, and what a crash left.
 #include "storage/blocks/pack_files.hpp"
+#include "storage/records/database_files.hpp"
 
 namespace weir {
 
@@ -11,12 +12,24 @@ constexpr std::size_t largest_manifest = 64 << 20;
 
 } // namespace
 
+/// An index that is known to be damaged, or turns out to be, is corrected or rebuilt.
 result<std::unique_ptr<pack_set>> pack_set::open(const fs::path& store) {
-  std::unique_ptr<pack_set> made{new pack_set{store}};
-  std::error_code ignored;
-  if (fs::exists(made->folder_, ignored))
-    WEIR_CHECK(made->load());
-  return made;
+  const auto index = store / ".packs" / pack_index_folder;
+  const auto is_damaged = [&index] { return records::damage_note{index}.get().has_value(); };
+  const auto try_to_load = [&store]() -> result<std::unique_ptr<pack_set>> {
+    std::unique_ptr<pack_set> made{new pack_set{store}};
+    if (std::error_code ignored; fs::exists(made->folder_, ignored))
+      WEIR_CHECK(made->load());
+    return made;
+  };
+  if (!is_damaged())
+    if (auto loaded = try_to_load(); !is_damaged())
+      return loaded;
+  std::vector<std::string> actions;
+  if (const auto remaining = records::correct_database_files(index, records::log_use::lazy, actions);
+      !remaining || !remaining->empty())
+    WEIR_CHECK(discard_pack_index(store));
+  return try_to_load();
 }
 
 fs::path pack_set::list_entry(std::uint32_t id) const {

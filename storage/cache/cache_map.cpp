@@ -1,6 +1,7 @@
 #include "storage/cache/cache_map.hpp"
 
-#include <leveldb/db.h>
+#include "storage/records/database_folder.hpp"
+
 #include <leveldb/write_batch.h>
 
 namespace weir {
@@ -9,25 +10,22 @@ namespace {
 
 class leveldb_cache_map final : public cache_map {
 public:
-  explicit leveldb_cache_map(std::string folder) : folder_{std::move(folder)} {}
+  explicit leveldb_cache_map(std::string folder)
+      : folder_{std::move(folder)}, files_{folder_, records::log_use::lazy} {}
 
   status open_database() {
+    if (const auto known = files_.damage.get())
+      return fail(errc::corrupt, known->what, folder_);
     leveldb::Options options;
-    options.create_if_missing = options.paranoid_checks = true;
     options.write_buffer_size = 2U << 20U;
     options.max_file_size = 16U << 20U;
     options.max_open_files = 74; // LevelDB's minimum
-    leveldb::DB* opened = nullptr;
-    WEIR_CHECK(converted(leveldb::DB::Open(options, folder_, &opened)));
-    database_.reset(opened);
-    return {};
+    return converted(files_.open(options, database_));
   }
 
   status scan(const std::string& prefix, const std::string& from, const visitor& visit) const override {
-    leveldb::ReadOptions how;
-    how.verify_checksums = true;
-    const std::unique_ptr<leveldb::Iterator> at{database_->NewIterator(how)};
-    for (at->Seek(prefix + from); at->Valid() && at->key().starts_with(prefix); at->Next()) {
+    const std::unique_ptr<leveldb::Iterator> at{database_->NewIterator({})};
+    for (at->Seek(prefix + from); records::is_on_row(*at) && at->key().starts_with(prefix); at->Next()) {
       const std::string_view key{at->key().data(), at->key().size()};
       WEIR_TRY(const bool continues, visit(key.substr(prefix.size()), {at->value().data(), at->value().size()}));
       if (!continues)
@@ -49,6 +47,7 @@ private:
   }
 
   std::string folder_;
+  records::database_folder files_;
   std::unique_ptr<leveldb::DB> database_;
 };
 

@@ -4,10 +4,8 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/block_io.hpp"
 #include "storage/ipld/dag_cbor.hpp"
-#include "storage/records/read_only_files.hpp"
+#include "storage/records/database_folder.hpp"
 #include "storage/support/file.hpp"
-
-#include <leveldb/db.h>
 
 #include <algorithm>
 #include <charconv>
@@ -24,16 +22,6 @@ namespace fs = std::filesystem;
 constexpr int min_version = 12;
 constexpr const char *pin_prefix = "/pins/pin/", *files_root_key = "/local/filesroot";
 constexpr const char* empty_folder = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
-
-/// LevelDB's own lock would create a file, and is of another kind than Kubo's.
-class unlocked_files final : public leveldb::EnvWrapper {
-public:
-  using EnvWrapper::EnvWrapper;
-  leveldb::Status LockFile(const std::string& /* path */, leveldb::FileLock** lock) override {
-    *lock = nullptr;
-    return {};
-  }
-};
 
 /// A running Kubo holds a POSIX write lock on repo.lock.
 status check_not_running(const fs::path& folder) {
@@ -128,19 +116,14 @@ status repository::each_pin(const std::string& files_name,
                             const std::function<status(const result<stored_pin>&)>& visit) const {
   using namespace repository_reading;
   WEIR_CHECK(check_not_running(folder_));
-  unlocked_files disk{leveldb::Env::Default()};
-  const auto files = records::read_only_files(&disk);
-  leveldb::Options options;
-  options.env = files.get();
-  options.paranoid_checks = true; // Otherwise a damaged log would lose pins silently.
-  leveldb::DB* opened = nullptr;
-  if (const auto outcome = leveldb::DB::Open(options, (folder_ / "datastore").string(), &opened); !outcome.ok())
+  records::database_folder files{folder_ / "datastore", records::log_use::lazy};
+  std::unique_ptr<leveldb::DB> datastore;
+  if (const auto outcome = files.open_foreign(datastore); !outcome.ok())
     return datastore_error(outcome);
-  const std::unique_ptr<leveldb::DB> datastore{opened};
   leveldb::ReadOptions checked;
   checked.verify_checksums = true;
   const std::unique_ptr<leveldb::Iterator> at{datastore->NewIterator(checked)};
-  for (at->Seek(pin_prefix); at->Valid() && at->key().starts_with(pin_prefix); at->Next())
+  for (at->Seek(pin_prefix); records::is_on_row(*at) && at->key().starts_with(pin_prefix); at->Next())
     WEIR_CHECK(visit(decode_pin(as_bytes({at->value().data(), at->value().size()}))));
   std::string value;
   const auto found = at->status().ok() ? datastore->Get(checked, files_root_key, &value) : at->status();

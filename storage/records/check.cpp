@@ -74,22 +74,29 @@ status check_value(const pinned& state, std::string_view key, std::string_view s
   return is_record ? check_record(table, key.substr(2), resolved.record.value) : status{};
 }
 
-/// Everything in one database.
-status check(const database& all, std::size_t limit, std::vector<damage>& found) {
+/// Everything in one database: its files, and then its rows up to the first damaged block.
+status check(const database& all, const std::filesystem::path& folder, log_use use, const std::string& label,
+             std::size_t limit, std::vector<damage>& found) {
   auto source = all.current();
   if (!source)
     return all.closed_because();
-  // Without LevelDB's block checksums: ours name the one record that is damaged.
+  WEIR_TRY(const auto files, find_damaged_files(folder, use));
+  for (const auto& file : files)
+    if (found.size() < limit)
+      found.push_back({label + file.path.filename().string(), file.what});
   const pinned state{source};
   auto how = checked(state.at());
-  how.verify_checksums = false;
   how.fill_cache = false;
   cursor at{source, how, {}, {}};
   for (; at.valid() && found.size() < limit; at.next())
-    if (auto good = check_value(state, at.full_key(), at.sealed()); !good)
+    if (auto good = check_value(state, at.full_key(), at.sealed()); !good && good.error().code != errc::io)
       found.push_back({place(at.full_key()), good.error().message});
-  if (!at.status().ok())
-    found.push_back({"store", at.status().ToString()});
+    else if (!good)
+      return good;
+  if (!at.status().ok() && !at.status().IsCorruption())
+    return from_leveldb(at.status(), folder.string());
+  if (!at.status().ok() && files.empty())
+    found.push_back({label + "tables", status_text(at.status()) + "."});
   return {};
 }
 
@@ -122,8 +129,8 @@ status check(const journal& all, revision from, std::size_t limit, std::vector<d
 result<std::vector<damage>> record_store::check(std::size_t limit) const {
   std::vector<damage> found;
   WEIR_CHECK(records::check(*impl_->log, oldest(), limit, found));
-  WEIR_CHECK(records::check(impl_->records, limit, found));
-  WEIR_CHECK(records::check(impl_->local, limit, found));
+  WEIR_CHECK(records::check(impl_->records, impl_->folder, log_use::none, "store/", limit, found));
+  WEIR_CHECK(records::check(impl_->local, impl_->local_folder, log_use::lazy, "local ", limit, found));
   return found;
 }
 

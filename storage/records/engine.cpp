@@ -1,10 +1,7 @@
 #include "storage/records/engine.hpp"
 
-#include "storage/records/compaction_scheduler.hpp"
 #include "storage/records/layout.hpp"
-#include "storage/records/read_only_files.hpp"
 #include "storage/records/scan_bound.hpp"
-#include "storage/records/table_files.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -24,12 +21,9 @@ bool is_on_table_marker(const cursor& at) {
 } // namespace
 
 error from_leveldb(const leveldb::Status& s, std::string what) {
-  auto text = s.ToString();
-  // Users see the message, so it keeps only the name of the file and not its folder.
-  if (const auto first = text.find(" /"); first != text.npos)
-    text.erase(first + 1, text.rfind('/', text.find(": ", first)) - first);
+  const auto text = status_text(s);
   if (s.IsCorruption())
-    return fail(errc::corrupt, "The record store is damaged: " + text + ".", std::move(what));
+    return layout::needs_repair("The record store is damaged: " + text + ".", std::move(what));
   // LevelDB keeps of the system's error only the text.
   for (int number : {ENOSPC, EDQUOT, EFBIG})
     if (text.find(std::strerror(number)) != text.npos)
@@ -44,10 +38,7 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   made->filter_.reset(leveldb::NewBloomFilterPolicy(10));
   made->cache_.reset(leveldb::NewLRUCache(options.block_cache));
   leveldb::Options how;
-  how.env = options.mapped ? leveldb::Env::Default() : options.log ? table_files() : table_files_only();
   how.comparator = key_comparator();
-  how.create_if_missing = true;
-  how.paranoid_checks = options.strict;
   how.write_buffer_size = options.write_buffer;
   how.block_cache = made->cache_.get();
   how.filter_policy = made->filter_.get();
@@ -55,15 +46,12 @@ result<std::shared_ptr<engine>> engine::open(const std::filesystem::path& folder
   // buffer these limits keep the tables of a million files open.
   how.max_file_size = std::max(how.max_file_size, options.write_buffer / 8);
   how.max_open_files = options.log ? 200 : static_cast<int>(std::clamp(::sysconf(_SC_OPEN_MAX) / 8, 200L, 500L));
-  // Uncompressed, so that one flipped byte damages one record, not a block of them.
   how.compression = leveldb::kNoCompression;
-  auto opened = open_with_scheduler(how, folder.string(), made->db_);
+  made->folder_ = std::make_unique<database_folder>(folder, options.log ? log_use::lazy : log_use::none);
+  auto opened = made->folder_->open(how, made->db_);
   if (auto why = from_leveldb(opened, folder.string()); why.code == errc::disk_full) {
-    made->read_only_files_ = read_only_files(how.env);
-    how.env = made->read_only_files_.get();
-    how.create_if_missing = false;
     made->writable_ = std::move(why);
-    if (open_with_scheduler(how, folder.string(), made->db_).ok())
+    if (made->folder_->open_read_only(how, made->db_).ok())
       opened = {};
   }
   if (!opened.ok())
@@ -102,17 +90,7 @@ leveldb::ReadOptions checked(const leveldb::Snapshot* at) {
 
 result<std::optional<std::string>> engine::get_unsealed(std::string_view key, const leveldb::Snapshot* at) {
   std::string sealed;
-  auto how = checked(at);
-  auto s = db_->Get(how, slice(key), &sealed);
-  if (s.IsCorruption()) {
-    // Another record of the block may be the damaged one: ours has its own checksum.
-    how.verify_checksums = false;
-    how.fill_cache = false;
-    auto again = db_->Get(how, slice(key), &sealed);
-    if (!again.ok())
-      return from_leveldb(s, {});
-    s = again;
-  }
+  const auto s = db_->Get(checked(at), slice(key), &sealed);
   if (s.IsNotFound())
     return std::optional<std::string>{};
   if (!s.ok())
@@ -143,39 +121,27 @@ void engine::put_number(leveldb::WriteBatch& batch, std::string_view name, std::
 
 cursor::cursor(std::shared_ptr<engine> source, const leveldb::ReadOptions& how, std::string base,
                const scan_range& range)
-    : source_{std::move(source)}, how_{how}, prefix_{base + range.prefix},
-      base_size_{base.size()}, at_{source_->db().NewIterator(how)} {
+    : source_{std::move(source)}, prefix_{base + range.prefix}, base_size_{base.size()}, at_{source_->db().NewIterator(
+                                                                                             how)} {
   auto after = base + range.after;
   const bool behind = !range.after.empty() && after >= prefix_;
-  seek(behind ? after : prefix_, behind);
-}
-
-void cursor::seek(const std::string& to, bool behind) {
-  const scan_bound bound{prefix_};
-  at_->Seek(to);
-  if (at_->status().IsCorruption() && how_.verify_checksums) {
-    how_.verify_checksums = false;
-    how_.fill_cache = false;
-    at_.reset(source_->db().NewIterator(how_));
-    at_->Seek(to);
+  {
+    const scan_bound bound{prefix_};
+    at_->Seek(behind ? after : prefix_);
   }
-  if ((behind && at_->Valid() && full_key() == to) || is_on_table_marker(*this))
+  if ((behind && valid() && full_key() == after) || is_on_table_marker(*this))
     next();
 }
 
 void cursor::next() {
-  if (how_.verify_checksums)
-    last_ = full_key();
   const scan_bound bound{prefix_};
-  at_->Next();
-  if (how_.verify_checksums && at_->status().IsCorruption())
-    seek(std::string{last_}, true);
-  else if (is_on_table_marker(*this))
-    next();
+  do
+    at_->Next();
+  while (is_on_table_marker(*this));
 }
 
 bool cursor::valid() const {
-  return at_->Valid() && at_->status().ok() && view(at_->key()).starts_with(prefix_);
+  return is_on_row(*at_) && view(at_->key()).starts_with(prefix_);
 }
 
 } // namespace weir::records

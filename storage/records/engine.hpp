@@ -1,6 +1,7 @@
 #pragma once
 // LevelDB behind Weir's errors (internal to storage/records). Reads check
 // LevelDB's own block checksums and ours of each value.
+#include "storage/records/database_folder.hpp"
 #include "storage/records/group_changes.hpp"
 #include "storage/records/key_filter.hpp"
 #include "storage/records/last_error.hpp"
@@ -31,8 +32,8 @@ struct engine_options {
   std::size_t write_buffer = 0, block_cache = 0;
   std::size_t recent = 0; ///< bytes of records that were written last
   bool log = true;        ///< without one, what is not yet in a table is gone when the process ends
-  bool strict = true;     ///< a damaged log is refused, not shortened in silence
-  bool mapped = false;    ///< its tables are mapped into memory; who reads them checks what he gets
+  bool strict = true;     ///< ignored: database_folder.hpp has one policy for all databases
+  bool mapped = false;    ///< ignored
 };
 
 /// An open database. Whoever reads holds it, so that it outlives the read.
@@ -44,12 +45,12 @@ public:
 
   recent_records recent;
   key_filter keys;
-  last_error damaged_read; ///< the last read that failed with errc::corrupt
 
-  /// Returns `outcome`, and sets `damaged_read` if it is errc::corrupt.
+  damage_note& damage() { return folder_->damage; }
+  /// Returns `outcome`, and notes the damage if it is errc::corrupt.
   status note_read(status outcome) {
     if (!outcome && outcome.error().code == errc::corrupt)
-      damaged_read.set(outcome);
+      damage().set({outcome.error().value, outcome.error().message});
     return outcome;
   }
 
@@ -86,16 +87,15 @@ private:
   std::unique_ptr<const leveldb::FilterPolicy> filter_;
   std::unique_ptr<leveldb::Cache> cache_;
   status writable_;
-  std::unique_ptr<leveldb::Env> read_only_files_;
+  std::unique_ptr<database_folder> folder_;
   std::unique_ptr<leveldb::DB> db_; // goes before what it uses
 };
 
-/// Reads that notice a damaged block.
+/// The options of a read at a snapshot, or of the newest state.
 leveldb::ReadOptions checked(const leveldb::Snapshot* at);
 
-/// Walks the keys with a prefix in order; see `scan_range`. A damaged block is
-/// read all the same: its whole records have their own checksums, and the one
-/// that has not is met there.
+/// Walks the keys with a prefix in order; see `scan_range`. It ends at the first error, so check `status` when it is
+/// no longer valid.
 class cursor {
 public:
   cursor(std::shared_ptr<engine> source, const leveldb::ReadOptions& how, std::string base, const scan_range& range);
@@ -110,12 +110,8 @@ public:
   leveldb::Status status() const { return at_->status(); }
 
 private:
-  void seek(const std::string& to, bool behind);
-
   std::shared_ptr<engine> source_;
-  leveldb::ReadOptions how_;
   std::string prefix_; ///< base and range prefix
-  std::string last_;   ///< the key before this one
   std::size_t base_size_;
   std::unique_ptr<leveldb::Iterator> at_;
 };

@@ -3,6 +3,7 @@
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/readers.hpp"
+#include "storage/records/rebuild.hpp"
 #include "storage/records/store_impl.hpp"
 #include "storage/records/tombstones.hpp"
 
@@ -170,6 +171,7 @@ result<revision> record_store::erase_from_history(const mutation_rule& mutations
     return impl_->records.write(*target, batch, false);
   };
   auto forget = [&]() -> status {
+    WEIR_CHECK(note_erasure(impl_->folder, head()));
     WEIR_TRY(auto before, target->number("erased"));
     impl_->cleaning.add(rules.erased, before);
     engine::put_number(rules.batch, "erased", before | rules.erased.tables());
@@ -237,7 +239,7 @@ status record_store::impl::touch(engine& target, const std::vector<std::string>&
   leveldb::WriteBatch batch;
   std::string value;
   for (const auto& key : keys) {
-    auto found = target.db().Get({}, key, &value);
+    auto found = target.db().Get(checked(nullptr), key, &value);
     if (!found.ok() && !found.IsNotFound())
       return from_leveldb(found, "compaction");
     found.ok() ? batch.Put(key, value) : batch.Delete(key);

@@ -1,6 +1,7 @@
 #include "storage/records/journal.hpp"
 
 #include "storage/records/journal_damage.hpp"
+#include "storage/records/layout.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -28,14 +29,20 @@ std::optional<std::uint64_t> first_of(const std::string& name) {
 }
 
 error damaged(std::uint64_t rev) {
-  return fail(errc::corrupt, "The journal is damaged.", "journal/" + std::to_string(rev));
+  return layout::needs_repair("The journal is damaged.", "journal/" + std::to_string(rev));
+}
+
+error lacks_acknowledged(std::uint64_t last, revision acknowledged) {
+  return layout::needs_repair("The journal ends at revision " + std::to_string(last) + ", although revision "
+                                  + std::to_string(acknowledged.value) + " was acknowledged.",
+                              "journal/" + std::to_string(last + 1));
 }
 
 /// Corrects a single wrong byte in the entry at `offset`; returns whether there was one.
 result<bool> correct_entry_at(const fs::path& path, std::uint64_t offset, revision rev) {
   WEIR_TRY(auto source, open_descriptor(path, O_RDONLY));
   bytes data(max_corrected_entry);
-  WEIR_TRY(auto size, read_at(source.get(), data, offset, path));
+  WEIR_TRY(auto size, read_journal_bytes(source.get(), data, offset, path));
   auto fix = find_correction(as_text(data).substr(0, size), rev);
   if (!fix)
     return false;
@@ -57,12 +64,22 @@ fs::path journal::path_of(std::uint64_t first) const {
 }
 
 result<std::unique_ptr<journal>> journal::open(fs::path folder, revision applied, std::size_t file_size) {
+  return open(std::move(folder), applied, file_size, {});
+}
+
+result<std::unique_ptr<journal>> journal::open(fs::path folder, revision applied, std::size_t file_size,
+                                               const fs::path& mark) {
   std::unique_ptr<journal> made{new journal{std::move(folder), file_size}};
   WEIR_CHECK(make_folder(made->folder_));
   WEIR_CHECK(made->list());
   made->last_ = applied.value;
+  revision acknowledged;
+  if (!mark.empty())
+    acknowledged.value = made->acknowledged_.emplace(mark).read().value_or(sync_position{}).end;
   if (!made->files_.empty())
-    WEIR_CHECK(made->find_end(applied));
+    WEIR_CHECK(made->find_end(applied, acknowledged));
+  else if (!mark.empty() && std::max(applied, acknowledged).value != 0)
+    return layout::needs_repair("The journal is missing.", made->folder_.string());
   return made;
 }
 
@@ -79,7 +96,7 @@ status journal::list() {
   return {};
 }
 
-status journal::find_end(revision applied) {
+status journal::find_end(revision applied, revision acknowledged) {
   auto first = *files_.rbegin();
   auto path = path_of(first);
   WEIR_TRY(auto source, open_descriptor(path, O_RDONLY));
@@ -95,12 +112,14 @@ status journal::find_end(revision applied) {
     last = e->rev.value;
     end_ = at.offset();
   }
-  if (last < applied.value)
-    return {}; // its end is damaged, but the records have it: what comes next begins a file
+  if (last < applied.value) // its end is damaged, but the records have it: what comes next begins a file
+    return acknowledged > applied ? status{lacks_acknowledged(applied.value, acknowledged)} : status{};
   // What follows is cut off as an interrupted write. One wrong byte must not make a committed entry look like one.
   WEIR_TRY(bool corrected, correct_entry_at(path, end_, revision{last + 1}));
   if (corrected)
-    return find_end(applied);
+    return find_end(applied, acknowledged);
+  if (last < acknowledged.value)
+    return lacks_acknowledged(last, acknowledged);
   last_ = last;
   WEIR_TRY(file_, open_descriptor(path, O_WRONLY));
   unsettled_ = true;
@@ -186,6 +205,8 @@ status journal::append(std::string_view entries, revision upto) {
   }
   end_ += entries.size();
   last_ = upto.value;
+  if (acknowledged_)
+    acknowledged_->write({0, upto.value});
   return {};
 }
 

@@ -9,6 +9,7 @@
 //
 // One thread at a time appends, and one at a time rewrites; any thread may read.
 #include "storage/records/journal_reader.hpp"
+#include "storage/records/sync_mark.hpp"
 
 #include <array>
 #include <atomic>
@@ -24,6 +25,10 @@ public:
   /// Opens what is in the folder and cuts off what a power cut tore; an empty
   /// one begins behind `applied`, the newest revision that the records have.
   static result<std::unique_ptr<journal>> open(std::filesystem::path folder, revision applied, std::size_t file_size);
+  /// The same, and keeps the newest acknowledged revision in the file `mark`. errc::corrupt, with nothing cut off, if
+  /// neither the records nor the journal have that revision, or if the journal is missing.
+  static result<std::unique_ptr<journal>> open(std::filesystem::path folder, revision applied, std::size_t file_size,
+                                               const std::filesystem::path& mark);
   ~journal();
   journal(const journal&) = delete;
 
@@ -68,7 +73,7 @@ private:
   journal(std::filesystem::path folder, std::size_t file_size) : folder_{std::move(folder)}, file_size_{file_size} {}
   std::filesystem::path path_of(std::uint64_t first) const;
   status list();
-  status find_end(revision applied);
+  status find_end(revision applied, revision acknowledged);
   status begin_file();
   status put_in_place(std::uint64_t file, const rewritten& made);
   status settle();
@@ -85,6 +90,7 @@ private:
   std::uint64_t end_ = 0;  ///< of what is whole in it
   std::uint64_t room_ = 0; ///< up to here it was written, if only with zeros
   bool unsettled_ = false; ///< more may be behind that
+  std::optional<sync_mark> acknowledged_;
 
   mutable std::mutex lock_; ///< guards what follows
   std::set<std::uint64_t> files_;

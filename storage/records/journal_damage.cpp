@@ -1,5 +1,6 @@
 #include "storage/records/journal_damage.hpp"
 
+#include "storage/records/journal_reader.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/support/checksum.hpp"
 
@@ -16,7 +17,6 @@ namespace {
 
 constexpr std::size_t max_byte_corrected_entry = 16u << 10;
 constexpr std::size_t checksum_size = 4, size_field_end = 8; ///< see journal_entry.hpp
-constexpr std::size_t max_journal_file = std::size_t{1} << 30;
 
 /// Undoes the step of a CRC-32C register over one zero byte.
 std::uint32_t step_back(std::uint32_t crc) {
@@ -65,7 +65,7 @@ std::vector<event> legible_events(std::string_view data, revision rev) {
 
 /// `next_file`: the first revision of the following file, if there is one.
 status inspect_file(journal_file_damage& file, std::optional<revision> next_file) {
-  WEIR_TRY(auto text, read_small_file(file.path, max_journal_file));
+  WEIR_TRY(auto text, read_journal_file(file.path));
   auto expected = file.first;
   std::string_view previous;
   revision newest_group;
@@ -110,6 +110,7 @@ status inspect_file(journal_file_damage& file, std::optional<revision> next_file
   // The sectors of one write reach the disk in any order, so a gap in the newest group is an incomplete write, too.
   for (; !file.gaps.empty() && file.gaps.back().first >= newest_group; file.gaps.pop_back())
     file.incomplete = file.gaps.back().first;
+  file.last = revision{file.incomplete.value_or(expected).value - 1};
   return {};
 }
 
@@ -166,7 +167,7 @@ result<std::vector<journal_file_damage>> inspect_journal(const std::filesystem::
 }
 
 status fill_gaps(const journal_file_damage& file) {
-  WEIR_TRY(const auto text, read_small_file(file.path, max_journal_file));
+  WEIR_TRY(const auto text, read_journal_file(file.path));
   std::map<revision, std::string> entries;
   std::string_view rest = text;
   for (revision last{file.first.value - 1}; auto offset = find_entry(rest, last);) {

@@ -38,6 +38,7 @@ struct journal_file_damage {
   std::vector<journal_gap> gaps;
   /// The newest file ends in an incomplete write that begins at this revision. `journal::open` cuts it off.
   std::optional<revision> incomplete;
+  revision last{}; ///< of the newest file, without an incomplete write
 };
 
 /// Reads the files in `folder`, or only the newest, and changes nothing. One result for each file, oldest first.

@@ -5,6 +5,12 @@
 
 namespace weir::records {
 
+/// Like `read_at`, but a sector that the disk cannot read is returned as zeros, so that it counts as damage.
+result<std::size_t> read_journal_bytes(int file, std::span<std::uint8_t> into, std::uint64_t offset,
+                                       const std::filesystem::path& path);
+/// The same for a whole file.
+result<std::string> read_journal_file(const std::filesystem::path& path);
+
 class journal_reader {
 public:
   /// From `offset` on, where an entry begins. `last`: the revision before it.

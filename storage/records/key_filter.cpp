@@ -58,7 +58,7 @@ void key_filter::missed(std::string_view place, leveldb::DB& in) {
   how.fill_cache = false;
   const std::unique_ptr<leveldb::Iterator> at{in.NewIterator(how)};
   const auto prefix = layout::record_key(table, {});
-  auto in_table = [&] { return at->Valid() && at->key().starts_with(prefix); };
+  auto in_table = [&] { return is_on_row(*at) && at->key().starts_with(prefix); };
   at->Seek(std::max(prefix, next_[table]));
   for (auto left = at_once; in_table() && left > 0; at->Next(), --left)
     insert(view(at->key()));

@@ -219,7 +219,12 @@ std::optional<committed> decode_committed(std::string_view data) {
 }
 
 error damaged(std::string where) {
-  return fail(errc::corrupt, "The record does not match its checksum.", std::move(where));
+  return needs_repair("The record does not match its checksum.", std::move(where));
+}
+
+error needs_repair(const std::string& message, std::string where) {
+  return fail(errc::corrupt, message + " Stop the node and run `weir store check --data DIR --repair`.",
+              std::move(where));
 }
 
 } // namespace weir::records::layout

@@ -81,5 +81,7 @@ void append_compressed(std::string& out, const committed& c);
 std::optional<committed> decode_committed(std::string_view data);
 
 error damaged(std::string where);
+/// errc::corrupt, with the command that repairs the store.
+error needs_repair(const std::string& message, std::string where);
 
 } // namespace weir::records::layout

@@ -3,6 +3,7 @@
 #include "storage/records/engine.hpp"
 #include "storage/records/journal.hpp"
 #include "storage/records/layout.hpp"
+#include "storage/records/rebuild.hpp"
 #include "storage/records/usage_recount.hpp"
 #include "storage/support/file.hpp"
 
@@ -12,64 +13,62 @@ namespace weir::records {
 
 namespace {
 
-constexpr std::string_view of_journal = "journal/", of_local = "local ";
+constexpr std::string_view of_journal = "journal/";
 
-bool begins(const damage& d, std::string_view with) {
-  return d.where.starts_with(with);
+bool is_usage_damage(const damage& found) {
+  return found.where.starts_with("usage/");
 }
 
-/// LevelDB's files; journal and local tables have folders of their own. The
-/// first one that goes says that there is a database: without it the next start
-/// writes everything from the journal, also after a crash in between.
-status remove_tables(const std::filesystem::path& folder) {
-  WEIR_CHECK(remove_file(folder / "CURRENT"));
-  WEIR_CHECK(sync_folder(folder));
-  std::vector<std::filesystem::path> files;
-  std::error_code wrong;
-  for (std::filesystem::directory_iterator at{folder, wrong}, end; !wrong && at != end; at.increment(wrong))
-    if (at->is_regular_file(wrong))
-      files.push_back(at->path());
-  if (wrong)
-    return os_error(wrong.value(), "The records folder could not be read", folder);
-  for (const auto& file : files)
-    WEIR_CHECK(remove_file(file));
-  return {};
+bool is_shared_damage(const damage& found) {
+  return !is_journal_damage(found) && !is_local_damage(found);
 }
 
-status write_anew(const std::filesystem::path& folder, std::unique_ptr<record_store>& store) {
-  store.reset();
-  WEIR_CHECK(remove_tables(folder));
-  WEIR_TRY(store, record_store::open(folder));
-  return {};
+bool has_damage_note(const std::filesystem::path& folder) {
+  return damage_note{folder}.get() || damage_note{folder / "local"}.get();
 }
 
-result<bool> journal_has_all(const std::filesystem::path& folder) {
-  WEIR_TRY(auto log, journal::open(folder / "journal", revision{0}, store_options{}.journal_file));
-  if (log->empty() || log->first() != revision{1})
-    return false;
-  bool good = true;
-  auto look = [&](const journal_entry& e) { return good = layout::decode_committed(e.what).has_value(); };
-  auto read = log->each(revision{0}, look);
-  if (!read && read.error().code != errc::corrupt)
-    return read.error();
-  return read && good;
-}
-
-/// For a store that does not open.
-result<std::unique_ptr<record_store>> open_anew(const std::filesystem::path& folder) {
-  WEIR_TRY(bool all, journal_has_all(folder));
-  if (!all)
-    return fail(errc::corrupt,
-                "The records are damaged and cannot be rebuilt from the journal. Restore this folder from a backup.",
-                folder.string());
-  WEIR_CHECK(remove_tables(folder));
-  return record_store::open(folder);
+/// Repairs the shared records and the local tables. `found` gets the damage that remains.
+result<std::unique_ptr<record_store>> open_with_repaired_tables(const std::filesystem::path& folder,
+                                                                std::vector<std::string>& actions,
+                                                                std::vector<damage>& found) {
+  WEIR_CHECK(finish_rebuild(folder));
+  WEIR_TRY(const auto damaged_files, correct_database_files(folder, log_use::none, actions));
+  WEIR_CHECK(repair_local_tables(folder, actions));
+  std::unique_ptr<record_store> store;
+  const auto reopen = [&]() -> status {
+    found.clear();
+    WEIR_TRY(store, record_store::open(folder));
+    WEIR_TRY(found, store->check());
+    return store->remember_check(found);
+  };
+  auto opened = reopen();
+  if (damaged_files.empty() && std::ranges::any_of(found, is_usage_damage)) { // this needs no journal
+    store.reset();
+    WEIR_CHECK(mark_usage_stale(folder));
+    opened = reopen();
+  }
+  if (opened ? std::ranges::any_of(found, is_shared_damage) : opened.error().code == errc::corrupt) {
+    store.reset();
+    const auto rebuilt = rebuild_records(folder);
+    if (rebuilt)
+      actions.push_back(*rebuilt);
+    else if (!opened || rebuilt.error().code != errc::corrupt)
+      return rebuilt.error();
+    opened = reopen();
+  }
+  if (std::ranges::any_of(found, is_local_damage)) { // rows that were written wrong
+    store.reset();
+    WEIR_CHECK(set_local_tables_aside(folder));
+    opened = reopen();
+  }
+  WEIR_CHECK(opened);
+  return store;
 }
 
 status fold_away(record_store& store, const std::vector<damage>& found) {
   std::uint64_t last = 0;
   for (const auto& d : found)
-    if (begins(d, of_journal))
+    if (is_journal_damage(d))
       last = std::max<std::uint64_t>(last, std::stoull("0" + d.where.substr(of_journal.size())));
   for (;;) {
     WEIR_TRY(bool done, store.retain(revision{last + 1}));
@@ -81,20 +80,9 @@ status fold_away(record_store& store, const std::vector<damage>& found) {
 } // namespace
 
 status mend(const std::filesystem::path& folder, std::unique_ptr<record_store>& store) {
-  WEIR_TRY(auto found, store->check());
-  if (std::erase_if(found, [](const damage& d) { return begins(d, "usage/"); }) > 0) {
-    store.reset();
-    WEIR_CHECK(mark_usage_stale(folder));
-    WEIR_TRY(store, record_store::open(folder));
-  }
-  const bool journal = std::ranges::any_of(found, [](const damage& d) { return begins(d, of_journal); });
-  const bool records =
-      std::ranges::any_of(found, [](const damage& d) { return !begins(d, of_journal) && !begins(d, of_local); });
-  if (journal == records)
-    return {}; // neither, or each needs the other one
-  if (journal)
-    return fold_away(*store, found);
-  return store->oldest() == revision{1} ? write_anew(folder, store) : status{};
+  store.reset();
+  WEIR_TRY(store, open_mended(folder));
+  return {};
 }
 
 result<bool> begin_lost_journal(const std::filesystem::path& folder) {
@@ -109,20 +97,41 @@ result<bool> begin_lost_journal(const std::filesystem::path& folder) {
     return false; // nor is there anything that could begin one
   WEIR_TRY(auto format, (*records)->number("format"));
   WEIR_TRY(auto applied, (*records)->number("head"));
-  if (format <= 1 || applied == 0)
+  if (format == 1 || (applied == 0 && !sync_mark{acknowledged_mark(folder)}.read()))
     return false;
+  WEIR_CHECK(remove_file(acknowledged_mark(folder)));
   WEIR_TRY(log, journal::open(folder / "journal", revision{applied}, store_options{}.journal_file));
   WEIR_CHECK(log->append({}, revision{applied}));
   return true;
 }
 
 result<std::unique_ptr<record_store>> open_mended(const std::filesystem::path& folder) {
-  auto store = record_store::open(folder);
-  if (!store && store.error().code == errc::corrupt)
-    store = open_anew(folder);
-  if (store)
-    WEIR_CHECK(mend(folder, *store));
+  std::vector<std::string> actions;
+  return open_mended(folder, actions);
+}
+
+result<std::unique_ptr<record_store>> open_mended(const std::filesystem::path& folder,
+                                                  std::vector<std::string>& actions) {
+  std::vector<damage> found;
+  WEIR_TRY(auto store, open_with_repaired_tables(folder, actions, found));
+  if (!found.empty() && std::ranges::all_of(found, is_journal_damage)) {
+    WEIR_CHECK(fold_away(*store, found));
+    WEIR_CHECK(store->remember_check({}));
+  }
   return store;
+}
+
+result<std::unique_ptr<record_store>> open_and_heal(const std::filesystem::path& folder,
+                                                    std::vector<std::string>& actions) {
+  if (!has_damage_note(folder))
+    if (auto store = record_store::open(folder); store || !has_damage_note(folder))
+      return store;
+  std::vector<damage> found;
+  auto repaired = open_with_repaired_tables(folder, actions, found);
+  if (repaired)
+    return repaired;
+  auto store = record_store::open(folder); // the disk may be too full for a repair
+  return store ? std::move(store) : std::move(repaired);
 }
 
 } // namespace weir::records

@@ -1,6 +1,7 @@
 // Opening the store: the records, and what the journal has besides.
 #include "storage/records/group_impl.hpp"
 #include "storage/records/local_mark.hpp"
+#include "storage/records/rebuild.hpp"
 #include "storage/records/usage_recount.hpp"
 #include "storage/support/file.hpp"
 
@@ -23,6 +24,7 @@ record_store::impl::impl(std::filesystem::path where, store_options how)
       local{folder, how.write_buffer / local_part + room_to_open, [this] { return open_local(); }} {}
 
 status record_store::impl::open() {
+  WEIR_CHECK(finish_rebuild(folder));
   return records.open();
 }
 
@@ -38,9 +40,8 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
   }
   WEIR_TRY(auto applied, opened->number("head"));
   if (first) {
-    WEIR_TRY(log, journal::open(folder / "journal", revision{applied}, options.journal_file));
-    if (log->empty() && applied != 0)
-      return fail(errc::corrupt, "The journal is missing.", (folder / "journal").string());
+    WEIR_TRY(log,
+             journal::open(folder / "journal", revision{applied}, options.journal_file, acknowledged_mark(folder)));
   }
   WEIR_CHECK(mark_generation(*opened));
   const bool recounts = is_usage_stale(*opened);
@@ -56,27 +57,33 @@ result<std::shared_ptr<engine>> record_store::impl::open_records() {
   return opened;
 }
 
-/// Without what is damaged, or without anything: no more than that should keep a node from starting.
+/// Damage to the local tables keeps no node from starting. If rows may be lost, the row of local_mark.hpp is deleted.
 result<std::shared_ptr<engine>> record_store::impl::open_local() const {
-  const auto place = folder / "local";
-  engine_options how{.write_buffer = options.write_buffer / local_part, .block_cache = options.cache / 2 / local_part};
-  auto opened = engine::open(place, how);
-  // Later than at the start nobody makes the lost rows again: then it stays closed until the next one.
-  if (opened || log != nullptr || opened.error().code != errc::corrupt)
-    return opened;
-  how.strict = false;
-  opened = engine::open(place, how);
-  if (!opened && opened.error().code == errc::corrupt) {
-    std::error_code wrong;
-    std::filesystem::remove_all(folder / "local.damaged", wrong);
-    WEIR_CHECK(rename_file(place, folder / "local.damaged"));
-    return engine::open(place, how);
+  const engine_options how{.write_buffer = options.write_buffer / local_part,
+                           .block_cache = options.cache / 2 / local_part};
+  if (log != nullptr) // only a start rebuilds lost rows, so damaged tables stay closed until then
+    return engine::open(local_folder, how);
+  WEIR_TRY(const auto files, inspect_database(local_folder, log_use::lazy));
+  auto opened = engine::open(local_folder, how);
+  const auto is_damaged = [&opened] { return !opened && opened.error().code == errc::corrupt; };
+  if (std::vector<std::string> actions; is_damaged()) {
+    WEIR_CHECK(repair_local_tables(folder, actions));
+    opened = engine::open(local_folder, how);
   }
-  WEIR_CHECK(opened);
+  if (is_damaged()) {
+    WEIR_CHECK(set_local_tables_aside(folder));
+    opened = engine::open(local_folder, how);
+  }
+  if (std::error_code ignored; !opened || (files.torn.empty() && !exists(lost_rows_mark(folder), ignored)))
+    return opened;
   leveldb::WriteOptions durable;
   durable.sync = true;
-  auto unmarked = (*opened)->db().Delete(durable, layout::local_key(local_mark_table, local_mark));
-  return unmarked.ok() ? opened : from_leveldb(unmarked, place.string());
+  const auto unmarked = (*opened)->db().Delete(durable, layout::local_key(local_mark_table, local_mark));
+  if (!unmarked.ok())
+    return from_leveldb(unmarked, local_folder.string());
+  if ((*opened)->writable())
+    WEIR_CHECK(remove_file(lost_rows_mark(folder)));
+  return opened;
 }
 
 status record_store::impl::count_older_rows(const std::shared_ptr<engine>& target, bool all) const {
@@ -96,8 +103,8 @@ status record_store::impl::catch_up(const std::shared_ptr<engine>& target) {
   constexpr std::size_t slice = 1000, max_batch_bytes = 4u << 20;
   WEIR_TRY(auto applied, target->number("head"));
   if (applied + 1 < log->first().value)
-    return fail(errc::corrupt, "The records are older than the first revision in the journal.", folder.string(),
-                std::to_string(applied));
+    return target->note_read(
+        layout::needs_repair("The records are older than the first revision in the journal.", "store/head"));
   while (applied < log->last().value) {
     transaction_group::impl group{target, applied, nullptr, 0};
     status good;

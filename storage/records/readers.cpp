@@ -240,6 +240,7 @@ status past_reader::scan_raw(table_id table, const scan_range& range, const raw_
   past_cursor changed{pin_.source(), checked(pin_.at()), table, range, at_, gaps_};
   WEIR_CHECK(changed.next());
   while (now.valid() || changed.key()) {
+    WEIR_CHECK(ended(now, table, {})); // or the changed records would be listed without those between them
     bool same = now.valid() && changed.key() && now.key() == *changed.key();
     bool take_changed = changed.key() && (!now.valid() || *changed.key() <= now.key());
     if (take_changed) {

@@ -4,7 +4,9 @@
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/engine.hpp"
 #include "storage/records/journal_damage.hpp"
+#include "storage/records/journal_reader.hpp"
 #include "storage/records/mend.hpp"
+#include "storage/records/rebuild.hpp"
 
 #include <algorithm>
 #include <array>
@@ -57,17 +59,42 @@ struct table_state {
   }
 };
 
+status keep_damaged_file(const std::filesystem::path& folder, const journal_file_damage& file, repair_report& report) {
+  const auto copy = folder / "damaged" / file.path.filename();
+  WEIR_CHECK(make_folder(copy.parent_path()));
+  WEIR_TRY(const auto text, read_journal_file(file.path));
+  WEIR_CHECK(write_file_durably(copy, as_bytes(text)));
+  report.actions.push_back("The damaged file is kept as " + copy.string() + "; remove it when you no longer need it.");
+  return write_file_durably(salvage_mark(folder), {});
+}
+
+error needs_salvage(const journal_file_damage& file, const journal_gap& gap) {
+  return fail(errc::corrupt,
+              "The journal is damaged at " + gap_text(gap)
+                  + ", and the records lack those changes. Restore the folder from a backup, or run `weir store "
+                    "check --data DIR --salvage`, which discards the unreadable transactions and lists them.",
+              file.path.string());
+}
+
+/// Gives up the acknowledged transactions that follow the journal's end. Returns whether there are any.
+result<bool> salvage_lost_end(const std::filesystem::path& folder, const journal_file_damage& newest, revision applied,
+                              repair_mode mode, repair_report& report) {
+  const revision acknowledged{sync_mark{acknowledged_mark(folder)}.read().value_or(sync_position{}).end};
+  const journal_gap gap{revision{std::max(newest.last, applied).value + 1}, acknowledged, {}, {}, {}};
+  if (gap.first > gap.last)
+    return false;
+  if (mode != repair_mode::salvage)
+    return needs_salvage(newest, gap);
+  WEIR_CHECK(keep_damaged_file(folder, newest, report));
+  WEIR_CHECK(remove_file(acknowledged_mark(folder)));
+  report.losses.push_back({"transactions", gap.first, gap.last, "The changes of " + gap_text(gap) + " are lost."});
+  return true;
+}
+
 /// Keeps the damaged file in records/damaged and replaces it with one that has no gaps.
 status salvage_file(const std::filesystem::path& folder, const journal_file_damage& file, revision applied,
                     repair_report& report) {
-  const auto copy = folder / "damaged" / file.path.filename();
-  WEIR_CHECK(make_folder(copy.parent_path()));
-  std::error_code failure;
-  std::filesystem::copy_file(file.path, copy, std::filesystem::copy_options::overwrite_existing, failure);
-  if (failure)
-    return os_error(failure.value(), "The damaged journal file could not be copied", copy);
-  report.actions.push_back("The damaged file is kept as " + copy.string() + "; remove it when you no longer need it.");
-  WEIR_CHECK(write_file_durably(salvage_mark(folder), {}));
+  WEIR_CHECK(keep_damaged_file(folder, file, report));
   WEIR_CHECK(fill_gaps(file));
   for (auto gap : file.gaps) {
     if (gap.last <= applied)
@@ -92,17 +119,15 @@ result<revision> repair_journal_files(const std::filesystem::path& folder,
       report.actions.push_back("One wrong byte in " + revisions_text(rev, rev)
                                + " of the journal was corrected by its checksum. No data was lost.");
     }
+    WEIR_TRY(const bool lost_end,
+             &file == &files.back() ? salvage_lost_end(folder, file, applied, mode, report) : result<bool>{false});
     if (!file.gaps.empty() && file.gaps.back().last > applied) {
       if (mode != repair_mode::salvage)
-        return fail(errc::corrupt,
-                    "The journal is damaged at " + gap_text(file.gaps.back())
-                        + ", and the records lack those changes. Restore the folder from a backup, or run `weir store "
-                          "check --data DIR --salvage`, which discards the unreadable transactions and lists them.",
-                    file.path.string());
+        return needs_salvage(file, file.gaps.back());
       WEIR_CHECK(salvage_file(folder, file, applied, report));
       replaced = file.gaps.back().last;
     }
-    if (const auto first = file.incomplete; first && *first > applied)
+    if (const auto first = file.incomplete; first && *first > applied && !lost_end)
       report.losses.push_back({"incomplete-write", *first, *first, incomplete_text(*first)});
   }
   return replaced;
@@ -177,26 +202,31 @@ void report_history(const record_store& store, revision was_oldest, repair_repor
 
 result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder, repair_mode mode, unix_ms now,
                                              repair_report& report) {
+  WEIR_CHECK(finish_rebuild(folder));
+  WEIR_CHECK(correct_database_files(folder, log_use::none, report.actions));
   const auto tables = table_state::of(folder);
   WEIR_TRY(const auto files, inspect_journal(folder / "journal"));
   const auto was_oldest = std::max(tables.oldest, files.empty() ? revision{1} : files.front().first);
   WEIR_TRY(const auto replaced, repair_journal_files(folder, files, tables.head, mode, report));
+  const auto acknowledged = sync_mark{acknowledged_mark(folder)}.read().value_or(sync_position{}).end;
   WEIR_TRY(const bool journal_lost, begin_lost_journal(folder));
   if (journal_lost)
     report.losses.push_back({"journal",
                              {},
                              {},
                              "The journal was lost. The records are at " + revisions_text(tables.head, tables.head)
-                                 + ". If the node did not stop cleanly, later transactions are lost."});
+                                 + (acknowledged > tables.head.value
+                                        ? ". The later ones, up to " + std::to_string(acknowledged) + ", are lost."
+                                        : ". If the node did not stop cleanly, later transactions are lost.")});
   std::error_code ignored;
   const auto set_aside = folder / "local.damaged";
   const auto set_aside_at = std::filesystem::last_write_time(set_aside, ignored);
-  WEIR_TRY(auto store, open_mended(folder));
+  WEIR_TRY(auto store, open_mended(folder, report.actions));
   if (std::filesystem::last_write_time(set_aside, ignored) != set_aside_at)
     report.losses.push_back({"local-tables",
                              {},
                              {},
-                             "The local tables could not be opened and were moved to " + set_aside.string()
+                             "The local tables were damaged and were moved to " + set_aside.string()
                                  + ". The next start rebuilds the block references of contents and pins. Unfinished "
                                    "uploads, idempotency keys and the claims of external hot layers are lost."});
   if (mode == repair_mode::salvage)

@@ -22,8 +22,8 @@ enum class repair_mode : std::uint8_t {
   salvage,           ///< give up the unreadable transactions, apply all others and rebuild the indexes
 };
 
-/// Corrects single wrong bytes in the journal, rebuilds damaged tables from the journal, and drops the history up to
-/// damage that remains (see mend.hpp). Returns the open store.
+/// Corrects single wrong bytes in the journal, repairs or rebuilds damaged tables, and drops the history up to damage
+/// that remains in the journal (see mend.hpp). Returns the open store.
 result<std::unique_ptr<record_store>> repair(const std::filesystem::path& folder, repair_mode mode, unix_ms now,
                                              repair_report& report);
 

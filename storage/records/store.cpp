@@ -33,13 +33,7 @@ record_store::~record_store() {
 
 result<std::unique_ptr<record_store>> record_store::open(const std::filesystem::path& folder, store_options options) {
   auto parts = std::make_unique<impl>(folder, options);
-  if (auto opened = parts->open(); !opened && opened.error().code == errc::corrupt)
-    return fail(errc::corrupt,
-                opened.error().message
-                    + " Run `weir store check --data DIR --repair` to repair it or to see what a repair would lose.",
-                opened.error().value);
-  else if (!opened)
-    return opened.error();
+  WEIR_CHECK(parts->open());
   return std::unique_ptr<record_store>{new record_store{std::move(parts)}};
 }
 

@@ -1,25 +1,19 @@
 // What the record store knows about its own faults: refused writes and damaged records.
-#include "storage/records/codec.hpp"
+#include "storage/records/other_databases.hpp"
 #include "storage/records/store_impl.hpp"
-
-#include <algorithm>
 
 namespace weir::records {
 
 namespace {
 
-constexpr const char* faults_table = "store-faults";
-constexpr const char* damage_key = "damage";
-
-struct damage_row : damage {
-  static constexpr std::uint32_t version = 1;
-
-  template <class Self, class V>
-  static void fields(Self& s, V& v) {
-    v("where", s.where);
-    v("what", s.what);
-  }
-};
+/// A database that could not be opened again has only its file.
+template <class Action>
+auto with_damage_note(const database& tables, const std::filesystem::path& folder, Action act) {
+  if (const auto source = tables.current())
+    return act(source->damage());
+  damage_note stored{folder};
+  return act(stored);
+}
 
 } // namespace
 
@@ -36,35 +30,37 @@ status record_store::last_local_write() const {
 }
 
 std::optional<damage> record_store::known_damage() {
-  const auto row = local_find(faults_table, damage_key).value_or({});
-  std::optional<damage> known;
-  if (const auto decoded = row ? decode<damage_row>(*row) : fail(errc::not_found))
-    known = *decoded;
-  if (known && !is_journal_damage(*known))
-    return known;
-  for (const auto& source : {impl_->records.current(), impl_->local.current()})
-    if (const auto read = source ? source->damaged_read.get() : status{}; !read) {
-      known = damage{read.error().value, read.error().message};
-      const local_mutation kept{faults_table, damage_key, encode(damage_row{*known})};
-      std::ignore = local_write({&kept, 1}, durability::lazy); // the next call tries again
-      break;
-    }
-  return known;
+  const auto read = [](const damage_note& note) { return note.get(); };
+  if (auto found = with_damage_note(impl_->records, impl_->folder, read))
+    return found;
+  if (auto found = with_damage_note(impl_->local, impl_->local_folder, read))
+    return found;
+  return impl_->journal_damage.get();
 }
 
 status record_store::remember_check(std::span<const damage> found) {
-  if (found.empty()) {
-    for (const auto& source : {impl_->records.current(), impl_->local.current()})
-      if (source)
-        source->damaged_read.set({});
-    if (const auto row = local_find(faults_table, damage_key); row && !*row)
-      return {};
-  }
-  local_mutation row{faults_table, damage_key, std::nullopt};
-  if (const auto worst = std::ranges::min_element(found, std::greater{}, std::not_fn(is_journal_damage));
-      worst != found.end())
-    row.value = encode(damage_row{*worst});
-  return local_write({&row, 1}, durability::synced);
+  const auto update = [found](bool (*concerns)(const damage&)) {
+    return [found, concerns](damage_note& note) {
+      const auto first = std::ranges::find_if(found, concerns);
+      first == found.end() ? note.clear() : note.set(*first);
+    };
+  };
+  with_damage_note(impl_->records, impl_->folder, update([](const damage& d) {
+                     return !is_journal_damage(d) && !is_local_damage(d) && !is_damage_of_other_database(d);
+                   }));
+  with_damage_note(impl_->local, impl_->local_folder, update(is_local_damage));
+  update(is_journal_damage)(impl_->journal_damage);
+  return {};
+}
+
+status check_no_known_damage(const record_store& store) {
+  const auto found = const_cast<record_store&>(store).known_damage(); // which changes nothing
+  if (!found || is_journal_damage(*found))
+    return {};
+  return fail(errc::corrupt,
+              "The node's records are damaged, so it deletes no data. Restart the node, or stop it and run `weir store "
+              "check --data DIR --repair`.",
+              found->where);
 }
 
 } // namespace weir::records

@@ -20,7 +20,7 @@ namespace weir::records {
 struct record_store::impl {
   impl(std::filesystem::path where, store_options how);
 
-  const std::filesystem::path folder;
+  const std::filesystem::path folder, local_folder = folder / "local";
   const store_options options;
   std::unique_ptr<journal> log;
   database records; ///< shared records, what they were before, numbers about the store
@@ -30,6 +30,7 @@ struct record_store::impl {
   /// Groups that could not be written: one that was filled before counts on records that are not there.
   std::atomic<std::uint64_t> failures{0};
   last_error last_commit, last_local_write;
+  damage_note journal_damage{folder / "journal"};
 
   std::mutex writing;       ///< one write at a time
   std::mutex writing_local; ///< the same of local tables

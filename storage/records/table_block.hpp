@@ -1,8 +1,8 @@
 #pragma once
 // A check of LevelDB's table blocks (internal to storage/records).
 //
-// To save the intact records of a damaged block, the store reads it without LevelDB's checksum. LevelDB reports most
-// malformed entries as corruption, but it aborts on a key that is shorter than its 8-byte sequence number.
+// LevelDB reports most malformed entries of a block as corruption, but it aborts on a key that is shorter than its
+// 8-byte sequence number. This matters only to a program that reads blocks without their checksums.
 #include "messages/types/bytes.hpp"
 
 namespace weir::records {

@@ -1,6 +1,7 @@
 #include "storage/records/table_files.hpp"
 
-#include "storage/records/table_block.hpp"
+#include "storage/records/database_files.hpp"
+#include "storage/records/leveldb_format.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -15,9 +16,11 @@ namespace weir::records {
 
 namespace {
 
+/// Never NotFound, which LevelDB would pass on as the absence of a key.
 leveldb::Status problem(const std::string& path) {
-  auto text = std::strerror(errno);
-  return errno == ENOENT ? leveldb::Status::NotFound(path, text) : leveldb::Status::IOError(path, text);
+  const int number = errno;
+  const auto* text = std::strerror(number);
+  return is_media_error(number) ? leveldb::Status::Corruption(path, text) : leveldb::Status::IOError(path, text);
 }
 
 /// Open as long as LevelDB's cache of tables has it (`max_open_files`).
@@ -35,11 +38,11 @@ public:
       if (got < 0)
         return problem(path_);
       if (got == 0)
-        break; // LevelDB tells a short table by its length
+        return leveldb::Status::Corruption(path_, "the file is too short");
       have += static_cast<std::size_t>(got);
     }
-    if (has_truncated_key(as_bytes(std::string_view{scratch, have})))
-      return leveldb::Status::Corruption(path_, "bad entry in block");
+    if (!leveldb_format::is_intact({scratch, have}, offset))
+      return leveldb::Status::Corruption(path_, "block checksum mismatch");
     *result = leveldb::Slice{scratch, have};
     return {};
   }

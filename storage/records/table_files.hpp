@@ -6,6 +6,7 @@
 // cache, so that each read of a record checks the checksum of a whole block
 // anew, in software. Read with pread(2), a block is checked when it comes
 // into the cache, and memory is what the cache is allowed to have.
+// That check is made here, so no read option can turn it off.
 #include <leveldb/env.h>
 
 namespace weir::records {

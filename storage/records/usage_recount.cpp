@@ -22,11 +22,14 @@ status write(engine& target, leveldb::WriteBatch& batch) {
 status clear(const std::shared_ptr<engine>& target) {
   leveldb::WriteBatch batch;
   std::size_t count = 0;
-  for (cursor at{target, checked(nullptr), layout::record_key(table_id::usage, {}), {}}; at.valid(); at.next()) {
+  cursor at{target, checked(nullptr), layout::record_key(table_id::usage, {}), {}};
+  for (; at.valid(); at.next()) {
     batch.Delete(slice(at.full_key()));
     if (++count % records_per_batch == 0)
       WEIR_CHECK(write(*target, batch));
   }
+  if (!at.status().ok())
+    return from_leveldb(at.status(), "the usage accounts");
   return write(*target, batch);
 }
 

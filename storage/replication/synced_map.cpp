@@ -1,6 +1,7 @@
 #include "storage/replication/synced_map.hpp"
 
 #include "storage/records/engine.hpp"
+#include "storage/records/other_databases.hpp"
 
 namespace weir::records {
 
@@ -8,23 +9,19 @@ namespace {
 
 class leveldb_map final : public synced_map {
 public:
-  explicit leveldb_map(std::filesystem::path folder) : folder_{std::move(folder)} {}
+  explicit leveldb_map(std::filesystem::path folder) : folder_{std::move(folder)}, files_{folder_, log_use::synced} {}
 
   status load(const visitor& visit) override {
     db_.reset();
     leveldb::Options options;
-    options.create_if_missing = true;
-    options.paranoid_checks = true;
     options.compression = leveldb::kSnappyCompression; // the transactions of an entry are much alike
     options.write_buffer_size = 8U << 20U;
-    leveldb::DB* opened = nullptr;
-    WEIR_CHECK(converted(leveldb::DB::Open(options, folder_.string(), &opened)));
-    db_.reset(opened);
-    leveldb::ReadOptions how;
-    how.verify_checksums = true;
+    options.max_open_files = 200;
+    WEIR_CHECK(converted(files_.open(options, db_)));
+    auto how = checked(nullptr);
     how.fill_cache = false;
     const std::unique_ptr<leveldb::Iterator> at{db_->NewIterator(how)};
-    for (at->SeekToFirst(); at->Valid(); at->Next())
+    for (at->SeekToFirst(); is_on_row(*at); at->Next())
       WEIR_CHECK(visit(view(at->key()), view(at->value())));
     return converted(at->status());
   }
@@ -41,9 +38,15 @@ public:
   }
 
 private:
-  status converted(const leveldb::Status& s) const { return s.ok() ? status{} : from_leveldb(s, folder_.string()); }
+  status converted(const leveldb::Status& s) const {
+    if (s.IsCorruption())
+      return fail(errc::corrupt, "The Raft log is damaged: " + status_text(s) + ". " + raft_log_remedy,
+                  folder_.string());
+    return s.ok() ? status{} : from_leveldb(s, folder_.string());
+  }
 
   std::filesystem::path folder_;
+  database_folder files_;
   std::unique_ptr<leveldb::DB> db_;
 };
 

@@ -10,6 +10,7 @@
 #include "node/runtime/startup/first_start.hpp"
 #include "storage/blocks/flatfs.hpp"
 #include "storage/filecoin/keystore.hpp"
+#include "storage/records/other_databases.hpp"
 #include "storage/records/repair.hpp"
 #include "storage/support/data_folder.hpp"
 
@@ -136,6 +137,7 @@ result<std::unique_ptr<records::record_store>> open_records(context& c, const fs
       c.note(discarded);
     return records::record_store::open(folder);
   }
+  WEIR_CHECK(records::correct_other_databases(folder.parent_path(), repaired.actions));
   using enum records::repair_mode;
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return records::repair(folder, c.given().has("salvage") ? salvage : keep_transactions,
@@ -193,6 +195,8 @@ result<json::value> report_of(context& c, records::repair_report& repaired) {
     return fail(errc::usage, "--salvage needs --data DIR, the folder of a stopped node.");
   if (!c.given().has("data"))
     return c.node().send("POST", "/store/check", repair ? R"({"repair":true})" : "{}");
+  if (!repair)
+    WEIR_CHECK(records::check_derived_databases(c.given().get("data")));
   WEIR_TRY(auto node, stopped_node::open(c, repair));
   WEIR_TRY(auto records, open_records(c, node.folder.records(), repaired));
   WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));

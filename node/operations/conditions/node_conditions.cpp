@@ -8,6 +8,7 @@
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/conditions/run_conditions.hpp"
+#include "storage/records/other_databases.hpp"
 #include "storage/support/write_probe.hpp"
 
 #include <algorithm>
@@ -114,6 +115,8 @@ std::vector<condition> read_stored_conditions(const services& node, const stored
   }
   if (const auto damage = node.commits.records->known_damage())
     found.push_back(damage_condition(*damage));
+  else if (const auto others = records::known_damage_of_other_databases(node.options.data); !others.empty())
+    found.push_back(damage_condition(others.front()));
   return found;
 }
 

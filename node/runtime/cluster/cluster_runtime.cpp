@@ -17,6 +17,7 @@
 #include "node/runtime/startup/ask.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/wall_clock.hpp"
+#include "storage/records/database_files.hpp"
 
 #include <caf/send.hpp>
 #include <csignal>
@@ -158,9 +159,8 @@ struct cluster_runtime::state {
   /// A member that has forgotten its votes and its entries could elect a leader that lacks acknowledged writes.
   status check_log() const {
     const auto& members = given.file.members;
-    std::error_code ignored;
-    if (std::ranges::find(members, context->self, &member::id) == members.end()
-        || std::filesystem::exists(raft_folder(given.folder->root()) / "CURRENT", ignored)
+    WEIR_TRY(const auto log, records::inspect_database(raft_folder(given.folder->root()), records::log_use::synced));
+    if (std::ranges::find(members, context->self, &member::id) == members.end() || !log.is_new
         || given.file.bound_swarm.empty())
       return {};
     return fail(errc::corrupt,

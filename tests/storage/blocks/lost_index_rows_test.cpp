@@ -1,6 +1,7 @@
 // The index of the packs is only a convenience: what it loses costs no block.
 #include "storage/blocks/pack_index.hpp"
 #include "tests/storage/blocks/pack_fixture.hpp"
+#include "tests/support/file_faults.hpp"
 #include "tests/support/full_disk.hpp"
 
 #include <gtest/gtest.h>
@@ -89,6 +90,29 @@ TEST_F(lost_index_rows, a_compaction_keeps_what_is_needed_though_the_index_has_l
   ASSERT_TRUE(store->compact(keeping(0, 3)));
   for (int i = 0; i < 3; ++i)
     EXPECT_TRUE(serves(i)) << i;
+}
+
+TEST_F(lost_index_rows, a_damaged_index_hides_no_block_and_is_rebuilt_by_the_next_start) {
+  constexpr int count = 1000;
+  ASSERT_TRUE(put_tiny(0, count / 2));
+  reopen();
+  ASSERT_TRUE(put_tiny(count / 2, count));
+  store.reset();
+  test::replace_folder(folder / "saved", path);
+  for (const char* kind : {".ldb", ".log", "MANIFEST", "CURRENT"})
+    for (const auto fault : test::all_file_faults) {
+      SCOPED_TRACE(std::string{kind} + ", fault " + std::to_string(static_cast<int>(fault)));
+      store.reset();
+      test::replace_folder(path, folder / "saved");
+      test::inflict(fault, test::largest_file(path / ".packs/index", kind));
+      reopen();
+      for (int i = 0; i < count; ++i) {
+        const auto got = store->get(*cid_of({}, tiny(i)));
+        ASSERT_TRUE(got || got.error().code == errc::corrupt) << to_string(got.error());
+      }
+      reopen();
+      EXPECT_EQ(lost(count), 0);
+    }
 }
 
 } // namespace

@@ -2,12 +2,14 @@
 #include "storage/records/local_mark.hpp"
 #include "storage/support/crash_point.hpp"
 #include "tests/storage/records/store_fixture.hpp"
+#include "tests/support/file_faults.hpp"
 #include "tests/support/full_disk.hpp"
 
 #include <csignal>
 #include <fstream>
 
 #include <fcntl.h>
+#include <gmock/gmock.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,6 +22,14 @@ using test::put;
 using test::store_test;
 
 struct damage_test : store_test {
+  /// Fills table blocks on both sides of the tests' records, because the store does not open if it cannot read its own
+  /// rows.
+  static transaction padded(std::vector<mutation> mutations) {
+    for (const char* key : {"!", "~"})
+      mutations.push_back(put(key, std::string(5000, '-')));
+    return change(std::move(mutations));
+  }
+
   /// Flips one bit of every occurrence of `text` in the store's files.
   int flip(const std::string& text, std::size_t at = 0) {
     store.reset();
@@ -52,15 +62,15 @@ TEST_F(damage_test, what_is_no_record_of_its_table_is_named) {
 }
 
 TEST_F(damage_test, a_flipped_byte_of_a_record_is_found_and_named) {
-  commit(change({put("before", "1"), put("the-key", "the-value"), put("zzz", "3")}));
+  commit(padded({put("before", "1"), put("the-key", "the-value"), put("zzz", "3")}));
   ASSERT_TRUE(*store->retain(revision{1}));
   ASSERT_GT(flip("the-value", 3), 0);
   auto read = store->snapshot()->find_raw(table, "the-key");
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().code, errc::corrupt);
   EXPECT_EQ(read.error().value, "piece-deals/the-key");
-  EXPECT_EQ(value("before"), "1") << "its neighbours are whole";
-  EXPECT_EQ(value("zzz"), "3");
+  EXPECT_FALSE(store->snapshot()->find_raw(table, "before")) << "it is in the same block";
+  EXPECT_EQ(value("!").size(), 5000U) << "other blocks are read";
   auto scanned = store->snapshot()->scan_raw(table, {}, [](auto, auto, auto) { return true; });
   ASSERT_FALSE(scanned);
   EXPECT_EQ(scanned.error().code, errc::corrupt);
@@ -70,7 +80,7 @@ TEST_F(damage_test, a_flipped_byte_of_a_record_is_found_and_named) {
   std::vector<std::string> places;
   for (auto& d : *found)
     places.push_back(d.where);
-  EXPECT_EQ(places, (std::vector<std::string>{"journal/1", "piece-deals/the-key"}));
+  EXPECT_THAT(places, ::testing::ElementsAre("journal/1", ::testing::EndsWith(".ldb")));
 }
 
 TEST_F(damage_test, a_flipped_byte_of_the_journal_is_found_and_named) {
@@ -92,7 +102,7 @@ TEST_F(damage_test, a_flipped_byte_of_a_local_record_is_found_and_named) {
   auto read = store->local_find("uploads", "u1");
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().value, "local uploads/u1");
-  EXPECT_EQ(store->check()->front().where, "local uploads/u1");
+  EXPECT_THAT(store->check()->front().where, ::testing::MatchesRegex("local [0-9]+.ldb"));
 }
 
 TEST_F(damage_test, a_killed_process_leaves_whole_groups) {
@@ -143,7 +153,7 @@ TEST_F(damage_test, local_tables_open_without_what_was_torn) {
   EXPECT_EQ(**store->local_find("a", "0"), "lazy");
   EXPECT_FALSE(*store->local_find(table, mark)) << "nobody may think that all are there";
   store.reset();
-  std::ofstream{dir / "records" / "local" / "CURRENT"} << "nonsense";
+  std::ofstream{test::largest_file(dir / "records" / "local", "MANIFEST")} << "nonsense";
   reopen();
   EXPECT_FALSE(*store->local_find("a", "synced"));
   EXPECT_TRUE(store->local_write(std::vector<local_mutation>{{"a", "synced", "2"}}, durability::synced));
@@ -276,9 +286,10 @@ TEST_F(damage_test, after_a_failed_write_the_next_one_goes_on_while_somebody_rea
 }
 
 TEST_F(damage_test, a_record_with_a_damaged_key_is_never_taken_for_absent) {
-  commit(change({put("before", "1"), put("the-key", "2"), put("zzz", "3")}));
+  commit(padded({put("before", "1"), put("the-key", "2"), put("zzz", "3")}));
   ASSERT_GT(flip("the-key", 5), 0);
-  EXPECT_EQ(value("nothing"), "") << "the filter tries to learn the table";
+  for (int i = 0; i < 200; ++i) // the filter tries to learn the table
+    (void)store->snapshot()->find_raw(table, "nothing" + std::to_string(i));
   auto read = store->snapshot()->find_raw(table, "the-key");
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().code, errc::corrupt);

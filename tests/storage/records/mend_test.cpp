@@ -11,8 +11,8 @@ using test::change;
 using test::put;
 
 struct mend_test : test::store_test {
-  /// Flips a bit behind each occurrence of `text` in the files of a kind; the store is open again after it.
-  void flip(const std::string& kind, const std::string& text) {
+  /// Flips `bits` in each occurrence of `text` in the files of a kind, and closes the store.
+  void flip(const std::string& kind, const std::string& text, char bits = 1) {
     store.reset();
     int flipped = 0;
     for (auto& file : std::filesystem::recursive_directory_iterator{dir / "records"}) {
@@ -23,11 +23,10 @@ struct mend_test : test::store_test {
       for (auto found = all.find(text); found != all.npos; found = all.find(text, found + 1), ++flipped) {
         io.clear();
         io.seekp(static_cast<std::streamoff>(found));
-        io.put(static_cast<char>(all[found] ^ 1));
+        io.put(static_cast<char>(all[found] ^ bits));
       }
     }
     EXPECT_GT(flipped, 0);
-    reopen();
   }
   std::string damaged() {
     std::string out;
@@ -41,11 +40,7 @@ struct mend_test : test::store_test {
 TEST_F(mend_test, records_are_made_again_from_a_whole_journal) {
   commit(change({put("a", "1"), put("b", "the-value"), put("c", "3")}));
   commit(change({put("a", "2")}));
-  flip(".ldb", "the-value");
-  auto scanned = store->snapshot()->scan_raw(table, {}, [](auto, auto, auto) { return true; });
-  ASSERT_FALSE(scanned);
-  EXPECT_EQ(scanned.error().value, "piece-deals/b");
-  EXPECT_EQ(damaged(), "piece-deals/b ");
+  flip(".ldb", "the-value", 3); // too many to be corrected
   ASSERT_TRUE(mend(dir / "records", store));
   EXPECT_EQ(damaged(), "");
   EXPECT_EQ(all(*store->snapshot()), "a=2 b=the-value c=3");
@@ -56,30 +51,22 @@ TEST_F(mend_test, records_are_made_again_from_a_whole_journal) {
   EXPECT_EQ(all(*store->snapshot()), "a=2 b=the-value c=3 d=4");
 }
 
-TEST_F(mend_test, what_lies_beside_a_damaged_record_is_read) {
-  commit(change({put("a", "1"), put("b", "2"), put("c", "the-value")}));
-  commit(change({put("a", "4")}));
-  commit(change({put("c", "5")}));
-  flip(".ldb", "the-value");
-  EXPECT_EQ(damaged(), "history of piece-deals/c ");
-  EXPECT_EQ(all(*store->snapshot()), "a=4 b=2 c=5");
-  EXPECT_FALSE((*store->view_at(revision{1}))->scan_raw(table, {}, [](auto, auto, auto) { return true; }));
-}
-
-TEST_F(mend_test, a_record_that_the_journal_no_longer_has_stays_as_it_is) {
+TEST_F(mend_test, a_wrong_bit_in_a_record_that_the_journal_no_longer_has_is_corrected) {
   commit(change({put("a", "the-value")}));
   commit(change({put("b", "2")}));
   ASSERT_TRUE(*store->retain(revision{2}));
+  ASSERT_TRUE(store->compact());
   flip(".ldb", "the-value");
   ASSERT_TRUE(mend(dir / "records", store));
-  EXPECT_EQ(damaged(), "piece-deals/a ");
-  EXPECT_EQ(value("b"), "2");
+  EXPECT_EQ(damaged(), "");
+  EXPECT_EQ(all(*store->snapshot()), "a=the-value b=2");
 }
 
 TEST_F(mend_test, a_damaged_journal_is_folded_away_and_the_records_stay) {
   for (auto text : {"one", "two", "three", "four"})
     commit(change({put("a", text)}));
   flip(".journal", "two");
+  reopen();
   EXPECT_EQ(damaged(), "journal/2 ");
   ASSERT_TRUE(mend(dir / "records", store));
   EXPECT_EQ(damaged(), "");
@@ -92,6 +79,7 @@ TEST_F(mend_test, a_damaged_journal_is_folded_when_its_time_has_come) {
   for (auto text : {"one", "two", "three"})
     (void)store->commit(change({put("a", text)}), unix_ms{text[1] == 'h' ? 2000 : 1000});
   flip(".journal", "two");
+  reopen();
   EXPECT_EQ(*store->first_since(unix_ms{1500}), revision{3});
   EXPECT_TRUE(*store->retain(revision{3}));
   EXPECT_EQ(damaged(), "");
@@ -181,11 +169,11 @@ TEST_F(unopened_store, stays_as_it_is_when_the_journal_has_not_all) {
   ASSERT_TRUE(store->compact());
   store.reset();
   std::filesystem::remove(files(".ldb").front());
-  const auto left = files("").size();
+  const auto left = files("MANIFEST-");
   auto refused = open_mended(dir / "records");
   ASSERT_FALSE(refused);
   EXPECT_NE(refused.error().message.find("backup"), std::string::npos) << refused.error().message;
-  EXPECT_EQ(files("").size(), left);
+  EXPECT_EQ(files("MANIFEST-"), left);
 }
 
 } // namespace

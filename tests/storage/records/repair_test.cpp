@@ -1,6 +1,7 @@
 // Repair and salvage of a damaged journal, and what they report.
 #include "storage/records/journal_damage.hpp"
 #include "storage/records/repair.hpp"
+#include "storage/records/sync_mark.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
@@ -91,10 +92,34 @@ TEST_F(repair_test, a_discarded_last_write_is_reported) {
   commit_values({"one", "two"});
   kill();
   overwrite("value-of-two", 8);
+  sync_mark{acknowledged_mark(dir / "records")}.write({0, 1}); // the power failed before the second was acknowledged
   EXPECT_THAT(incomplete_write(dir / "records"), HasSubstr("revision 2"));
   ASSERT_TRUE(run(repair_mode::keep_transactions));
   EXPECT_EQ(losses(), "incomplete-write 2-2; ");
   EXPECT_EQ(store->head(), revision{1});
+}
+
+TEST_F(repair_test, acknowledged_transactions_that_the_journal_has_lost_need_a_salvage) {
+  commit_values({"one", "two", "three"});
+  kill();
+  std::filesystem::resize_file(journal_file(), journal_bytes().find("value-of-two"));
+  const auto damaged = journal_bytes();
+  EXPECT_THAT(record_store::open(dir / "records").error().message, HasSubstr("revision 3 was acknowledged"));
+  EXPECT_THAT(run(repair_mode::keep_transactions).error().message, HasSubstr("--salvage"));
+  EXPECT_EQ(journal_bytes(), damaged);
+  ASSERT_TRUE(run(repair_mode::salvage));
+  EXPECT_EQ(losses(), "transactions 2-3; ");
+  reopen();
+  EXPECT_EQ(store->read_log(revision{0})->front()->mutations.front().key, "one");
+}
+
+TEST_F(repair_test, a_journal_that_is_lost_before_any_table_was_written_is_noticed) {
+  commit_values({"one"});
+  kill();
+  std::filesystem::remove_all(dir / "records/journal");
+  EXPECT_THAT(record_store::open(dir / "records").error().message, HasSubstr("journal is missing"));
+  ASSERT_TRUE(run(repair_mode::keep_transactions));
+  EXPECT_EQ(losses(), "journal 0-0; ");
 }
 
 TEST_F(repair_test, dropped_history_is_reported_with_the_webhooks_that_miss_it) {
