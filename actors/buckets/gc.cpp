@@ -1,6 +1,7 @@
 #include "actors/buckets/gc.hpp"
 
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/support/service/service.hpp"
@@ -104,13 +105,27 @@ result<transaction_builder> revive_contents(const records::reader& state, const 
 result<transaction_builder> forget_contents(const records::reader& state, std::span<const content_id> ids, epoch now,
                                             const bucket_policy& policy) {
   transaction_builder t;
+  std::map<cid, std::set<content_id>> leaving;
   for (const auto& id : ids) {
     WEIR_TRY(const auto c, state.find<content>(id));
     if (!c || !can_forget(c->value, now, policy))
       continue;
-    WEIR_CHECK(
-        state.each<placement>([&t](const stored<placement>& at) { t.remove(at); }, {records::encode_prefix(id), {}}));
+    const auto remove = [&](const stored<placement>& at) {
+      t.remove(at);
+      if (at.value.part != old_part)
+        leaving[at.value.piece].insert(id);
+    };
+    WEIR_CHECK(state.each<placement>(remove, {records::encode_prefix(id), {}}));
     t.remove(*c);
+  }
+  // The piece's count is then the only record of these removals: see `are_contents_accounted_for`.
+  for (const auto& [piece_id, contents] : leaving) {
+    WEIR_TRY(const auto p, state.find<piece>(piece_id));
+    if (!p || p->value.state == piece_state::retired)
+      continue;
+    auto after = p->value;
+    after.contents -= std::min(after.contents, static_cast<std::uint32_t>(contents.size()));
+    t.update(*p, after);
   }
   return t;
 }

@@ -14,6 +14,21 @@ namespace weir {
 
 using namespace ledger_rows;
 
+namespace {
+
+/// Answers "no" only if that can be relied on: see `check_complete`.
+result<bool> is_referenced(const records::record_store& records, bytes_view multihash, bool is_rebuilt,
+                           bool has_permit = false) {
+  bool any = false;
+  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(std::string{as_text(multihash)}), {}},
+                                [&any](std::string_view, std::string_view) { return !(any = true); }));
+  if (!any)
+    WEIR_CHECK(check_complete(records, is_rebuilt, has_permit));
+  return any;
+}
+
+} // namespace
+
 status block_ledger::start_upload(const content_id& id) {
   return start_uploads({&id, 1});
 }
@@ -70,12 +85,13 @@ result<std::vector<cid>> block_ledger::lacking(const content_id& holder) const {
 }
 
 result<bool> block_ledger::held(bytes_view multihash) const {
-  return is_block_held(*records_, multihash);
+  return is_referenced(*records_, multihash, complete_.ok());
 }
 
 block_store::keep_rule block_ledger::needed_blocks(const cid& leaving) const {
-  return [this, damaged = damaged_pieces{*records_, *blocks_, leaving}](bytes_view multihash) mutable -> result<bool> {
-    WEIR_TRY(const bool is_held, held(multihash));
+  return [this, has_permit = !leaving.empty(),
+          damaged = damaged_pieces{*records_, *blocks_, leaving}](bytes_view multihash) mutable -> result<bool> {
+    WEIR_TRY(const bool is_held, is_referenced(*records_, multihash, complete_.ok(), has_permit));
     return is_held ? result<bool>{true} : damaged.need(multihash);
   };
 }
@@ -120,10 +136,7 @@ result<bool> holds_block(const records::record_store& records, const content_id&
 }
 
 result<bool> is_block_held(const records::record_store& records, bytes_view multihash) {
-  bool any = false;
-  WEIR_CHECK(records.local_scan(holders_table, {records::encode_prefix(std::string{as_text(multihash)}), {}},
-                                [&any](std::string_view, std::string_view) { return !(any = true); }));
-  return any;
+  return is_referenced(records, multihash, false);
 }
 
 status move_holdings(records::record_store& records, const content_id& from, const content_id& to) {
@@ -198,6 +211,7 @@ result<std::uint64_t> block_ledger::release_removed(const records::reader& state
 result<garbage> block_ledger::collect(const records::reader& state, const std::function<status()>& go_on) {
   garbage out;
   WEIR_CHECK(complete_);
+  WEIR_CHECK(check_complete(*records_, true));
   WEIR_TRY(out.blocks, release_removed(state, go_on));
   const auto is_needed = needed_blocks();
   WEIR_CHECK(blocks_->for_each_loose([&](bytes_view multihash, std::uint64_t size) -> status {
@@ -218,6 +232,7 @@ result<garbage> block_ledger::collect(const records::reader& state, const std::f
 
 result<garbage> block_ledger::count_garbage(const records::reader& state, const std::function<status()>& go_on) {
   WEIR_CHECK(complete_);
+  WEIR_CHECK(check_complete(*records_, true));
   damaged_pieces damaged{*records_, *blocks_};
   auto needed = [this, &state, &damaged](bytes_view multihash) -> result<bool> {
     WEIR_TRY(const auto all, holders(cid::v1(codec::raw, multihash), SIZE_MAX));

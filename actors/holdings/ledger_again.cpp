@@ -3,10 +3,12 @@
 // must not be taken for "nobody needs it".
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/ledger.hpp"
+#include "actors/holdings/ledger_rows.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/records/damage_note.hpp"
 #include "storage/records/local_mark.hpp"
 
 namespace weir {
@@ -28,6 +30,16 @@ result<bool> lives_by_rows(const records::reader& state, const content& c) {
 
 } // namespace
 
+status ledger_rows::check_complete(const records::record_store& records, bool is_rebuilt, bool has_permit) {
+  if (!has_permit)
+    WEIR_CHECK(records::check_no_known_damage(records));
+  WEIR_TRY(const auto mark, records.local_find(records::local_mark_table, records::local_mark));
+  if (mark ? mark->empty() : is_rebuilt)
+    return {};
+  return fail(errc::precondition,
+              "The block references were lost and are not rebuilt yet, so no block is deleted. Restart the node.");
+}
+
 /// What is damaged is held, too: it may come again. What is below it nobody knows.
 result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
   bool rebuilt = false;
@@ -44,6 +56,8 @@ result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
     if (id.codec() == codec::raw)
       return {};
     auto block = blocks_->get(id);
+    if (!block && block.error().code == errc::io) // the next start may be able to read it
+      return block.error();
     if (auto read = block ? links_of(id, *block, links) : status{block.error()}; !read)
       spdlog::error(
           "content {}: cannot read block {}, so the blocks that it links to are not protected from deletion: {}",

@@ -149,6 +149,7 @@ result<std::uint64_t> block_ledger::release_all(std::span<const content_id> hold
           ending.push_back(std::move(held[next]));
       if (ending.empty())
         continue;
+      WEIR_CHECK(check_complete(*records_, complete_.ok()));
       WEIR_TRY(const auto removed, remove_references(*records_, *blocks_, damaged, ending, are_many));
       dropped += removed;
       has_released = true;

@@ -27,4 +27,9 @@ inline std::string text_of(const cid& id) {
   return std::string{as_text(id.multihash())};
 }
 
+/// Succeeds only if a block without a reference is needed by nothing: no damage to the records is known, and lost
+/// references have been rebuilt. `is_rebuilt` says that `hold_again` has not failed. With `has_permit`, the release
+/// gate has judged the shared records already.
+status check_complete(const records::record_store& records, bool is_rebuilt, bool has_permit = false);
+
 } // namespace weir::ledger_rows

@@ -34,13 +34,29 @@ def a_wrong_bit_in_a_record(rig: Rig) -> Steps:
     node = rig.start()
     rig.api.post("/api/v1/collections", {"name": "photos", "description": "a description to damage"})
     node.stop()
+    node.restart()
     for table in (node.folder / "records").glob("*.ldb"):
         flip_bit(table, table.read_bytes().index(b"to damage"))
+    rig.weir("store", "check", expect=1)
+    yield
+    rig.weir("store", "gc", expect=1)
+    node.stop()
+    node.restart()  # which repairs it
+
+
+@row("records-damaged", "serious", chain=False)
+def a_truncated_pack_index(rig: Rig) -> Steps:
+    node = rig.start()
+    content = rig.api.upload("small", {"a": b"a"})
+    node.stop()
     node.restart()
+    for table in (node.folder / "blocks/.packs/index").glob("*.ldb"):
+        table.write_bytes(b"")
+    rig.weir("store", "check", expect=1)
     yield
     node.stop()
-    weir(None, "store", "check", "--data", node.folder, "--repair")
     node.restart()
+    rig.weir("get", content["cid"], "-o", rig.folder / "back")
 
 
 @row("seed-unreadable", "serious")

@@ -6,6 +6,7 @@
 #include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 
 #include <algorithm>
 #include <set>
@@ -95,8 +96,13 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
       return hold("piece", name,
                   "Its data may have moved to piece " + exposed->text() + ", which too few members have.");
   }
-  if (need.copies == 0)
-    return lacks_deals ? keep("piece", name) : allow("piece", name, release_reason::unwanted);
+  if (need.copies == 0 && lacks_deals)
+    return keep("piece", name);
+  if (need.copies == 0) {
+    WEIR_TRY(const bool is_accounted_for, are_contents_accounted_for(state_, p->value));
+    return is_accounted_for ? allow("piece", name, release_reason::unwanted)
+                            : hold("piece", name, "No removal or move of its contents is recorded.");
+  }
   if (lacks_deals)
     return hold("piece", name,
                 p->value.problem.any() ? "It needs new deals, which are blocked. " + p->value.problem.message

@@ -1,4 +1,5 @@
 // The gate's rules for the replicas of a cluster's members.
+#include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 
@@ -15,18 +16,18 @@ result<release_decision> release_gate::member_replica(const std::string& object_
   if (!is_replaced)
     return release_decision{};
   const bool is_wanted = cluster::is_replicated(state_, id);
-  return release_decision{.permit = release_permit{is_wanted ? release_reason::redundant : release_reason::unwanted}};
+  return unless_damaged(env_, release_permit{is_wanted ? release_reason::redundant : release_reason::unwanted});
 }
 
 result<release_decision> release_gate::member_blocks(const content_id& id, cluster::block_needs& needs) const {
   WEIR_TRY(const auto c, state_.find<content>(id));
   if (!c)
-    return release_decision{.permit = release_permit{release_reason::unwanted}};
+    return unless_damaged(env_, release_permit{release_reason::unwanted});
   if (!c->value.local)
     return content_blocks(c->value);
   WEIR_TRY(const bool is_needed, needs(c->value));
   if (!is_needed)
-    return release_decision{.permit = release_permit{release_reason::redundant}};
+    return unless_damaged(env_, release_permit{release_reason::redundant});
   // Without a replicated object it may have left its piece since, and then these blocks are its only copy.
   WEIR_TRY(const auto object, cluster::find_object_of_content(state_, id));
   return cluster::is_replicated(state_, object) ? member_replica(object.value) : release_decision{};

@@ -5,6 +5,7 @@
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
 
 #include <algorithm>
@@ -129,7 +130,7 @@ result<release_decision> release_gate::lost_car(const std::string& dataset_id, c
   WEIR_TRY(const auto exported, state_.find<exported_car>({dataset_id, piece_id}));
   if (!lacks_deals || (p.value.local && !is_damaged) || (exported && !is_forced))
     return release_decision{};
-  return release_decision{release_permit{is_forced ? release_reason::forced : release_reason::replaced}};
+  return unless_damaged(env_, release_permit{is_forced ? release_reason::forced : release_reason::replaced});
 }
 
 result<release_decision> release_gate::generated_car(const std::string& dataset_id, bool is_empty) const {
@@ -138,17 +139,19 @@ result<release_decision> release_gate::generated_car(const std::string& dataset_
   WEIR_TRY(const auto publication, state_.find<dataset_publication>(dataset_id));
   if (!publication || !publication->value.no_store)
     return release_decision{};
-  return release_decision{release_permit{release_reason::forced}};
+  return unless_damaged(env_, release_permit{release_reason::forced});
 }
 
 result<release_decision> release_gate::removed_dataset(const std::string& id) const {
   WEIR_TRY(const auto set, state_.find<dataset>(id));
   WEIR_TRY(const auto files, state_.find<replication>(id));
-  if (files)
-    return ended_replication(files->value);
+  if (files) {
+    auto decision = ended_replication(files->value);
+    return decision.permit ? unless_damaged(env_, *decision.permit) : decision;
+  }
   if (set && set->value.state != dataset_state::removed)
     return release_decision{};
-  return release_decision{release_permit{release_reason::unwanted}};
+  return unless_damaged(env_, release_permit{release_reason::unwanted});
 }
 
 release_decision release_gate::ended_replication(const replication& r) {

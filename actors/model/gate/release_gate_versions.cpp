@@ -3,6 +3,7 @@
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "actors/model/verdict/verdict.hpp"
 
@@ -154,7 +155,7 @@ result<version_decision> release_gate::expire_version(const expiring_version& ve
   if (!is_superseded)
     return version_decision{.release = {.held_because = "No newer version is as safe as this one yet."},
                             .waits_for_copies = true};
-  return version_decision{{.permit = release_permit{release_reason::expired}}};
+  return version_decision{unless_damaged(env_, release_permit{release_reason::expired})};
 }
 
 void release_gate::list_held_versions(const std::string& subject, std::string because) const {

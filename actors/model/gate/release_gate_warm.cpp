@@ -3,7 +3,9 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -156,6 +158,8 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
     const auto kept =
         copies_to_keep(surplus, own.value.empty() ? p.value.providers : provider_filter{}, need.copies, now);
     auto why = why_surplus_stays(need, kept.size(), evidence.carries_catalog, is_relied_on);
+    if (why.empty())
+      why = held_by_damage(env_);
     if (why.empty() && need.copies > 0 && !env_.is_chain_current())
       why = "The node has no current view of the chain, so its other copies are no evidence.";
     if (!why.empty()) {
@@ -188,7 +192,7 @@ result<release_decision> release_gate::repacked_piece(const cid& old, const cid&
     return release_decision{}; // `warm_copies` lists the old piece as held
   t.must_be_unchanged(p);
   WEIR_CHECK(require_evidence(state_, kept, {}, t));
-  return release_decision{.permit = release_permit{release_reason::replaced}};
+  return unless_damaged(env_, release_permit{release_reason::replaced});
 }
 
 result<release_decision> release_gate::rented_piece(const deal& ended) const {
@@ -201,7 +205,9 @@ result<release_decision> release_gate::rented_piece(const deal& ended) const {
     return set.sample.state == content_state::removed || set.sample.copies == 0 || set.sample.local;
   };
   WEIR_TRY(const bool is_unwanted, each_placed_set(state_, ended.piece, can_do_without));
-  if (!is_unwanted)
+  WEIR_TRY(const bool is_accounted_for,
+           is_unwanted ? are_contents_accounted_for(state_, p->value) : result<bool>{false});
+  if (!is_accounted_for)
     return hold("warm-copy", name,
                 "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
   return allow("warm-copy", name, release_reason::unwanted);
@@ -219,7 +225,7 @@ result<release_decision> release_gate::warm_set(const warm::set_record& set, con
     if (!decision.permit)
       return decision;
   }
-  return release_decision{.permit = release_permit{release_reason::unwanted}};
+  return unless_damaged(env_, release_permit{release_reason::unwanted});
 }
 
 } // namespace weir

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
 
@@ -97,6 +98,10 @@ private:
       if (is_needed)
         return last_copy(name, "The local file is the last copy of the piece.");
     }
+    const bool gives_up = after.contents != 0 && (retires || !has_deal);
+    WEIR_TRY(const bool is_explained, gives_up ? are_contents_accounted_for(state_, *before) : result<bool>{true});
+    if (!is_explained)
+      return last_copy(name, "No removal or move of the piece's contents is recorded.");
     if (retires && has_deal) {
       WEIR_TRY(const bool is_needed,
                has_content(after.cid, [](const content& c) { return c.state != content_state::failed; }));

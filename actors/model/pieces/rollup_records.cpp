@@ -219,6 +219,26 @@ struct rolling {
 
 } // namespace
 
+result<bool> are_contents_accounted_for(const records::reader& state, const piece& p) {
+  if (p.state == piece_state::retired || p.contents == 0)
+    return true;
+  std::uint64_t indexed = 0;
+  WEIR_CHECK(each_placed_set(state, p.cid, [&indexed](const content_set& set, std::uint32_t) {
+    indexed += set.count;
+    return true;
+  }));
+  if (indexed == 0 || indexed >= p.contents)
+    return indexed != 0;
+  // The count is too high if a content was removed while the piece was built, or an older version has forgotten one.
+  // That is rare, so all placements are read to confirm the index.
+  std::set<content_id> placed;
+  WEIR_CHECK(state.each<placement>([&](const stored<placement>& at) {
+    if (at.value.piece == p.cid)
+      placed.insert(at.value.content);
+  }));
+  return placed.size() <= indexed;
+}
+
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
                                     std::size_t limit, content_id& after) {
   // The piece moves only in a call that has read all its sets. That also finds contents that were regrouped meanwhile.
@@ -252,7 +272,10 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
            reads_all ? each_placed_set(state, piece_id, visit) : each_loose_content(state, piece_id, from, visit));
   if (has_ended && reads_all) {
     WEIR_TRY(const auto deals, r.tally_of(piece_id, {}));
-    r.move_piece(*p, staying, deals);
+    WEIR_TRY(const bool may_move,
+             is_needed(staying.one_of_each) ? result<bool>{true} : are_contents_accounted_for(state, p->value));
+    if (may_move)
+      r.move_piece(*p, staying, deals);
   } else {
     after = has_ended ? from_start : last;
   }

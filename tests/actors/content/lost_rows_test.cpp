@@ -1,6 +1,8 @@
 // The local tables say who needs which block. They are lost, or their log is cut off, while the node is down:
 // nothing that its records speak of may go with them.
+#include "actors/holdings/holdings.hpp"
 #include "actors/holdings/pin_copy.hpp"
+#include "storage/records/local_mark.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>
@@ -53,6 +55,35 @@ TEST_F(lost_rows, what_waits_in_a_bucket_stays_and_is_packed) {
   settle();
   EXPECT_EQ(get<content>(a.id).state, content_state::active);
   EXPECT_EQ(get<content>(b.id).state, content_state::active);
+}
+
+TEST_F(lost_rows, no_block_is_deleted_while_damage_is_known_or_references_are_missing) {
+  const auto unlisted = *cid_of({}, large);
+  ASSERT_TRUE(blocks->put(unlisted, large));
+  block_ledger ledger{records, blocks};
+  const auto shared = *cid_of({}, small);
+  ASSERT_TRUE(blocks->put(shared, small));
+  ASSERT_TRUE(ledger.hold(content_id{"holder"}, shared));
+  const auto expect_nothing_deleted = [&] {
+    EXPECT_FALSE(ask<garbage>(domain_tree.keeper, collect_garbage{}).ok());
+    EXPECT_FALSE(is_block_held(*records, unlisted.multihash()).ok());
+    EXPECT_FALSE(ledger.needed_blocks()(unlisted.multihash()).ok());
+    EXPECT_FALSE(ledger.release(content_id{"holder"}).ok());
+    EXPECT_TRUE(blocks->has(unlisted) && blocks->has(shared));
+  };
+  const auto set_mark = [&](std::string_view value) {
+    const records::local_mutation row{std::string{records::local_mark_table}, std::string{records::local_mark},
+                                      std::string{value}};
+    ASSERT_TRUE(records->local_write({&row, 1}, records::durability::lazy));
+  };
+  ASSERT_TRUE(records->remember_check(std::vector<records::damage>{{"local 000005.ldb", "The file is missing."}}));
+  expect_nothing_deleted();
+  ASSERT_TRUE(records->remember_check({}));
+  set_mark(records::pins_are_left);
+  expect_nothing_deleted();
+  set_mark("");
+  EXPECT_EQ(ledger.release(content_id{"holder"}).value_or(0), 1U);
+  EXPECT_EQ(ask<garbage>(domain_tree.keeper, collect_garbage{})->blocks, 1U);
 }
 
 TEST_F(lost_rows, what_is_only_pinned_stays_pinned) {

@@ -1,5 +1,7 @@
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/model/invariants/invariants.hpp"
+#include "actors/model/pieces/rollup_records.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {
@@ -33,6 +35,77 @@ TEST_F(local_release, a_file_goes_only_when_enough_copies_were_verified_recently
   add_copy(2);
   EXPECT_TRUE(ask(env()).permit);
   EXPECT_TRUE(held_back->list().empty());
+}
+
+TEST_F(local_release, known_damage_to_the_records_leaves_only_a_forced_release) {
+  add_copy(2);
+  auto d = env();
+  d.commits.records = {store.get(), [](auto*) {}};
+  for (const char* where : {"store/000005.ldb", "local 000005.ldb"}) {
+    ASSERT_TRUE(store->remember_check(std::vector<records::damage>{{where, "The file is missing."}}));
+    EXPECT_FALSE(ask(d).permit);
+    EXPECT_EQ(ask(d).held_because, "The node's records are damaged.");
+    EXPECT_FALSE(release_gate(d, *store->snapshot()).content_blocks(offloaded)->permit);
+    EXPECT_TRUE(ask(d, true).permit);
+  }
+  ASSERT_TRUE(store->remember_check(std::vector<records::damage>{{"journal/1", "The journal is damaged."}}));
+  EXPECT_TRUE(ask(d).permit);
+}
+
+/// Shows the records without the index rows that lead from a piece to one content.
+struct without_index_row final : records::reader {
+  without_index_row(std::shared_ptr<const records::reader> all, std::string id)
+      : all{std::move(all)}, id{std::move(id)} {}
+
+  revision at() const override { return all->at(); }
+  result<std::optional<records::raw_record>> find_raw(table_id table, std::string_view key) const override {
+    return all->find_raw(table, key);
+  }
+  status scan_raw(table_id table, const records::scan_range& range, const records::raw_visitor& visit) const override {
+    return all->scan_raw(table, range, [&](std::string_view key, std::string_view value, revision rev) {
+      return (table == records::piece_contents::id && key.find(id) != key.npos) || visit(key, value, rev);
+    });
+  }
+
+  std::shared_ptr<const records::reader> all;
+  std::string id;
+};
+
+struct unneeded_piece : warm_fixture {
+  void SetUp() override {
+    held.contents = 2;
+    held.copies = 0;
+    warm_fixture::SetUp();
+  }
+  void add_removed(const std::string& id) {
+    auto c = add_content(id, 0);
+    c.state = content_state::removed;
+    c.local = false;
+    save(c);
+  }
+  void expect_given_up(const records::reader& state, bool expected) const {
+    content_id cursor;
+    auto rolled = roll_up(state, held.cid, now, unix_ms{1}, 100, cursor)->take();
+    EXPECT_EQ(std::ranges::count(rolled.events, event_kind::piece_retired, &event::kind), expected ? 1 : 0);
+    const auto d = env();
+    EXPECT_EQ(release_gate(d, state).piece_file(held.cid, {})->permit.has_value(), expected);
+    auto retired = held;
+    retired.state = piece_state::retired;
+    auto t = transaction_builder{}.put(retired, &held).take();
+    EXPECT_EQ(check_invariants(state, t, unix_ms{1})->has_value(), !expected);
+  }
+};
+
+TEST_F(unneeded_piece, is_kept_if_its_contents_are_merely_absent) {
+  expect_given_up(*store->snapshot(), false);
+  add_removed("removed");
+  add_content("still-wanted", 0);
+  expect_given_up(without_index_row{store->snapshot(), "still-wanted"}, false);
+}
+
+TEST_F(unneeded_piece, is_given_up_after_a_removal_although_an_older_version_has_forgotten_a_content) {
+  add_removed("removed");
+  expect_given_up(*store->snapshot(), true);
 }
 
 TEST_F(local_release, deals_are_no_evidence_before_the_first_head) {
