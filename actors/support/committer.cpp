@@ -119,21 +119,24 @@ void committer::failed(caf::scheduled_actor* self, const std::shared_ptr<pending
   if (e.code == errc::conflict && ++work->conflicts >= work->options.conflicts)
     next = commit_next::done;
   work->perhaps_written |= e.code == errc::outcome_unknown;
-  if (e.code == errc::disk_full && !work->options.patient && !work->perhaps_written)
-    next = commit_next::done;
+  const bool disk_refuses = e.code == errc::disk_full || e.code == errc::io;
   // A write that may still be applied is not given up: the caller would release what its record needs.
-  if (e.code == errc::no_quorum && !work->options.patient && !work->perhaps_written)
+  if ((disk_refuses || e.code == errc::no_quorum) && !work->options.patient && !work->perhaps_written)
     next = commit_next::done;
   if (e.code == errc::no_quorum && work->perhaps_written && work->options.blocked && !std::exchange(work->told, true))
     work->options.blocked(fail(errc::outcome_unknown, "This member lost the majority of the cluster during the write, "
                                                       "which is completed when the majority is back."));
+  if (e.code == errc::io && work->perhaps_written && work->options.blocked && !std::exchange(work->told, true))
+    work->options.blocked(fail(errc::outcome_unknown, "The disk failed during the write, which is completed when the "
+                                                      "disk accepts writes again. "
+                                                          + e.message));
   if (next == commit_next::done)
     return give_up(*work, e);
   if (next == commit_next::at_once) {
     attempt(self, work);
     return;
   }
-  if (e.code == errc::disk_full && work->options.blocked && !std::exchange(work->told, true))
+  if (disk_refuses && work->options.blocked && !std::exchange(work->told, true))
     work->options.blocked(e);
   spdlog::debug("retrying a commit: {}", to_string(e));
   run_after(self, timer, retry_policy{}.delay_after(++work->failures), [this, self, work] { attempt(self, work); });

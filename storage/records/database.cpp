@@ -1,6 +1,7 @@
 #include "storage/records/database.hpp"
 
 #include "storage/support/crash_point.hpp"
+#include "storage/support/write_probe.hpp"
 
 #include <sys/statvfs.h>
 #include <thread>
@@ -47,9 +48,15 @@ result<std::shared_ptr<engine>> database::writable() {
   std::unique_lock guard{lock_};
   if (engine_ && !failed_)
     return engine_;
+  if (!has_room(folder_, room_))
+    return why_;
+  // Opening writes, so on a disk that refuses writes the engine stays open for reading.
+  guard.unlock();
+  WEIR_CHECK(probe_write(folder_));
+  guard.lock();
   // Reopening needs the readers gone. Most end within milliseconds, and none announces its end.
   constexpr int max_wait_ms = 500;
-  for (int waited = 0; waited < max_wait_ms && engine_.use_count() > 1 && has_room(folder_, room_); ++waited) {
+  for (int waited = 0; waited < max_wait_ms && engine_.use_count() > 1; ++waited) {
     guard.unlock();
     std::this_thread::sleep_for(std::chrono::milliseconds{1});
     guard.lock();
@@ -58,10 +65,9 @@ result<std::shared_ptr<engine>> database::writable() {
 }
 
 result<std::shared_ptr<engine>> database::reopen() {
-  if (!has_room(folder_, room_))
-    return why_;
   if (engine_ && engine_.use_count() > 1)
-    return why_; // somebody reads; the next write tries again
+    return fail(errc::overloaded, "The database waits for its readers before it is reopened. Retry the write.",
+                folder_.string());
   engine_.reset();
   auto opened = open_();
   if (!opened) {

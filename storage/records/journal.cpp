@@ -38,6 +38,12 @@ error lacks_acknowledged(std::uint64_t last, revision acknowledged) {
                               "journal/" + std::to_string(last + 1));
 }
 
+/// Whether no entry begins at `offset`, as after a write that a read-only disk has refused.
+bool is_unwritten(int file, std::uint64_t offset, const fs::path& path) {
+  std::array<std::uint8_t, 16> head{};
+  return read_at(file, head, offset, path) && head == decltype(head){};
+}
+
 /// Corrects a single wrong byte in the entry at `offset`; returns whether there was one.
 result<bool> correct_entry_at(const fs::path& path, std::uint64_t offset, revision rev) {
   WEIR_TRY(auto source, open_descriptor(path, O_RDONLY));
@@ -121,7 +127,7 @@ status journal::find_end(revision applied, revision acknowledged) {
   if (last < acknowledged.value)
     return lacks_acknowledged(last, acknowledged);
   last_ = last;
-  WEIR_TRY(file_, open_descriptor(path, O_WRONLY));
+  WEIR_TRY(file_, open_descriptor(path, O_RDWR));
   unsettled_ = true;
   return settle();
 }
@@ -157,7 +163,7 @@ status journal::begin_file() {
   WEIR_CHECK(end_file());
   auto first = last_ + 1;
   auto path = path_of(first);
-  WEIR_TRY(file_, open_descriptor(path, O_WRONLY | O_CREAT | O_TRUNC));
+  WEIR_TRY(file_, open_descriptor(path, O_RDWR | O_CREAT | O_TRUNC));
   end_ = room_ = 0;
   if (auto named = sync_folder(folder_); !named) {
     file_ = {};
@@ -194,11 +200,12 @@ status journal::append(std::string_view entries, revision upto) {
     WEIR_CHECK(begin_file());
   make_room(end_ + entries.size());
   auto done = write_all_at(file_.get(), as_bytes(entries), end_, folder_);
+  const bool wrote_nothing = !done && is_unwritten(file_.get(), end_, folder_);
   if (done)
     done = sync_file(file_.get(), folder_);
   if (!done) {
     unsettled_ = true;
-    if (settle())
+    if (settle() || wrote_nothing)
       return done;
     return fail(errc::outcome_unknown, "The commit may or may not have been applied: " + done.error().message,
                 folder_.string());

@@ -323,6 +323,8 @@ task<nothing> service::commit_for(const caller& who, build_transaction build, co
         WEIR_CHECK(require(who, newest, now(), t));
       return t;
     };
+  if (!who.owner.value.empty() && !env().cluster) // a client is told at once that the disk refuses writes
+    options.patient = false;
   if (!frame_->batcher)
     return commit(std::move(build), std::move(options));
   const task_promise<nothing> done;

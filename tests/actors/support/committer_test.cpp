@@ -122,6 +122,21 @@ TEST_F(committing, an_upload_is_told_of_a_full_disk_at_once) {
   EXPECT_FALSE(written());
 }
 
+TEST_F(committing, an_upload_is_told_of_a_read_only_disk_at_once) {
+  commit({errc::io}, false);
+  ASSERT_TRUE(result);
+  EXPECT_EQ(result->error().code, errc::io);
+  EXPECT_FALSE(written());
+}
+
+TEST_F(committing, a_write_that_a_failing_disk_may_have_is_reported_and_completed) {
+  script->late = true;
+  commit({errc::outcome_unknown, errc::io}, false);
+  ASSERT_TRUE(result);
+  EXPECT_TRUE(*result);
+  EXPECT_EQ(blocked, 1);
+}
+
 /// Its blocks would be dropped, and its record appear later.
 TEST_F(committing, an_upload_is_not_told_that_nothing_was_written_when_that_is_unknown) {
   script->late = true;
