@@ -17,7 +17,7 @@ set(WEIR_COLD_FOLDERS
   "actors/(ffs_settings|providers|queue|recovery/rebuild|replication|users|wallet|warm)"
   "actors/model/providers|actors/model/queue|actors/model/warm" # CMake allows only nine groups in all
   "adapters/(chain|market|port_mapping|warm|webhooks)"
-  "node/(config|runtime/(recovery|startup))"
+  "node/(config|runtime/(recovery|startup)|support/folder)"
   "node/api/(accounts|estuary|pinning|reference|s3/settings|singularity)"
   "node/cli/(cluster|commands|datasets|kubo|named|program|recovery|setup)"
   "node/operations/(accounts|datasets|deals|ffs|node|queue|replication|routing|store|wallets)")

@@ -1,6 +1,7 @@
 #include "actors/holdings/pin_copy.hpp"
 
 #include "messages/types/bytes.hpp"
+#include "storage/support/checksum.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -14,8 +15,13 @@ namespace {
 constexpr std::size_t quickly_written = 1u << 20; ///< bytes: so much is written anew whenever something is removed
 constexpr std::size_t longest = 16u << 20;        ///< entry in bytes; what is damaged may have no end
 
+/// An entry is followed by a space and its CRC-32C, except in older files.
+std::string with_sum(const std::string& entry) {
+  return entry + " " + std::to_string(crc32c(as_bytes(entry)));
+}
+
 std::string entry_of(std::string_view key, std::string_view value) {
-  return "\n+" + to_hex(as_bytes(key)) + " " + to_hex(as_bytes(value)) + ".";
+  return "\n" + with_sum("+" + to_hex(as_bytes(key)) + " " + to_hex(as_bytes(value)) + ".");
 }
 
 std::optional<std::string> text_of(std::string_view hex) {
@@ -47,6 +53,11 @@ status each_line(const std::filesystem::path& file, F take) {
 }
 
 void apply(std::string_view entry, pin_copy::pins& to) {
+  if (const auto end = entry.find(". "); end != std::string_view::npos) {
+    if (entry != with_sum(std::string{entry.substr(0, end + 1)}))
+      return; // a wrong bit would invent a pin
+    entry = entry.substr(0, end + 1);
+  }
   if (entry.size() < 2 || !entry.ends_with('.'))
     return;
   auto space = std::min(entry.find(' '), entry.size() - 1);
@@ -86,7 +97,7 @@ status pin_copy::remove(std::string_view key) {
     return {};
   std::error_code wrong;
   if (std::filesystem::file_size(file_, wrong) > quickly_written && !wrong)
-    return append("\n-" + to_hex(as_bytes(key)) + ".");
+    return append("\n" + with_sum("-" + to_hex(as_bytes(key)) + "."));
   WEIR_TRY(auto all, read());
   auto known = all.find(key);
   if (known == all.end())

@@ -962,7 +962,7 @@ interface StoreApi @0xb4cdc35940782e0f {
   # Show statistics of the block store.
   # `store.stat`. For the operator.
   check @3 (request :StoreCheckRequest) -> StoreCheck;
-  # Verify every block, every record and the seed.
+  # Verify every block, every record, the keys and the node's other files.
   # `store.check`. For the operator.
   gc @4 () -> StoreGcResult;
   # Delete blocks that nothing refers to.
@@ -2319,6 +2319,12 @@ struct DagNodeRequest @0xfd5ef521d2086069 {
   path @1 :Text; # A path below it.
   offset @2 :UInt64; # The number of links to skip.
   limit @3 :UInt64 = 100; # The most links to return. The default is 100.
+}
+
+struct DamagedFile @0x8c737a613b7916b4 {
+  file @0 :Text; # The path in the data folder.
+  message @1 :Text;
+  remedy @2 :Text;
 }
 
 struct Dataset @0x81a4965d92a91e38 {
@@ -5762,6 +5768,7 @@ struct StoreCheck @0x8f2e22f3bac3463a {
   missing @8 :List(StoreCheckMissing);
   records @9 :List(StoreCheckRecords);
   seed @10 :Problem; # Why the seed cannot be read, or does not open the encrypted pieces.
+  files @11 :List(DamagedFile); # The other files of the data folder that are damaged or missing, such as keys.
 }
 
 struct StoreCheckMissing @0xad04d20d3cbccf1b {

@@ -4,8 +4,14 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 namespace weir {
+
+/// The first line of a configuration that `weir init` or `weir recover` wrote, and so of one whose data folder has a
+/// node. It marks the files of all releases, so it must not change.
+inline constexpr std::string_view generated_config_mark =
+    "# The configuration of `weir node`. `weir node --help` lists the settings.";
 
 /// $XDG_CONFIG_HOME/weir/config.toml, by default in ~/.config. errc::usage if the user has no home folder.
 result<std::filesystem::path> default_config_file();

@@ -10,9 +10,9 @@
 #include "adapters/webhooks/poster.hpp"
 #include "messages/actors/genesis.hpp"
 #include "node/config/singularity.hpp"
-#include "node/runtime/landmark.hpp"
 #include "node/runtime/new_devnet.hpp"
 #include "node/runtime/startup/ask.hpp"
+#include "node/support/folder/landmark.hpp"
 #include "node/support/wall_clock.hpp"
 
 #include <atomic>

@@ -15,6 +15,9 @@
 #include "node/runtime/startup/first_start.hpp"
 #include "node/runtime/startup/recovery_folder.hpp"
 #include "node/runtime/xxh3_checksum.hpp"
+#include "node/support/folder/file_check.hpp"
+#include "node/support/folder/folder_parts.hpp"
+#include "node/support/folder/sharding.hpp"
 #include "node/support/version.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
@@ -42,17 +45,18 @@ runtime::~runtime() {
 
 result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_CHECK(check_options(options));
+  WEIR_CHECK(recovery::check_not_interrupted(options.data));
+  WEIR_CHECK(check_parts(options.data));
   WEIR_TRY(auto folder, data_folder::open(options.data));
-  WEIR_CHECK(recovery::check_not_interrupted(folder.root()));
   std::unique_ptr<runtime> out{new runtime{std::make_unique<impl>(std::move(options), std::move(folder))}};
   auto& i = *out->impl_;
   remove_addresses(i.folder.root());
   i.system = std::make_unique<caf::actor_system>(i.settings);
   i.running = true;
   WEIR_TRY(i.wallet_passphrase, wallet_secret(i.options.wallet_key_file));
-  WEIR_CHECK(i.prepare_membership());
-  WEIR_CHECK(i.open_storage());
-  WEIR_CHECK(i.start_ipfs());
+  for (const auto step : {&impl::prepare_membership, &impl::open_storage, &impl::start_ipfs})
+    if (const auto done = (i.*step)(); !done)
+      return with_file_remedy(i.folder.root(), done.error());
   WEIR_CHECK(i.start_records());
   filecoin::wipe_memory(i.wallet_passphrase.words.data(), i.wallet_passphrase.words.size());
   WEIR_CHECK(apply_inherited_limits(*i.records->snapshot(), i.options));
@@ -82,6 +86,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   if (i.member)
     i.member->announce(i.addresses(), i.doors->public_url());
   i.say(event_kind::node_started);
+  remember_parts(i.folder.root(), *i.records);
   i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it
   write_addresses(i.folder.root(), i.addresses(), out->swarm_addresses());
   // CAF keeps its logger for the thread that made the system, and the system's end waits for
@@ -97,7 +102,9 @@ status runtime::impl::open_storage() {
   WEIR_TRY(records, records::open_and_heal(folder.records(), repairs));
   for (const auto& repair : repairs)
     spdlog::warn("{}", repair);
+  WEIR_CHECK(check_opened_records(folder.root(), *records));
   uses = std::make_shared<api::token_uses>(records);
+  WEIR_CHECK(check_sharding_fits(folder.blocks()));
   WEIR_TRY(auto store, block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block),
                                                            .checksum = xxh3_checksum}));
   blocks = std::move(store);

@@ -40,7 +40,7 @@ status holds_nothing_else(const fs::path& root) {
   std::error_code code;
   for (fs::directory_iterator it{root, code}, end; !code && it != end; it.increment(code)) {
     auto name = it->path().filename().string();
-    if (name[0] != '.' && !name.starts_with(readme_file) && !name.starts_with(sharding_file))
+    if (name[0] != '.' && name != "lost+found" && !name.starts_with(readme_file) && !name.starts_with(sharding_file))
       return fail(errc::precondition, "The folder is not empty and is not a flatfs block store.", root.string());
   }
   if (code)

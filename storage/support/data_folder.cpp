@@ -1,8 +1,11 @@
 #include "storage/support/data_folder.hpp"
 
+#include "storage/support/folder_checks.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <numeric>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -25,6 +28,30 @@ std::string_view line_of(std::string_view text) {
   return text.substr(0, text.find('\n'));
 }
 
+error damaged_version(const fs::path& root) {
+  return fail(
+      errc::corrupt,
+      "The file `version` of the data folder is damaged or missing. Run `weir store check --data DIR --repair`.",
+      (root / "version").string());
+}
+
+/// Two different hashes differ almost everywhere, so texts that differ in one character are one CID and a damaged copy.
+bool is_same_genesis(std::string_view a, std::string_view b) {
+  return !a.empty() && a.size() == b.size()
+         && std::inner_product(a.begin(), a.end(), b.begin(), 0, std::plus{}, std::not_equal_to{}) <= 1;
+}
+
+status check_network_file(const fs::path& path) {
+  const auto text = read_small_file(path, 512);
+  if (text ? is_network_text(*text) : text.error().code == errc::not_found)
+    return {};
+  return fail(
+      errc::corrupt,
+      "The file `network` of the data folder is damaged. Make sure that the node is set to its own network, and "
+      "run `weir store check --data DIR --repair`.",
+      path.string());
+}
+
 /// Before anything is written: a mistyped path must not scatter files into someone's folder.
 status check_is_ours(const fs::path& root) {
   std::error_code problem;
@@ -32,7 +59,11 @@ status check_is_ours(const fs::path& root) {
     return {};
   for (fs::directory_iterator it{root, problem}, end; !problem && it != end; it.increment(problem)) {
     auto name = it->path().filename().string();
-    bool known = std::ranges::count(own_files, name) != 0 || std::ranges::count(subfolders, name) != 0;
+    bool known =
+        std::ranges::count(own_files, name) != 0 || std::ranges::count(subfolders, name) != 0 || name == lost_and_found;
+    if (std::error_code ignored;
+        !known && fs::exists(root / "blocks" / "SHARDING", ignored) && fs::exists(root / "keys", ignored))
+      return damaged_version(root);
     if (!known)
       return fail(errc::precondition, "The folder is not empty and is not a Weir data folder. Choose another folder.",
                   it->path().string());
@@ -57,7 +88,13 @@ status keep_private(const fs::path& root) {
 
 result<file_descriptor> lock_folder(const fs::path& root) {
   auto path = root / "lock";
-  WEIR_TRY(auto fd, open_descriptor(path, O_RDWR | O_CREAT, 0644));
+  auto opened = open_descriptor(path, O_RDWR | O_CREAT, 0644);
+  if (!opened && errno == EROFS)
+    return fail(errc::io,
+                "The disk of the data folder is read-only. Repair it and mount it for writing. Meanwhile `weir store "
+                "check` and `weir store export` can read it.",
+                root.string());
+  WEIR_TRY(auto fd, std::move(opened));
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) < 0) {
     if (errno != EWOULDBLOCK)
       return os_error(errno, "The data folder could not be locked", path);
@@ -98,14 +135,16 @@ status data_folder::check_version() {
   if (!text && text.error().code == errc::not_found)
     return write_file_durably(path, as_bytes(std::to_string(format_version) + "\n"));
   if (!text)
-    return text.error();
+    return damaged_version(root_);
   auto line = line_of(*text);
   std::uint32_t found = 0;
   auto [end, code] = std::from_chars(line.data(), line.data() + line.size(), found);
   if (code != std::errc{} || end != line.data() + line.size() || found == 0)
-    return fail(errc::corrupt, "The version file of the data folder is damaged.", path.string());
+    return damaged_version(root_);
   if (found > format_version)
-    return fail(errc::data_too_new, "The data folder was written by a newer version of Weir. Run that version.",
+    return fail(errc::data_too_new,
+                "The data folder was written by a newer version of Weir. Run that version. If none has used it, "
+                "delete its file `version` and run `weir store check --data DIR --repair`.",
                 std::to_string(found), std::to_string(format_version));
   return {};
 }
@@ -130,8 +169,8 @@ void data_folder::keep_reserve() const {
 
 status data_folder::read_network() {
   auto text = read_small_file(root_ / "network", 512);
-  if (!text)
-    return text.error().code == errc::not_found ? status{} : text.error();
+  if (!text || !is_network_text(*text))
+    return {}; // `belong_to` reports the damage, so that the folder opens for its repair
   network_ = line_of(*text);
   if (text->size() > network_.size())
     genesis_ = line_of(std::string_view{*text}.substr(network_.size() + 1));
@@ -141,19 +180,24 @@ status data_folder::read_network() {
 status data_folder::belong_to(std::string_view network, const cid& genesis) {
   if (network.empty() || network.size() > 200 || network.find('\n') != network.npos)
     return fail(errc::invalid_argument, "The network name is invalid.", std::string{network});
-  if (!network_.empty() && network != network_)
+  WEIR_CHECK(check_network_file(root_ / "network"));
+  // The genesis identifies the chain, so a name or character that differs is damage, and the file is written again.
+  const bool is_same_chain = !genesis.empty()
+                             && (is_same_genesis(genesis_, genesis.text())
+                                 || network_.ends_with(genesis.text())); // or the line feed is damaged
+  if (!is_same_chain && !network_.empty() && network != network_)
     return fail(errc::wrong_network,
                 "The data folder belongs to the network '" + network_
                     + "' and cannot be used with another. Choose another folder.",
                 std::string{network}, network_);
   auto first = genesis.empty() ? genesis_ : genesis.text();
-  if (!genesis_.empty() && first != genesis_)
+  if (!is_same_chain && !genesis_.empty() && first != genesis_)
     return fail(errc::wrong_network,
                 "The data folder belongs to a chain of the network '" + network_
                     + "' with a different genesis block. The network may have been reset, and this folder's deals are "
                       "not on the current chain. Choose another folder.",
                 first, genesis_);
-  if (!network_.empty() && first == genesis_)
+  if (network == network_ && first == genesis_)
     return {};
   auto kept = write_file_durably(root_ / "network", as_bytes(std::string{network} + "\n" + first + "\n"));
   if (!kept && network_.empty()) // the chain of a known network can wait until the disk has room

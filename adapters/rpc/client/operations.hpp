@@ -414,7 +414,7 @@ public:
   template <class Fill = no_parameters>
   auto store_stat(Fill fill = {}) { return call(api().getStore().statRequest(), fill); }
 
-  /// Verify every block, every record and the seed.
+  /// Verify every block, every record, the keys and the node's other files.
   template <class Fill = no_parameters>
   auto store_check(Fill fill = {}) { return call(api().getStore().checkRequest(), fill); }
 

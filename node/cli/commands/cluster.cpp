@@ -7,6 +7,7 @@
 #include "node/cli/commands/await_event.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/startup/first_start.hpp"
+#include "node/support/folder/folder_parts.hpp"
 
 namespace weir::cli {
 
@@ -67,6 +68,9 @@ result<data_folder> open_stopped_member(const parsed& given, bool must_exist) {
     return fail(errc::usage, "The data folder is required. Pass --data DIR.");
   if (std::error_code ignored; must_exist && !std::filesystem::exists(data / "version", ignored))
     return fail(errc::not_found, "This is not the data folder of a node.", data.string());
+  WEIR_CHECK(check_parts(data));
+  if (must_exist)
+    WEIR_CHECK(check_member_records(data));
   return data_folder::open(data);
 }
 

@@ -16,6 +16,8 @@
 #include "node/runtime/open_files.hpp"
 #include "node/runtime/runtime.hpp"
 #include "node/runtime/signals.hpp"
+#include "node/runtime/startup/recovery_folder.hpp"
+#include "node/support/folder/folder_parts.hpp"
 #include "storage/support/data_folder.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -73,15 +75,24 @@ result<std::optional<std::string>> config_file_of(const parsed& p) {
 }
 
 /// `weir init` has filled the folder. A node that started without it would encrypt with a seed that has no backup.
-status check_initialized(const std::string& data) {
-  std::error_code code;
-  const bool is_missing = std::filesystem::status(data, code).type() == std::filesystem::file_type::not_found;
-  if (data.empty() || (!is_missing && !std::filesystem::is_empty(data, code)))
+status check_initialized(const node_options& options) {
+  const auto& data = options.data;
+  const bool joins = !options.cluster.join.empty() || !options.cluster.join_file.empty();
+  if (data.empty() || joins || has_record_files(data) || is_member_folder(data))
     return {};
+  WEIR_CHECK(recovery::check_not_interrupted(data));
+  WEIR_CHECK(check_parts(data));
   return fail(errc::not_found,
               "The data folder of `weir init` is missing or empty. Mount its disk, or get the node back with `weir "
-              "recover`. `weir init --force` starts again with new seed words.",
+              "recover` or `weir store restore`. `weir init --force` starts again with new seed words.",
               data);
+}
+
+/// Neither needs to exist.
+bool is_same_folder(const std::filesystem::path& a, const std::filesystem::path& b) {
+  std::error_code ignored;
+  return std::filesystem::absolute(a / "", ignored).lexically_normal()
+         == std::filesystem::absolute(b / "", ignored).lexically_normal();
 }
 
 /// The file, then the command line over it.
@@ -96,8 +107,10 @@ result<node_options> options_of(context& c) {
     return fail(errc::usage, "Give only one of versions and no-versions.");
   node_options o;
   WEIR_TRY(const auto file, config_file_of(p));
+  bool is_from_init = false;
   if (file) {
     WEIR_TRY(auto text, read_user_file(*file));
+    is_from_init = !p.has("config") || text.find(generated_config_mark) != std::string::npos;
     WEIR_TRY(auto values, parse_config(text));
     if (values.empty())
       c.note("warning: the configuration has no settings.");
@@ -109,11 +122,12 @@ result<node_options> options_of(context& c) {
       warn_of_bare_amount(c, name, value);
     }
   }
+  const auto configured = o.data;
   for (const auto& s : settings())
     if (p.has(s.name))
       WEIR_CHECK(apply_setting(o, s.name, p.get(s.name)));
-  if (file && !p.has("config"))
-    WEIR_CHECK(check_initialized(o.data));
+  if (is_from_init && is_same_folder(o.data, configured))
+    WEIR_CHECK(check_initialized(o));
   return o;
 }
 

@@ -8,11 +8,15 @@
 #include "node/cli/tools/tools.hpp"
 #include "node/operations/store/report.hpp"
 #include "node/runtime/startup/first_start.hpp"
+#include "node/support/folder/folder_parts.hpp"
+#include "node/support/folder/orphaned_data.hpp"
+#include "node/support/folder/sharding.hpp"
 #include "storage/blocks/flatfs.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/records/other_databases.hpp"
 #include "storage/records/repair.hpp"
 #include "storage/support/data_folder.hpp"
+#include "storage/support/folder_checks.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -24,69 +28,25 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// How folders are named after what is in them, `name` in `folder`.
-bool fits(const flatfs_sharding& s, const std::string& folder, std::string name) {
-  name.resize(name.rfind('.'));
-  return s.folder_of(name) == folder;
-}
-
-/// What the block store's folders follow; a block of each tells it. That of a new store when there is none.
-flatfs_sharding sharding_of(const fs::path& blocks) {
-  using function = flatfs_sharding::function;
-  std::optional<std::vector<flatfs_sharding>> left;
-  std::error_code wrong;
-  for (fs::directory_iterator at{blocks, wrong}, end; !wrong && at != end; at.increment(wrong)) {
-    const auto folder = at->path().filename().string();
-    if (folder.starts_with('.') || !at->is_directory(wrong))
-      continue;
-    for (fs::directory_iterator file{at->path(), wrong}, last; !wrong && file != last; file.increment(wrong)) {
-      const auto name = file->path().filename().string();
-      if (!flatfs_multihash(name))
-        continue;
-      if (!left)
-        left = {{function::next_to_last, folder.size()},
-                {function::prefix, folder.size()},
-                {function::suffix, folder.size()}};
-      std::erase_if(*left, [&](const auto& s) { return !fits(s, folder, name); });
-      break;
-    }
-  }
-  return left && !left->empty() ? left->front() : flatfs_sharding{};
-}
-
-/// The two lines that say how to read all else, where they are damaged or lost. What they said is seen in the rest.
-status mend_lines(context& c, const fs::path& root) {
-  std::error_code wrong;
-  if (!fs::exists(root / "records", wrong) || !fs::exists(root / "blocks", wrong))
-    return {};
-  auto version = read_small_file(root / "version", 64);
-  if (!version || version->find_first_of("123456789") != 0) {
-    WEIR_CHECK(write_file_durably(root / "version", as_bytes(std::to_string(data_folder::format_version) + "\n")));
-    c.note("The file `version` was damaged or missing and has been rewritten.");
-  }
-  const auto path = root / "blocks" / "SHARDING";
-  auto line = read_small_file(path, 256);
-  if (line && flatfs_sharding::parse(*line))
-    return {};
-  const auto found = sharding_of(root / "blocks").text();
-  WEIR_CHECK(write_file_durably(path, as_bytes(found + "\n")));
-  c.note("The file blocks/SHARDING was damaged or missing and has been rewritten as " + found + ".");
-  return {};
-}
-
 /// What a stopped node has. A folder that is none is not made one.
 struct stopped_node {
   std::unique_ptr<stand_in> instead; ///< of a folder that can only be read
   data_folder folder;
-  std::unique_ptr<block_store> blocks;
+  std::shared_ptr<block_store> blocks;
 
   static result<stopped_node> open(context& c, bool repair) {
     const fs::path root = c.given().get("data");
     if (repair)
-      WEIR_CHECK(mend_lines(c, root));
+      WEIR_CHECK(repair_format_files(root, [&c](const std::string& action) { c.note(action); }));
     std::error_code wrong;
     if (!fs::exists(root / "version", wrong))
-      return fail(errc::not_found, "This is not the data folder of a node.", root.string());
+      return fail(errc::not_found,
+                  has_record_files(root) ? "The file `version` is missing. Run `weir store check --data DIR --repair`."
+                                         : "This is not the data folder of a node.",
+                  root.string());
+    // The blocks can be counted and exported without the records. Opening would create any other missing part.
+    if (const auto missing = missing_parts(root); !repair && !missing.empty() && missing.back() != "records")
+      WEIR_CHECK(check_parts(root));
     std::unique_ptr<stand_in> instead;
     if (!repair && stand_in::is_needed(root)) {
       WEIR_TRY(instead, stand_in::of(root));
@@ -94,6 +54,7 @@ struct stopped_node {
     WEIR_TRY(auto folder, data_folder::open(instead ? instead->path() : root));
     if (repair)
       WEIR_CHECK(block_store::discard_index(folder.blocks()));
+    WEIR_CHECK(check_sharding_fits(folder.blocks()));
     WEIR_TRY(auto blocks, block_store::open(folder.blocks()));
     return stopped_node{std::move(instead), std::move(folder), std::move(blocks)};
   }
@@ -171,22 +132,48 @@ std::vector<std::string> lines_of(const records::repair_report& repaired) {
   return lines;
 }
 
-/// Nothing if the folder has no keystore yet, or if a passphrase is needed and none was given.
-result<std::optional<filecoin::keystore>> open_keys(context& c, const fs::path& folder) {
-  if (std::error_code ignored; fs::is_empty(folder, ignored) || ignored)
-    return std::optional<filecoin::keystore>{};
-  WEIR_TRY(const auto secret, wallet_secret(c.given().get("wallet-key-file")));
-  // A passphrase that is given to a keystore without one would seal it.
-  auto keys = filecoin::keystore::open(folder);
-  const bool needs_secret = !keys && keys.error().code == errc::precondition && keys.error().value == folder.string();
-  if (needs_secret && secret.words.empty()) {
-    c.note("The seed was not checked. " + keys.error().message);
-    return std::optional<filecoin::keystore>{};
+/// Checks the seed and the files beside the stores. `root` is the folder itself, also if the stores are a stand-in's.
+result<damaged_files> check_files(context& c, const fs::path& root, records::record_store& records,
+                                  store_report& found) {
+  WEIR_TRY(const auto given, wallet_secret(c.given().get("wallet-key-file")));
+  const auto secret = needs_passphrase(root) ? given : filecoin::key_secret{}; // it would seal a keystore without one
+  auto files = check_folder_files(root, secret);
+  std::optional<filecoin::keystore> keys;
+  if (needs_passphrase(root) && secret.words.empty()) {
+    c.note("The seed was not checked, nor were the keys. Pass --wallet-key-file FILE or set WEIR_WALLET_PASSPHRASE.");
+  } else if (!is_blank_folder(root / "keys")) {
+    if (auto opened = filecoin::keystore::open(root / "keys", secret))
+      keys = *std::move(opened);
+    else
+      found.seed = {opened.error().code, "The keystore cannot be opened. " + opened.error().message};
   }
-  if (needs_secret)
-    keys = filecoin::keystore::open(folder, secret);
-  WEIR_TRY(auto opened, std::move(keys));
-  return std::optional{std::move(opened)};
+  WEIR_CHECK(finish_store_check(records, keys ? &*keys : nullptr, found));
+  std::ranges::move(check_key_files(root, *records.snapshot(), keys ? &*keys : nullptr), std::back_inserter(files));
+  return files;
+}
+
+/// Accepts the loss of the folder's parts, and keeps the data that lost records no longer account for.
+status repair_folder(const stopped_node& node, const std::shared_ptr<records::record_store>& records,
+                     const std::vector<std::string>& missing, records::repair_report& repaired) {
+  const auto& root = node.folder.root();
+  WEIR_TRY(const auto actions, repair_files(root));
+  repaired.actions.insert(repaired.actions.end(), actions.begin(), actions.end());
+  if (has_lost_records(root, *records)) {
+    WEIR_TRY(const auto pin, keep_orphaned_data(root, records, node.blocks));
+    repaired.losses.push_back(
+        {"transactions",
+         {},
+         {},
+         "All records were lost, and new ones were started. Payments are paused until `weir resume`. The piece files "
+         "stay"
+             + (pin.empty() ? "" : ", and the pin " + pin.text() + " keeps all other blocks")
+             + ". `weir store restore` and `weir recover` bring back the names and deals."});
+  }
+  for (const auto& part : missing)
+    if (part != "records")
+      repaired.losses.push_back(
+          {"folder", {}, {}, "The folder `" + part + "` was missing or empty, and a new one was started."});
+  return missing.empty() ? status{} : forget_parts(root);
 }
 
 result<json::value> report_of(context& c, records::repair_report& repaired) {
@@ -195,16 +182,20 @@ result<json::value> report_of(context& c, records::repair_report& repaired) {
     return fail(errc::usage, "--salvage needs --data DIR, the folder of a stopped node.");
   if (!c.given().has("data"))
     return c.node().send("POST", "/store/check", repair ? R"({"repair":true})" : "{}");
-  if (!repair)
-    WEIR_CHECK(records::check_derived_databases(c.given().get("data")));
-  WEIR_TRY(auto node, stopped_node::open(c, repair));
-  WEIR_TRY(auto records, open_records(c, node.folder.records(), repaired));
+  const fs::path root = c.given().get("data");
+  WEIR_CHECK(check_member_records(root));
+  WEIR_CHECK(repair ? status{} : check_parts(root));
+  WEIR_CHECK(repair ? status{} : records::check_derived_databases(root));
+  const auto missing = missing_parts(root);
+  auto opened = stopped_node::open(c, repair);
+  if (!opened)
+    return with_file_remedy(root, opened.error());
+  const auto& node = *opened;
+  WEIR_TRY(const std::shared_ptr<records::record_store> records, open_records(c, node.folder.records(), repaired));
+  WEIR_CHECK(repair ? repair_folder(node, records, missing, repaired) : check_opened_records(root, *records));
   WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));
-  const auto keys = open_keys(c, node.folder.keys());
-  WEIR_CHECK(finish_store_check(*records, keys && *keys ? &**keys : nullptr, found));
-  if (!keys)
-    found.seed = {keys.error().code, "The keystore cannot be opened. " + keys.error().message};
-  return json::parse(json::to_json(found));
+  WEIR_TRY(const auto files, check_files(c, root, *records, found));
+  return json::parse(json::to_json(found, files));
 }
 
 void tell_records(context& c, const json::value& damaged) {
@@ -232,12 +223,17 @@ void tell(context& c, const json::value& r, const records::repair_report& repair
   tell_records(c, r["records"]);
   if (const auto& seed = r["seed"]["message"].text; !seed.empty())
     c.line("seed  " + seed + " Run `weir wallet restore` with the seed words.");
+  for (const auto& f : r["files"].items)
+    c.line("file  " + f["file"].text + ": " + f["message"].text + " " + f["remedy"].text);
   for (const auto& line : lines_of(repaired))
     c.line(line);
-  if (!r["whole"].boolean())
-    c.line("Some data is missing or damaged.");
-  else
-    c.line(repaired.losses.empty() ? "Nothing is missing." : "Nothing else is missing.");
+  if (r["whole"].boolean())
+    return c.line(repaired.losses.empty() ? "Nothing is missing." : "Nothing else is missing.");
+  if (!r["damaged"].items.empty() || !r["unreadable"].items.empty() || !r["missing"].items.empty())
+    c.line(repairs(c) && !c.given().has("data")
+               ? "The node fetches what providers have. Add the files that stay missing again, or remove them."
+               : "Run `weir store check --repair` while the node runs, to repair from other copies and providers.");
+  c.line("Some data is missing or damaged.");
 }
 
 /// Exit status 1 when something is still wrong, or when transactions were given up.
@@ -336,7 +332,8 @@ std::vector<command> store_commands() {
   return {
       {"store stat", "Show the number and size of the stored blocks.", "", store_stat, {data}},
       {"store check",
-       "Verify every block, every record and the seed, and list what is damaged, duplicated or missing.",
+       "Verify every block, every record, the keys and the node's other files, and list what is damaged, duplicated or "
+       "missing.",
        "--data ~/weir --repair",
        check,
        {data,

@@ -3,6 +3,7 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/recover.hpp"
+#include "node/support/folder/folder_parts.hpp"
 
 namespace weir::cli {
 
@@ -32,6 +33,10 @@ result<int> restore_store(context& c) {
   if (has_chain)
     WEIR_CHECK(prepare_chain_access(c, request));
   WEIR_TRY(const auto restored, queue::restore_backup(c.argument(0), data));
+  for (const auto& part : missing_parts(data))
+    c.note("The folder `" + part
+           + "` is missing or empty. If its disk is not mounted, mount it before you start the node.");
+  WEIR_CHECK(forget_parts(data));
   recovery::adopted_deals deals;
   if (has_chain) {
     WEIR_TRY(deals, adopt_after_restore(request, restored.is_of_cluster));

@@ -1,6 +1,7 @@
 #include "node/cli/setup/config_text.hpp"
 
 #include "adapters/json/writer.hpp"
+#include "node/config/default_file.hpp"
 
 #include <algorithm>
 
@@ -28,7 +29,8 @@ status add_overrides(context& c, setting_list& chosen) {
 }
 
 std::string toml_text(const setting_list& chosen) {
-  std::string text = "# The configuration of `weir node`. `weir node --help` lists the settings.\n";
+  std::string text = std::string{generated_config_mark}
+                     + "\n# Keep the line above: with it, no new node is created when the data folder is empty.\n";
   for (const auto& [name, value] : chosen)
     text.append(name).append(" = ").append(value == "true" || value == "false" ? value : json::quoted(value)) += '\n';
   return text;

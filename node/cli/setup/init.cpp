@@ -11,6 +11,7 @@
 #include "node/config/options.hpp"
 #include "node/runtime/runtime.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/folder_checks.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -215,7 +216,7 @@ result<int> run(context& c) {
   WEIR_TRY(const auto chosen, choose_settings(c));
   const auto text = toml_text(chosen.settings);
   WEIR_TRY(const auto options, options_in(text));
-  if (!force && fs::exists(options.data, code) && !fs::is_empty(options.data, code))
+  if (!force && !is_blank_folder(options.data))
     return fail(errc::already_exists,
                 "The data folder is not empty. Pass another with --data, or pass --force to keep its data and show "
                 "its seed words.",

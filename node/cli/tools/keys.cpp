@@ -3,6 +3,7 @@
 #include "node/cli/secret_input.hpp"
 #include "node/cli/tools/tools.hpp"
 #include "node/runtime/startup/first_start.hpp"
+#include "node/support/folder/folder_parts.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/support/data_folder.hpp"
 
@@ -39,6 +40,7 @@ status reseal(const parsed& given) {
     return fail(errc::not_found, "This is not the data folder of a node.", data.string());
   WEIR_TRY(auto next, new_secret(given));
   WEIR_TRY(auto present, wallet_secret(given.get("wallet-key-file")));
+  WEIR_CHECK(check_parts(data));
   WEIR_TRY(auto folder, data_folder::open(data)); // no node runs meanwhile
   return filecoin::keystore::reseal(folder.keys(), present, next);
 }

@@ -1,5 +1,6 @@
 // The block store: statistics, the check, garbage collection.
 #include "actors/maintenance/car_check.hpp"
+#include "actors/model/encryption/archive_context.hpp"
 #include "actors/support/held_releases.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
@@ -45,6 +46,13 @@ void describe(builder& f, records::damage& d) {
   f("what", d.what);
 }
 
+void describe(builder& f, damaged_file& d) {
+  f.named("DamagedFile");
+  f("file", d.file, "The path in the data folder.");
+  f("message", d.message);
+  f("remedy", d.remedy);
+}
+
 void describe(builder& f, garbage& g) {
   f("blocks", g.blocks);
   f("bytes", g.bytes);
@@ -59,9 +67,10 @@ namespace weir::api::store_ops {
 struct check_view : store_report {
   bool healthy = false;
   std::vector<std::string> unreadable;
+  damaged_files files;
 
-  static check_view of(const store_report& r) {
-    return {r, r.whole(), {r.blocks.unreadable.begin(), r.blocks.unreadable.end()}};
+  static check_view of(const store_report& r, const damaged_files& files) {
+    return {r, r.whole() && files.empty(), {r.blocks.unreadable.begin(), r.blocks.unreadable.end()}, files};
   }
   void describe(schema::builder& f) {
     f.named("StoreCheck");
@@ -76,6 +85,7 @@ struct check_view : store_report {
     f("missing", missing);
     f("records", records);
     f("seed", seed, "Why the seed cannot be read, or does not open the encrypted pieces.");
+    f("files", files, "The other files of the data folder that are damaged or missing, such as keys.");
   }
 };
 
@@ -97,12 +107,22 @@ task<store_report> repair_cars(const context& c, const store_report& found) {
   return done.get_task();
 }
 
+damaged_files check_node_files(const services& node) {
+  auto found = check_folder_files(node.options.data);
+  const auto* keys = node.actors.archive ? node.actors.archive->keys.get() : nullptr;
+  std::ranges::move(check_key_files(node.options.data, *node.newest(), keys), std::back_inserter(found));
+  return found;
+}
+
 task<check_view> check(const context& c, const check_request& q) {
   WEIR_AWAIT(const auto found, c.ask(check_timeout, c.node->actors.keeper, check_store{q.repair}));
+  WEIR_AWAIT(const auto files, c.run_blocking(pool_lane::file, [node = c.node] {
+    return result<damaged_files>{check_node_files(*node)};
+  }));
   if (!q.repair)
-    co_return check_view::of(*found);
+    co_return check_view::of(*found, files);
   WEIR_AWAIT(const auto left, repair_cars(c, *found));
-  co_return check_view::of(left);
+  co_return check_view::of(left, files);
 }
 
 task<garbage> collect(const context& c, const collect_garbage_request&) {
@@ -125,7 +145,8 @@ result<held_list> list_held(const context& c, const no_request&) {
 operations table() {
   return {
       define<stat>("store.stat", "GET /store", allow::admin, "Show statistics of the block store."),
-      define<check>("store.check", "POST /store/check", allow::admin, "Verify every block, every record and the seed.")
+      define<check>("store.check", "POST /store/check", allow::admin,
+                    "Verify every block, every record, the keys and the node's other files.")
           .local(),
       define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
                             "Show what garbage collection would delete."),
@@ -143,8 +164,8 @@ std::string to_json(const store_stat& s) {
   return schema::to_json(s);
 }
 
-std::string to_json(const store_report& r) {
-  return schema::to_json(api::store_ops::check_view::of(r));
+std::string to_json(const store_report& r, const damaged_files& files) {
+  return schema::to_json(api::store_ops::check_view::of(r, files));
 }
 
 } // namespace weir::json

@@ -3,7 +3,7 @@
 #include "actors/model/cluster/context.hpp"
 #include "actors/support/timer.hpp"
 #include "node/config/options.hpp"
-#include "node/runtime/cluster/member_file.hpp"
+#include "node/support/folder/member_file.hpp"
 #include "storage/filecoin/keystore.hpp"
 
 #include <caf/actor_system.hpp>

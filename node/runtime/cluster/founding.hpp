@@ -1,7 +1,7 @@
 #pragma once
 // Makes a data folder the only member of a cluster: a new one, a recovered one or an imported one. No node may be
 // running on the folder. Each function can be repeated after a crash.
-#include "node/runtime/cluster/member_file.hpp"
+#include "node/support/folder/member_file.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/records/store.hpp"
 

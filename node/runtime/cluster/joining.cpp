@@ -11,6 +11,7 @@
 #include "node/runtime/cluster/startup_waiter.hpp"
 #include "node/support/version.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/support/folder_checks.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <future>
@@ -92,7 +93,7 @@ status check_folder_is_new(const data_folder& folder) {
   std::error_code ignored;
   bool used = false;
   for (const auto& part : {folder.records(), folder.blocks(), folder.pieces(), folder.root() / "ipns"})
-    used |= fs::exists(part, ignored) && !fs::is_empty(part, ignored);
+    used |= !is_blank_folder(part);
   for (const auto& entry : fs::directory_iterator{folder.keys(), ignored})
     used |= entry.path().filename() != "lock";
   if (used)

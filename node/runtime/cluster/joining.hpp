@@ -1,7 +1,7 @@
 #pragma once
 // The steps of a start that come before the record store is opened. Each uses a libp2p host of its own, and blocks.
 #include "node/config/options.hpp"
-#include "node/runtime/cluster/member_file.hpp"
+#include "node/support/folder/member_file.hpp"
 
 namespace weir::cluster {
 

@@ -6,6 +6,7 @@
 #include "node/runtime/cluster/folder_origin.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/cluster/joining.hpp"
+#include "node/support/folder/folder_parts.hpp"
 #include "storage/records/repair.hpp"
 
 #include <fstream>
@@ -48,7 +49,7 @@ result<bool> repair_records(const data_folder& folder, member_file& file) {
     WEIR_CHECK(remove_file(mark));
   const bool differs = !file.differs_from.empty() || std::filesystem::exists(mark, ignored);
   // A member whose records are gone still has its log, so it may copy them again.
-  if (!differs && !file.needs_copy && !std::filesystem::is_empty(folder.records(), ignored))
+  if (!differs && !file.needs_copy && has_record_files(folder.root()))
     return false;
   const auto copied = copy_records(folder, file, [&]() -> status {
     if (file.differs_from.empty())
@@ -60,6 +61,8 @@ result<bool> repair_records(const data_folder& folder, member_file& file) {
   if (!copied && differs)
     return with_recovery_hint("The records of this member differ from the cluster's, and must be copied again.",
                               copied.error());
+  if (const auto present = check_member_records(folder.root()); !copied && !present && !file.needs_copy)
+    return fail(copied.error().code, present.error().message + " " + copied.error().message, present.error().value);
   if (!copied)
     return copied.error();
   return true;

@@ -1,7 +1,7 @@
 #pragma once
 // The steps of a start that restore what a member's folder has lost, and the reasons for which a member stops itself.
 #include "messages/actors/replicated_log.hpp"
-#include "node/runtime/cluster/member_file.hpp"
+#include "node/support/folder/member_file.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/records/store.hpp"
 

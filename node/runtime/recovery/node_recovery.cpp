@@ -5,6 +5,7 @@
 #include "storage/records/store.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/data_folder.hpp"
+#include "storage/support/folder_checks.hpp"
 
 #include <algorithm>
 
@@ -13,11 +14,6 @@ namespace weir::recovery {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool has_no_files(const fs::path& folder) {
-  std::error_code code;
-  return fs::is_empty(folder, code) && !code;
-}
 
 status remove_recovery_tree(const fs::path& path) {
   std::error_code code;
@@ -30,11 +26,11 @@ status check_recovery_target(const data_folder& folder) {
   auto used = fail(errc::already_exists,
                    "The data folder is that of a node. Recover into a new folder, or rehearse with --dry-run.",
                    folder.root().string());
-  if (!has_no_files(folder.blocks()) || !has_no_files(folder.pieces()) || !has_no_files(folder.devnet()))
+  if (!is_blank_folder(folder.blocks()) || !is_blank_folder(folder.pieces()) || !is_blank_folder(folder.devnet()))
     return used;
-  if (!check_not_interrupted(folder.root()) || (has_no_files(folder.records()) && has_no_files(folder.keys())))
+  if (!check_not_interrupted(folder.root()) || (is_blank_folder(folder.records()) && is_blank_folder(folder.keys())))
     return {};
-  if (has_no_files(folder.records()))
+  if (is_blank_folder(folder.records()))
     return used;
   WEIR_TRY(const auto store, records::record_store::open(folder.records()));
   if (store->head() < store->oldest() || store->head().value == 0)

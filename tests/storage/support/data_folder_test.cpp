@@ -115,6 +115,28 @@ TEST(data_folder, belongs_to_one_network_for_ever) {
   EXPECT_EQ(folder->belong_to("").error().code, errc::invalid_argument);
 }
 
+TEST(data_folder, accepts_a_new_file_system) {
+  temp_dir dir;
+  fs::create_directory(dir / "lost+found");
+  EXPECT_TRUE(data_folder::open(dir.path()));
+}
+
+TEST(data_folder, tells_a_damaged_network_file_from_another_network) {
+  temp_dir dir;
+  const auto genesis = cid::v1(codec::dag_cbor, hash_code::identity, as_bytes("genesis"));
+  const auto intact = "testnet\n" + genesis.text() + "\n";
+  ASSERT_TRUE(data_folder::open(dir / "data"));
+  for (std::size_t bit = 0; bit < 8 * intact.size(); ++bit) {
+    auto text = intact;
+    text[bit / 8] = static_cast<char>(text[bit / 8] ^ (1 << (bit % 8)));
+    write(dir / "data/network", text);
+    if (const auto bound = data_folder::open(dir / "data")->belong_to("testnet", genesis))
+      EXPECT_EQ(*read_small_file(dir / "data/network"), intact) << bit;
+    else
+      EXPECT_EQ(bound.error().code, errc::corrupt) << bit;
+  }
+}
+
 TEST(data_folder, belongs_to_one_chain_of_that_name) {
   temp_dir dir;
   auto first = cid::v1(codec::dag_cbor, hash_code::identity, as_bytes("first"));

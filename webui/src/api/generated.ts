@@ -583,6 +583,12 @@ export type DagNode = {
   links: DagLink[]
 }
 
+export type DamagedFile = {
+  file: string // The path in the data folder.
+  message: string
+  remedy: string
+}
+
 export type Dataset = {
   id: string
   name: string
@@ -2006,6 +2012,7 @@ export type StoreCheck = {
     what: string
   }[]
   seed: Problem // Why the seed cannot be read, or does not open the encrypted pieces.
+  files: DamagedFile[] // The other files of the data folder that are damaged or missing, such as keys.
 }
 
 export type StoreStat = {

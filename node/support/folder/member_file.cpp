@@ -1,4 +1,4 @@
-#include "node/runtime/cluster/member_file.hpp"
+#include "node/support/folder/member_file.hpp"
 
 #include "messages/types/text.hpp"
 #include "storage/records/codec.hpp"
@@ -40,6 +40,10 @@ result<std::string> seal_cluster_secret(const data_folder& folder, const filecoi
 result<bytes> unseal_cluster_secret(const data_folder& folder, const filecoin::key_secret& given,
                                     const member_file& file) {
   WEIR_TRY(const auto lock, open_own_lock(folder, given));
+  return unseal_cluster_secret(lock, file);
+}
+
+result<bytes> unseal_cluster_secret(const filecoin::key_lock& lock, const member_file& file) {
   WEIR_TRY(const auto secret, lock.unseal(cluster_secret_name, file.sealed_secret));
   return to_bytes(as_bytes(secret));
 }

@@ -3,7 +3,7 @@
 //
 //   member   a `member_file`. Its presence makes the node a member.
 //   raft/    the replicated log
-//   origin   see folder_origin.hpp
+//   origin   see node/runtime/cluster/folder_origin.hpp
 #include "messages/types/cluster.hpp"
 #include "storage/filecoin/key_lock.hpp"
 #include "storage/support/data_folder.hpp"
@@ -54,6 +54,7 @@ result<std::string> seal_cluster_secret(const data_folder& folder, const filecoi
                                         bytes_view secret);
 result<bytes> unseal_cluster_secret(const data_folder& folder, const filecoin::key_secret& given,
                                     const member_file& file);
+result<bytes> unseal_cluster_secret(const filecoin::key_lock& lock, const member_file& file);
 
 /// The name and the genesis of the folder's chain; empty if it has none.
 std::string chain_identity(const std::filesystem::path& data);

@@ -1,0 +1,1 @@
+"""Disks that fail, and the trials of the damage sweep."""
