@@ -1,4 +1,4 @@
-# `./dev test long`: the slow cases, the model test, crash points, random kills, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+# `./dev test long`: the slow cases, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -58,6 +58,15 @@ long_gcc() {
     build/gcc/weir demo --once
 }
 
+# Each process builds a template folder, so there are few of them. WEIR_DAMAGE_SEEDS=FROM-TO chooses the trials.
+long_disk_damage() {
+  local seeds=${WEIR_DAMAGE_SEEDS:-1-300} processes=$((2 * $(nproc)))
+  local first=${seeds%-*} last=${seeds#*-}
+  local share=$(((last - first) / processes + 1))
+  seq "$first" "$share" "$last" | awk -v share="$share" -v last="$last" '{ print $1 "-" ($1 + share > last ? last : $1 + share - 1) }' |
+    xargs -P "$processes" -I {} env WEIR_DAMAGE_SEEDS={} python3 tests/e2e/disk_damage_test.py
+}
+
 long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
@@ -75,8 +84,8 @@ long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills cluster_simulation partitions upgrade cluster_model model_years
-    cluster_model_years years warm_year gcc)
+  local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills disk_damage cluster_simulation partitions upgrade
+    cluster_model model_years cluster_model_years years warm_year gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do
