@@ -36,9 +36,9 @@
 #include "actors/buckets/processor.hpp"
 
 // Stored contents
-#include "actors/content/evictor.hpp"
 #include "actors/content/local_copy_service.hpp"
 #include "actors/deals/rollup.hpp"
+#include "actors/local_store/local_store.hpp"
 #include "actors/maintenance/regrouper.hpp"
 
 // Collections
@@ -97,24 +97,26 @@
 #else
 // clang-format off
 
+// The services below it ask for local copies.
+WEIR_SERVICE(local_store, true, make_local_store(shelf, actors.piece_fetcher, options.deals, options.scrubs))
+
 // Deals
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
 WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
              make_copy_checker(parts.chain, actors.piece_fetcher, check_options()))
 WEIR_SERVICE(deal_maker,     makes_deals(),
-             make_deal_maker({parts.chain, parts.carrier, actors.restorer, parts.piece_url, shelf,
+             make_deal_maker({parts.chain, parts.carrier, parts.piece_url, shelf,
                               options.pieces, options.limits, meter, actors.car_supplier},
                              options.deals))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
              make_deal_tracker({parts.chain, parts.carrier}, options.deals))
 
 // Stored contents
-WEIR_SERVICE(evictor,      true,         make_evictor(shelf, actors.restorer, options.deals))
 WEIR_SERVICE(rollup,       options.core, make_rollup())
 WEIR_SERVICE(regrouper,    options.core, make_regrouper())
 WEIR_SERVICE(local_copies, options.api,
-             make_local_copy_service(shelf, actors.restorer, {require_credential}))
+             make_local_copy_service(shelf, can_fetch(), {require_credential}))
 
 // Buckets
 WEIR_SERVICE(bucket_checker,   makes_deals(), make_bucket_checker())
@@ -205,7 +207,7 @@ WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain}, options.limits))
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
-WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf, actors.restorer))
+WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain}, shelf, options.deals))
 

@@ -7,6 +7,7 @@
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
+#include "actors/holdings/stored_copies.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/encryption/archive_context.hpp"
@@ -24,13 +25,6 @@
 namespace weir {
 
 namespace {
-
-/// Sends a message unless the receiver is gone.
-template <class Handle, class... Arguments>
-void send_if_alive(const caf::weak_actor_ptr& receiver, const Arguments&... arguments) {
-  if (auto alive = receiver.lock())
-    caf::anon_send(caf::actor_cast<Handle>(alive), arguments...);
-}
 
 /// Shows the actor as running until it exits, and reports a crash.
 void track_lifetime(const caf::strong_actor_ptr& actor, const std::shared_ptr<actor_health>& health) {
@@ -73,6 +67,8 @@ public:
                                     : pin_again(*parts.records, *ledger, pins);
     if (!pinned)
       spdlog::error("pins: cannot restore the lost pins: {}", to_string(pinned.error()));
+    // Not before: an unreadable block must fail the rebuild of the references, and must not count as damaged.
+    take_ownership(*parts.blocks, *parts.records);
     read_table();
     if (clustered()) {
       add_replication();
@@ -126,8 +122,8 @@ private:
     };
     auto enter = [this, id](const caf::strong_actor_ptr& relay) {
       actors.directory->add(id, caf::actor_cast<service_actor>(relay));
-      if (id.name == service_ids::evictor.name)
-        forward_releases(caf::actor_cast<caf::weak_actor_ptr>(relay));
+      if (id.name == service_ids::local_store.name)
+        connect_local_store(*shelf, caf::actor_cast<caf::weak_actor_ptr>(relay));
     };
     actors.started.push_back({std::string{id.name}, id.placement});
     children_.push_back({enter, spawn, std::make_shared<actor_health>(std::string{id.name}, parts.world.wall)});
@@ -165,8 +161,7 @@ private:
     add("data_server", everywhere, data_server_, [this] { return spawn_data_server(system, env(), shelf); });
     add("content_holder", everywhere, replication.contents,
         [this] { return spawn_content_holder(system, env(), ledger); });
-    add("piece_holder", everywhere, replication.pieces,
-        [this] { return spawn_piece_holder(system, env(), shelf, actors.restorer); });
+    add("piece_holder", everywhere, replication.pieces, [this] { return spawn_piece_holder(system, env(), shelf); });
   }
 
   template <class Handle, class Spawn>
@@ -199,7 +194,6 @@ private:
     }
     if (clustered())
       parts.cluster->replication->waiter = cluster::components_of(*parts.cluster).tracker;
-    forward_store_events();
     return list;
   }
 
@@ -218,23 +212,13 @@ private:
             }};
   }
 
-  /// The stores outlive the actors, so their callbacks hold weak handles.
-  void forward_store_events() {
-    auto repairer = caf::actor_cast<caf::weak_actor_ptr>(actors.block_repairer);
-    parts.blocks->on_damage([repairer](const cid& block, const std::string& file) {
-      send_if_alive<mender_actor>(repairer, atom::wake_v, block, file);
-    });
-  }
-
-  void forward_releases(const caf::weak_actor_ptr& evictor) {
-    ledger->on_release([evictor] { wake_evictor(evictor); });
-    shelf->on_unclaimed([evictor](const cid& piece) { wake_evictor(evictor, piece); });
-  }
-
   // The rest is for the rows of the table.
 
   bool clustered() const {
     return parts.cluster != nullptr;
+  }
+  bool can_fetch() const {
+    return parts.fetcher || clustered();
   }
   bool makes_deals() const {
     return options.core && parts.chain && parts.carrier && parts.fetcher;

@@ -1,6 +1,7 @@
 #pragma once
 // What the node passes in to start the tree of actors.
 #include "actors/ipfs/routing/routing_parts.hpp"
+#include "actors/local_store/scrub_options.hpp"
 #include "actors/model/accounts/options.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/checks/options.hpp"
@@ -37,6 +38,7 @@ struct tree_options {
   bool api = true;  ///< role: takes uploads and gives bytes out
   bool core = true; ///< role: buckets, pieces, deals
   content_options contents;
+  scrub_options scrubs;
   bucket_policy buckets;
   piece_options pieces;
   deal_policy deals;

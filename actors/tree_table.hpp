@@ -20,7 +20,6 @@
 #include "actors/collections/object_store.hpp"
 #include "actors/content/block_importer.hpp"
 #include "actors/content/content.hpp"
-#include "actors/content/mender.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_reader.hpp"
 #include "actors/deals/tracker/chain_watcher.hpp"
@@ -37,7 +36,6 @@
 #include "actors/pieces/builder.hpp"
 #include "actors/pieces/host.hpp"
 #include "actors/pieces/prover.hpp"
-#include "actors/pieces/restorer.hpp"
 #include "actors/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
@@ -61,15 +59,11 @@ WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  parts.fetcher,
 WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
            spawn_piece_builder(system, env(), shelf, options.pieces, options.limits))
 WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
-           spawn_piece_host(system, env(), parts.pieces, meter, shelf, actors.restorer))
+           spawn_piece_host(system, env(), parts.pieces, meter, shelf))
 WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
            spawn_piece_prover(system, env(), parts.pieces))
-WEIR_ACTOR(restorer,         restorer_actor,         every_node,  parts.fetcher || clustered(),
-           spawn_restorer(system, env(), shelf, actors.piece_fetcher))
 WEIR_ACTOR(car_supplier,     car_supplier_actor,     every_node,  parts.datasets,
            spawn_car_supplier(system, env(), shelf, parts.pieces.parent_path() / "datasets", parts.datasets))
-WEIR_ACTOR(block_repairer,   mender_actor,           every_node,  true,
-           spawn_mender(system, env(), shelf, actors.piece_fetcher, actors.restorer))
 
 // Deals
 WEIR_ACTOR(transfer_monitor, transfer_monitor_actor, every_node,  makes_deals(),
@@ -79,14 +73,13 @@ WEIR_ACTOR(chain_watcher,    chain_watcher_actor,    every_node,  parts.chain,
 
 // Uploads and downloads
 WEIR_ACTOR(retriever,        retriever_actor,        every_node,  options.api,
-           spawn_retriever(system, env(), {parts.blocks, parts.pieces, actors.piece_fetcher, actors.block_repairer},
-                           options.contents))
+           spawn_retriever(system, env(), {parts.blocks, parts.pieces, actors.piece_fetcher}, options.contents))
 WEIR_ACTOR(block_importer,   block_importer_actor,   every_node,  options.api,
            spawn_block_importer(system, env(), ledger))
 WEIR_ACTOR(keeper,           keeper_actor,           every_node,  options.api,
-           spawn_keeper(system, env(), ledger, pins, actors.restorer))
+           spawn_keeper(system, env(), ledger, pins))
 WEIR_ACTOR(content,          content_actor,          every_node,  options.api,
-           spawn_content(system, env(), ledger, actors.restorer, options.contents))
+           spawn_content(system, env(), ledger, can_fetch(), options.contents))
 WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
            spawn_object_store(system, env(), ledger, multiparts))
 

@@ -3,7 +3,7 @@
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
-#include "actors/pieces/salvage.hpp"
+#include "actors/pieces/leaving_contents.hpp"
 
 namespace weir {
 

@@ -4,6 +4,7 @@
 #include "actors/content/changes.hpp"
 #include "actors/content/locked_copies.hpp"
 #include "actors/content/upload_actor.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
@@ -173,17 +174,22 @@ struct content_actor_state {
   }
 
   caf::result<content> restore(const restore_content& wanted) {
-    if (!restorer)
+    if (!can_fetch)
       return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
     (void)note_borrowed(d.records(), wanted.id, false); // it is wanted here
-    return self->delegate(restorer, wanted);
+    auto promise = self->make_response_promise<content>();
+    d.directory->ask(self, restore_local_content::service, {}, restore_local_content{wanted})
+        .then([promise](const result<content>& restored) mutable {
+          restored ? promise.deliver(*restored) : promise.deliver(to_caf(restored.error()));
+        });
+    return promise;
   }
 
   static constexpr const char* name = "content";
   content_actor::pointer self;
   domain d;
   std::shared_ptr<block_ledger> ledger;
-  restorer_actor restorer;
+  bool can_fetch = false;
   content_options options;
   struct open_one {
     upload_actor worker;
@@ -196,13 +202,13 @@ struct content_actor_state {
 };
 
 content_actor::behavior_type content_behavior(self_of<content_actor, content_actor_state> self, domain d,
-                                              std::shared_ptr<block_ledger> ledger, restorer_actor restorer,
+                                              std::shared_ptr<block_ledger> ledger, bool can_fetch,
                                               content_options options) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
   state.ledger = std::move(ledger);
-  state.restorer = std::move(restorer);
+  state.can_fetch = can_fetch;
   state.options = options;
   self->set_down_handler([self](const caf::down_msg& down) { self->state.ended(down); });
   // Uploads end with their parent.
@@ -238,14 +244,14 @@ content_actor::behavior_type content_behavior(self_of<content_actor, content_act
 
 } // namespace
 
-content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, content_options options) {
+content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, bool can_fetch,
+                            content_options options) {
   // This runs before the actors that are spawned later can begin an upload, which would look like an abandoned one. In
   // a cluster that is behind, the records of the uploads may still arrive, and a later start removes the rest.
   if (!d.cluster || d.cluster->caught_up)
     if (auto dropped = ledger->drop_leftovers(*d.look()); !dropped)
       d.health().report("cannot remove the blocks of abandoned uploads", dropped.error());
-  return system.spawn(content_behavior, std::move(d), std::move(ledger), std::move(restorer), options);
+  return system.spawn(content_behavior, std::move(d), std::move(ledger), can_fetch, options);
 }
 
 } // namespace weir

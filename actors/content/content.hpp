@@ -19,8 +19,8 @@
 
 namespace weir {
 
-/// `restorer` is null in a node without a network.
-content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger,
-                            restorer_actor restorer, content_options options = {});
+/// `can_fetch` is false in a node without a network.
+content_actor spawn_content(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, bool can_fetch,
+                            content_options options = {});
 
 } // namespace weir

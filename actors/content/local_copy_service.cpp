@@ -2,6 +2,7 @@
 
 #include "actors/checks/requests.hpp"
 #include "actors/content/local_copy_changes.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/piece_records.hpp"
@@ -144,8 +145,8 @@ result<transaction_builder> build_step(const records::reader& state, const chang
 
 class local_copy_service final : public service {
 public:
-  local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer, service_parts parts)
-      : shelf_{std::move(shelf)}, restorer_{std::move(restorer)}, parts_{std::move(parts)} {
+  local_copy_service(std::shared_ptr<piece_shelf> shelf, bool can_fetch, service_parts parts)
+      : shelf_{std::move(shelf)}, can_fetch_{can_fetch}, parts_{std::move(parts)} {
     serve(&local_copy_service::change);
   }
 
@@ -200,11 +201,10 @@ private:
 
   task<nothing> restore(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!restorer_)
+    if (!can_fetch_)
       co_return fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.");
     if (work.piece.empty()) {
-      WEIR_AWAIT(const auto restored,
-                 ask(change_local_copies::timeout, restorer_, restore_content{{}, work.ids.front()}));
+      WEIR_AWAIT(const auto restored, ask(restore_local_content{{{}, work.ids.front()}}));
       outcome.add({.changed = 1, .bytes = restored.size});
       co_return nothing{};
     }
@@ -212,7 +212,7 @@ private:
     WEIR_AWAIT(const auto claim, run_blocking(pool_lane::transfer, [shelf = shelf_, id = work.piece] {
                  return result<std::shared_ptr<const void>>{shelf->claim(id)};
                }));
-    WEIR_AWAIT_CHECK(ask(change_local_copies::timeout, restorer_, atom::start_v, work.piece));
+    WEIR_AWAIT_CHECK(ask(restore_piece{work.piece}));
     crash_point("restore.before_commit");
     WEIR_AWAIT_CHECK(commit_unit(who, request, work, outcome));
     co_return nothing{};
@@ -237,7 +237,7 @@ private:
   }
 
   std::shared_ptr<piece_shelf> shelf_;
-  restorer_actor restorer_;
+  bool can_fetch_;
   service_parts parts_;
 };
 
@@ -256,9 +256,9 @@ void local_copy_outcome::add(const local_copy_outcome& other) {
   next = other.next;
 }
 
-std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer,
+std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, bool can_fetch,
                                                  service_parts parts) {
-  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), std::move(restorer), std::move(parts));
+  return std::make_shared<local_copies::local_copy_service>(std::move(shelf), can_fetch, std::move(parts));
 }
 
 } // namespace weir

@@ -1,6 +1,5 @@
 #pragma once
 // Offloads and restores many contents, with one retrieval check or one download for each piece.
-#include "actors/support/handles.hpp"
 #include "actors/support/service/service.hpp"
 
 #include <map>
@@ -40,8 +39,8 @@ struct change_local_copies {
   std::string after{}; ///< the service begins no further piece after 30 seconds, and then answers with a cursor
 };
 
-/// The handles are null in a node without a network.
-std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer,
+/// `can_fetch` is false in a node without a network.
+std::shared_ptr<service> make_local_copy_service(std::shared_ptr<piece_shelf> shelf, bool can_fetch,
                                                  service_parts parts);
 
 } // namespace weir

@@ -1,36 +1,20 @@
 #include "actors/holdings/damaged_pieces.hpp"
 
 #include "actors/holdings/block_index_rows.hpp"
-#include "storage/blocks/flatfs.hpp"
-#include "storage/hash/block_cid.hpp"
-#include "storage/support/file.hpp"
-
-#include <fcntl.h>
+#include "actors/holdings/stored_copies.hpp"
 
 namespace weir {
-
-namespace {
-
-/// A file that cannot be read counts as damaged. So does a missing one, because it may return.
-bool has_damaged_copy(const std::filesystem::path& path, bytes_view multihash, std::uint64_t offset,
-                      std::uint64_t length) {
-  const auto file = open_descriptor(path, O_RDONLY);
-  if (!file)
-    return true;
-  bytes block(std::min<std::uint64_t>(length, max_stored_block));
-  if (const auto got = read_at(file->get(), block, offset, path); !got || *got != length)
-    return true;
-  const auto verified = verify_block(cid::v1(codec::raw, multihash), block);
-  return !verified && verified.error().code != errc::unsupported; // a hash that this build cannot compute
-}
-
-} // namespace
 
 result<bool> damaged_pieces::need(bytes_view multihash) {
   bool is_needed = false;
   const auto check = [&](const cid& piece, std::uint64_t offset, std::uint64_t length) {
-    if (const auto* file = is_needed || piece == leaving_ ? nullptr : file_of(piece))
-      is_needed = has_damaged_copy(*file, multihash, offset, length) && store_.pack_at(*file); // not removed meanwhile
+    const auto* file = is_needed || piece == leaving_ ? nullptr : file_of(piece);
+    if (file == nullptr)
+      return;
+    bytes block;
+    const auto read = read_piece_copy(*file, offset, length, cid::v1(codec::raw, multihash), block);
+    // A missing file may return, unless it was removed meanwhile. This build may be unable to compute the hash.
+    is_needed = !read && read.error().code != errc::unsupported && store_.pack_at(*file);
   };
   WEIR_CHECK(block_index_rows::each_place(records_, multihash, check));
   return is_needed;

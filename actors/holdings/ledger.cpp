@@ -4,6 +4,7 @@
 #include "actors/holdings/holdings.hpp"
 #include "actors/holdings/ledger_rows.hpp"
 #include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/stored_copies.hpp"
 #include "actors/holdings/unpinned.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
@@ -72,16 +73,7 @@ bool block_ledger::lacks_rows(const content_id& id) const {
 }
 
 result<std::vector<cid>> block_ledger::lacking(const content_id& holder) const {
-  std::vector<cid> found;
-  for (std::string after;;) {
-    WEIR_TRY(auto held, some_held(holder, slice, after));
-    if (held.empty())
-      return found;
-    after = held.back();
-    for (auto& block : held)
-      if (auto id = cid::v1(codec::raw, as_bytes(block)); !blocks_->has(id))
-        found.push_back(id);
-  }
+  return missing_blocks_of(*records_, *blocks_, holder, SIZE_MAX);
 }
 
 result<bool> block_ledger::held(bytes_view multihash) const {

@@ -2,6 +2,7 @@
 
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -151,11 +152,10 @@ private:
     if (waiting_.empty())
       return finish();
     const auto id = waiting_.extract(waiting_.begin()).value();
-    if (!repairers_.restorer)
-      return ask_supplier(id);
-    request_by(
-        self_, repairers_.restorer, supply_timeout, [self = shared_from_this(), id](nothing) { self->repaired(id); },
-        [self = shared_from_this(), id](const caf::error&) { self->ask_supplier(id); }, atom::start_v, id);
+    repairers_.services->ask(self_, restore_piece::service, {}, restore_piece{id})
+        .then([self = shared_from_this(), id](const result<nothing>& restored) {
+          restored ? self->repaired(id) : self->ask_supplier(id);
+        });
   }
 
   void ask_supplier(const cid& id) {

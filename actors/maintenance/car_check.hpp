@@ -3,7 +3,6 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/maintenance/store_report.hpp"
 #include "actors/support/domain.hpp"
-#include "actors/support/handles.hpp"
 #include "messages/actors/replication.hpp"
 
 namespace weir::datasets {
@@ -17,10 +16,9 @@ status check_cars(const std::filesystem::path& data_folder, const records::recor
                   const store_check_options& options, store_report& report, const domain* member,
                   const piece_keys& keys);
 
-/// The actors that repair CARs. Either may be null.
 struct car_repairers {
-  restorer_actor restorer;
-  car_supplier_actor supplier;
+  std::shared_ptr<service_directory> services;
+  car_supplier_actor supplier; ///< may be null
 };
 
 /// Repairs the CARs that `report` names, one after the other: from another member or a provider, or else from the

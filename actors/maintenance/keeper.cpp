@@ -1,6 +1,6 @@
 #include "actors/maintenance/keeper.hpp"
 
-#include "actors/holdings/pieces/unlisted_blocks.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/quota.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
@@ -38,40 +38,23 @@ std::function<status()> until_stopped(const domain& d) {
   };
 }
 
-void repair_pieces(const store_report& found, const restorer_actor& restorer) {
-  for (auto& file : found.blocks.unreadable)
-    if (auto piece = piece_named(file))
-      caf::anon_send(restorer, atom::wake_v, *piece);
-}
-
-/// Finds and repairs the pieces with damage that the block repairer cannot locate. It reads all pieces again, because
-/// the block store does not say in which file a damaged block is.
-status repair_unlisted_blocks(const domain& d, const block_store& blocks, const restorer_actor& restorer,
-                              store_report& found) {
-  if (std::ranges::none_of(found.blocks.damaged,
-                           [&d](const cid& id) { return is_unlisted_block(d.commits.records, id); }))
-    return {};
-  WEIR_CHECK(compare_pieces(blocks, *d.look(), {false, until_stopped(d)}, piece_keys_of(d), found));
-  repair_pieces(found, restorer);
-  return {};
-}
-
 /// Providers may have what no copy here can mend.
-void bring_missing(const store_report& found, const records::record_store& records, const restorer_actor& restorer) {
-  auto pins = pin_holders(records);
+void bring_missing(const store_report& found, const domain& d) {
+  auto pins = pin_holders(d.records());
   std::set<content_id> incomplete;
   if (pins)
     incomplete.insert(pins->begin(), pins->end());
   for (auto& block : found.missing)
     incomplete.insert(block.content);
   for (auto& id : incomplete)
-    caf::anon_send(restorer, restore_content{{}, id});
-  repair_pieces(found, restorer);
+    d.directory->notify(restore_local_content{{{}, id}});
+  for (auto& file : found.blocks.unreadable)
+    if (auto piece = piece_named(file))
+      d.directory->notify(report_damaged_piece{*piece});
 }
 
 /// One piece of long work, on a thread of its own; ends when it is done.
-worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::shared_ptr<block_ledger> ledger,
-                                   restorer_actor restorer) {
+worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::shared_ptr<block_ledger> ledger) {
   auto done = [self](auto answer) {
     self->quit();
     return reply(std::move(answer));
@@ -81,17 +64,14 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
         return done(request.dry_run ? ledger->count_garbage(*d.look(), until_stopped(d))
                                     : ledger->collect(*d.look(), until_stopped(d)));
       },
-      [done, d, ledger, restorer](const check_store& wanted) {
+      [done, d, ledger](const check_store& wanted) {
         auto found = check_whole_store(ledger->blocks(), d.records(), {wanted.repair, until_stopped(d)},
                                        d.cluster ? &d : nullptr, piece_keys_of(d));
         const auto* keys = d.archive ? d.archive->keys.get() : nullptr;
         if (const auto finished = found ? finish_store_check(d.records(), keys, *found) : status{}; !finished)
           found = finished.error();
-        if (found && wanted.repair && restorer)
-          bring_missing(*found, d.records(), restorer);
-        if (found && !wanted.repair && restorer)
-          if (const auto started = repair_unlisted_blocks(d, ledger->blocks(), restorer, *found); !started)
-            found = started.error();
+        if (found && wanted.repair)
+          bring_missing(*found, d);
         return done(found ? result<store_report_ptr>{std::make_shared<store_report>(*std::move(found))}
                           : result<store_report_ptr>{found.error()});
       },
@@ -107,8 +87,7 @@ struct keeper_state {
   explicit keeper_state(keeper_impl::pointer self) : self{self} {}
 
   worker_actor helper() const {
-    return d.detach ? self->spawn<caf::detached>(worker, d, ledger, restorer)
-                    : self->spawn(worker, d, ledger, restorer);
+    return d.detach ? self->spawn<caf::detached>(worker, d, ledger) : self->spawn(worker, d, ledger);
   }
 
   caf::result<pin> add(const add_pin& wanted) {
@@ -259,19 +238,17 @@ struct keeper_state {
   keeper_impl::pointer self;
   domain d;
   std::shared_ptr<block_ledger> ledger;
-  restorer_actor restorer;
   shared_pin_set pins;
 };
 
 keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domain d,
-                                  std::shared_ptr<block_ledger> ledger, pin_copy copy, restorer_actor restorer) {
+                                  std::shared_ptr<block_ledger> ledger, pin_copy copy) {
   prepare(self);
   auto& state = self->state;
   state.pins = d.cluster ? cluster::components_of(*d.cluster).pins
                          : shared_pin_set{pin_set{d.commits.records, ledger, std::move(copy)}};
   state.d = std::move(d);
   state.ledger = std::move(ledger);
-  state.restorer = std::move(restorer);
   if (auto settled = state.pins->settle(); !settled)
     state.d.health().report("pins: cannot release the blocks of unfinished pins", settled.error());
   if (auto parted = state.pins->part(*state.d.look(), until_stopped(state.d)); !parted)
@@ -292,11 +269,10 @@ keeper_impl::behavior_type keeper(self_of<keeper_impl, keeper_state> self, domai
 
 } // namespace
 
-keeper_actor spawn_keeper(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, pin_copy pins,
-                          restorer_actor restorer) {
+keeper_actor spawn_keeper(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, pin_copy pins) {
   if (d.detach)
-    return system.spawn<caf::detached>(keeper, std::move(d), std::move(ledger), std::move(pins), std::move(restorer));
-  return system.spawn(keeper, std::move(d), std::move(ledger), std::move(pins), std::move(restorer));
+    return system.spawn<caf::detached>(keeper, std::move(d), std::move(ledger), std::move(pins));
+  return system.spawn(keeper, std::move(d), std::move(ledger), std::move(pins));
 }
 
 } // namespace weir

@@ -3,7 +3,7 @@
 //
 // in:  pins of owners, and what the operator asks for (API)
 // out: answers; blocks that nobody needs are removed; contents that a check
-//      with repair finds incomplete go to the restorer
+//      with repair finds incomplete are restored
 // Garbage are loose blocks that neither a content, nor an upload, nor a pin
 // holds, and the dead part of the store's own packs: a content whose pieces
 // are here has its blocks in these, which go when no content and no running
@@ -16,8 +16,6 @@
 
 namespace weir {
 
-/// `restorer` is null in a node without a network.
-keeper_actor spawn_keeper(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, pin_copy pins,
-                          restorer_actor restorer);
+keeper_actor spawn_keeper(caf::actor_system& system, domain d, std::shared_ptr<block_ledger> ledger, pin_copy pins);
 
 } // namespace weir

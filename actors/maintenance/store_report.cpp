@@ -1,13 +1,14 @@
 #include "actors/maintenance/store_report.hpp"
 
 #include "actors/holdings/holdings.hpp"
+#include "actors/holdings/pin_holders.hpp"
+#include "actors/holdings/stored_copies.hpp"
+#include "actors/local_store/losses.hpp"
 #include "actors/maintenance/car_check.hpp"
 #include "actors/maintenance/seed_check.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/pins.hpp"
-#include "actors/pieces/examiner.hpp"
-#include "actors/pieces/losses.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/other_databases.hpp"
 #include "storage/records/tables.hpp"
@@ -72,6 +73,18 @@ status find_lost(const records::record_store& records, store_report& out) {
   return {};
 }
 
+/// A pin has no content, so it is named by its root.
+status find_incomplete_pins(const block_store& blocks, const records::record_store& records, store_report& out) {
+  WEIR_TRY(const auto holders, pin_holders(records));
+  for (const auto& holder : holders) {
+    WEIR_TRY(const auto missing, missing_blocks_of(records, blocks, holder, named_of_each));
+    WEIR_TRY(const auto pinned, pin_of_holder(records, holder));
+    for (const auto& id : pinned ? missing : std::vector<cid>{})
+      out.missing.push_back({id, content_id{pinned->cid.text()}, holder_text(holder)});
+  }
+  return {};
+}
+
 } // namespace
 
 /// Blocks are not all of a piece: no provider takes one whose index, or what lies between the blocks, is damaged.
@@ -126,6 +139,8 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
   if (!read && (read.error().code != errc::corrupt || out.records.empty()))
     return read.error();
   WEIR_CHECK(failed);
+  if (!clustered && out.records.empty()) // a member's tracker fetches what its pins lack
+    WEIR_CHECK(find_incomplete_pins(blocks, state, out));
   return out;
 }
 

@@ -1,6 +1,5 @@
 #include "actors/member_copies/small_dags.hpp"
 
-#include "actors/holdings/pieces/rehashed_blocks.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -81,15 +80,9 @@ public:
     if (holdings_.empty())
       return {};
     WEIR_CHECK(ledger.hold_all(holdings_));
-    rehashed_blocks present{ledger.blocks()};
     const auto writer = ledger.blocks().writer();
-    bytes unused;
-    for (const auto& held : holdings_) {
-      // The writer skips a block that is here already. Reading it first quarantines it if it is damaged.
-      if (ledger.blocks().has(held.block))
-        (void)present.get(held.block, unused);
+    for (const auto& held : holdings_)
       WEIR_CHECK(writer->put(held.block, as_bytes(blocks_.at(held.block))));
-    }
     WEIR_CHECK(writer->commit());
     return ledger.sync();
   }

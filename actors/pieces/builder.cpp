@@ -154,13 +154,15 @@ result<content_blocks> piece_packer::list(const content& c) {
   return is_lack(walked.error()) ? lack_of(c.id, walked.error()) : walked.error();
 }
 
-/// The damaged block was put aside: whose it is cannot be listed any more.
+/// Names the first content that has the unusable block, or lacks any other.
 error piece_packer::blame(const job& work, const error& e) {
   if (!is_lack(e))
     return e;
+  const auto is_culprit = [this](const auto& block) { return block.id == unusable_; };
   const auto searched = work.each_page([&](std::span<const content> page, bool) -> status {
     for (const auto& c : page)
-      if (const auto listed = list(c); !listed && is_lack(listed.error()))
+      if (const auto listed = list(c);
+          listed ? std::ranges::any_of(listed->blocks, is_culprit) : is_lack(listed.error()))
         return lack_of(c.id, e);
     return {};
   });
@@ -214,7 +216,11 @@ status piece_packer::write_segment(const planned_segment& s, const std::function
       ids.push_back(&next.id);
       size += next.size;
     }
-    WEIR_CHECK(shelf_.blocks().get_hashed(ids, blocks)); // see rehashed_blocks.hpp
+    if (auto read = shelf_.blocks().get_hashed(ids, blocks); !read) { // see rehashed_blocks.hpp
+      const auto failed = std::ranges::find_if(ids, [this](const cid* id) { return !shelf_.blocks().check(*id); });
+      unusable_ = failed != ids.end() ? **failed : cid{};
+      return read;
+    }
     for (std::size_t i = 0; i < ids.size(); ++i) {
       if (rest[i].follows_spacer)
         WEIR_CHECK(car.append(car_spacer_cid(), bytes(car_spacer_zeros)));

@@ -1,5 +1,6 @@
 #include "actors/pieces/host.hpp"
 
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -63,13 +64,7 @@ struct host_state {
     if (!outer)
       return outer.error();
     hosted_piece hosted{{}, p.unpadded_size()};
-    hosted.generate = [read = *outer, id = p.cid, files = shelf, repairer = restorer](std::uint64_t offset,
-                                                                                      std::size_t length) {
-      auto data = read(offset, length);
-      if (!data && data.error().code == errc::corrupt && files->known_good(id).value_or(true) && repairer)
-        caf::anon_send(repairer, atom::wake_v, id);
-      return data;
-    };
+    hosted.generate = *outer;
     return hosted;
   }
 
@@ -80,7 +75,12 @@ struct host_state {
     WEIR_TRY(auto hosted, p && p->value.encrypted ? host_encrypted(p->value) : host_plain(shown->piece));
     if (shown->state <= deal_state::proposed)
       meter->open(*shown); // the provider can be quicker than the transfer monitor
-    hosted.report = std::bind_front(&transfer_meter::report, meter, shown->uuid);
+    hosted.report = [services = d.directory, files = shelf, meter = meter, id = shown->piece,
+                     uuid = shown->uuid](std::uint64_t offset, std::uint64_t length, bool sent) {
+      if (sent && length == 0 && files->known_good(id).value_or(true))
+        services->notify(report_damaged_piece{id});
+      return meter->report(uuid, offset, length, sent);
+    };
     return hosted;
   }
 
@@ -146,28 +146,24 @@ struct host_state {
   std::filesystem::path folder;
   std::shared_ptr<transfer_meter> meter;
   std::shared_ptr<piece_shelf> shelf;
-  restorer_actor restorer;
 };
 
 piece_host_actor::behavior_type piece_host(self_of<piece_host_actor, host_state> self, domain d,
                                            std::filesystem::path folder, std::shared_ptr<transfer_meter> meter,
-                                           std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
+                                           std::shared_ptr<piece_shelf> shelf) {
   prepare(self);
   self->state.d = std::move(d);
   self->state.folder = std::move(folder);
   self->state.meter = std::move(meter);
   self->state.shelf = std::move(shelf);
-  self->state.restorer = std::move(restorer);
   return {[self](const piece_access& wanted) { return self->state.open(wanted); }};
 }
 
 } // namespace
 
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
-                                  restorer_actor restorer) {
-  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter), std::move(shelf),
-                      std::move(restorer));
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf) {
+  return system.spawn(piece_host, std::move(d), std::move(folder), std::move(meter), std::move(shelf));
 }
 
 } // namespace weir

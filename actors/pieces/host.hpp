@@ -5,16 +5,14 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/domain.hpp"
-#include "actors/support/handles.hpp"
 #include "messages/actors/pieces.hpp"
 
 #include <filesystem>
 
 namespace weir {
 
-/// `restorer` may be null. It is told when a download finds that the pack of an encrypted piece has changed.
+/// A download that cannot read its file, or finds that the pack of an encrypted piece has changed, reports the piece.
 piece_host_actor spawn_piece_host(caf::actor_system& system, domain d, std::filesystem::path folder,
-                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf,
-                                  restorer_actor restorer);
+                                  std::shared_ptr<transfer_meter> meter, std::shared_ptr<piece_shelf> shelf);
 
 } // namespace weir

@@ -6,7 +6,7 @@
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/pieces/remaining_contents.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
-#include "actors/pieces/salvage.hpp"
+#include "actors/pieces/leaving_contents.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

@@ -12,7 +12,7 @@
 //      the piece is worth its deals
 // To their owners nothing changes: the old deals, which run for weeks, keep them
 // until the new ones are active, and count as long (rollup). Their blocks are
-// held here; the restorer finds what is missing with the old providers.
+// held here; `local_store` finds what is missing with the old providers.
 // Survives a restart: it is asked again.
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"

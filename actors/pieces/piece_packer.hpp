@@ -39,6 +39,7 @@ private:
 
   piece_shelf& shelf_;
   rehashed_blocks blocks_;
+  cid unusable_; ///< the block that `write_segment` could not read
   block_index& index_;
   const domain& domain_;
 };

@@ -1,6 +1,6 @@
 #pragma once
 // Which providers can give a piece, and what we keep of how they did.
-// Plain logic over the records, shared by the retriever and the restorer.
+// Plain logic over the records, shared by the retriever and `local_store`.
 #include "actors/holdings/pieces/block_index.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/actors/deals.hpp"

@@ -38,7 +38,7 @@ bool block_cache::get(const cid& id, bytes& out) {
 
 void read_source::expect(std::span<const cid> ids) {
   if (from_ != read_from::provider && (plan_ == nullptr || !plan_->has_started()))
-    loose_.expect(ids);
+    copies_.store().expect(ids);
   for (const auto& id : ids)
     if (plan_ != nullptr && !plan_->contains(id))
       plan_->append({{id}});
@@ -73,7 +73,7 @@ void begin_content(block_source& source, const cid& root) {
 void read_source::lease(const cid& block) {
   if (!first_lease_)
     first_block_ = block;
-  (first_lease_ ? latest_lease_ : first_lease_) = loose_.leases().acquire(block);
+  (first_lease_ ? latest_lease_ : first_lease_) = copies_.store().leases().acquire(block);
 }
 
 std::function<status(block_source&)> lease_step(const cid& root) {
@@ -106,24 +106,14 @@ status read_source::find(const cid& id, bytes& out) {
       cache_.put(id, out);
     return {};
   }
-  auto problem = block_not_found(id);
-  if (from_ != read_from::provider) {
-    for (block_source* source : {static_cast<block_source*>(&loose_), static_cast<block_source*>(&pieces_)}) {
-      auto got = source->get(id, out);
-      if (got && plan_ != nullptr)
-        plan_->supply(id, out, true);
-      if (got)
-        return {};
-      if (got.error().code == errc::corrupt)
-        damaged_ = true;
-      else if (got.error().code != errc::not_found)
-        return got;
-      if (got.error().code == errc::corrupt)
-        problem = got.error();
-    }
+  auto read = from_ == read_from::provider ? status{block_not_found(id)} : copies_.get(id, out);
+  if (read && plan_ != nullptr)
+    plan_->supply(id, out, true);
+  if (!read && (read.error().code == errc::corrupt || read.error().code == errc::not_found)) {
+    missing_ = id;
+    damaged_ = damaged_ || read.error().code == errc::corrupt;
   }
-  missing_ = id;
-  return problem;
+  return read;
 }
 
 } // namespace weir

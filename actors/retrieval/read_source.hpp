@@ -2,7 +2,7 @@
 // Where one open read takes its blocks from: a small cache of fetched blocks,
 // the loose store, piece files. What is in none of them is remembered as
 // missing, so that the retriever can fetch it and try again.
-#include "actors/pieces/piece_source.hpp"
+#include "actors/holdings/pieces/copy_reader.hpp"
 #include "messages/actors/content.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/export/dag_expectation.hpp"
@@ -35,10 +35,10 @@ private:
 class read_source : public unixfs::folder_caching_source, public dag_expectation {
 public:
   /// `folders` is shared by all reads, so a read that names its source does not use it.
-  read_source(block_cache& cache, unixfs::folder_cache& folders, block_store& loose, piece_source& pieces,
-              read_from from, download_plan* plan = nullptr)
-      : folder_caching_source{from == read_from::local_or_provider ? &folders : nullptr}, cache_{cache}, loose_{loose},
-        pieces_{pieces}, from_{from}, plan_{plan} {}
+  read_source(block_cache& cache, unixfs::folder_cache& folders, copy_reader& copies, read_from from,
+              download_plan* plan = nullptr)
+      : folder_caching_source{from == read_from::local_or_provider ? &folders : nullptr}, cache_{cache},
+        copies_{copies}, from_{from}, plan_{plan} {}
 
   /// The block that the last read lacked; empty when it lacked none.
   const cid& missing() const { return missing_; }
@@ -68,8 +68,7 @@ private:
   status find(const cid& id, bytes& out);
 
   block_cache& cache_;
-  block_store& loose_;
-  piece_source& pieces_;
+  copy_reader& copies_;
   read_from from_;
   download_plan* plan_;
   cid expected_dag_, current_root_, last_node_id_;

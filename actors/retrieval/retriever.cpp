@@ -1,5 +1,6 @@
 #include "actors/retrieval/retriever.hpp"
 
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/contents/unverified.hpp"
 #include "actors/retrieval/readable_content.hpp"
 #include "actors/retrieval/retriever_state.hpp"
@@ -74,7 +75,7 @@ retriever_state::read_ptr retriever_state::make_read(const content& c, read_from
   r->from = from;
   if (parts.fetcher && from != read_from::local)
     r->plan = std::make_shared<download_plan>(plans, from == read_from::provider);
-  r->source = std::make_unique<read_source>(r->cache, folders, *parts.blocks, *pieces, from, r->plan.get());
+  r->source = std::make_unique<read_source>(r->cache, folders, *copies, from, r->plan.get());
   return r;
 }
 
@@ -131,7 +132,9 @@ retriever_impl::behavior_type retriever(self_of<retriever_impl, retriever_state>
   prepare(self);
   auto& state = self->state;
   state.index = std::make_unique<block_index>(d.commits.records);
-  state.pieces = std::make_unique<piece_source>(d.commits.records, parts.pieces);
+  state.copies = std::make_unique<copy_reader>(
+      d.commits.records, *parts.blocks, parts.pieces,
+      [services = d.directory](const cid& block) { services->notify(report_damaged_block{block}); });
   state.offsets = std::make_unique<block_offsets_loader>(self, d, parts.fetcher);
   state.d = std::move(d);
   state.parts = std::move(parts);

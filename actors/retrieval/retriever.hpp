@@ -3,11 +3,10 @@
 //
 // in:  open_read, read_dag, list_folder, read_attributes, close_read (API); run_read_step (gateway)
 // out: ranges from providers for blocks that are not here (fetcher);
-//      retrieval.done, retrieval.failed; good copies of damaged blocks (mender)
+//      retrieval.done, retrieval.failed; good copies of damaged blocks (local_store)
 // A provider that lies or vanishes is not asked again in this read; the next
 // one is. A local block that turns out damaged is fetched and put back.
 // Survives a restart: nothing; reads are opened again.
-#include "actors/content/mender.hpp"
 #include "actors/model/contents/options.hpp"
 #include "actors/retrieval/read_source.hpp"
 #include "actors/support/domain.hpp"
@@ -19,7 +18,6 @@ struct retriever_parts {
   std::shared_ptr<block_store> blocks;
   std::filesystem::path pieces;
   fetcher_actor fetcher; ///< null in a node without a network
-  mender_actor mender;
 };
 
 retriever_actor spawn_retriever(caf::actor_system& system, domain d, retriever_parts parts,

@@ -1,5 +1,6 @@
 // How the retriever gets a block that is not here: by range, from one provider
 // after the other, until the bytes are what the CID says.
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/self.hpp"
@@ -181,7 +182,7 @@ range_read_ahead::ports retriever_state::read_ahead_ports() {
 
 void retriever_state::fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data) {
   if (damaged && r->what.local)
-    self->send(parts.mender, atom::commit_v, block, chunk{std::make_shared<bytes>(data)});
+    d.directory->notify(report_damaged_block{block, std::make_shared<bytes>(data)});
   if (r->used.insert(from.from.provider).second)
     plans.traffic.record(from.from.provider, from.piece, fail(errc::none));
   if (is_folder_node(block, data))

@@ -144,7 +144,7 @@ struct retriever_state {
   retriever_parts parts;
   content_options options;
   std::unique_ptr<block_index> index;
-  std::unique_ptr<piece_source> pieces;
+  std::unique_ptr<copy_reader> copies;
   unixfs::folder_cache folders;
   /// Folder nodes from providers. Every read of an offloaded file passes through them, and `folders` has only large
   /// ones.

@@ -8,13 +8,6 @@ namespace weir {
 
 using alert_log_actor = caf::typed_actor<follows_log>;
 using transfer_monitor_actor = caf::typed_actor<follows_log, caf::reacts_to<tick>>;
-/// `wake`: this block was found damaged, in this file of a user's or in the store. `commit`: this is its good copy.
-using mender_actor =
-    caf::typed_actor<caf::reacts_to<atom::wake, cid, std::string>, caf::reacts_to<atom::commit, cid, chunk>>;
-/// `wake`: the file is damaged or gone, whatever was known of it.
-using restorer_actor =
-    caf::typed_actor<caf::replies_to<atom::start, cid>::with<nothing>, caf::replies_to<restore_content>::with<content>,
-                     caf::reacts_to<atom::wake, cid>>;
 
 namespace ffs {
 

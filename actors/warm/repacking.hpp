@@ -49,7 +49,7 @@ result<transaction_builder> finish_moves(const domain& env, const records::reade
                                          const moved_contents& moved);
 
 /// Starts the repacking. The retention service finishes it.
-std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer);
+std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf);
 
 /// Whether groups of contents fill half of the piece. Unlike `plan_repacking`, it counts equal contents several times.
 result<bool> seems_mostly_live(const records::reader& state, const piece& p);

@@ -1,4 +1,5 @@
 // The service that moves the live contents out of mostly dead warm pieces. An item is a piece.
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/pieces/leftovers.hpp"
@@ -30,11 +31,11 @@ result<bool> has_room_to_borrow(const domain& env) {
 
 class warm_repacking_service : public service_base {
 public:
-  warm_repacking_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer)
+  explicit warm_repacking_service(std::shared_ptr<piece_shelf> shelf)
       : service_base{{.events = {event_kind::content_removed, event_kind::piece_placed},
                       .contents = content_events::per_set},
                      {}},
-        shelf_{std::move(shelf)}, restorer_{std::move(restorer)} {}
+        shelf_{std::move(shelf)} {}
 
 private:
   status start(const records::reader& state) override {
@@ -91,8 +92,8 @@ private:
     const auto begin = [shelf = shelf_, id]() -> result<std::shared_ptr<const void>> { return shelf->begin_move(id); };
     WEIR_AWAIT(const auto move, run_blocking(pool_lane::transfer, begin));
     WEIR_AWAIT(bool is_held, hold(plan.contents));
-    if (!is_held && restorer_) {
-      WEIR_AWAIT_CHECK(ask(std::chrono::hours{48}, restorer_, atom::start_v, id));
+    if (!is_held) {
+      WEIR_AWAIT_CHECK(ask(restore_piece{id}));
       WEIR_AWAIT(is_held, hold(plan.contents));
     }
     if (!is_held)
@@ -148,14 +149,13 @@ private:
   }
 
   std::shared_ptr<piece_shelf> shelf_;
-  restorer_actor restorer_;
   std::set<std::string> unreviewed_; ///< since the start
 };
 
 } // namespace
 
-std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf, restorer_actor restorer) {
-  return std::make_shared<warm_repacking_service>(std::move(shelf), std::move(restorer));
+std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf) {
+  return std::make_shared<warm_repacking_service>(std::move(shelf));
 }
 
 } // namespace weir::warm

@@ -6,6 +6,7 @@
 #include "actors/warm/addition_reader.hpp"
 #include "actors/warm/local_piece.hpp"
 #include "actors/warm/warm_service_base.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -222,7 +223,7 @@ private:
     const auto began_at = current_epoch();
     WEIR_AWAIT_RESULT(const auto uploaded, call(request));
     if (!uploaded) {
-      if (uploaded.error().code == errc::deal_rejected || uploaded.error().code == errc::corrupt) {
+      if (uploaded.error().code == errc::deal_rejected || is_damage(uploaded.error())) {
         WEIR_AWAIT_CHECK(verify_file(copy, p.value));
       }
       co_return uploaded.error();

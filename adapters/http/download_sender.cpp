@@ -30,6 +30,8 @@ private:
         break;
       }
       auto part = *std::exchange(ready_, std::nullopt);
+      if (!part && what_.observer)
+        what_.observer(offset_, 0, true);
       part ? send(*std::move(part)) : report(part.error());
     }
     is_sending_ = false;
@@ -50,7 +52,7 @@ private:
     if (!part.buffer.empty())
       x_->write(std::move(part.buffer));
     x_->write(std::move(part.tail));
-    if (what_.observer)
+    if (what_.observer && size > 0)
       what_.observer(offset_, size, true);
     offset_ += size;
     if (!part.last)

@@ -99,8 +99,10 @@ ssize_t send_queue::send_file_part(int socket) {
     return -1;
   }
   const auto taken = ::sendfile(socket, front.file.get(), &offset, length);
-  if (front.observer && taken > 0)
-    front.observer(front.offset, static_cast<std::uint64_t>(taken), true);
+  if (const int code = errno; front.observer && (taken >= 0 || code == EIO)) {
+    front.observer(front.offset, taken > 0 ? static_cast<std::uint64_t>(taken) : 0, true);
+    errno = code;
+  }
   return taken;
 }
 

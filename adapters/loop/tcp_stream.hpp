@@ -21,7 +21,7 @@ namespace weir::loop {
 class uv_loop;
 
 /// Called before a part of a file is offered to the socket (`sent` false), and again with what the socket took.
-/// Returning false before a part breaks the connection.
+/// Returning false before a part breaks the connection. A sent part of length 0 means that the file cannot be read.
 using file_observer = std::function<bool(std::uint64_t offset, std::uint64_t length, bool sent)>;
 
 /// Who owns a stream hears of it here. Nothing is called after `close`.

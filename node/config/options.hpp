@@ -99,6 +99,7 @@ struct node_options {
   std::string port_mapping = "off";               ///< off | auto | upnp | natpmp
 
   cluster::cluster_settings cluster;
+  bool scrubs_alone = false; ///< a single node scrubs too, with the interval and the rate of `cluster`
   version_options versions;
 
   std::string gateway_url;                 ///< of the gateway, as clients reach it

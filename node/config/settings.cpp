@@ -148,8 +148,11 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into(o.cluster.failure_grace_s, parse_seconds(t)); }},
     {"repair-rate", "NUMBER", "pins and contents that repair and rebalancing may move per second", "100",
      [](node_options& o, text t) { return into_number_between(o.cluster.repair_rate, t, 1, 1'000'000); }},
-    {"scrub-interval", "DURATION", "pause between two verifications of all of this member's copies; 0 turns them off",
-     "7d", [](node_options& o, text t) { return into(o.cluster.scrub_interval_s, parse_seconds(t)); }},
+    {"scrub-interval", "DURATION", "pause between two verifications of all local copies; 0 turns them off. A single node "
+     "runs them only if this is set, or `weir init` has set it up",
+     "7d", [](node_options& o, text t) {
+       o.scrubs_alone = true;
+       return into(o.cluster.scrub_interval_s, parse_seconds(t)); }},
     {"scrub-rate", "SIZE", "bytes per second that such a verification reads; 0 is no limit", "32MiB",
      [](node_options& o, text t) { return into(o.cluster.scrub_rate, parse_size(t)); }},
     {"disk-limit", "SIZE", "size above which the cluster allocates nothing to this member", "the size of the disk",

@@ -25,6 +25,8 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.pieces.follow_asks = (o.devnet || !o.chain.empty()) && network != "weir-devnet";
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
+  if (o.scrubs_alone)
+    t.scrubs = {o.cluster.scrub_interval_s, o.cluster.scrub_rate};
   t.versions = o.versions;
   t.ffs.history = o.history;
   t.archive = o.archive;

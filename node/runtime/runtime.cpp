@@ -110,8 +110,6 @@ status runtime::impl::open_storage() {
   blocks = std::move(store);
   WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), wallet_passphrase));
   keys = std::make_shared<filecoin::keystore>(std::move(ring));
-  blocks->on_damage(
-      [](const cid& id, const std::string&) { spdlog::error("block {} is damaged and was quarantined", id.text()); });
   return {};
 }
 

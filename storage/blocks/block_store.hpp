@@ -7,7 +7,7 @@
 // What is read is checked against its CID, or against the checksum of bytes
 // that passed. A damaged block is moved into quarantine, told to the listener,
 // and answered with errc::corrupt; from then on it is errc::not_found until it
-// is put again.
+// is put again. With `set_owner`, a reader only reports the damage.
 //
 // Durability: a block is readable once `put` returned, and on disk once
 // `commit` returned. Commit before the record that speaks of the blocks.
@@ -57,6 +57,22 @@ struct store_check_options {
   /// Whether anything still needs a block of one of the store's own packs. Damage to the others is not reported: they
   /// only wait for the compaction of their pack. Null means that all are needed.
   std::function<bool(bytes_view multihash)> is_needed{};
+  /// Selects a pack by its file, and the loose blocks by an empty path. Null selects everything.
+  std::function<bool(const std::filesystem::path&)> includes{};
+  /// Called with the size of each copy that was read, and may wait. Its error stops the check and is returned.
+  std::function<status(std::uint64_t bytes)> on_read{};
+};
+
+/// What `block_store::review` has found.
+struct block_review {
+  struct place {
+    std::filesystem::path file;
+    std::uint64_t offset = 0;
+  };
+  bool is_served = false;       ///< the store serves an intact copy
+  bool was_damaged = false;     ///< a copy is damaged, or was quarantined since the last review
+  std::vector<place> damaged{}; ///< the copies in packs that `mend` can overwrite
+  std::string source{};         ///< a user's file that has changed
 };
 
 struct store_compaction {
@@ -113,6 +129,16 @@ public:
 
   /// Called on the thread that met the damage, before its read returns.
   void on_damage(damage_listener listener);
+
+  /// Leaves the handling of damage to the caller, which calls `review` for each report of the listener. Call it before
+  /// other threads use the store. From then on:
+  /// - A read that fails is repeated once. If it fails again it reports the copy, and changes nothing.
+  /// - An error of the disk is damage, and is answered with errc::corrupt.
+  /// - A damaged pack is neither rewritten nor dropped while `lacks_needed_block` returns true.
+  void set_owner(std::function<bool()> lacks_needed_block);
+  /// Reads every copy of the block from the disk, also those in quarantine. A damaged copy is no longer served, but
+  /// stays on the disk. A quarantined copy that is intact is served again. Needs `set_owner`.
+  result<block_review> review(const cid& id);
 
   /// The blocks that open reads are working from. The store itself does not consult them.
   read_leases& leases() const;

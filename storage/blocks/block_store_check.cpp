@@ -11,7 +11,7 @@ namespace {
 /// Blocks that are read, then hashed together.
 constexpr std::size_t most_together = 32, bytes_together = 16 << 20;
 
-bool is_damage(const status& s) {
+bool is_corrupt(const status& s) {
   return !s && s.error().code == errc::corrupt;
 }
 
@@ -22,14 +22,30 @@ public:
   checker(block_store& store, const store_check_options& o) : store_{store}, state_{*store.state_}, options_{o} {}
 
   result<store_check> run() {
-    WEIR_CHECK(check_loose());
+    if (includes({})) {
+      WEIR_CHECK(check_quarantine());
+      WEIR_CHECK(check_loose());
+    }
     for (const auto& p : state_.packed->packs())
-      WEIR_CHECK(check_pack(p));
+      if (includes(p->file))
+        WEIR_CHECK(check_pack(p));
     return std::move(out_);
   }
 
 private:
   status go_on() const { return options_.go_on ? options_.go_on() : status{}; }
+
+  bool includes(const std::filesystem::path& file) const { return !options_.includes || options_.includes(file); }
+
+  /// A block may have been quarantined for a fault of the disk that has ended.
+  status check_quarantine() {
+    if (!options_.repair || !state_.has_owner())
+      return {};
+    for (const auto& multihash : state_.files->list_quarantined())
+      if (const auto id = cid::v1(codec::raw, multihash); !store_.has(id))
+        WEIR_CHECK(state_.release_from_quarantine(id));
+    return {};
+  }
 
   void count(std::size_t size) {
     ++out_.blocks;
@@ -53,6 +69,8 @@ private:
     c.read = (where.in ? pack_set::read(where, c.block) : state_.files->read(multihash, c.block)).ok();
     c.where = std::move(where);
     held_bytes_ += c.block.size();
+    if (options_.on_read)
+      WEIR_CHECK(options_.on_read(c.block.size()));
     return held_ < most_together && held_bytes_ < bytes_together ? status{} : look_at_all();
   }
 
@@ -81,10 +99,10 @@ private:
       count(block_.size());
       return true;
     }
-    if (!is_damage(read) && read.error().code != errc::not_found
+    if (!is_corrupt(read) && read.error().code != errc::not_found
         && read.error().code != errc::unsupported) // a hash that nobody here can compute
       return read.error();
-    if (is_damage(read))
+    if (is_corrupt(read))
       out_.damaged.push_back(id);
     return false;
   }
@@ -101,9 +119,9 @@ private:
   status check_loose(const cid& id, bool good) {
     if (!good) {
       state_.verified.erase(id.multihash());
-      auto read = state_.read_loose(id, block_);
+      auto read = state_.read_loose(id, block_, state::read_for::maintenance);
       WEIR_TRY(good, judge(id, read));
-      if (!good && is_damage(read) && options_.repair && state_.read_packed(id, block_))
+      if (!good && is_corrupt(read) && options_.repair && state_.read_packed(id, block_))
         out_.mended.push_back(id);
     }
     return good ? check_doubled(id) : status{};
@@ -138,9 +156,7 @@ private:
     };
     auto frames = pack_set::scan(*p, [&](auto, auto&) { return go_on(); });
     const bool lost = !frames && frames.error().code == errc::malformed;
-    auto seen = lost ? pack_set::search(*p, [&](auto multihash, auto& place, bool) { return look(multihash, place); })
-                : frames ? pack_set::scan(*p, look)
-                         : frames;
+    auto seen = lost ? search(p, look) : frames ? pack_set::scan(*p, look) : frames;
     if (auto rest = look_at_all(); seen)
       seen = rest;
     auto code = seen ? errc::none : seen.error().code;
@@ -150,9 +166,24 @@ private:
     if (code != errc::none && code != errc::malformed && code != errc::corrupt && code != errc::not_found)
       return seen;
     if (options_.repair && lost && state_.packed->is_own(*p) && !p->manifest.references)
-      return rewrite(p);
+      if (auto rewritten = rewrite(p); rewritten || state_.check_may_drop(*p))
+        return rewritten;
     out_.unreadable.push_back(p->file);
     return {};
+  }
+
+  /// Visits the frames that can be found, and then the blocks that only the index knows, whose frames are damaged.
+  status search(const pack_set::pack_pointer& p, const pack_set::on_entry& visit) const {
+    std::set<std::uint64_t> offsets;
+    WEIR_CHECK(pack_set::search(*p, [&](bytes_view multihash, const pack_place& place, bool) {
+      offsets.insert(place.offset);
+      return visit(multihash, place);
+    }));
+    if (!state_.has_owner())
+      return {};
+    return state_.packed->for_each_place(*p, [&](bytes_view multihash, const pack_place& place) {
+      return offsets.contains(place.offset) ? status{} : visit(multihash, place);
+    });
   }
 
   /// With all that the index knows of it.
@@ -176,7 +207,7 @@ private:
       auto read = state_.read_place(id, where, block_);
       WEIR_TRY(good, judge(id, read));
       if (!good) {
-        if (is_damage(read) && options_.repair)
+        if (is_corrupt(read) && options_.repair)
           mend(id, where);
         return {};
       }

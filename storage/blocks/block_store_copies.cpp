@@ -19,7 +19,7 @@ bool block_store::state::trusts(const cid& id, const std::vector<pack_set::found
 
 void block_store::state::rotten_copies::tell() {
   for (const auto& id : std::exchange(found_, {}))
-    (void)state_.damaged(id, {});
+    state_.report(id);
 }
 
 status block_store::state::compare(const cid& id, std::optional<bytes_view> block, rotten_copies& rotten) {
@@ -31,19 +31,22 @@ status block_store::state::compare(const cid& id, std::optional<bytes_view> bloc
   for (const auto& where : places) {
     if (!where.in->relied_on())
       continue;
-    if (pack_set::read(where, copy) && same()) {
+    auto read = pack_set::read(where, copy);
+    if (read && same()) {
       verified.insert(id, number_of(where.place));
       return {};
     }
+    if (!read && !is_damage(read.error()))
+      return read;
     rotten.add(id);
-    WEIR_CHECK(packed->forget(id.multihash(), where.place));
+    WEIR_CHECK(quarantine(id.multihash(), where.place));
   }
   auto loose = files->read(id.multihash(), copy);
   if (loose && same()) {
     verified.insert(id);
     return {};
   }
-  if (!loose && loose.error().code != errc::corrupt)
+  if (!loose && !shows_damage(loose))
     return loose.error().code == errc::not_found ? status{} : loose;
   rotten.add(id);
   return files->quarantine(id.multihash());

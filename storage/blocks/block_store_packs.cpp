@@ -116,6 +116,8 @@ result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, byte
     if (is_intact(other))
       return needs(p, multihash, place, keep);
     damaged_copies.add(id);
+    if (has_owner())
+      suspects.add(multihash, other.place);
     if (is_intact({p, place}) && rewrite_block(id, block, other.in, other.place.offset))
       return needs(p, multihash, place, keep);
     WEIR_CHECK(packed->forget(multihash, other.place));
@@ -149,10 +151,11 @@ status block_store::state::keep_blocks(const pack_set::pack_pointer& p, const ke
     auto id = cid::v1(codec::raw, multihash);
     auto got = read_place(id, {p, place}, block);
     if (!got)
-      return got.error().code == errc::corrupt ? status{} : got; // it was told
+      return skip_damaged(*p, got);
     return loose.put(id, block);
   };
   WEIR_CHECK(each_place(*p, look));
+  WEIR_CHECK(check_may_drop(*p));
   return loose.commit();
 }
 

@@ -3,6 +3,8 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/checksum.hpp"
 
+#include <fcntl.h>
+
 namespace weir {
 
 status block_store::state::fetch(bytes_view multihash, bytes& out) const {
@@ -31,7 +33,7 @@ result<std::uint64_t> block_store::state::measure(const cid& id) const {
   return block_not_found(id);
 }
 
-error block_store::state::damaged(const cid& id, const status& put_aside, const std::string& source) {
+void block_store::state::report(const cid& id, const std::string& source) {
   damage_listener tell;
   {
     std::lock_guard lock{listener_mutex};
@@ -39,16 +41,22 @@ error block_store::state::damaged(const cid& id, const status& put_aside, const 
   }
   if (tell)
     tell(id, source);
-  return fail(errc::corrupt,
-              put_aside
-                  ? "A stored block does not match its CID and was quarantined."
-                  : "A stored block does not match its CID and could not be quarantined: " + put_aside.error().message,
-              id.text());
 }
 
-error block_store::state::damaged_loose(const cid& id) {
-  verified.erase(id.multihash());
-  return damaged(id, files->quarantine(id.multihash()));
+status block_store::state::quarantine(bytes_view multihash, const pack_place& place) {
+  if (has_owner())
+    suspects.add(multihash, place);
+  return packed->forget(multihash, place);
+}
+
+error block_store::state::damage_error(const cid& id, const std::optional<status>& quarantined) {
+  if (!quarantined)
+    return fail(errc::corrupt, "A stored block does not match its CID, or cannot be read from the disk.", id.text());
+  return fail(errc::corrupt,
+              *quarantined ? "A stored block does not match its CID and was quarantined."
+                           : "A stored block does not match its CID and could not be quarantined: "
+                                 + quarantined->error().message,
+              id.text());
 }
 
 status block_store::state::check_once(const cid& id, bytes_view block, std::uint64_t place) {
@@ -87,13 +95,31 @@ std::optional<std::uint64_t> block_store::state::read_if_unchecked(const cid& id
   return got ? std::optional{copy} : std::nullopt;
 }
 
-status block_store::state::read_loose(const cid& id, bytes& out) {
-  auto found = fetch(id.multihash(), out);
-  if (found)
-    found = check_once(id, out, 0);
-  if (!found && found.error().code == errc::corrupt)
-    return damaged_loose(id);
-  return found;
+status block_store::state::verify_loose(const cid& id, bytes& out) {
+  const auto attempt = [&] {
+    auto found = fetch(id.multihash(), out);
+    return found ? check_once(id, out, 0) : found;
+  };
+  auto read = attempt();
+  if (!shows_damage(read))
+    return read;
+  verified.erase(id.multihash());
+  if (!has_owner())
+    return read;
+  if (const auto file = open_descriptor(files->path_of(id.multihash()), O_RDONLY))
+    drop_cached(file->get());
+  return attempt();
+}
+
+status block_store::state::read_loose(const cid& id, bytes& out, read_for purpose) {
+  auto read = verify_loose(id, out);
+  if (!shows_damage(read))
+    return read;
+  std::optional<status> quarantined;
+  if (purpose == read_for::maintenance || !has_owner())
+    quarantined = files->quarantine(id.multihash());
+  report(id);
+  return damage_error(id, quarantined);
 }
 
 /// Says which file of the user is not what it was.
@@ -106,22 +132,41 @@ error block_store::state::changed_source(const cid& id, const pack_set::found& w
   return fail(errc::corrupt, "A file added by reference has changed.", source ? *source : id.text());
 }
 
-status block_store::state::read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how) {
-  auto done = pack_set::read(where, out);
-  const bool referred = where.in->manifest.references; // it may change any time
-  if (done && !referred && how == check_by::checksum && uses_checksum(out.size()))
-    done = check_by_checksum(id, out);
-  else if (done)
-    done = referred ? verify_block(id, out) : check_once(id, out, number_of(where.place));
-  if (!done && done.error().code == errc::corrupt) {
-    verified.erase(id.multihash(), number_of(where.place));
-    if (!referred)
-      return damaged(id, packed->forget(id.multihash(), where.place));
-    auto changed = changed_source(id, where, done.error());
-    (void)damaged(id, packed->forget(id.multihash(), where.place), changed.value);
-    return changed;
-  }
-  return done;
+/// A user's file that cannot be read is not a fault of the store.
+bool block_store::state::shows_damage(const status& read, const pack_set::found& where) const {
+  return shows_damage(read) && (!where.in->manifest.references || read.error().code == errc::corrupt);
+}
+
+status block_store::state::verify_place(const cid& id, const pack_set::found& where, bytes& out, check_by how) {
+  const auto attempt = [&]() -> status {
+    WEIR_CHECK(pack_set::read(where, out));
+    if (where.in->manifest.references) // it may change any time
+      return verify_block(id, out);
+    return how == check_by::checksum && uses_checksum(out.size()) ? check_by_checksum(id, out)
+                                                                  : check_once(id, out, number_of(where.place));
+  };
+  auto read = attempt();
+  if (!shows_damage(read, where))
+    return read;
+  verified.erase(id.multihash(), number_of(where.place));
+  if (!has_owner())
+    return read;
+  drop_cached(where.in->fd.get(), where.place.offset, where.place.size);
+  return attempt();
+}
+
+status block_store::state::read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how,
+                                      read_for purpose) {
+  auto read = verify_place(id, where, out, how);
+  if (!shows_damage(read, where))
+    return read;
+  std::optional<status> quarantined;
+  if (purpose == read_for::maintenance || !has_owner())
+    quarantined = quarantine(id.multihash(), where.place);
+  const bool is_reference = where.in->manifest.references;
+  auto failure = is_reference ? changed_source(id, where, read.error()) : damage_error(id, quarantined);
+  report(id, is_reference ? failure.value : std::string{});
+  return failure;
 }
 
 status block_store::state::read_packed(const cid& id, bytes& out, check_by how) {
@@ -130,7 +175,7 @@ status block_store::state::read_packed(const cid& id, bytes& out, check_by how) 
     return block_not_found(id);
   status done;
   for (const auto& where : places)
-    if (done = read_place(id, where, out, how); done)
+    if (done = read_place(id, where, out, how, read_for::reader); done)
       break;
   return done;
 }

@@ -6,6 +6,8 @@
 #include "storage/blocks/pack_group.hpp"
 #include "storage/blocks/pack_set.hpp"
 #include "storage/blocks/read_leases.hpp"
+#include "storage/blocks/suspect_places.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/blocks/verified_set.hpp"
 #include "storage/blocks/write_group.hpp"
 #include "storage/commp/kernel.hpp"
@@ -15,6 +17,8 @@ namespace weir {
 struct block_store::state {
   class rotten_copies;
   enum class check_by : std::uint8_t { hash, checksum };
+  /// A reader quarantines a damaged copy only in a store without an owner. Maintenance always does.
+  enum class read_for : std::uint8_t { reader, maintenance };
 
   std::unique_ptr<flatfs> files;
   std::unique_ptr<pack_set> packed;
@@ -28,6 +32,8 @@ struct block_store::state {
   std::mutex compacting;    ///< held by a whole `compact`, before `packing`
   std::mutex listener_mutex;
   damage_listener listener;
+  std::function<bool()> lacks_needed_block; ///< set if the store has an owner
+  suspect_places suspects;                  ///< for `review`
   std::shared_ptr<read_leases> leases = std::make_shared<read_leases>();
   /// The last member, so that its thread ends before the others are destroyed. A group fills the hash kernel's lanes.
   block_prefetcher prefetched{std::bind_front(&state::verify_ahead, this), commp::best_kernel().width};
@@ -41,9 +47,16 @@ struct block_store::state {
   status fetch(bytes_view multihash, bytes& out) const;
   result<std::uint64_t> measure(const cid& id) const;
 
-  /// The error of a copy that is not what its CID says and was put aside.
-  error damaged(const cid& id, const status& put_aside, const std::string& source = {});
-  error damaged_loose(const cid& id);
+  bool has_owner() const { return lacks_needed_block != nullptr; }
+  /// Whether the outcome of a read shows that one of the store's own copies is damaged.
+  bool shows_damage(const status& read) const {
+    return !read && (has_owner() ? is_damage(read.error()) : read.error().code == errc::corrupt);
+  }
+  void report(const cid& id, const std::string& source = {});
+  /// Stops serving a packed copy.
+  status quarantine(bytes_view multihash, const pack_place& place);
+  /// The error of a damaged copy. `quarantined` is the outcome of its quarantine, if there was one.
+  static error damage_error(const cid& id, const std::optional<status>& quarantined);
   static error changed_source(const cid& id, const pack_set::found& where, const error& why);
   status check_once(const cid& id, bytes_view block, std::uint64_t place);
   bool uses_checksum(std::size_t block_size) const {
@@ -58,12 +71,28 @@ struct block_store::state {
   std::optional<std::uint64_t> read_if_unchecked(const cid& id, bytes& out) const;
   /// Reads and verifies the blocks. Leaves missing and damaged ones, and those in users' files, empty.
   void verify_ahead(std::span<const cid> ids, std::span<bytes> blocks);
-  status read_loose(const cid& id, bytes& out);
-  status read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how = check_by::hash);
+  /// These two read and verify one copy, and neither report nor change anything. With an owner they try twice.
+  status verify_loose(const cid& id, bytes& out);
+  status verify_place(const cid& id, const pack_set::found& where, bytes& out, check_by how);
+  bool shows_damage(const status& read, const pack_set::found& where) const;
+  /// These two also report a damaged copy.
+  status read_loose(const cid& id, bytes& out, read_for purpose = read_for::reader);
+  status read_place(const cid& id, const pack_set::found& where, bytes& out, check_by how = check_by::hash,
+                    read_for purpose = read_for::maintenance);
   /// From the first pack that has it whole.
   status read_packed(const cid& id, bytes& out, check_by how = check_by::hash);
   /// From any copy that is intact.
   status read(const cid& id, bytes& out, check_by how);
+
+  // block_store_review.cpp
+  status review_packed(const cid& id, block_review& found);
+  status review_loose(const cid& id, block_review& found);
+  /// Serves a loose block again if its file in quarantine is intact.
+  result<bool> release_from_quarantine(const cid& id);
+  /// For a block that could not be copied out of a leaving pack. Damage has been reported, and is no error.
+  status skip_damaged(const pack_set::pack& p, const status& read) const;
+  /// errc::precondition if the pack may have the last copy of a block that cannot be read.
+  status check_may_drop(const pack_set::pack& p) const;
 
   /// What a pack serves is not needed loose. With `verify` only where the
   /// packed copy is what its CID says.

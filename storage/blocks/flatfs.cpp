@@ -232,9 +232,22 @@ status flatfs::quarantine(bytes_view multihash) {
     return size.error().code == errc::not_found ? status{} : status{size.error()};
   WEIR_CHECK(make_folder(root_ / quarantine_folder));
   auto path = path_of(multihash);
-  WEIR_CHECK(rename_file(path, root_ / quarantine_folder / path.filename()));
+  WEIR_CHECK(rename_file(path, quarantine_path_of(multihash)));
   change_usage(-static_cast<std::int64_t>(*size));
   return sync_folder(path.parent_path());
+}
+
+fs::path flatfs::quarantine_path_of(bytes_view multihash) const {
+  return root_ / quarantine_folder / flatfs_file_name(multihash);
+}
+
+std::vector<bytes> flatfs::list_quarantined() const {
+  std::vector<bytes> found;
+  std::error_code none;
+  for (fs::directory_iterator it{root_ / quarantine_folder, none}, end; !none && it != end; it.increment(none))
+    if (auto multihash = flatfs_multihash(it->path().filename().native()))
+      found.push_back(*std::move(multihash));
+  return found;
 }
 
 std::uint64_t flatfs::quarantined() const {

@@ -86,6 +86,9 @@ public:
   status sync();
   /// Out of the way, into `.quarantine/`.
   status quarantine(bytes_view multihash);
+  std::filesystem::path quarantine_path_of(bytes_view multihash) const;
+  /// The multihashes of the blocks that lie there.
+  std::vector<bytes> list_quarantined() const;
   /// How many blocks lie there.
   std::uint64_t quarantined() const;
 

@@ -21,8 +21,9 @@ class frame_searcher {
 public:
   using on_frame = std::function<status(const found_frame&)>;
 
-  frame_searcher(int fd, const std::filesystem::path& file, std::uint64_t to, const on_frame& visit)
-      : fd_{fd}, file_{file}, to_{to}, visit_{visit} {}
+  frame_searcher(int fd, const std::filesystem::path& file, std::uint64_t to, const on_frame& visit,
+                 unreadable_sectors sectors)
+      : fd_{fd}, file_{file}, to_{to}, visit_{visit}, sectors_{sectors} {}
 
   status run(std::uint64_t from) {
     auto gap = from; // what is behind it and before `at` could not be read
@@ -41,12 +42,32 @@ public:
   }
 
 private:
+  /// A sector that is skipped reads as zeros.
+  result<std::size_t> fill_buffer(std::uint64_t from) {
+    constexpr std::size_t sector = 4096;
+    auto all = read_at(fd_, buffer_, from, file_);
+    if (all || sectors_ == unreadable_sectors::fail || !is_damage(all.error()))
+      return all;
+    std::size_t done = 0;
+    while (done < buffer_.size()) {
+      const auto part =
+          std::span{buffer_}.subspan(done, std::min(sector - (from + done) % sector, buffer_.size() - done));
+      const auto got = read_at(fd_, part, from + done, file_);
+      if (got && *got < part.size())
+        return done + *got;
+      if (!got)
+        std::ranges::fill(part, 0);
+      done += part.size();
+    }
+    return done;
+  }
+
   /// Less at the end of the file, or of the search.
   result<bytes_view> view(std::uint64_t at, std::uint64_t size) {
     size = std::min(size, to_ - std::min(at, to_));
     if (at < start_ || at + size > start_ + held_) {
       buffer_.resize(std::min<std::uint64_t>(std::max<std::uint64_t>(size, search_window), to_ - at));
-      WEIR_TRY(held_, read_at(fd_, buffer_, at, file_));
+      WEIR_TRY(held_, fill_buffer(at));
       start_ = at;
       to_ = held_ < buffer_.size() ? at + held_ : to_; // the file ends here
     }
@@ -111,6 +132,7 @@ private:
   const std::filesystem::path& file_;
   std::uint64_t to_;
   const on_frame& visit_;
+  unreadable_sectors sectors_;
   bytes buffer_;
   std::uint64_t start_ = 0; ///< of the buffer in the file
   std::size_t held_ = 0;    ///< bytes that were read into it
@@ -119,8 +141,8 @@ private:
 } // namespace
 
 status search_frames(int fd, const std::filesystem::path& file, std::uint64_t from, std::uint64_t to,
-                     const std::function<status(const found_frame&)>& visit) {
-  return frame_searcher{fd, file, to, visit}.run(from);
+                     const std::function<status(const found_frame&)>& visit, unreadable_sectors sectors) {
+  return frame_searcher{fd, file, to, visit, sectors}.run(from);
 }
 
 } // namespace weir

@@ -2,6 +2,7 @@
 // Finds the frames of a CAR whose lengths cannot be trusted by hashing their
 // blocks (internal to storage/blocks): in a pack that is damaged, and in what a
 // growing one got before a crash.
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/car/car_writer.hpp"
 
 #include <filesystem>
@@ -27,6 +28,7 @@ struct found_frame {
 /// a CID. errc::io. Memory: 4 MiB,
 /// or one frame.
 status search_frames(int fd, const std::filesystem::path& file, std::uint64_t from, std::uint64_t to,
-                     const std::function<status(const found_frame&)>& visit);
+                     const std::function<status(const found_frame&)>& visit,
+                     unreadable_sectors sectors = unreadable_sectors::fail);
 
 } // namespace weir

@@ -76,7 +76,7 @@ result<fs::path> block_store::state::copy_needed(const pack_set::pack_pointer& p
       return {};
     auto got = read_place(id, {p, place}, block);
     if (!got)
-      return got.error().code == errc::corrupt ? status{} : got; // it was told
+      return skip_damaged(*p, got);
     if (!out) {
       WEIR_TRY(auto file, packed->name_own_pack());
       WEIR_TRY(out, own_pack_file::create(file, id));
@@ -90,6 +90,7 @@ result<fs::path> block_store::state::copy_needed(const pack_set::pack_pointer& p
     WEIR_CHECK(pack_set::scan_frames(*p, [&](const car_entry& e) {
       return look(e.id, {p->manifest.id, e.offset, static_cast<std::uint32_t>(e.size)});
     }));
+  WEIR_CHECK(check_may_drop(*p));
   if (!out)
     return fs::path{};
   WEIR_CHECK(out->finish());
@@ -101,6 +102,7 @@ status block_store::state::replace_pack(const pack_set::pack_pointer& p, const k
   std::lock_guard one_at_a_time{packing};
   if (packed->find(p->file) != p)
     return {};
+  WEIR_CHECK(check_may_drop(*p));
   WEIR_CHECK(begin_leaving(p));
   auto made = copy_needed(p, keep, go_on);
   status done = made ? status{} : status{made.error()};
@@ -188,6 +190,10 @@ result<store_compaction> block_store::compact(const keep_rule& keep, const std::
   for (const auto& p : state_->packed->packs()) {
     if (!p->fd || !state_->packed->is_own(*p))
       continue;
+    if (!state_->check_may_drop(*p)) {
+      p->counted = false;
+      continue;
+    }
     if (!dry_run && p->counted && p->is_here()
         && (p->manifest.references ? p->let_go == 0 : p->let_go < half_of_frames(*p)))
       continue;
@@ -203,17 +209,18 @@ result<store_compaction> block_store::compact(const keep_rule& keep, const std::
       p->let_go += p->manifest.references ? 0 : p->bytes - live;
       continue;
     }
-    ++out.packs;
-    out.freed += p->manifest.references ? 0 : p->bytes - live;
-    if (dry_run) {
+    const std::uint64_t freed = p->manifest.references ? 0 : p->bytes - live;
+    auto done = state_->check_may_drop(*p);
+    if (done && !dry_run)
+      done = state_->small.end_pack(p);
+    if (done && !dry_run)
+      done = state_->replace_pack(p, keep, go_on);
+    if (!done || dry_run)
       p->let_go += p->bytes; // so that the next compaction examines it
-      continue;
-    }
-    WEIR_CHECK(state_->small.end_pack(p));
-    if (auto done = state_->replace_pack(p, keep, go_on); !done) {
-      p->let_go += p->bytes; // who comes next tries again
+    if (!done && state_->check_may_drop(*p))
       return done.error();
-    }
+    out.packs += done ? 1 : 0;
+    out.freed += done ? freed : 0;
   }
   return out;
 }

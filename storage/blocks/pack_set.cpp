@@ -1,6 +1,7 @@
 #include "storage/blocks/frame_search.hpp"
 #include "storage/blocks/pack_files.hpp"
 #include "storage/blocks/reference_file.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/car/car_file.hpp"
 
 #include <algorithm>
@@ -159,13 +160,14 @@ status pack_set::scan_frames(const pack& p, const std::function<status(const car
     return {};
   };
   auto done = p.is_here() ? scan_all() : status{fail(errc::malformed, "The pack file was deleted.")};
-  if (done || !stopped || done.error().code == errc::io || done.error().code == errc::not_found)
+  if (done || !stopped || done.error().code == errc::not_found
+      || (done.error().code == errc::io && !is_damage(done.error())))
     return done;
   p.damaged = true;
   return fail(errc::malformed, done.error().message, p.file.string());
 }
 
-status pack_set::search(const pack& p, const on_found& visit) {
+status pack_set::search(const pack& p, const on_found& visit, unreadable_sectors sectors) {
   if (p.manifest.references) {
     auto done = scan(p, [&](bytes_view multihash, const pack_place& place) { return visit(multihash, place, true); });
     return !done && done.error().code == errc::malformed ? status{} : done;
@@ -177,7 +179,7 @@ status pack_set::search(const pack& p, const on_found& visit) {
                        f.state == frame_state::good || f.state == frame_state::misled);
   };
   for (const auto& s : p.segments())
-    WEIR_CHECK(search_frames(p.fd.get(), p.file, s.offset, s.offset + s.size, each));
+    WEIR_CHECK(search_frames(p.fd.get(), p.file, s.offset, s.offset + s.size, each, sectors));
   return {};
 }
 

@@ -13,6 +13,7 @@
 #include "messages/types/cid.hpp"
 #include "storage/blocks/pack_index.hpp"
 #include "storage/blocks/pack_manifest.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/support/file.hpp"
 
 #include <atomic>
@@ -102,14 +103,14 @@ public:
   /// Listed, but not settled before the last end of the process.
   std::vector<pack_pointer> unsettled() const;
   /// The blocks of a pack, one after the other, out of its file.
-  /// errc::malformed when a frame leads nowhere, or the file was deleted; the
+  /// errc::malformed when a frame leads nowhere or is unreadable, or the file was deleted; the
   /// last ones before it may be wrong.
   static status scan(const pack& p, const on_entry& visit);
   static status scan_frames(const pack& p, const std::function<status(const car_entry&)>& visit);
   /// What can be found in a damaged one by hashing all of it; `good`: the
   /// block is what its CID says.
   using on_found = std::function<status(bytes_view multihash, const pack_place&, bool good)>;
-  static status search(const pack& p, const on_found& visit);
+  static status search(const pack& p, const on_found& visit, unreadable_sectors sectors = unreadable_sectors::skip);
   /// The same out of the index, all of which is read.
   status for_each_place(const pack& p, const on_entry& visit) const;
 

@@ -80,12 +80,15 @@ status pack_set::list_again(const fs::path& file) {
   p->manifest.segments = {{0, p->bytes}};
   WEIR_CHECK(index_->commit(p->manifest.id, pack_state::unknown));
   std::uint64_t end = 0; // what is torn comes behind it
-  WEIR_CHECK(search(*p, [&](bytes_view multihash, const pack_place& place, bool good) {
-    if (!good)
-      return status{};
-    end = std::max(end, place.offset + place.size);
-    return index_->add(multihash, place, p->manifest.references);
-  }));
+  WEIR_CHECK(search(
+      *p,
+      [&](bytes_view multihash, const pack_place& place, bool good) {
+        if (!good)
+          return status{};
+        end = std::max(end, place.offset + place.size);
+        return index_->add(multihash, place, p->manifest.references);
+      },
+      unreadable_sectors::fail));
   if (end == 0)
     return remove_file(file); // no block in it can be read
   if (!p->manifest.references)
@@ -122,8 +125,10 @@ status pack_set::read_list() {
       (void)remove_file(it->path()); // half-written when the process ended
     if (it->path().extension() != ".pack")
       continue;
-    WEIR_TRY(auto text, read_small_file(it->path(), largest_manifest));
-    auto manifest = decode_pack_manifest(text);
+    const auto text = read_small_file(it->path(), largest_manifest);
+    if (!text && !is_damage(text.error()))
+      return text.error();
+    auto manifest = decode_pack_manifest(text.value_or(""));
     if (!manifest || list_entry(manifest->id).filename() != it->path().filename()) {
       WEIR_CHECK(rename_file(it->path(), it->path().string() + ".damaged")); // `list_own` makes it again
       continue;

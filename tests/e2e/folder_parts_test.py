@@ -86,11 +86,11 @@ def piece_files_that_return_are_used_again(folder: pathlib.Path) -> None:
     (node.folder / "pieces").rename(folder / "away")
     with node as api:
         weir(api, "store", "check", "--repair", expect=1)
-        eventually(lambda: not api.get(route)["local"], "the loss to be recorded")
+        eventually(lambda: not api.get("/api/v1/pieces")["items"][0]["local"], "the loss to be recorded")
         weir(api, "store", "gc")
     (folder / "away").replace(node.folder / "pieces")
     with node as api:
-        eventually(lambda: api.get(route)["local"], "the piece to be found")
+        eventually(lambda: api.get("/api/v1/pieces")["items"][0]["local"] and api.get(route)["local"], "the piece to be found")
         check_readable(api, content)
 
 
@@ -146,6 +146,20 @@ def the_configuration_of_init_creates_no_node(folder: pathlib.Path) -> None:
     config.write_text(f'data = "{data}"\n')
     with service as api:
         check_readable(api, api.upload("tree", FILES))
+
+
+def a_node_of_init_or_with_an_interval_scrubs(folder: pathlib.Path) -> None:
+    home, config, data = dict(os.environ, HOME=str(folder), XDG_CONFIG_HOME=""), folder / ".config/weir/config.toml", folder / "node"
+    done = run_weir("init", "--network", "devnet", "--storage", "market", "--budget", "none", "--data", data, env=home)
+    check(done.returncode == 0, f"{done}")
+    with Node(folder, "--config", config) as api:
+        contents = [api.upload(name, {name: data_of(name, 100_000)}) for name in ("first", "second")]
+    starts = ((("--config", config), {"WEIR_DEVNET_CLOCK_OFFSET": "8d"}), (("--data", data, "--devnet", "--scrub-interval", "1s"), {}))
+    for content, (options, environment) in zip(contents, starts, strict=True):
+        block = next(path for path in data.glob("blocks/*/*.data") if path.read_bytes() == data_of(content["name"], 100_000))
+        block.write_bytes(b"damaged")
+        with Node(folder, *options, environment=environment) as api:
+            eventually(lambda id=content["id"]: api.get(f"/api/v1/contents/{id}")["problem"]["code"] == "corrupt", "the scrub's finding")
 
 
 def a_first_start_that_was_killed_starts_again(folder: pathlib.Path) -> None:
@@ -233,6 +247,7 @@ def the_check_reads_the_files_of_a_member(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([a_missing_part_stops_the_start_until_it_is_back, unmounted_pieces_stop_the_start, piece_files_that_return_are_used_again,
                a_repair_without_records_keeps_every_block, records_that_open_empty_are_missing_too,
+               a_node_of_init_or_with_an_interval_scrubs,
                the_configuration_of_init_creates_no_node, a_first_start_that_was_killed_starts_again,
                a_read_only_disk_serves_reads_and_recovers, a_wrong_bit_in_the_copy_of_the_pins_invents_no_pin,
                the_check_reads_the_files_of_a_member])

@@ -91,7 +91,7 @@ def a_group_keeps_its_blocks_when_its_sparse_piece_goes(folder):
 def doctor_names_a_failing_eviction_until_it_succeeds(folder):
     with devnet_node(folder) as (_, api, watch):
         def is_named():
-            return "The service evictor is retrying" in json.dumps(api.get("/api/v1/doctor"))
+            return "The service local_store is retrying" in json.dumps(api.get("/api/v1/doctor"))
 
         sync(api, folder, "photos")
         make_safe(api, "photos")

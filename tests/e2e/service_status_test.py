@@ -27,7 +27,7 @@ def every_service_and_lane_is_listed(folder: pathlib.Path) -> None:
         known = services_of_the_table()
         actors = [name for name in listed if name not in known]
         check(listed == actors + [name for name in known if name in listed], f"{listed} is not in the order of {known}")
-        check({"ffs", "webhooks", "restorer", "retriever"} <= set(actors) and len(set(listed)) == len(listed), listed)
+        check({"ffs", "webhooks", "keeper", "retriever"} <= set(actors) and len(set(listed)) == len(listed), listed)
         # A node that is alone runs all services but those of a cluster, and it announces nothing without routing.
         # The settings of the catalog and of warm storage are stored only when an option gives them.
         absent = {"allocations", "idempotency_keys", "leader_jobs", "member_registrar", "leader_registrar",
@@ -86,7 +86,7 @@ def the_doctor_names_a_block_that_cannot_be_repaired(folder: pathlib.Path) -> No
         made = weir(api, "add", source, "--reference")[-1]
         source.write_bytes(b"b" * 3_000_000)
         check(run_weir("get", made["cid"], "-o", folder / "back", "--api", api.base).returncode == 1, "the read succeeded")
-        eventually(lambda: "block_repairer has failed" in services()["detail"], "the doctor's warning")
+        eventually(lambda: "The service local_store is retrying" in services()["detail"], "the doctor's warning")
         check(services()["status"] == "warning" and "cannot be repaired" in services()["detail"], services())
 
 

@@ -15,6 +15,6 @@ replica_holder_actor spawn_content_holder(caf::actor_system& system, const domai
                                           const std::shared_ptr<block_ledger>& ledger);
 
 replica_holder_actor spawn_piece_holder(caf::actor_system& system, const domain& d,
-                                        const std::shared_ptr<piece_shelf>& shelf, const restorer_actor& restorer);
+                                        const std::shared_ptr<piece_shelf>& shelf);
 
 } // namespace weir::cluster

@@ -1,12 +1,12 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/replication/respond.hpp"
+#include "actors/holdings/local_store_requests.hpp"
+#include "actors/holdings/pieces/scrub_schedule.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
-#include "actors/pieces/examiner.hpp"
 #include "actors/support/prepare.hpp"
-#include "storage/commp/kernel.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -14,15 +14,11 @@ namespace weir::cluster {
 
 namespace {
 
-constexpr std::chrono::minutes piece_fetch_timeout{48 * 60};
-
 status verify_piece_file(const domain& d, piece_shelf& shelf, const piece& p, const read_observer& on_read) {
-  const auto step = std::min<std::uint64_t>(8 * commp::chunk_size, p.file_size()); // what `is_piece` reads at once
-  WEIR_TRY(const bool intact, is_undamaged_piece(
-                                  shelf.path_for(p), p, [&] { return on_read(step); }, piece_keys_of(d)));
+  WEIR_TRY(const bool intact, is_undamaged_piece(d, shelf, p, on_read));
   if (intact)
     return {};
-  shelf.note_good(p.cid, std::nullopt); // the restorer then examines the file, and reports and repairs the damage
+  shelf.note_good(p.cid, std::nullopt); // `restore_piece` then examines the file, and reports and repairs the damage
   return fail(errc::corrupt, "The piece file is damaged on this member.", p.cid.text());
 }
 
@@ -49,14 +45,12 @@ status release_piece_copy(const domain& d, piece_shelf& shelf, const object_id& 
 }
 
 replica_holder_actor::behavior_type piece_holder(replica_holder_actor::pointer self, const domain& d,
-                                                 const std::shared_ptr<piece_shelf>& shelf,
-                                                 const restorer_actor& restorer) {
+                                                 const std::shared_ptr<piece_shelf>& shelf) {
   prepare(self);
   auto run = [self, pool = d.pool](auto work) { return respond_from_pool(self, *pool, pool_lane::transfer, work); };
   return {
-      // The restorer asks the members first, and then the providers. It has timeouts of its own.
-      [self, restorer](const fetch_replica& q) {
-        auto restored = ask_actor(self, piece_fetch_timeout, restorer, atom::start_v, q.object.root);
+      [self, d](const fetch_replica& q) {
+        auto restored = d.directory->ask(self, restore_piece::service, {}, restore_piece{q.object.root});
         return respond_with(self,
                             std::move(restored).map([size = q.object.size](nothing) { return replica_size{size}; }));
       },
@@ -70,8 +64,8 @@ replica_holder_actor::behavior_type piece_holder(replica_holder_actor::pointer s
 } // namespace
 
 replica_holder_actor spawn_piece_holder(caf::actor_system& system, const domain& d,
-                                        const std::shared_ptr<piece_shelf>& shelf, const restorer_actor& restorer) {
-  return system.spawn(piece_holder, d, shelf, restorer);
+                                        const std::shared_ptr<piece_shelf>& shelf) {
+  return system.spawn(piece_holder, d, shelf);
 }
 
 } // namespace weir::cluster

@@ -2,66 +2,18 @@
 // the tracker fetch it again.
 #include "actors/cluster/replication/tracker_state.hpp"
 #include "actors/model/replicas/pins.hpp"
-#include "messages/support/log.hpp"
-
-#include <charconv>
-#include <condition_variable>
 
 namespace weir::cluster::tracking {
 
-constexpr const char* scrub_table = "scrub";
-constexpr const char* scrub_cursor_key = "cursor";     // of the scheduled pass, while it is unfinished
-constexpr const char* scrub_finished_key = "finished"; // when the last one ended, in milliseconds
-constexpr std::uint64_t max_scrub_interval_s = 3650ULL * 86'400;
 constexpr std::size_t scrub_slice = 256, max_listed_external_pins = 100'000;
 constexpr std::chrono::milliseconds scrub_pause{10};
 /// A daemon's garbage collection deletes an unpinned DAG, and listing a pin is cheap.
 constexpr std::chrono::minutes external_pin_check_interval{1};
-/// A read of a small block costs a disk as much as one of this size.
-constexpr std::uint64_t min_charged_bytes = 16 << 10;
-
-read_observer paced_reads(const std::stop_token& stop, std::uint64_t bytes_per_second) {
-  using clock = std::chrono::steady_clock;
-  return [stop, bytes_per_second, due = std::make_shared<clock::time_point>(clock::now())](std::uint64_t bytes) {
-    if (bytes_per_second != 0) {
-      const std::chrono::microseconds cost{std::max(bytes, min_charged_bytes) * 1'000'000 / bytes_per_second};
-      *due = std::max(*due + cost, clock::now());
-      std::mutex mutex;
-      std::unique_lock lock{mutex};
-      std::condition_variable_any{}.wait_until(lock, stop, *due, [] { return false; });
-    }
-    return stop.stop_requested() ? status{fail(errc::cancelled, "The verification was stopped.")} : status{};
-  };
-}
-
-void save_scrub_state(const domain& d, const char* key, std::optional<std::string> value) {
-  const records::local_mutation row{scrub_table, key, std::move(value)};
-  if (const auto written = d.records().local_write({&row, 1}, records::durability::lazy); !written)
-    spdlog::warn("scrub: cannot record its progress: {}", to_string(written.error()));
-}
-
-std::string load_scrub_state(const domain& d, const char* key) {
-  return d.records().local_find(scrub_table, key).value_or({}).value_or("");
-}
 
 task<nothing> tracker_state::scrub_regularly() {
-  const auto saved = load_scrub_state(d, scrub_finished_key);
-  auto finished = d.world.wall();
-  if (std::from_chars(saved.data(), saved.data() + saved.size(), finished.value).ec != std::errc{})
-    save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
-  const auto interval =
-      static_cast<std::int64_t>(std::min(d.cluster->settings.scrub_interval_s, max_scrub_interval_s)) * 1000;
-  if (interval == 0)
-    co_return nothing{};
-  for (;;) { // until the actor exits
-    const auto wait = std::clamp<std::int64_t>(finished.value + interval - d.world.wall().value, 0, interval);
-    WEIR_AWAIT_CHECK(delay(std::chrono::milliseconds{wait}));
-    WEIR_AWAIT_RESULT(const auto outcome, scrub(check_depth::paced_hash, load_scrub_state(d, scrub_cursor_key)));
-    outcome ? spdlog::info("scrub: {}", *outcome) : spdlog::warn("scrub: {}", outcome.error().message);
-    finished = d.world.wall();
-    save_scrub_state(d, scrub_cursor_key, std::nullopt);
-    save_scrub_state(d, scrub_finished_key, std::to_string(finished.value));
-  }
+  return weir::scrub_regularly(self, d, d.cluster->settings.scrub_interval_s, [this](std::string cursor) {
+    return scrub(check_depth::paced_hash, std::move(cursor));
+  });
 }
 
 task<nothing> tracker_state::check_external_pins_regularly() {
@@ -117,7 +69,7 @@ task<std::string> tracker_state::scrub(check_depth depth, std::string cursor) {
         ++unreadable; // otherwise it was released, or a more urgent verification has taken over
     }
     if (depth == check_depth::paced_hash)
-      save_scrub_state(d, scrub_cursor_key, cursor);
+      save_scrub_cursor(d, cursor);
     const auto pause = depth == check_depth::hash ? std::chrono::milliseconds{0} : scrub_pause;
     WEIR_AWAIT_CHECK(delay(pause));
   }

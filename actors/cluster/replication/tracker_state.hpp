@@ -6,6 +6,7 @@
 // Survives a restart: the replica records, a local table of the fetches that may have left bytes behind, and the
 // position of the scrub.
 #include "actors/cluster/replication/due_timer.hpp"
+#include "actors/holdings/pieces/scrub_schedule.hpp"
 #include "actors/model/replicas/allocation.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "actors/support/release_permit.hpp"
@@ -83,9 +84,6 @@ struct copy_waiter {
   due_timer::time_point deadline;
   std::shared_ptr<copy_checks> checks = std::make_shared<copy_checks>();
 };
-
-/// Delays the reading thread so that it keeps to the rate; 0 is no limit. errc::cancelled after a stop request.
-read_observer paced_reads(const std::stop_token& stop, std::uint64_t bytes_per_second);
 
 struct tracker_state {
   explicit tracker_state(tracker_impl::pointer self) : self{self} {}

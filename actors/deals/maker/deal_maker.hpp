@@ -26,7 +26,6 @@ class service;
 struct deal_maker_parts {
   chain_actor chain;
   deal_carrier_actor carrier;
-  restorer_actor restorer;                          ///< brings a piece back that has to be hosted again
   std::function<std::string(const cid&)> piece_url; ///< empty if providers cannot reach this node
   std::shared_ptr<piece_shelf> shelf;
   piece_options pieces{};                  ///< for repacking and padding approval

@@ -1,18 +1,13 @@
 // Planning of the deal maker where it is about the bytes of the piece: whether they are here, good, and worth new
 // deals.
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
-
-namespace {
-
-constexpr std::chrono::minutes restore_time{48 * 60};
-
-} // namespace
 
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
 /// before the next provider is sent to it.
@@ -62,7 +57,7 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
 /// Restores a file that is missing or may be damaged. If its source no longer gives it, a provider still can.
 task<nothing> deal_maker::restore(promise_key key, piece what) {
   WEIR_AWAIT_RESULT(const auto supplied, supply_piece(what));
-  WEIR_AWAIT_RESULT(const auto restored, ask(restore_time, parts.restorer, atom::start_v, key.piece));
+  WEIR_AWAIT_RESULT(const auto restored, ask(restore_piece{key.piece}));
   restoring.erase(key.piece);
   if (restored) {
     unrestorable_since.erase(key.piece);
@@ -83,7 +78,8 @@ task<bool> deal_maker::repack_sparse_piece(const target_plan& p) {
   const bool has_deals = std::ranges::any_of(p.present, [](const deal& x) { return is_good(x.state); });
   if (!p.key.own.value.empty() || !has_deals || std::ranges::any_of(p.present, awaits_bytes))
     co_return false;
-  WEIR_AWAIT_RESULT(const auto moved, ask(restore_time, leaver, atom::start_v, p.key.piece, !p.plan.renew.empty()));
+  WEIR_AWAIT_RESULT(const auto moved,
+                    ask(restore_piece::timeout, leaver, atom::start_v, p.key.piece, !p.plan.renew.empty()));
   if (!moved)
     spdlog::warn("piece {} cannot be repacked, so deals are made for it unchanged: {}", p.key.piece.text(),
                  to_string(moved.error()));

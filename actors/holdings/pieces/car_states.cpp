@@ -1,7 +1,9 @@
 #include "actors/holdings/pieces/car_states.hpp"
 
 #include "actors/holdings/pieces/shelf.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 
+#include "storage/blocks/unusable_copy.hpp"
 #include <map>
 #include <mutex>
 
@@ -78,7 +80,7 @@ result<bool> verify_car(const std::filesystem::path& file, const piece& p, const
   if (!version)
     return fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
   auto matches = static_cast<std::uint64_t>(version->size) == p.file_size() ? is_piece(file, p, check, keys) : false;
-  if (!matches && matches.error().code != errc::io)
+  if (!matches && !is_damage(matches.error()))
     return matches;
   car_states::note(file, version, matches && *matches);
   return matches && *matches;

@@ -2,8 +2,8 @@
 // Blocks on their way into a piece. The block store hashes a block the first
 // time that this process reads it, which may be weeks before it is packed, and
 // what is sealed into deals cannot be mended there. So here each is hashed
-// whenever it is read. A copy that is damaged is put aside as any other, and
-// told; the next one that is here takes its place.
+// whenever it is read. A damaged copy is reported as any other,
+// and the next one is read.
 #include "storage/blocks/block_store.hpp"
 
 namespace weir {

@@ -4,6 +4,7 @@
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/replicas/pins.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/support/crash_point.hpp"
@@ -274,9 +275,9 @@ result<bool> is_piece(const std::filesystem::path& file, const piece& p, const s
 result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
                                 const piece_keys& keys) {
   auto same = is_piece(file, p, go_on, keys);
-  if (same || !p.encrypted || (same.error().code != errc::precondition && same.error().code != errc::disk_full))
-    return same;
-  return has_intact_blocks(file, p, go_on);
+  if (!same && p.encrypted && (same.error().code == errc::precondition || same.error().code == errc::disk_full))
+    same = has_intact_blocks(file, p, go_on);
+  return same || !is_damage(same.error()) ? same : false;
 }
 
 } // namespace weir

@@ -1,8 +1,8 @@
 #pragma once
 // Piece files as packs of the block store: the blocks of a piece that is here
 // are served out of its file, and no loose copies of them are kept
-// (docs/decisions/0015-pieces-are-packs.md). Shared by whoever brings pieces
-// (restorer) and whoever takes them away (dropper). Long, synchronous;
+// (docs/decisions/0015-pieces-are-packs.md). The service `local_store` brings
+// the files and takes them away. Long, synchronous;
 // thread-safe, one change at a time.
 #include "actors/holdings/ledger.hpp"
 #include "actors/holdings/pieces/piece_keys.hpp"
@@ -46,7 +46,7 @@ public:
   bool has_whole(const piece& p) const;
   /// Whether the file's bytes are the piece, as far as that was looked at (or
   /// it was written) since the node began. What is not known is for the
-  /// restorer to find out before a provider is sent to the file.
+  /// `restore_piece` to find out before a provider is sent to the file.
   std::optional<bool> known_good(const cid& piece) const;
   /// Nothing: it has to be looked at again.
   void note_good(const cid& piece, std::optional<bool> good);
@@ -129,7 +129,8 @@ private:
 /// piece also errc::precondition without its key, and errc::disk_full.
 result<bool> is_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
                       const piece_keys& keys);
-/// The same for a check that only reports. Where an encrypted piece cannot be computed, its blocks are verified.
+/// The same for a check that only reports. An unreadable file is damaged. Where an encrypted piece cannot be computed,
+/// its blocks are verified.
 result<bool> is_undamaged_piece(const std::filesystem::path& file, const piece& p, const std::function<status()>& go_on,
                                 const piece_keys& keys);
 

@@ -1,6 +1,6 @@
 #pragma once
 // The CID of an imported deal or of a single deal is only a claim, and may name or link to another owner's blocks. Such
-// a content gives no right to any block until the restorer has found its whole DAG in its own piece.
+// a content gives no right to any block until a restore has found its whole DAG in its own piece.
 #include "messages/types/records.hpp"
 
 namespace weir {

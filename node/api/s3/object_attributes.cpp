@@ -80,7 +80,7 @@ task<nothing> restore_object(const s3_call& c) {
   c.restores->start(id);
   auto finish = [restores = c.restores, id](const result<assessed_content>&) {
     restores->finish(id);
-  }; // the restorer logs errors
+  }; // `local_store` logs errors
   call(c, content_ops::restore_request{{id.value}}).then(finish);
   co_return c.respond(202);
 }

@@ -1,6 +1,7 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
@@ -184,7 +185,7 @@ task<piece_claim> copy_from_members(services& node, cid piece_id) {
     return fail(errc::shutting_down, "The node is stopping.");
   };
   WEIR_AWAIT(auto claim, node.actors.pool->run(node.self, {pool_lane::transfer}, take_claim));
-  WEIR_AWAIT_CHECK(ask_actor(node.self, supply_timeout, node.actors.restorer, atom::start_v, piece_id));
+  WEIR_AWAIT_CHECK(node.actors.directory->ask(node.self, restore_piece::service, {}, restore_piece{piece_id}));
   co_return claim;
 }
 

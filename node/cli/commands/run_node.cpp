@@ -126,6 +126,7 @@ result<node_options> options_of(context& c) {
   for (const auto& s : settings())
     if (p.has(s.name))
       WEIR_CHECK(apply_setting(o, s.name, p.get(s.name)));
+  o.scrubs_alone = o.scrubs_alone || is_from_init;
   if (is_from_init && is_same_folder(o.data, configured))
     WEIR_CHECK(check_initialized(o));
   return o;

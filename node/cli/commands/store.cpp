@@ -1,4 +1,5 @@
 // store stat, check, gc: of a running node, or with --data of a stopped one; store export.
+#include "actors/holdings/stored_copies.hpp"
 #include "adapters/json/value.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/units.hpp"
@@ -193,6 +194,7 @@ result<json::value> report_of(context& c, records::repair_report& repaired) {
   const auto& node = *opened;
   WEIR_TRY(const std::shared_ptr<records::record_store> records, open_records(c, node.folder.records(), repaired));
   WEIR_CHECK(repair ? repair_folder(node, records, missing, repaired) : check_opened_records(root, *records));
+  take_ownership(*node.blocks, *records);
   WEIR_TRY(auto found, check_whole_store(*node.blocks, *records, {.repair = repair}));
   WEIR_TRY(const auto files, check_files(c, root, *records, found));
   return json::parse(json::to_json(found, files));

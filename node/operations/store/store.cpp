@@ -103,7 +103,7 @@ struct check_request {
 
 task<store_report> repair_cars(const context& c, const store_report& found) {
   const task_promise<store_report> done;
-  datasets::repair_cars(c.self, {c.node->actors.restorer, c.node->actors.car_supplier}, *c.newest(), found, done);
+  datasets::repair_cars(c.self, {c.node->actors.directory, c.node->actors.car_supplier}, *c.newest(), found, done);
   return done.get_task();
 }
 

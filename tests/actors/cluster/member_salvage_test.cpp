@@ -1,6 +1,8 @@
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::cluster::member_tests {
 
@@ -44,12 +46,12 @@ TEST_F(member_salvage, is_repeated_after_a_new_deal_has_interrupted_it) {
     proposal.piece = lost.cid;
     proposal.state = deal_state::proposed;
     packed.state = content_state::proposed;
-    caf::anon_send(domain_tree.restorer, atom::start_v, lost.cid);
+    domain_tree.directory->notify(restore_piece{lost.cid});
     run_messages(messages);
     put(proposal, packed);
     proposal.state = deal_state::failed;
     put(proposal);
-    EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+    EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
     ASSERT_TRUE(all<placement>().empty()) << "the deal came after " << messages << " messages";
   }
 }
@@ -57,13 +59,13 @@ TEST_F(member_salvage, is_repeated_after_a_new_deal_has_interrupted_it) {
 TEST_F(member_salvage, is_repeated_after_a_day_if_no_content_could_leave) {
   start();
   add_lost_piece("packed", content_state::active); // the state has not yet followed the end of its last deal
-  EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+  EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
   packed.state = content_state::degraded;
   put(packed);
-  EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+  EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
   ASSERT_EQ(all<placement>().size(), 1) << "each request has read the contents again";
   pass(epochs_per_day);
-  EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+  EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
   EXPECT_TRUE(all<placement>().empty());
 }
 
@@ -72,7 +74,7 @@ TEST_F(member_salvage, begins_if_the_member_is_elected_while_it_asks_the_holder)
   add_lost_piece("packed");
   put(replica{.object = piece_object(lost.cid), .member = "other"});
 
-  EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+  EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
   ASSERT_EQ(all<placement>().size(), 1) << "a follower has repacked the content";
 
   world.other_responds = true;
@@ -80,7 +82,7 @@ TEST_F(member_salvage, begins_if_the_member_is_elected_while_it_asks_the_holder)
     world.is_elected = true; // its leader-only actors have not started yet
     return fail(errc::unreachable);
   };
-  EXPECT_FALSE(ask<nothing>(domain_tree.restorer, atom::start_v, lost.cid));
+  EXPECT_FALSE(test::ask_service(*this, restore_piece{lost.cid}));
   EXPECT_TRUE(all<placement>().empty());
 }
 

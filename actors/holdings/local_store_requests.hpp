@@ -1,0 +1,44 @@
+#pragma once
+// The requests of the service that owns the local copies (actors/local_store). A report is sent with `notify`.
+#include "actors/support/service/directory.hpp"
+#include "messages/actors/content.hpp"
+
+namespace weir {
+
+namespace service_ids {
+inline constexpr service_id local_store{"local_store"};
+}
+
+/// Ends when the piece's file is on this node and intact. It comes from a member or a provider if it must.
+/// errc::unreachable if none could give it.
+struct restore_piece {
+  static constexpr auto service = service_ids::local_store;
+  static constexpr std::chrono::hours timeout{48};
+  using response = nothing;
+  cid piece;
+};
+
+/// Ends when all blocks of a content or a pin are on this node. An empty owner is the node.
+struct restore_local_content {
+  static constexpr auto service = service_ids::local_store;
+  static constexpr auto timeout = restore_piece::timeout;
+  using response = content;
+  restore_content wanted;
+};
+
+/// A copy of the block was unusable.
+struct report_damaged_block {
+  static constexpr auto service = service_ids::local_store;
+  using response = nothing;
+  cid block;
+  chunk intact{}; ///< the verified block, if the reader has retrieved it
+};
+
+/// The piece's file was unusable, whatever was known about it.
+struct report_damaged_piece {
+  static constexpr auto service = service_ids::local_store;
+  using response = nothing;
+  cid piece;
+};
+
+} // namespace weir

@@ -1,0 +1,24 @@
+#pragma once
+// The service that owns this node's copies of blocks and pieces, and brings each to its wanted state. Its requests are
+// in actors/holdings/local_store_requests.hpp.
+//
+//   present    content_restorer.hpp and piece_restorer.hpp
+//   repaired   block_repairer.hpp and piece_verifier.hpp, for the reports of readers and of the scrub
+//   released   evictor.hpp
+#include "actors/holdings/local_store_requests.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/local_store/scrub_options.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/support/service/service.hpp"
+#include "messages/actors/fetch.hpp"
+
+namespace weir {
+
+/// `fetcher` is null in a node without a network.
+std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher, deal_policy policy,
+                                          scrub_options scrubs);
+
+/// Sends the reports of the block store, the ledger and the shelf to the service. They outlive it.
+void connect_local_store(piece_shelf& shelf, const caf::weak_actor_ptr& to);
+
+} // namespace weir

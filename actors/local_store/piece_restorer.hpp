@@ -1,0 +1,41 @@
+#pragma once
+// Makes a piece's file present and intact. It takes the first of these that verifies: the local file, a member's file,
+// a provider's download. A damaged file is replaced only by a verified one. A partial download is resumed after a
+// restart, and the records change last.
+#include "actors/local_store/losses.hpp"
+#include "actors/local_store/piece_verifier.hpp"
+
+namespace weir::local_store {
+
+class piece_restorer {
+public:
+  explicit piece_restorer(const store_parts& parts) : parts_{parts} {}
+
+  /// The file is a pack of the block store after a success. Calls for one piece share their work.
+  /// errc::unreachable if no source could give it.
+  task<nothing> restore(const cid& id);
+
+private:
+  struct attempt {
+    piece what;
+    std::vector<std::shared_ptr<const void>> claims{};
+    std::vector<std::pair<address, error>> failures{}; ///< of providers
+    std::string problems{};                            ///< of the sources that were tried
+  };
+
+  task<nothing> run(cid id);
+  task<bool> verify_local_file(attempt& x);
+  task<bool> copy_from_member(attempt& x, std::string member);
+  task<bool> download(attempt& x, provider_endpoint from);
+  task<bool> keep_if_intact(const attempt& x, std::filesystem::path file);
+  task<bool> is_leader();
+  task<nothing> restore_former_pieces(attempt& x);
+  task<nothing> attach(piece p, bool is_new_file);
+  piece_losses losses() const;
+
+  const store_parts& parts_;
+  piece_verifier verifier_{parts_};
+  std::map<cid, std::vector<task_promise<nothing>>> waiting_;
+};
+
+} // namespace weir::local_store

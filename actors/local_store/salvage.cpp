@@ -1,0 +1,104 @@
+#include "actors/local_store/salvage.hpp"
+
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/replicas/data_replicas.hpp"
+#include "actors/pieces/leaving_contents.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+using records::fact;
+
+namespace {
+
+/// The state follows the deals a moment later, so it can still be `proposed` when the last of them has ended.
+bool was_never_active(const content& c) {
+  return c.state >= content_state::packed && c.state < content_state::active;
+}
+
+/// In this piece alone, which keeps it no more, or never has: it can be packed as if it had not been. Maybe another one
+/// keeps it. What is lost under terms of its own is its job's.
+result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
+  WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
+  if (at.parts != 1 || at.part == old_part || managed || c.unverified)
+    return false;
+  if (was_never_active(c) || (c.state == content_state::degraded && !c.terms.own))
+    return true;
+  WEIR_TRY(auto old, state.find<placement>({c.id, old_part}));
+  return old && c.state <= content_state::degraded;
+}
+
+} // namespace
+
+result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
+                                        const std::function<status()>& go_on) {
+  std::set<content_id> whole;
+  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece));
+  for (auto& [of, id, part] : keys) {
+    WEIR_TRY(auto at, state.get<placement>({id, part}));
+    WEIR_TRY(auto c, state.find<content>(id));
+    WEIR_TRY(bool can, c ? can_leave(state, c->value, at.value) : result<bool>{false});
+    if (!can)
+      continue;
+    WEIR_TRY(bool is_whole, hold_blocks(shelf, c->value, go_on));
+    if (is_whole || cluster::is_replicated(state, cluster::object_of_content(state, id)))
+      whole.insert(id);
+  }
+  return whole;
+}
+
+namespace {
+
+/// These contents are unassigned again; the piece is retired when nobody is left in it.
+result<transaction_builder> let_out(const records::reader& state, const cid& piece_id,
+                                    const std::set<content_id>& contents, epoch now, unix_ms time) {
+  transaction_builder t;
+  for (const auto& id : contents) {
+    WEIR_TRY(const auto at, state.get<placement>({id, 0}));
+    WEIR_TRY(const auto c, state.get<content>(id));
+    auto after = c.value;
+    after.local = true; // it may have been lost with the file
+    after.bucket = {};
+    if (was_never_active(after)) { // what was safe once stays where it is
+      after.problem = {};
+      after.failing_since = no_epoch;
+      reach(after, content_state::stored, now, time);
+    }
+    t.remove(at);
+    t.update(c, after);
+    t.say(event_kind::content_requeued, id.value, after.owner, {fact("piece", piece_id)});
+  }
+  if (!t.empty())
+    WEIR_CHECK(leave_piece(state, piece_id, contents, t)); // deals that are being made of it are not
+  return t;
+}
+
+} // namespace
+
+result<transaction_builder> take_out(const records::reader& state, const cid& piece_id,
+                                     const std::set<content_id>& contents, epoch now, unix_ms time, bool& more) {
+  constexpr std::size_t contents_per_step = 4096;
+  WEIR_TRY(bool nobody, is_with_nobody(state, piece_id));
+  if (!nobody)
+    return transaction_builder{};
+  std::set<content_id> able;
+  WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece_id));
+  for (auto& [of, id, part] : keys) {
+    WEIR_TRY(auto at, state.get<placement>({id, part}));
+    WEIR_TRY(auto c, state.find<content>(id));
+    WEIR_TRY(bool can, c&& contents.contains(id) ? can_leave(state, c->value, at.value) : result<bool>{false});
+    more = can && able.size() == contents_per_step;
+    if (more)
+      break;
+    if (can)
+      able.insert(id);
+  }
+  return let_out(state, piece_id, able, now, time);
+}
+
+} // namespace weir
