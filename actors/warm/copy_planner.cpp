@@ -7,6 +7,7 @@
 #include "actors/model/providers/provider_choices.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/payer.hpp"
+#include "actors/model/warm/pull_sources.hpp"
 
 #include <algorithm>
 
@@ -117,9 +118,15 @@ private:
 
   status make_intents() {
     WEIR_TRY(const auto present, deals_of_piece(state_, request_.what.cid));
+    const auto sources = pull_sources(present);
     for (const auto& to : plan_.answer.chosen) {
       WEIR_TRY(auto intent, make_copy(request_.what, set_for(to), facts_.prices.per_tib_month,
                                       deal_uuid{facts_.world.uuid()}, facts_.now, facts_.world.wall()));
+      if (!sources.empty()) { // a pull needs the source's exact size, which a recovered piece's record does not have
+        intent.warm.piece = sources[0].warm.piece;
+        intent.warm.size = sources[0].warm.size;
+        intent.warm.rent = monthly_rent(facts_.prices.per_tib_month, intent.warm.size);
+      }
       intent.content = request_.own;
       intent.round = request_.wanted.terms.round;
       intent.warm.nonce = nonce_for(intent, present);

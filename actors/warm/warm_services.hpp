@@ -33,7 +33,7 @@ std::shared_ptr<service> make_settings_service();
 /// `warm.problem`.
 std::shared_ptr<service> make_account_service(service_handles handles, selection_limits limits);
 
-/// Uploads the pieces of intended copies and sends their permissions, one batch at a time for each data set.
+/// Has the pieces of intended copies uploaded or pulled, and sends their permissions, one batch at a time for each set.
 std::shared_ptr<service> make_upload_service(service_handles handles, std::shared_ptr<piece_shelf> shelf,
                                              deal_policy policy);
 

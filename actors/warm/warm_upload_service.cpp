@@ -1,12 +1,9 @@
 // The service that takes warm copies from `intended` to `proposed`, in batches. An item is a data set.
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/warm/addition_records.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/warm/addition_reader.hpp"
-#include "actors/warm/local_piece.hpp"
-#include "actors/warm/warm_service_base.hpp"
-#include "storage/blocks/unusable_copy.hpp"
+#include "actors/warm/piece_transfers.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -20,8 +17,8 @@ namespace {
 constexpr epoch_delta resend_after = 30;
 constexpr unsigned min_tries = 3;
 constexpr retry_policy upload_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
-/// An upload waits this long for the others of its batch. The provider deletes it after two hours.
-constexpr std::chrono::minutes max_gathering{30};
+/// A delivered piece waits this long for the others of its batch. The provider deletes it after two hours.
+constexpr std::chrono::milliseconds max_gathering = std::chrono::minutes{30};
 /// After an addition to a missing or ended set. Five of those in a minute get this IP address blocked.
 constexpr std::chrono::milliseconds pause_after_offence{30'000};
 /// A copy waits this much longer for a provider that has sent a Retry-After. Curio's block lasts five minutes.
@@ -31,19 +28,18 @@ class warm_upload_service : public service_base {
 public:
   warm_upload_service(service_handles handles, std::shared_ptr<piece_shelf> shelf, deal_policy policy)
       : service_base{{.events = {event_kind::deal_intended, event_kind::deal_published, event_kind::deal_reverted,
-                                 event_kind::deal_failed, event_kind::payments_resumed},
+                                 event_kind::deal_failed, event_kind::payments_resumed, event_kind::piece_restored},
                       .parallel = 4,
                       .retries = upload_retries},
                      std::move(handles)},
-        shelf_{std::move(shelf)}, policy_{std::move(policy)} {}
+        policy_{std::move(policy)}, transfers_{*this, this->handles().chain, std::move(shelf), policy_.patience} {}
 
 private:
   struct progress {
-    epoch sent_at = no_epoch, uploaded_at = no_epoch;
-    unix_ms upload_time{}, failing_since{};
+    epoch sent_at = no_epoch;
+    unix_ms failing_since{};
     unsigned failures = 0;          ///< in a row
     bool is_behind_failure = false; ///< the provider has failed another copy while this one waited
-    bool has_damaged_file = false;  ///< no retry can succeed
   };
   struct set_queue {
     addition_reader reader;
@@ -74,6 +70,8 @@ private:
     if (e.kind == event_kind::payments_resumed) {
       for (const auto& [set, queue] : sets_)
         mark(set);
+    } else if (e.kind == event_kind::piece_restored) {
+      transfers_.mark_sets_of(cid_of(e.subject));
     } else if (const auto d = newest()->get<deal>(deal_uuid{e.subject})) {
       note(d->value);
       const auto queue = sets_.find(d->value.warm.set);
@@ -105,9 +103,8 @@ private:
     if (due.empty())
       co_return nothing{};
     WEIR_AWAIT_CHECK(choose_copies(&next, due));
-    if (!next.copies.empty()) {
+    if (!next.copies.empty())
       WEIR_AWAIT_CHECK(advance(next));
-    }
     co_return nothing{};
   }
 
@@ -119,6 +116,7 @@ private:
     for (auto at = copies.begin(); at != copies.end() && due.size() < max_pieces_per_addition;) {
       WEIR_TRY(const auto found, state->find<deal>(at->first.second));
       if (!found || found->value.state > deal_state::proposed || found->value.warm.data_set != 0) {
+        transfers_.forget(at->first.second);
         at = copies.erase(at);
         continue;
       }
@@ -130,6 +128,8 @@ private:
         mark_at(next.set.id, sent_at + resend_after);
         continue;
       }
+      if (transfers_.awaits_file(found->value))
+        continue;
       WEIR_TRY(auto waiting, describe_waiting_copy(*state, found->value, may_batch()));
       const auto is_twin = [&found](const waiting_copy& other) { return other.copy.piece == found->value.piece; };
       if (waiting && std::ranges::none_of(due, is_twin))
@@ -168,27 +168,58 @@ private:
     co_return nothing{};
   }
 
-  /// Uploads the next piece of the batch, or sends the permission for those that are uploaded.
+  /// Takes the next step for a piece of the batch, or sends the permission for the pieces that the provider has.
   task<nothing> advance(batch next) {
-    const auto is_uploaded = [this](const deal& copy) { return progress_of(copy).uploaded_at != no_epoch; };
-    const auto missing = std::ranges::find_if_not(next.copies, is_uploaded);
+    using enum transfer_step::kind;
     const bool must_wait = next.data_set == 0 ? !next.under_way.empty() : next.under_way.contains(next.nonce);
-    const bool is_upload =
-        missing != next.copies.end()
-        && (must_wait || missing == next.copies.begin()
-            || (progress_of(*missing).failures == 0 && since(progress_of(next.copies[0]).upload_time) < max_gathering));
-    if (!is_upload && must_wait)
+    std::vector<deal> delivered, movable;
+    unix_ms send_by{INT64_MAX};
+    bool is_gathering = false;
+    for (const auto& copy : next.copies) {
+      WEIR_CO_TRY(const auto step, transfers_.next_step(copy));
+      if (step.what == none) {
+        delivered.push_back(copy);
+        send_by = std::min(send_by, unix_ms{transfers_.of(copy).delivery_time.value + max_gathering.count()});
+        continue;
+      }
+      is_gathering = is_gathering || progress_of(copy).failures == 0;
+      if (step.what != wait && !(step.what == pull && must_wait)) // a pull needs a nonce that is not about to be used
+        movable.push_back(copy);
+      if (progress_of(copy).failures != 0) // the later copies would fail in the same way
+        break;
+    }
+    const bool is_submission = !must_wait && !delivered.empty() && (!is_gathering || now() >= send_by);
+    if (!delivered.empty() && now() < send_by && is_gathering)
+      mark_at(next.set.id, send_by);
+    if (!is_submission && movable.empty())
       co_return nothing{};
-    next.copies = is_upload ? std::vector<deal>(1, *missing) : std::vector<deal>(next.copies.begin(), missing);
+    next.copies = is_submission ? delivered : std::vector<deal>(1, movable[0]);
     WEIR_AWAIT(const bool has_cancelled, cancel_obstructed(&next));
     if (has_cancelled)
       co_return nothing{};
-    auto step = is_upload ? upload(next.url, next.copies[0]) : submit(next);
-    WEIR_AWAIT_RESULT(const auto done, std::move(step));
-    if (!done) {
+    auto work = is_submission ? submit(next) : transfer(&next);
+    WEIR_AWAIT_RESULT(const auto done, std::move(work));
+    if (!done)
       WEIR_AWAIT_CHECK(conclude_failure(next.copies, done.error()));
-    } else if (is_upload) {
+    else if (!is_submission)
       mark(next.set.id);
+    co_return nothing{};
+  }
+
+  /// For a batch of one copy. The step is chosen again, because another set may have begun to upload the piece.
+  task<nothing> transfer(const batch* next) {
+    using enum transfer_step::kind;
+    const auto& copy = next->copies[0];
+    WEIR_CO_TRY(const auto step, transfers_.next_step(copy));
+    if (step.what == report)
+      co_return std::exchange(transfers_.of(copy).pull_error, error{errc::none});
+    if (step.what == restore)
+      transfers_.request_file(copy);
+    if (step.what == upload)
+      WEIR_AWAIT_CHECK(transfers_.upload(next->url, copy));
+    if (step.what == pull) {
+      WEIR_AWAIT(auto addition, permit(next));
+      WEIR_CO_CHECK(transfers_.start_pull(copy, step.source, std::move(addition)));
     }
     co_return nothing{};
   }
@@ -214,38 +245,6 @@ private:
     co_return has_cancelled;
   }
 
-  task<nothing> upload(std::string url, deal copy) {
-    WEIR_AWAIT(const auto claim, run_blocking(pool_lane::file, [shelf = shelf_, id = copy.piece] {
-                 return result<std::shared_ptr<const void>>{shelf->claim(id)};
-               }));
-    WEIR_CO_TRY(const auto p, newest()->get<piece>(copy.piece));
-    WEIR_CO_TRY(const auto request, make_upload_request(env(), *shelf_, p.value, copy, url));
-    const auto began_at = current_epoch();
-    WEIR_AWAIT_RESULT(const auto uploaded, call(request));
-    if (!uploaded) {
-      if (uploaded.error().code == errc::deal_rejected || is_damage(uploaded.error())) {
-        WEIR_AWAIT_CHECK(verify_file(copy, p.value));
-      }
-      co_return uploaded.error();
-    }
-    crash_point("warm.uploaded");
-    progress_of(copy).uploaded_at = began_at;
-    progress_of(copy).upload_time = now();
-    co_return nothing{};
-  }
-
-  /// Tells local damage from a provider's fault. The deal maker has a doubtful file examined before it plans again.
-  task<nothing> verify_file(deal copy, piece p) {
-    auto read = [d = env(), shelf = shelf_, p] { return is_file_intact(d, *shelf, p); };
-    WEIR_AWAIT_RESULT(const auto intact, run_blocking(pool_lane::transfer, std::move(read)));
-    progress_of(copy).has_damaged_file = intact && !*intact;
-    if (!intact.value_or(false))
-      shelf_->note_good(p.cid, std::nullopt);
-    if (progress_of(copy).has_damaged_file)
-      co_return fail(errc::corrupt, "The local piece file is damaged, so it was not uploaded.", p.cid.text());
-    co_return nothing{};
-  }
-
   /// Whether the provider knows the set and has stored the uploads. It has no way to announce either.
   task<bool> is_provider_ready(const batch* next) {
     auto& queue = sets_.at(next->set.id);
@@ -255,11 +254,15 @@ private:
         co_return false;
       queue.known_data_set = next->data_set;
     }
-    for (const auto& copy : std::views::reverse(next->copies)) {         // the newest is the last to be stored
-      if (current_epoch() - progress_of(copy).uploaded_at >= one_hour) { // it may be deleted soon
-        WEIR_AWAIT_CHECK(upload(next->url, copy));
-      }
+    for (const auto& copy : std::views::reverse(next->copies)) { // the newest is the last to be stored
+      const auto& state = transfers_.of(copy);
+      if (!state.was_pulled && current_epoch() - state.delivered_at >= one_hour) // it may be deleted soon
+        WEIR_AWAIT_CHECK(transfers_.upload(next->url, copy));
       WEIR_AWAIT(const bool is_parked, call(find_piece{next->url, copy.warm.piece}));
+      if (!is_parked && state.was_pulled) {
+        transfers_.note_lost_pull(copy);
+        co_return fail(errc::cancelled, "The provider has deleted a pulled piece before it was added.");
+      }
       if (!is_parked)
         co_return false;
     }
@@ -280,6 +283,13 @@ private:
   }
 
   task<add_pieces> permit(const batch* next) const {
+    WEIR_AWAIT_RESULT(auto request, sign_addition(next));
+    if (!request && request.error().code != errc::insufficient_funds) // not the provider's fault, so only retried
+      co_return fail(errc::cancelled, request.error().message);
+    co_return request;
+  }
+
+  task<add_pieces> sign_addition(const batch* next) const {
     add_pieces request{next->url, next->data_set, {}, {}};
     check_set_change change{next->set.id, false, next->copies.size()};
     for (const auto& copy : next->copies) {
@@ -307,16 +317,13 @@ private:
       co_return nothing{};
     }
     WEIR_AWAIT_CHECK(await_provider(&next));
-    WEIR_AWAIT_RESULT(const auto request, permit(&next));
-    if (!request && request.error().code != errc::insufficient_funds) // not the provider's fault, so only retried
-      co_return fail(errc::cancelled, request.error().message);
-    WEIR_CO_CHECK(request);
+    WEIR_AWAIT(const auto request, permit(&next));
     const auto bind = [&](const records::reader& state) {
       return bind_copies(state, next.copies, next.nonce, current_epoch());
     };
     WEIR_AWAIT_CHECK(commit(bind));
     crash_point("warm.permitted");
-    WEIR_AWAIT_RESULT(const auto sent, call(*request));
+    WEIR_AWAIT_RESULT(const auto sent, call(request));
     if (!sent && (sent.error().code == errc::not_found || sent.error().code == errc::precondition)) {
       queue.known_data_set = 0;
       queue.quiet_until = unix_ms{now().value + pause_after_offence.count()};
@@ -332,8 +339,12 @@ private:
   task<nothing> accept(const deal& copy) {
     progress_of(copy) = {current_epoch()};
     mark(copy.warm.set);
-    return commit([this, id = copy.uuid](const records::reader& newest) {
+    const auto build = [this, id = copy.uuid](const records::reader& newest) {
       return accept_deal(newest, id, {}, {current_epoch(), now()});
+    };
+    return commit(build).map([this, id = copy.uuid](nothing) {
+      transfers_.forget(id); // only now do the records show it as a source for other copies
+      return nothing{};
     });
   }
 
@@ -349,14 +360,14 @@ private:
     if (why.code == errc::cancelled || why.code == errc::shutting_down)
       co_return why;
     for (const auto& copy : copies) // the provider may have discarded them
-      progress_of(copy).uploaded_at = no_epoch;
+      transfers_.of(copy).delivered_at = no_epoch;
     auto& state = progress_of(copies[0]);
     if (state.failures++ == 0)
       state.failing_since = now();
     const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
     const auto timeout = is_pause ? policy_.patience + retry_after_grace : policy_.patience;
     const bool is_lasting = why.code == errc::precondition || why.code == errc::insufficient_funds
-                            || state.has_damaged_file
+                            || transfers_.of(copies[0]).has_damaged_file
                             || (state.failures >= min_tries && since(state.failing_since) >= timeout);
     const auto account = newest()->get<account_record>(account_record::key);
     const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full
@@ -374,8 +385,8 @@ private:
     co_return nothing{};
   }
 
-  std::shared_ptr<piece_shelf> shelf_;
   deal_policy policy_;
+  piece_transfers transfers_;
   std::map<std::string, set_queue> sets_;
 };
 

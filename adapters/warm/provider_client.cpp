@@ -1,5 +1,6 @@
 #include "adapters/warm/provider_client.hpp"
 
+#include "adapters/json/build.hpp"
 #include "adapters/warm/contract_replies.hpp"
 #include "adapters/warm/provider_replies.hpp"
 #include "storage/ethereum/text.hpp"
@@ -230,6 +231,19 @@ result<std::string> provider_client::send(const add_pieces& request, const eth_a
   if (!is_transaction_hash(hash))
     return fail(errc::protocol, "The provider's reply is invalid: its Location has no transaction hash.");
   return hash;
+}
+
+result<pull_state> provider_client::send(const pull_piece& request, const eth_address& service) {
+  const auto source = checked_service_url(request.source);
+  if (source.empty())
+    return fail(errc::deal_rejected, "The source of the pull has no valid http or https URL.");
+  const auto piece = request.piece.text();
+  auto body = body_with_permission(request.permission);
+  body += request.set == 0 ? R"(,"recordKeeper":")" + ethereum::address_text(service) + '"'
+                           : R"(,"dataSetId":)" + std::to_string(request.set);
+  body += R"(,"pieces":[)" + json::object({{"pieceCid", piece}, {"sourceUrl", source + "/piece/" + piece}}).dump();
+  WEIR_TRY(const auto reply, submit("POST", request.url, "/pdp/piece/pull", body + "]}"));
+  return parse_pull_reply(reply, request.piece);
 }
 
 result<nothing> provider_client::send(const remove_pieces& request) {

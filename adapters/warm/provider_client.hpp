@@ -28,6 +28,7 @@ public:
   result<bool> send(const find_data_set& request);
   /// `service` is the contract that a new set reports to.
   result<std::string> send(const add_pieces& request, const eth_address& service);
+  result<pull_state> send(const pull_piece& request, const eth_address& service);
   result<nothing> send(const remove_pieces& request);
   result<nothing> send(const terminate_set& request);
 

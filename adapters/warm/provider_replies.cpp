@@ -78,4 +78,23 @@ status check_found_piece(std::string_view body, const cid& piece) {
   return {};
 }
 
+result<pull_state> parse_pull_reply(const http::client_response& reply, const cid& piece) {
+  // Only Curio's wording tells an unknown set from an unknown route.
+  const bool lacks_route = reply.status == 404 && !reply.body.starts_with("Data set not found");
+  if (lacks_route || reply.status == 405 || reply.status == 501)
+    return fail(errc::unsupported, "The provider does not pull pieces.", std::to_string(reply.status));
+  if (reply.status != 200)
+    return provider_error(reply, false);
+  WEIR_TRY(const auto answer, reply_object(reply.body));
+  const auto& items = answer["pieces"].items;
+  if (items.size() != 1 || items[0]["pieceCid"].string() != piece.text())
+    return invalid_provider_reply("it names another piece.");
+  const auto state = items[0]["status"].string();
+  if (state == "complete")
+    return pull_state::complete;
+  if (state == "failed")
+    return pull_state::failed;
+  return state == "inProgress" || state == "retrying" ? pull_state::running : pull_state::pending;
+}
+
 } // namespace weir::warm

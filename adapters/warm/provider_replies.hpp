@@ -1,7 +1,7 @@
 #pragma once
 // Reads the replies of a provider's PDP API, which are untrusted. What does not fit is errc::protocol.
 #include "adapters/http/client_types.hpp"
-#include "messages/types/warm.hpp"
+#include "messages/actors/warm.hpp"
 
 namespace weir::warm {
 
@@ -17,5 +17,8 @@ bool is_transaction_hash(std::string_view text);
 
 /// The reply to a search for `piece`, which must name it. A web server that answers 200 to everything does not pass.
 status check_found_piece(std::string_view body, const cid& piece);
+
+/// The state of the pull of `piece`. errc::not_found stands for the data set, and errc::unsupported for the route.
+result<pull_state> parse_pull_reply(const http::client_response& reply, const cid& piece);
 
 } // namespace weir::warm

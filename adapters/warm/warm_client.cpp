@@ -94,7 +94,7 @@ private:
 
   template <class Request>
   result<typename Request::response> send(provider_client& client, const Request& request) {
-    if constexpr (std::is_same_v<Request, add_pieces>) {
+    if constexpr (std::is_same_v<Request, add_pieces> || std::is_same_v<Request, pull_piece>) {
       WEIR_TRY(const auto known, reader_.read(get_contracts{}));
       return client.send(request, known.service);
     } else {

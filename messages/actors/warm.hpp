@@ -128,6 +128,17 @@ struct upload_piece {
   /// Used instead of `path` if set, like `hosted_piece::generate`. It is called in order on one thread, and may block.
   std::function<result<bytes>(std::uint64_t offset, std::size_t length)> generate = {};
 };
+enum class pull_state : std::uint8_t { pending, running, complete, failed };
+/// Has the provider download the piece from another provider. A repetition with the same permission starts nothing, and
+/// returns the state of the first request. errc::unsupported if the provider has no such route.
+struct pull_piece {
+  using response = pull_state;
+  std::string url;
+  std::uint64_t set = 0; ///< 0 for one that is not created yet
+  cid piece;             ///< version 2
+  std::string source;    ///< the `provider_info::url` of the other provider
+  bytes permission;      ///< as for `add_pieces` with this piece alone. The provider checks it and does not send it.
+};
 /// Whether the provider has finished storing an upload, so that it can be added.
 struct find_piece {
   using response = bool;
@@ -169,7 +180,7 @@ struct request_message {
   std::variant<get_contracts, get_prices, list_providers, get_provider, get_account, get_permit_terms, list_data_sets,
                get_data_set, get_metadata, get_nonce_use, get_proven_periods, get_piece, list_pieces,
                get_scheduled_removals, get_rail, list_stored_sets, ping, upload_piece, find_piece, add_pieces,
-               remove_pieces, terminate_set, find_data_set, get_set_balance>
+               remove_pieces, terminate_set, find_data_set, get_set_balance, pull_piece>
       body;
 };
 struct response_message {

@@ -40,6 +40,7 @@ void read_as_provider_reply(const std::string& text) {
   if (const auto id = warm::location_id(reply, "https://sp.example", "/pdp/piece/upload/"))
     fuzz::require(!id->empty() && id->find_first_of("/.?#%@") == std::string::npos);
   fuzz::require(has_no_controls(warm::provider_error(reply, true).message));
+  (void)warm::parse_pull_reply({200, {}, text}, cid::v1(codec::raw, hash_code::identity, {}));
   (void)warm::check_found_piece(text, cid::v1(codec::raw, hash_code::identity, {}));
 }
 

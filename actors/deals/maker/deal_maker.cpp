@@ -24,6 +24,7 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
     : service{{.events = kinds(), .parallel = max_parallel_plans, .contents = content_events::per_set}},
       parts{std::move(parts)}, policy{policy} {
   serve(&deal_maker::on_plan_piece);
+  serve(&deal_maker::on_restore_for_upload);
 }
 
 /// Placed pieces are looked at when a renewal comes; all others now. So are

@@ -35,6 +35,8 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
     if (outcome || !is_hosted_here(p))
       co_return outcome;
   }
+  if (can_be_pulled(p))
+    co_return early_outcome{};
   if (!is_ready && (p.plan.wanted > 0 || std::ranges::any_of(p.present, awaits_bytes))) {
     if (restoring.insert(id).second)
       run_detached(id.text(), restore(p.key, p.what));

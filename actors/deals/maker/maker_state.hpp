@@ -13,6 +13,7 @@
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/budgets/upkeep.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/warm/pull_sources.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/pieces/leftovers.hpp"
@@ -110,6 +111,8 @@ private:
   task<plan_outcome> plan_warm(target_plan& p);
   task<warm::copy_plan> request_warm_plan(target_plan& p);
   result<budgets::owner_amounts> rent_kept_free(const target_plan& p);
+  bool can_be_pulled(const target_plan& p);
+  task<nothing> on_restore_for_upload(const request_context& c, const warm::restore_for_upload& q);
 
   // the bytes: maker_bytes.cpp
   task<early_outcome> prepare_piece(target_plan& p);
@@ -189,6 +192,7 @@ private:
   budgets::upkeep_reserve upkeep;
   std::multimap<epoch, promise_key> renewals;
   std::set<cid> restoring;
+  std::set<cid> failed_pulls;              ///< offloaded pieces that must be restored for a waiting warm copy
   std::map<cid, epoch> unrestorable_since; ///< the first of the current series of failed downloads
   std::set<promise_key> waiting_replicas;  ///< lack deals, and are planned again when a replication changes
   std::set<promise_key> blocked_replicas;  ///< those of them that can ask no provider

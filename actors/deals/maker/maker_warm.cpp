@@ -1,6 +1,7 @@
 // What the deal maker does differently for warm copies. The services in actors/warm choose their providers, deliver
 // them and follow them.
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/model/deals/needs.hpp"
 #include "actors/model/providers/select.hpp"
 #include "actors/model/warm/requests.hpp"
 
@@ -16,6 +17,23 @@ result<budgets::owner_amounts> deal_maker::rent_kept_free(const target_plan& p) 
     WEIR_TRY(entry.second, kept_free(p, {budgets::budget_scope::kind::rent, entry.first.value, 0}));
   }
   return amounts;
+}
+
+/// Whether an offloaded piece can stay so, because its missing copies can come from a provider. Copies beyond the
+/// replacements need the file, because they may first move contents to another piece.
+bool deal_maker::can_be_pulled(const target_plan& p) {
+  if (p.what.local || std::ranges::none_of(p.present, awaits_bytes))
+    failed_pulls.erase(p.key.piece);
+  const auto is_download = [](const deal& x) { return !x.is_warm() && awaits_bytes(x); };
+  const auto replacements = p.terms.warm ? budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present)) : 0;
+  return !p.what.local && !failed_pulls.contains(p.key.piece) && p.plan.wanted <= replacements
+         && std::ranges::none_of(p.present, is_download) && warm::has_final_pull_source(p.present);
+}
+
+task<nothing> deal_maker::on_restore_for_upload(const request_context&, const warm::restore_for_upload& q) {
+  failed_pulls.insert(q.piece);
+  mark_piece(q.piece);
+  return nothing{};
 }
 
 task<warm::copy_plan> deal_maker::request_warm_plan(target_plan& p) {

@@ -28,23 +28,6 @@ std::uint64_t number_in_path(const http::request& request, std::string_view name
   return number;
 }
 
-bytes extra_data_of(const json::value& body) {
-  std::string_view text = body["extraData"].text;
-  auto data = from_hex(text.substr(text.starts_with("0x") ? 2 : 0));
-  if (!data)
-    throw pdp_refusal{400, "Invalid extraData format (must be hex encoded)"};
-  return *std::move(data);
-}
-
-eth_address record_keeper_of(const json::value& body) {
-  const auto keeper = ethereum::parse_address(body["recordKeeper"].text);
-  if (!keeper)
-    throw pdp_refusal{400, "recordKeeper address is required"};
-  if (*keeper != contracts::addresses().service)
-    throw pdp_refusal{403, "recordKeeper address not allowed for public service"};
-  return *keeper;
-}
-
 /// Version 2 CIDs. Each piece must be its own single sub-piece.
 std::vector<cid> requested_pieces(const json::value& body) {
   const auto& items = body["pieces"].items;
@@ -91,6 +74,31 @@ json::value flag_or_null(std::optional<bool> flag) {
 
 } // namespace
 
+bytes extra_data_of(const json::value& body) {
+  std::string_view text = body["extraData"].text;
+  auto data = from_hex(text.substr(text.starts_with("0x") ? 2 : 0));
+  if (!data)
+    throw pdp_refusal{400, "Invalid extraData format (must be hex encoded)"};
+  return *std::move(data);
+}
+
+eth_address record_keeper_of(const json::value& body) {
+  const auto keeper = ethereum::parse_address(body["recordKeeper"].text);
+  if (!keeper)
+    throw pdp_refusal{400, "recordKeeper address is required"};
+  if (*keeper != contracts::addresses().service)
+    throw pdp_refusal{403, "recordKeeper address not allowed for public service"};
+  return *keeper;
+}
+
+bytes addition_call(std::uint64_t set, const eth_address& listener, const std::vector<cid>& pieces,
+                    const bytes& extra_data) {
+  std::vector<abi_value> cids;
+  for (const auto& piece : pieces)
+    cids.push_back(abi_value::tuple({abi_value::blob(piece.data())}));
+  return ethereum::abi_call(add_pieces_signature, {set, listener, abi_value::array(cids), abi_value::blob(extra_data)});
+}
+
 void warm_provider::add_data_set_routes() {
   route("POST", "/pdp/data-sets", &warm_provider::create_set);
   route("POST", "/pdp/data-sets/create-and-add", &warm_provider::create_and_add);
@@ -127,8 +135,8 @@ http::response warm_provider::create_set(const http::request&, const json::value
 }
 
 std::string warm_provider::submit_addition(std::uint64_t set, const eth_address& listener, const json::value& body) {
-  std::vector<abi_value> cids;
-  for (const auto& piece : requested_pieces(body)) {
+  const auto pieces = requested_pieces(body);
+  for (const auto& piece : pieces) {
     const auto key = *to_piece_cid_v1(piece);
     const auto size = shelf_.size_of(key);
     if (!size || is("parking"))
@@ -136,11 +144,8 @@ std::string warm_provider::submit_addition(std::uint64_t set, const eth_address&
     if (*size != parse_piece_cid_v2(piece)->payload_size)
       throw pdp_refusal{400, "Failed to process request: raw size mismatch"};
     not_added_.erase(key);
-    cids.push_back(abi_value::tuple({abi_value::blob(piece.data())}));
   }
-  return submit(contracts::addresses().verifier,
-                ethereum::abi_call(add_pieces_signature,
-                                   {set, listener, abi_value::array(cids), abi_value::blob(extra_data_of(body))}));
+  return submit(contracts::addresses().verifier, addition_call(set, listener, pieces, extra_data_of(body)));
 }
 
 http::response warm_provider::create_and_add(const http::request&, const json::value& body) {

@@ -52,6 +52,7 @@ void warm_provider::add_piece_routes() {
   route("GET", "/pdp/ping", &warm_provider::ping);
   route("POST", "/pdp/piece", &warm_provider::announce_piece);
   route("GET", "/pdp/piece", &warm_provider::find_piece);
+  route("POST", "/pdp/piece/pull", &warm_provider::pull_pieces);
   route("GET", "/pdp/piece/{cid}/status", &warm_provider::indexing_status);
   route("POST", "/pdp/piece/uploads", &warm_provider::begin_stream);
   route("POST", "/pdp/piece/uploads/{upload}", &warm_provider::finish_stream);
@@ -99,6 +100,7 @@ void warm_provider::receive_piece(const http::exchange_ptr& x) {
     return x->respond(http::response::text(409, "Data has already been uploaded\n"));
   found->second.received = std::make_shared<incoming_piece>(shelf_.incoming_path(name));
   auto on_data = [this, name](bytes_view data) {
+    traffic_.received += data.size();
     if (auto open = uploads_.find(name); open != uploads_.end()) {
       open->second.received->append(data);
       open->second.touched = loop_.now();
@@ -187,6 +189,8 @@ void warm_provider::serve_piece(const http::exchange_ptr& x) {
   auto file = open_descriptor(shelf_.path_of(key), O_RDONLY);
   if (!file)
     return x->respond(http::response::text(500, "server error getting content\n"));
+  if (x->request().verb == http::method::get && x->request().fields.get("User-Agent") != pull_user_agent)
+    traffic_.served += http::plan_content(x->request(), *size, "application/piece", {}).length;
   if (is("corrupt-retrieval"))
     return send_with_flipped_bit(*x, file->get(), *size);
   http::content piece;

@@ -86,6 +86,9 @@ json::value describe_warm_provider(const contracts::contract_state& state, const
                        {"settings", json::object_of(settings)},
                        {"pieces", provider.shelf().count()},
                        {"uploads", provider.uploads()},
+                       {"bytesReceived", provider.traffic().received},
+                       {"bytesServed", provider.traffic().served},
+                       {"bytesPulled", provider.traffic().pulled},
                        {"offences", provider.offences()},
                        {"blockedRequests", provider.blocked_requests()}});
 }
@@ -182,8 +185,12 @@ status warm_network::start_providers() {
   if (!providers_.back()->url().empty())
     return {};
   WEIR_CHECK(make_folder(folder_));
+  const auto is_provider_url = [this](std::string_view url) {
+    return std::ranges::any_of(providers_, [url](const auto& p) { return url.starts_with(p->url() + "/piece/"); });
+  };
   for (const auto& provider : providers_)
-    WEIR_CHECK(provider->start([this, &holder = *provider](const http::exchange_ptr& x) { serve_blocks_(holder, x); }));
+    WEIR_CHECK(provider->start([this, &holder = *provider](const http::exchange_ptr& x) { serve_blocks_(holder, x); },
+                               is_provider_url));
   return {};
 }
 
@@ -239,8 +246,8 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
     }
     if (!local.contains(key) && !on_chain.contains(key))
       return fail(errc::invalid_argument, "A warm provider has no setting with this name.", key,
-                  "approved, block, corrupt-retrieval, endorsed, hang, lagging, lose-answer, offline, parking, paused, "
-                  "refuse, serve, silent, skip-ids, terminate");
+                  "approved, block, corrupt-retrieval, endorsed, fail-pulls, hang, lagging, lose-answer, no-pulls, "
+                  "offline, parking, paused, refuse, serve, silent, skip-ids, stall-pulls, terminate");
     if (value != "on" && value != "off")
       return fail(errc::invalid_argument, "The value is not valid for this provider setting.", value, "on or off");
     const bool on = value == "on";

@@ -52,13 +52,19 @@ status warm_provider::load_switches() {
   return {};
 }
 
-status warm_provider::start(http::handler serve_blocks) {
+status warm_provider::start(http::handler serve_blocks, url_filter is_provider_url) {
   if (!url_.empty())
     return {};
   WEIR_CHECK(make_folder(folder_));
   WEIR_CHECK(make_folder(folder_ / "held"));
   WEIR_CHECK(shelf_.open());
   WEIR_CHECK(load_switches());
+  is_provider_url_ = std::move(is_provider_url);
+  if (!pull_client_) {
+    http::client_options options;
+    options.user_agent = pull_user_agent;
+    pull_client_ = std::make_unique<http::client>(loop_, std::move(options));
+  }
   routes_ = {};
   add_piece_routes();
   add_data_set_routes();
@@ -95,6 +101,9 @@ void warm_provider::stop() {
   if (server_)
     server_->stop();
   server_.reset();
+  if (pull_client_)
+    pull_client_->stop();
+  pull_client_.reset();
 }
 
 status warm_provider::set(switches changed) {
@@ -138,6 +147,7 @@ http::response warm_provider::blocked_answer() {
 void warm_provider::route(std::string_view verb, std::string_view pattern, json_handler handler) {
   routes_.add(verb, pattern, [this, handler](const http::exchange_ptr& x) {
     x->read_all(max_pdp_body, [this, handler, x](const result<std::string>& text) {
+      traffic_.received += text ? text->size() : 0;
       try {
         const auto body = text && !text->empty() ? json::parse_external(*text) : json::value{};
         if (!text || !body)
@@ -157,7 +167,7 @@ void warm_provider::require_willing() const {
 
 bool warm_provider::expects_addition() const {
   auto recent = [this](loop::milliseconds at) { return loop_.now() - at < addition_wait; };
-  return std::ranges::any_of(not_added_, [&](const auto& row) { return recent(row.second); })
+  return !downloading_.empty() || std::ranges::any_of(not_added_, [&](const auto& row) { return recent(row.second); })
          || std::ranges::any_of(uploads_, [&](const auto& row) { return recent(row.second.touched); });
 }
 

@@ -4,6 +4,7 @@
 #include "adapters/devnet/chain/chain_node.hpp"
 #include "adapters/devnet/warm/offence_throttle.hpp"
 #include "adapters/devnet/warm/piece_shelf.hpp"
+#include "adapters/http/client.hpp"
 #include "adapters/http/router.hpp"
 #include "adapters/http/server.hpp"
 #include "adapters/json/value.hpp"
@@ -25,8 +26,16 @@ public:
   warm_provider(loop::uv_loop& loop, chain_node& node, std::uint64_t id, filecoin::secret_key key,
                 std::filesystem::path folder);
 
-  /// `serve_blocks` answers GET /ipfs/{cid}.
-  status start(http::handler serve_blocks);
+  /// In bytes, since the devnet started.
+  struct traffic_counts {
+    std::uint64_t received = 0; ///< the bodies of its clients' requests
+    std::uint64_t served = 0;   ///< of pieces, except to providers that pull them
+    std::uint64_t pulled = 0;   ///< from other providers
+  };
+  using url_filter = std::function<bool(std::string_view)>;
+
+  /// `serve_blocks` answers GET /ipfs/{cid}. Pulls connect only to the URLs that pass `is_provider_url`.
+  status start(http::handler serve_blocks, url_filter is_provider_url);
   /// From any thread but the loop's.
   void stop();
 
@@ -37,11 +46,12 @@ public:
   status set(switches changed);
   const piece_shelf& shelf() const { return shelf_; }
   std::uint64_t uploads() const { return uploads_done_; }
+  const traffic_counts& traffic() const { return traffic_; }
   std::uint64_t offences() const { return throttle_.total(); }
   std::uint64_t blocked_requests() const { return blocked_requests_; }
   /// Blocks the client, as after too many offences.
   void block(std::int64_t seconds) { throttle_.block_until(throttle_time() + seconds); }
-  /// An upload is under way, or ended a moment ago and its piece has not been added yet.
+  /// An upload or a pull is under way, or ended a moment ago and its piece has not been added yet.
   bool expects_addition() const;
 
   /// Signs and sends a contract call, and returns the transaction's hash. errc::chain_error if it would revert.
@@ -65,6 +75,17 @@ private:
     bool creates = false;
     std::uint64_t set = 0, first_piece = 0, pieces = 0;
   };
+  struct pull_item {
+    cid piece; ///< version 2
+    std::string source;
+    loop::milliseconds created{0};
+    eth_address payer{};
+    std::string state = "pending"; ///< as the API names it
+    unsigned attempts = 0;
+
+    bool is_open() const { return state != "complete" && state != "failed"; }
+  };
+  using pull = std::vector<std::shared_ptr<pull_item>>;
   using json_handler = http::response (warm_provider::*)(const http::request&, const json::value& body);
 
   const contracts::contract_state& state() const { return *node_.chain().state().evm; }
@@ -96,6 +117,14 @@ private:
   http::response ping(const http::request& request, const json::value& body);
   void serve_piece(const http::exchange_ptr& x);
 
+  // pdp_pulls.cpp
+  http::response pull_pieces(const http::request& request, const json::value& body);
+  void validate_pull(const json::value& body, std::uint64_t set) const;
+  /// Tries the addition that the permission is for, as `eth_call` does.
+  pull authorize_pull(const json::value& body, std::uint64_t set) const;
+  std::size_t pieces_over_pull_limit(const pull& added) const;
+  void advance_pull(const std::shared_ptr<pull_item>& item);
+
   // pdp_data_sets.cpp
   void add_data_set_routes();
   /// Whether the provider has seen what the chain did in that epoch.
@@ -121,16 +150,21 @@ private:
   filecoin::secret_key key_;
   std::filesystem::path folder_;
   piece_shelf shelf_;
-  switches switches_{{"serve", true},   {"corrupt-retrieval", false}, {"offline", false}, {"hang", false},
-                     {"refuse", false}, {"lose-answer", false},       {"paused", false},  {"parking", false},
-                     {"lagging", false}};
+  switches switches_{{"serve", true},    {"corrupt-retrieval", false}, {"offline", false},    {"hang", false},
+                     {"refuse", false},  {"lose-answer", false},       {"paused", false},     {"parking", false},
+                     {"lagging", false}, {"no-pulls", false},          {"fail-pulls", false}, {"stall-pulls", false}};
   offence_throttle throttle_;
   std::map<std::string, upload, std::less<>> uploads_;
   std::uint64_t uploads_done_ = 0, blocked_requests_ = 0;
   std::optional<loop::milliseconds> head_noticed_at_ = loop::milliseconds{0}; ///< none: with the next epoch
   std::map<cid, loop::milliseconds> not_added_;                               ///< recent uploads
   std::map<std::uint64_t, std::string> terminations_;                         ///< transaction hashes, by set
-  contracts::shared_state swept_; ///< the state that the shelf was last compared with
+  contracts::shared_state swept_;     ///< the state that the shelf was last compared with
+  std::map<std::string, pull> pulls_; ///< by their idempotency keys
+  std::set<cid> downloading_;
+  url_filter is_provider_url_;
+  std::unique_ptr<http::client> pull_client_;
+  traffic_counts traffic_;
   std::vector<http::exchange_ptr> hung_;
   http::router routes_;
   std::unique_ptr<http::server> server_;
@@ -139,6 +173,14 @@ private:
 
 /// Throws a `pdp_refusal` unless the text is a piece CID of version 2.
 cid require_piece_cid_v2(std::string_view text);
+/// These two throw a `pdp_refusal` if the member of the request is invalid.
+bytes extra_data_of(const json::value& body);
+eth_address record_keeper_of(const json::value& body);
+/// The verifier's `addPieces`. With `set` 0 it creates a set that reports to `listener`.
+bytes addition_call(std::uint64_t set, const eth_address& listener, const std::vector<cid>& pieces,
+                    const bytes& extra_data);
 http::response created_at(const std::string& location);
+
+inline constexpr const char* pull_user_agent = "curio";
 
 } // namespace weir::devnet

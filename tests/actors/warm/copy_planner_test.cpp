@@ -45,6 +45,16 @@ struct warm_copy_planner : warm_fixture {
   }
 };
 
+TEST_F(warm_copy_planner, a_replacement_of_a_recovered_piece_has_the_size_of_its_source) {
+  const auto source = add_copy(1);
+  held.payload_size = held.unpadded_size();
+  const auto made = plan(1, 1);
+  ASSERT_EQ(made.intents.size(), 1U);
+  EXPECT_EQ(made.intents[0].warm.piece, source.warm.piece);
+  EXPECT_EQ(made.intents[0].warm.size, source.warm.size);
+  EXPECT_EQ(made.intents[0].warm.rent, source.warm.rent);
+}
+
 TEST_F(warm_copy_planner, an_open_set_is_preferred_unless_it_has_missed_a_proof) {
   auto set = set_at(3);
   set.pieces = 1;

@@ -300,6 +300,43 @@ TEST_F(devnet_warm, sets_proofs_and_settings_survive_a_restart) {
   EXPECT_EQ(served(id), 200);
 }
 
+TEST_F(devnet_warm, a_pull_needs_a_valid_permission_which_is_its_key) {
+  const auto held = start_with_set();
+  const auto peer = state()["providers"][1]["url"].get<std::string>();
+  const auto piece_of = [](std::size_t size) { return piece_cid_v2(commp_of(bytes(size, 1))); };
+  const auto pull = [&](int set, std::uint64_t nonce, const std::vector<cid>& ids, const std::string& source) {
+    auto pieces = json::array();
+    for (const auto& id : ids)
+      pieces.push_back({{"pieceCid", id.text()}, {"sourceUrl", source + "/piece/" + id.text()}});
+    const auto permission = ethereum::permit_addition(key, at, uint256::of(1), uint256::of(nonce), ids);
+    const json body{{"dataSetId", set}, {"extraData", ethereum::data_text(permission)}, {"pieces", pieces}};
+    return pdp("POST", "/pdp/piece/pull", body.dump());
+  };
+  EXPECT_THAT(pull(1, 2, {held}, peer).body, HasSubstr("extraData validation failed")); // the nonce is used
+  EXPECT_THAT(pull(1, 3, {held}, peer + "/other").body, HasSubstr("HTTPS"));
+  EXPECT_THAT(pull(0, 3, {held}, peer).body, HasSubstr("recordKeeper is required"));
+  EXPECT_THAT(pull(1, 3, {held, held}, peer).body, HasSubstr("duplicate"));
+  EXPECT_EQ(pull(2, 3, {held}, peer).status, 404);
+  EXPECT_THAT(pull(1, 3, {held}, peer).body, HasSubstr("pending"));
+  EXPECT_THAT(pull(1, 3, {held}, peer).body, HasSubstr("complete"));
+  EXPECT_EQ(state()["sets"][0]["additions"], 1);
+
+  set("fail-pulls", "on");
+  EXPECT_EQ(pull(1, 3, {piece_of(200)}, peer).status, 200);
+  set("fail-pulls", "off");
+  EXPECT_THAT(pull(1, 3, {piece_of(200)}, peer).body, HasSubstr("failed"));
+
+  set("stall-pulls", "on");
+  for (std::size_t batch = 0; batch < 3; ++batch) {
+    std::vector<cid> ids;
+    for (std::size_t i = 0; i < 40; ++i)
+      ids.push_back(piece_of(300 + 40 * batch + i));
+    const auto reply = pull(1, 3, ids, peer);
+    EXPECT_EQ(reply.status, batch < 2 ? 200 : 429);
+    EXPECT_EQ(reply.fields.get("Retry-After").value_or(""), batch < 2 ? "" : "120");
+  }
+}
+
 TEST_F(devnet_warm, a_reorganization_takes_a_set_back) {
   start_with_set(1);
   ASSERT_TRUE(net->reorg(1, reverted_messages::return_to_pool).ok());

@@ -160,6 +160,27 @@ TEST_F(warm_provider, a_silent_provider_delays_neither_others_nor_the_shutdown) 
   loop.run([&held] { held.clear(); });
 }
 
+TEST(warm_provider_replies, a_pull_has_the_state_of_its_piece) {
+  const auto piece = piece_cid_v2({{}, 4096, 4000});
+  const auto state_of = [&piece](const std::string& name, const std::string& state) {
+    const auto body = R"({"status":"complete","pieces":[{"pieceCid":")" + name + R"(","status":")" + state + R"("}]})";
+    return parse_pull_reply({200, {}, body}, piece);
+  };
+  EXPECT_EQ(*state_of(piece.text(), "complete"), pull_state::complete);
+  EXPECT_EQ(*state_of(piece.text(), "failed"), pull_state::failed);
+  EXPECT_EQ(*state_of(piece.text(), "retrying"), pull_state::running);
+  EXPECT_EQ(*state_of(piece.text(), "queued"), pull_state::pending);
+  EXPECT_EQ(state_of("another", "complete").error().code, errc::protocol);
+  const auto error_of = [&piece](int status, const char* body) {
+    return parse_pull_reply({status, {}, body}, piece).error().code;
+  };
+  EXPECT_EQ(error_of(200, "<html>"), errc::protocol);
+  EXPECT_EQ(error_of(400, "extraData validation failed"), errc::deal_rejected);
+  EXPECT_EQ(error_of(404, "Data set not found\n"), errc::not_found);
+  EXPECT_EQ(error_of(404, "404 page not found\n"), errc::unsupported);
+  EXPECT_EQ(error_of(405, ""), errc::unsupported);
+}
+
 TEST(warm_provider_replies, a_location_stays_on_the_provider) {
   const auto id_at = [](const std::string& location) {
     http::client_response reply;

@@ -1,0 +1,262 @@
+#include "actors/warm/piece_transfers.hpp"
+
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/warm/pull_sources.hpp"
+#include "actors/warm/local_piece.hpp"
+#include "messages/support/log.hpp"
+#include "storage/blocks/unusable_copy.hpp"
+#include "storage/support/crash_point.hpp"
+
+#include <algorithm>
+
+namespace weir::warm {
+
+namespace {
+
+/// A busy Curio takes ten pieces from one payer, and answers further pulls with a pause of all requests.
+constexpr std::size_t max_pulls_per_set = 8;
+/// The first request can get the stored result of a pull from before a restart, so one source gets two tries.
+constexpr std::size_t min_pull_tries = 2, max_pull_tries = 4;
+/// In multiples of the timeout, which is ten minutes. Curio ends a pull by itself after 40 minutes.
+constexpr int started_pull_timeouts = 4, pull_pause_timeouts = 6;
+constexpr retry_policy pull_polls{.first = std::chrono::milliseconds{50}, .max = std::chrono::seconds{15}};
+constexpr retry_policy pull_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
+
+unix_ms time_after(unix_ms time, std::chrono::milliseconds wait) {
+  return unix_ms{time.value + wait.count()};
+}
+
+} // namespace
+
+const std::shared_ptr<piece_transfers::transfer>& piece_transfers::shared_state_of(const deal& copy) {
+  auto& state = transfers_[copy.uuid];
+  if (!state)
+    state = std::make_shared<transfer>();
+  return state;
+}
+
+bool piece_transfers::may_pull(const address& provider) const {
+  const auto paused = no_pulls_until_.find(provider);
+  return paused == no_pulls_until_.end() || paused->second <= owner_.now();
+}
+
+std::chrono::milliseconds piece_transfers::time_since(unix_ms time) const {
+  return std::chrono::milliseconds{owner_.now().value - time.value};
+}
+
+// A copy waits only for a transfer that is running, and that has its own timeout. So two sets cannot block each other.
+result<transfer_step> piece_transfers::next_step(const deal& copy) {
+  using enum transfer_step::kind;
+  const auto& state = of(copy);
+  if (state.delivered_at != no_epoch)
+    return transfer_step{none};
+  if (state.is_pulling)
+    return transfer_step{wait};
+  if (state.pull_error.code != errc::none)
+    return transfer_step{report};
+  const auto newest = owner_.newest();
+  WEIR_TRY(auto others, deals_of_piece(*newest, copy.piece));
+  std::erase_if(others, [&](const deal& d) { return d.uuid == copy.uuid; });
+  const bool is_pull_planned = has_final_pull_source(others);
+  std::erase_if(others, [&](const deal& d) { return d.warm.piece != copy.warm.piece; });
+  auto sources = pull_sources(others);
+  transfer* running_upload = nullptr;
+  for (const auto& other : others) {
+    const auto found = transfers_.find(other.uuid);
+    if (other.state != deal_state::intended || found == transfers_.end())
+      continue;
+    if (found->second->delivered_at != no_epoch)
+      sources.push_back(other);
+    else if (found->second->is_uploading && !failing_providers_.contains(other.provider))
+      running_upload = found->second.get();
+  }
+  if (may_pull(copy.provider) && state.failed_pulls < std::clamp(sources.size(), min_pull_tries, max_pull_tries)) {
+    if (!sources.empty())
+      return transfer_step{pulling_sets_.count(copy.warm.set) < max_pulls_per_set ? pull : wait,
+                           sources[state.failed_pulls % sources.size()]};
+    if (running_upload != nullptr) {
+      running_upload->waiting_sets.insert(copy.warm.set);
+      return transfer_step{wait};
+    }
+  }
+  WEIR_TRY(const auto p, newest->get<piece>(copy.piece));
+  return transfer_step{!p.value.local && is_pull_planned ? restore : upload};
+}
+
+void piece_transfers::mark_sets_of(const cid& piece) {
+  for (const auto& d : deals_of_piece(*owner_.newest(), piece).value_or({}))
+    if (d.is_warm() && d.state <= deal_state::proposed)
+      owner_.mark(d.warm.set);
+}
+
+// ---- uploads
+
+task<nothing> piece_transfers::upload(std::string url, deal copy) {
+  const auto began_at = owner_.current_epoch();
+  of(copy).is_uploading = true;
+  WEIR_AWAIT_RESULT(const auto uploaded, send_file(url, copy));
+  auto& state = of(copy);
+  state.is_uploading = false;
+  if (uploaded) {
+    crash_point("warm.uploaded");
+    failing_providers_.erase(copy.provider);
+    state.delivered_at = began_at;
+    state.delivery_time = owner_.now();
+    state.was_pulled = false;
+  } else {
+    failing_providers_.insert(copy.provider);
+  }
+  for (const auto& set : std::exchange(state.waiting_sets, {}))
+    owner_.mark(set);
+  co_return uploaded;
+}
+
+task<nothing> piece_transfers::send_file(std::string url, deal copy) {
+  WEIR_AWAIT(const auto claim, owner_.run_blocking(pool_lane::file, [shelf = shelf_, id = copy.piece] {
+    return result<std::shared_ptr<const void>>{shelf->claim(id)};
+  }));
+  WEIR_CO_TRY(const auto p, owner_.newest()->get<piece>(copy.piece));
+  WEIR_CO_TRY(const auto request, make_upload_request(owner_.env(), *shelf_, p.value, copy, url));
+  WEIR_AWAIT_RESULT(const auto uploaded, ask_warm(owner_.self(), chain_, request));
+  if (!uploaded && (uploaded.error().code == errc::deal_rejected || is_damage(uploaded.error()))) {
+    WEIR_AWAIT_CHECK(verify_file(copy, p.value));
+  }
+  co_return uploaded;
+}
+
+/// Tells local damage from a provider's fault. The deal maker has a doubtful file examined before it plans again.
+task<nothing> piece_transfers::verify_file(deal copy, piece p) {
+  auto read = [d = owner_.env(), shelf = shelf_, p] { return is_file_intact(d, *shelf, p); };
+  WEIR_AWAIT_RESULT(const auto intact, owner_.run_blocking(pool_lane::transfer, std::move(read)));
+  of(copy).has_damaged_file = intact && !*intact;
+  if (!intact.value_or(false))
+    shelf_->note_good(p.cid, std::nullopt);
+  if (of(copy).has_damaged_file)
+    co_return fail(errc::corrupt, "The local piece file is damaged, so it was not uploaded.", p.cid.text());
+  co_return nothing{};
+}
+
+void piece_transfers::request_file(const deal& copy) {
+  of(copy).awaits_file_until = time_after(owner_.now(), pull_pause_timeouts * timeout_);
+  owner_.env().directory->notify(restore_for_upload{copy.piece});
+}
+
+bool piece_transfers::awaits_file(const deal& copy) {
+  auto& state = of(copy);
+  if (state.awaits_file_until.value == 0)
+    return false;
+  const auto p = owner_.newest()->get<piece>(copy.piece);
+  const bool is_offloaded = p && !p->value.local && p->value.state != weir::piece_state::retired;
+  if (is_offloaded && owner_.now() < state.awaits_file_until) {
+    owner_.mark_at(copy.warm.set, state.awaits_file_until);
+    return true;
+  }
+  state.awaits_file_until = {};
+  if (is_offloaded)
+    state.failed_pulls = 0;
+  return false;
+}
+
+// ---- pulls
+
+status piece_transfers::start_pull(const deal& copy, const deal& source, add_pieces addition) {
+  WEIR_TRY(const auto holder, owner_.newest()->get<provider>(source.provider));
+  const auto& source_url = holder.value.service_url;
+  pull_job job{copy,
+               shared_state_of(copy),
+               {addition.url, addition.set, copy.warm.piece, source_url, std::move(addition.permission)},
+               source.state == deal_state::intended ? source_url : ""};
+  // Curio answers a permission that it has seen with the result of that pull, whatever the source. The contracts
+  // ignore a word after the end, which makes it a new pull.
+  if (job.state->pulls++ != 0) {
+    std::array<std::uint8_t, 32> salt{};
+    owner_.env().world.random(salt);
+    job.request.permission.insert(job.request.permission.end(), salt.begin(), salt.end());
+  }
+  owner_.run_detached(copy.warm.set, run_pull(std::move(job)));
+  return {};
+}
+
+void piece_transfers::note_lost_pull(const deal& copy) {
+  of(copy).delivered_at = no_epoch;
+  ++of(copy).failed_pulls;
+}
+
+task<nothing> piece_transfers::run_pull(pull_job job) {
+  auto& state = *job.state;
+  state.is_pulling = true;
+  const auto slot = pulling_sets_.insert(job.copy.warm.set);
+  WEIR_AWAIT_RESULT(const auto pulled, await_pull(&job));
+  if (!pulled) {
+    WEIR_AWAIT_RESULT(std::ignore, owner_.delay(pull_retries.delay_after(state.pulls)));
+    state.pull_error = pulled.error();
+  } else if (*pulled) {
+    crash_point("warm.pulled");
+    state.delivered_at = owner_.current_epoch();
+    state.delivery_time = owner_.now();
+    state.was_pulled = true;
+  } else {
+    ++state.failed_pulls;
+  }
+  state.is_pulling = false;
+  pulling_sets_.erase(slot);
+  owner_.mark(job.copy.warm.set);
+  co_return nothing{};
+}
+
+/// Curio does not retry a source that answers 404, as one does until it has stored its upload.
+task<bool> piece_transfers::await_source(const pull_job* job) {
+  const auto began = owner_.now();
+  const find_piece request{job->unconfirmed_source, job->request.piece};
+  for (retry_schedule waits{pull_polls}; !request.url.empty();) {
+    WEIR_AWAIT_RESULT(const auto is_stored, ask_warm(owner_.self(), chain_, request));
+    if (!is_stored || *is_stored || time_since(began) >= timeout_)
+      co_return is_stored.value_or(false);
+    WEIR_AWAIT_CHECK(owner_.delay(waits.next().value_or(pull_polls.max)));
+  }
+  co_return true;
+}
+
+/// Returns false if the pull failed. Curio does not say why, so that counts against neither provider. An error means
+/// that the destination takes nothing at present.
+task<bool> piece_transfers::await_pull(const pull_job* job) {
+  const auto& request = job->request;
+  const auto give_up = [&](const std::string& why, bool for_all_pieces = false) {
+    spdlog::info("piece {}: {} has not pulled it from {}: {}", job->copy.piece.text(), request.url, request.source,
+                 why);
+    if (for_all_pieces)
+      no_pulls_until_[job->copy.provider] = time_after(owner_.now(), pull_pause_timeouts * timeout_);
+    return false;
+  };
+  WEIR_AWAIT(const bool has_source, await_source(job));
+  if (!has_source)
+    co_return give_up("The source does not report the piece as stored.");
+  const auto began = owner_.now();
+  bool has_started = false;
+  for (retry_schedule waits{pull_polls};;) {
+    WEIR_AWAIT_RESULT(const auto answer, ask_warm(owner_.self(), chain_, request));
+    const auto code = answer ? errc::none : answer.error().code;
+    if (code == errc::unsupported || code == errc::deal_rejected)
+      co_return give_up(answer.error().message, code == errc::unsupported);
+    if (code == errc::precondition || code == errc::shutting_down || code == errc::cancelled)
+      co_return answer.error();
+    if (!answer && code != errc::not_found && code != errc::overloaded) { // a new set is noticed late
+      WEIR_AWAIT_CHECK(ask_warm(owner_.self(), chain_, ping{request.url}));
+      co_return give_up(answer.error().message);
+    }
+    crash_point("warm.pulling");
+    const auto progress = answer.value_or(pull_state::pending);
+    if (progress == pull_state::failed)
+      co_return give_up("It reports a failure.");
+    if (progress == pull_state::complete) {
+      WEIR_AWAIT(const bool is_stored, ask_warm(owner_.self(), chain_, find_piece{request.url, request.piece}));
+      co_return is_stored || give_up("It reports success, but does not have the piece.");
+    }
+    has_started = has_started || progress == pull_state::running;
+    if (time_since(began) >= (has_started ? started_pull_timeouts : 1) * timeout_) // a started one may be the source's
+      co_return give_up("The pull has timed out.", !has_started);
+    WEIR_AWAIT_CHECK(owner_.delay(waits.next().value_or(pull_polls.max)));
+  }
+}
+
+} // namespace weir::warm

@@ -1,0 +1,86 @@
+#pragma once
+// Brings the bytes of warm copies to their providers, for the upload service. A provider pulls a piece from another one
+// if it can. Otherwise the node uploads it. Nothing here is stored. See docs/internals/warm-copies.md.
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/warm/warm_service_base.hpp"
+
+#include <map>
+#include <set>
+
+namespace weir::warm {
+
+/// What a copy needs next.
+struct transfer_step {
+  enum class kind : std::uint8_t {
+    none,    ///< its provider has the bytes
+    wait,    ///< a transfer is running, whose end marks the copy's set
+    report,  ///< its pull has ended with an error that an upload would have met too
+    pull,    ///< from `source`
+    upload,  ///< from the local file
+    restore, ///< it must be uploaded, and the piece is offloaded
+  };
+  kind what = kind::none;
+  deal source{};
+};
+
+/// Marks the owner's items, which are the ids of data sets.
+class piece_transfers {
+public:
+  struct transfer {
+    epoch delivered_at = no_epoch; ///< the provider keeps the bytes for two hours from here
+    unix_ms delivery_time{}, awaits_file_until{};
+    bool is_uploading = false, is_pulling = false, was_pulled = false;
+    bool has_damaged_file = false; ///< no upload can succeed
+    unsigned pulls = 0, failed_pulls = 0;
+    error pull_error{errc::none};
+    std::set<std::string> waiting_sets; ///< whose copies pull the piece after this upload
+  };
+
+  piece_transfers(service& owner, chain_actor chain, std::shared_ptr<piece_shelf> shelf, std::chrono::seconds timeout)
+      : owner_{owner}, chain_{std::move(chain)}, shelf_{std::move(shelf)}, timeout_{timeout} {}
+
+  transfer& of(const deal& copy) { return *shared_state_of(copy); }
+  /// A pull that is still running ends without an effect on the copy.
+  void forget(const deal_uuid& copy) { transfers_.erase(copy); }
+  result<transfer_step> next_step(const deal& copy);
+
+  task<nothing> upload(std::string url, deal copy);
+  /// Runs outside the pass. `addition` adds this piece alone, and its permission authorizes the pull.
+  status start_pull(const deal& copy, const deal& source, add_pieces addition);
+  /// The provider has reported a pull as complete, and does not have the piece.
+  void note_lost_pull(const deal& copy);
+
+  /// Asks the deal maker for the file. If that does not come in time, the copy is pulled again.
+  void request_file(const deal& copy);
+  bool awaits_file(const deal& copy);
+  /// Marks the sets in which copies of the piece are waiting.
+  void mark_sets_of(const cid& piece);
+
+private:
+  struct pull_job {
+    deal copy;
+    std::shared_ptr<transfer> state;
+    pull_piece request;
+    std::string unconfirmed_source; ///< the URL of a source that may still be storing its upload
+  };
+
+  const std::shared_ptr<transfer>& shared_state_of(const deal& copy);
+  bool may_pull(const address& provider) const;
+  std::chrono::milliseconds time_since(unix_ms time) const;
+  task<nothing> send_file(std::string url, deal copy);
+  task<nothing> verify_file(deal copy, piece p);
+  task<nothing> run_pull(pull_job job);
+  task<bool> await_source(const pull_job* job);
+  task<bool> await_pull(const pull_job* job);
+
+  service& owner_;
+  chain_actor chain_;
+  std::shared_ptr<piece_shelf> shelf_;
+  std::chrono::milliseconds timeout_;
+  std::map<deal_uuid, std::shared_ptr<transfer>> transfers_;
+  std::map<address, unix_ms> no_pulls_until_; ///< providers that lack the route, or have let a pull stall
+  std::set<address> failing_providers_;       ///< whose last upload failed, so no other copy waits for their next
+  std::multiset<std::string> pulling_sets_;   ///< one entry for each running pull
+};
+
+} // namespace weir::warm
