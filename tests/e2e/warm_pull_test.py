@@ -79,11 +79,9 @@ def a_replacement_does_not_pass_through_the_node(folder: pathlib.Path) -> None:
         check_no_provider_is_blamed(site)
 
 
-def each_failure_of_a_pull_ends_in_an_upload(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0, *WARM) as cluster:
-        site = funded_site(cluster)
-        for number, setting in enumerate(("corrupt-retrieval", "fail-pulls", "no-pulls", "stall-pulls"), 1):
-            site = Site(cluster.members[0].restart().api, site.net)  # it forgets which providers do not pull
+def check_fallbacks(folder: pathlib.Path, *settings: str) -> None:
+    with warm_site(folder) as site:
+        for number, setting in enumerate(settings, 1):
             set_all(site, **{setting: "on"})
             content = site.add(setting)
             site.until(lambda number=number: len(site.rented()) == 2 * number, f"two copies with {setting}", 1)
@@ -91,6 +89,14 @@ def each_failure_of_a_pull_ends_in_an_upload(folder: pathlib.Path) -> None:
             set_all(site, **{setting: "off"})
             site.await_safe(content)
         check_no_provider_is_blamed(site)
+
+
+def a_failed_pull_ends_in_an_upload(folder: pathlib.Path) -> None:
+    check_fallbacks(folder, "corrupt-retrieval", "fail-pulls", "no-pulls")  # after the last one the node stops asking
+
+
+def a_stalled_pull_ends_in_an_upload(folder: pathlib.Path) -> None:
+    check_fallbacks(folder, "stall-pulls")
 
 
 def an_offloaded_piece_is_pulled_from_a_second_source_or_restored(folder: pathlib.Path) -> None:
@@ -151,6 +157,6 @@ def a_kill_during_a_pull_moves_and_adds_the_piece_once(folder: pathlib.Path) -> 
 
 
 if __name__ == "__main__":
-    run_tests([two_copies_cross_the_link_once, a_replacement_does_not_pass_through_the_node, each_failure_of_a_pull_ends_in_an_upload,
-               an_offloaded_piece_is_pulled_from_a_second_source_or_restored, a_destination_that_is_down_is_replaced_without_a_restore,
-               a_kill_during_a_pull_moves_and_adds_the_piece_once])
+    run_tests([two_copies_cross_the_link_once, a_replacement_does_not_pass_through_the_node, a_failed_pull_ends_in_an_upload,
+               a_stalled_pull_ends_in_an_upload, an_offloaded_piece_is_pulled_from_a_second_source_or_restored,
+               a_destination_that_is_down_is_replaced_without_a_restore, a_kill_during_a_pull_moves_and_adds_the_piece_once])
