@@ -39,6 +39,7 @@
 #include "actors/content/local_copy_service.hpp"
 #include "actors/deals/rollup.hpp"
 #include "actors/local_store/local_store.hpp"
+#include "actors/maintenance/disk_service.hpp"
 #include "actors/maintenance/regrouper.hpp"
 
 // Collections
@@ -124,6 +125,10 @@ WEIR_SERVICE(bucket_processor, options.core,
              make_bucket_processor(actors.piece_builder, options.pieces.follow_asks && makes_deals()))
 WEIR_SERVICE(bucket_creator,   options.core,  make_bucket_creator(options.buckets))
 WEIR_SERVICE(bucket_gc,        options.core,  make_bucket_gc(options.buckets))
+
+// The disk
+WEIR_SERVICE(disk_space, parts.free_disk,
+             make_disk_service(shelf, disk_settings(), [link = meter] { return link->measured_rate(); }))
 
 // Accounts and credentials
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))

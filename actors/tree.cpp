@@ -61,6 +61,8 @@ public:
 
   tree start() {
     store_ = clustered() ? parts.store : cluster::guard_payments(system, parts.store, parts.records);
+    if (parts.free_disk)
+      connect_disk_account(env(), shelf, disk_settings(), parts.free_disk);
     ledger->hold_again(*parts.records->snapshot());
     const auto pinned = clustered() ? restore_member_pins(*parts.records, *ledger, parts.pieces.parent_path() / "pins",
                                                           parts.cluster->self)
@@ -244,6 +246,11 @@ private:
             .directory = actors.directory,
             .archive = actors.archive,
             .held = actors.held};
+  }
+
+  disk_policy disk_settings() const {
+    return {options.api && makes_deals() ? options.keep_free : 0, options.core ? options.buckets.threshold : 0,
+            options.deals, options.pieces, options.limits};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {

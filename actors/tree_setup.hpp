@@ -39,6 +39,7 @@ struct tree_options {
   bool core = true; ///< role: buckets, pieces, deals
   content_options contents;
   scrub_options scrubs;
+  std::uint64_t keep_free = 0; ///< bytes of the disk, for which safe data is offloaded; 0: none is
   bucket_policy buckets;
   piece_options pieces;
   deal_policy deals;
@@ -79,6 +80,7 @@ struct tree_parts {
   std::shared_ptr<cluster::cluster_context> cluster; ///< null on a node that is alone
   std::shared_ptr<const dataset_backends> datasets;  ///< null: data sets are only prepared and read
   std::shared_ptr<ipfs::peer_retrievals> retrievals; ///< null: peers get only local blocks
+  std::function<std::uint64_t()> free_disk;          ///< see `disk_sources::free_bytes`; null: the disk has no limit
 };
 
 tree spawn_tree(caf::actor_system& system, tree_parts parts, tree_options options = {});

@@ -1,6 +1,7 @@
 #include "actors/collections/multipart_store.hpp"
 
 #include "actors/collections/entries.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/contents/content_versions.hpp"
@@ -78,7 +79,15 @@ unix_ms expiry_of_upload(const records::reader& state, const multipart_upload& u
   return by_rule ? std::min(idle, by_rule->time) : idle;
 }
 
+disk_room& multipart_store::disk_room_of(const std::string& upload) {
+  auto& room = disk_rooms_[upload];
+  if (!room)
+    room = std::make_shared<disk_room>(ledger_->disk(), disk_use::parts);
+  return *room;
+}
+
 void multipart_store::reserve(const multipart_upload& upload, const owner_id& owner) {
+  disk_room_of(upload.id).restore(upload.size);
   reservations_.try_emplace(upload.id, records_, owner, content_id{}).first->second.restore_parts(upload.size);
 }
 
@@ -138,6 +147,7 @@ status multipart_store::add_part(const multipart_upload& upload, const multipart
     }
     current.size += part.size;
     auto& reserved = reservations_.try_emplace(upload.id, records_, room.owner(), content_id{}).first->second;
+    WEIR_CHECK(disk_room_of(upload.id).grow_to(current.size));
     WEIR_CHECK(reserved.resize_parts(current.size, freed, room));
     if (!replaced.value.empty())
       WEIR_CHECK(ledger_->start_upload(replaced));
@@ -186,6 +196,7 @@ status multipart_store::discard(const multipart_upload& upload) {
   {
     const std::lock_guard guard{mutex_};
     reservations_.erase(upload.id);
+    disk_rooms_.erase(upload.id);
   }
   crash_point("multipart.rows_deleted");
   for (const auto& part : *parts)

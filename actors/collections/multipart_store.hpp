@@ -10,6 +10,10 @@
 #include <mutex>
 #include <set>
 
+namespace weir {
+class disk_room;
+}
+
 namespace weir::collections {
 
 inline constexpr std::uint32_t max_parts = 10'000;
@@ -44,7 +48,8 @@ public:
   /// errc::not_found without the collection; errc::too_large beyond `accounts::max_multipart_uploads`.
   status begin(const multipart_upload& upload);
   /// Takes over the part's blocks, which are durable, and releases those of a part with the same number.
-  /// The upload also takes over `room`, the reservation of the part. errc::disk_full beyond the quota.
+  /// The upload also takes over `room`, the reservation of the part. errc::disk_full beyond the quota, and the
+  /// errors of the disk account if the parts together could not be packed.
   status add_part(const multipart_upload& upload, const multipart_part& part, accounts::reservation& room);
 
   /// Reserves the upload for the caller: its parts stay as they are until `unlock` or `discard`. errc::conflict when
@@ -65,6 +70,7 @@ public:
 private:
   result<multipart_upload> get_unlocked(const multipart_upload& upload) const;
   status release(const content_id& holder);
+  disk_room& disk_room_of(const std::string& upload);
   void reserve(const multipart_upload& upload, const owner_id& owner);
 
   std::shared_ptr<records::record_store> records_;
@@ -72,7 +78,8 @@ private:
   std::mutex begin_mutex_; ///< makes counting and adding an upload one step
   std::mutex mutex_;
   std::set<std::string> locked_;
-  std::map<std::string, accounts::reservation> reservations_; ///< by the id of the upload
+  std::map<std::string, accounts::reservation> reservations_;    ///< by the id of the upload
+  std::map<std::string, std::shared_ptr<disk_room>> disk_rooms_; ///< the same
 };
 
 } // namespace weir::collections

@@ -33,17 +33,22 @@ struct object_store_state {
     caf::typed_response_promise<object_outcomes> answer;
     owner_id owner;
     std::size_t objects = 0, places = 0;
+    std::shared_ptr<disk_room> room;
   };
 
   caf::result<object_outcomes> put(std::vector<put_small_object> objects) {
     if (objects.empty())
       return object_outcomes{};
     const auto owner = objects.front().object.owner;
-    const auto places = take_places(owner, objects);
+    std::uint64_t size = 0;
+    for (const auto& each : objects)
+      size += each.data->size() + disk_account::file_overhead;
+    const auto room = services.ledger->disk().reserve(disk_use::upload, size);
+    const auto places = room ? take_places(owner, objects) : room.error();
     if (!places)
       return to_caf(places.error());
     auto answer = self->make_response_promise<object_outcomes>();
-    requests.push_back({answer, owner, objects.size(), *places});
+    requests.push_back({answer, owner, objects.size(), *places, *room});
     concurrent = std::max(concurrent, ++unanswered);
     std::ranges::move(objects, std::back_inserter(waiting));
     services.d.health().set_queued(waiting.size());
@@ -154,6 +159,7 @@ struct object_store_state {
     unanswered -= taken.size();
     auto next = std::make_move_iterator(all.entries.begin());
     for (auto& request : taken) {
+      request.room.reset();
       all_places -= request.places;
       places_of[request.owner] -= request.places;
       if (places_of[request.owner] == 0)

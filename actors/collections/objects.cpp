@@ -4,6 +4,7 @@
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/put_many.hpp"
 #include "actors/content/changes.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/collections/append_only.hpp"
@@ -121,6 +122,8 @@ task<multipart_view> on_begin_multipart(const request_context& c, const begin_mu
     co_return not_in_this_role<content_actor>();
   WEIR_CO_CHECK(check_may_write(c.who, *c.newest(), into.id));
   WEIR_CO_TRY(const auto object, prepare_object(c.env().records(), into, q.path, q.headers(q.path), {}, 0));
+  if (q.size != 0)
+    WEIR_AWAIT_CHECK(owner.ask(check_upload_room{q.size}));
   const auto now = c.now();
   const multipart_upload upload{
       into.id, q.path, std::to_string(now.value) + "-" + c.env().world.uuid(), now, now, 0, object.entry.headers};

@@ -236,6 +236,7 @@ void remove_many_request::describe(schema::builder& f) {
 void begin_multipart_request::describe(schema::builder& f) {
   entry_request::describe(f);
   object_metadata::describe(f);
+  f("size", size, "The size of the whole file, if it is known. The request fails if the disk has no room for it.");
 }
 
 void multipart_request::describe(schema::builder& f) {

@@ -217,6 +217,7 @@ struct remove_many_request : collection_request {
 
 struct begin_multipart_request : entry_request, object_metadata {
   using response = multipart_view;
+  std::uint64_t size = 0;
   void describe(schema::builder& f);
 };
 

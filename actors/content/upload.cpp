@@ -100,7 +100,15 @@ content make_content(const content_id& id, const open_upload& settings, const up
 
 upload_session::upload_session(block_ledger& ledger, content_id id, accounts::reservation& room, upload_limits limits)
     : ledger_{ledger}, id_{std::move(id)}, limits_{limits}, sink_{ledger, id_, limits.pack_after},
-      reserved_{sink_, room}, tree_{reserved_} {}
+      reserved_{sink_, room}, disk_{ledger.disk(), disk_use::upload}, tree_{reserved_} {}
+
+status upload_session::take_room(std::uint64_t added, bool is_referred) {
+  disk_.set_written(sink_.size());
+  auto taken = is_referred ? disk_.grow_by_reference_to(size_ + added) : disk_.grow_to(size_ + added);
+  if (!taken && !is_disk_wait(taken.error()))
+    fits_ = taken;
+  return taken;
+}
 
 result<std::vector<uploaded>> upload_session::import_small(block_ledger& ledger, std::span<const content_id> ids,
                                                            std::span<const bytes_view> files) {
@@ -169,6 +177,9 @@ status upload_session::write(std::uint32_t file, const chunk& data) {
     return fail(errc::too_large, "The content is too large.", {}, std::to_string(limits_.size));
   if (size == 0)
     return {};
+  if (entry->has_room)
+    entry->has_room = take_room(size);
+  WEIR_CHECK(entry->has_room);
   size_ += size;
   entry->size += size;
   return entry->car ? entry->car->feed(*data) : entry->chunks->write(data);
@@ -213,6 +224,10 @@ result<imported_file> upload_session::close_car(car_intake& car) {
 
 result<imported_file> upload_session::close(std::uint32_t file) {
   WEIR_TRY(auto* entry, find(file));
+  if (const auto has_room = entry->has_room; !has_room) {
+    forget(file);
+    return has_room.error();
+  }
   if (entry->car) {
     auto taken = close_car(*entry->car);
     taken ? void(open_.erase(file)) : forget(file);
@@ -241,6 +256,7 @@ result<referred_file> upload_session::refer(const std::string& path, const std::
   WEIR_TRY(auto source, steady_file::open_itself(file));
   if (source.size() > limits_.size - size_)
     return fail(errc::too_large, "The content is too large.", file, std::to_string(limits_.size));
+  WEIR_CHECK(take_room(source.size(), true));
   WEIR_TRY(auto ticket, open(path));
   WEIR_TRY(auto* entry, find(ticket.file));
   entry->referred = std::make_shared<steady_file>(std::move(source));
@@ -305,6 +321,7 @@ status upload_session::add(const add_batch& batch) {
   WEIR_TRY(auto parts, split(batch));
   if (size_ + batch.data->size() > limits_.size)
     return fail(errc::too_large, "The content is too large.", {}, std::to_string(limits_.size));
+  WEIR_CHECK(take_room(batch.data->size()));
   const bool left_over_before = std::exchange(left_over_, true); // unless all find their place
   std::vector<unixfs::child> leaves;
   WEIR_CHECK((unixfs::node_writer{reserved_, unixfs::unixfs_v1_2025()}.put_leaves(parts, leaves)));

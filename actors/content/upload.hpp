@@ -3,6 +3,7 @@
 // so its callers are actors with a thread of their own. Memory: one chunk and the open nodes for each open file, and
 // what waits to be hashed (chunk_queue.hpp). A restart releases the blocks of the ledger's unfinished uploads.
 #include "actors/content/chunk_queue.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/holdings/reserved_sink.hpp"
 #include "messages/actors/content.hpp"
@@ -64,8 +65,9 @@ public:
   /// Takes back what was written.
   status drop();
 
-  /// The error of the owner's quota, once it has refused a block.
-  const status& admitted() const { return reserved_.admitted(); }
+  /// The error of the owner's quota or of a disk that stays full, once it has refused data. A file that has to wait for
+  /// room (disk_wait.hpp) only fails, and can be sent again.
+  const status& admitted() const { return fits_ ? reserved_.admitted() : fits_; }
 
 private:
   struct open_file_entry {
@@ -76,7 +78,9 @@ private:
     std::uint64_t size = 0;                  ///< bytes that came
     std::shared_ptr<steady_file> referred{}; ///< where they stay
     std::string referred_name{};
+    status has_room{}; ///< a file that has lost a chunk takes no more
   };
+  status take_room(std::uint64_t added, bool is_referred = false);
   status append_node(unixfs::file_importer& importer, const cid& id, std::uint64_t& left);
   result<imported_file> close_car(car_intake& car);
   result<referred_file> read_referred(std::uint32_t file, open_file_entry& entry);
@@ -93,6 +97,8 @@ private:
   upload_limits limits_;
   held_sink sink_;
   accounts::reserved_sink reserved_; ///< in front of `sink_`
+  disk_room disk_;
+  status fits_;
   unixfs::directory_builder tree_;
   std::map<std::uint32_t, open_file_entry> open_;
   std::optional<unixfs::imported> only_file_; ///< the content is one file

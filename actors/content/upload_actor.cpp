@@ -26,8 +26,8 @@ struct upload_state {
     return f.more == 0 ? session->refer(f.path, f.file) : session->refer_more(f.more);
   }
 
-  /// An upload that the quota has refused gives its blocks and its reservation back at once, and answers every later
-  /// request with that error.
+  /// An upload that the quota or a full disk has refused gives its blocks and its reservation back at once, and answers
+  /// every later request with that error.
   template <class Step>
   auto admitted(const Step& step) -> decltype(step()) {
     if (!refusal)

@@ -3,6 +3,7 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
@@ -166,6 +167,7 @@ status regenerate_from_source(const cid& manifest, generation_options options, c
 
 status regenerate_car(const task_environment& env, const piece& p, const interruption& check) {
   const auto claim = env.shelf->claim(p.cid);
+  WEIR_TRY(const auto room, env.shelf->ledger().disk().reserve(disk_use::repair, p.payload_size));
   WEIR_TRY(const auto owners, owners_of_car(*env.d.look(), p.cid));
   status made = fail(errc::not_found, "No data set has a source for this CAR.", p.cid.text());
   for (std::size_t i = 0; i < owners.size() && !made; ++i)

@@ -3,6 +3,7 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/member_copies/member_reads.hpp"
@@ -159,6 +160,7 @@ struct car_supplier {
   }
 
   status produce_from_any(const piece& p, const fs::path& to, bool only_sources = false) {
+    WEIR_TRY(const auto room, shelf->ledger().disk().reserve(disk_use::copy, p.payload_size, {to}));
     WEIR_TRY(const auto marks, sources_of_piece(*d.look(), p.cid));
     status made = fail(errc::not_found, "The CAR is not stored on this node.", p.cid.text());
     if (d.cluster && !only_sources)

@@ -4,6 +4,7 @@
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
@@ -227,6 +228,8 @@ result<build_transaction> task_runner::generate() {
     return check();
   };
   const auto file = unfinished_car_path(*env_.shelf);
+  const auto expected = task_.planned.bytes + task_.planned.files * disk_account::file_overhead;
+  WEIR_TRY(const auto room, env_.shelf->ledger().disk().reserve(disk_use::copy, expected, {file}));
   WEIR_TRY(const auto remote, open_source());
   WEIR_TRY(auto output,
            generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));

@@ -66,6 +66,7 @@ status fetched_blocks::append(const cid& id, bytes_view block) {
 
 status fetched_blocks::write(const cid& id, bytes_view block) {
   const std::lock_guard lock{mutex_};
+  WEIR_CHECK(ledger_.disk().admit(use_, block.size()));
   return append(id, block);
 }
 

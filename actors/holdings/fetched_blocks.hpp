@@ -3,6 +3,7 @@
 //
 // A local block that the fetch reads is held and written like a fetched one, which keeps a concurrent removal from
 // taking it.
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 
@@ -24,9 +25,9 @@ public:
                     const std::shared_ptr<fetched_blocks>& into, const dag_fetcher::completion& done);
 
   fetched_blocks(const records::record_store& store, block_ledger& ledger, content_id holder,
-                 std::unique_ptr<block_source> local, size_check reserve = {})
-      : store_{store}, ledger_{ledger}, holder_{std::move(holder)}, local_{std::move(local)}, reserve_{
-                                                                                                  std::move(reserve)} {}
+                 std::unique_ptr<block_source> local, size_check reserve = {}, disk_use use = disk_use::copy)
+      : store_{store}, ledger_{ledger}, holder_{std::move(holder)}, local_{std::move(local)},
+        reserve_{std::move(reserve)}, use_{use} {}
 
 private:
   static void attach(dag_request& request, const std::shared_ptr<fetched_blocks>& blocks);
@@ -44,6 +45,7 @@ private:
   std::mutex mutex_; ///< guards the members that follow
   std::unique_ptr<block_source> local_;
   size_check reserve_;
+  disk_use use_;
   std::unique_ptr<held_sink> sink_;
   status failure_; ///< of the first write that failed
   bool is_large_ = false;

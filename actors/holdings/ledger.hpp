@@ -20,6 +20,10 @@
 
 namespace weir {
 
+class disk_account;
+/// See disk_account.hpp.
+std::shared_ptr<disk_account> make_disk_account();
+
 struct kept_blocks {
   std::uint64_t blocks = 0, bytes = 0;
 };
@@ -95,6 +99,7 @@ public:
   void hold_again(const records::reader& state);
 
   block_store& blocks() { return *blocks_; }
+  disk_account& disk() { return *disk_; }
 
 private:
   result<std::vector<std::string>> some_held(const content_id& holder, std::size_t limit,
@@ -113,6 +118,7 @@ private:
 
   std::shared_ptr<records::record_store> records_;
   std::shared_ptr<block_store> blocks_;
+  std::shared_ptr<disk_account> disk_ = make_disk_account();
   std::mutex mutex_, next_turn_;
   std::function<void()> released_;
   status complete_; ///< of `hold_again`: a missing row means that nobody needs the block

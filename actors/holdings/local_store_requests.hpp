@@ -9,13 +9,30 @@ namespace service_ids {
 inline constexpr service_id local_store{"local_store"};
 }
 
-/// Ends when the piece's file is on this node and intact. It comes from a member or a provider if it must.
-/// errc::unreachable if none could give it.
+/// The place of a repair or a renewal in the queue of fetches. The smaller one goes first.
+struct deal_urgency {
+  std::int64_t deadline = INT64_MAX; ///< of a renewal: the epoch at which the piece's last deal ends
+  std::uint32_t copies = 0;          ///< that providers still have
+
+  friend auto operator<=>(const deal_urgency&, const deal_urgency&) = default;
+};
+
+/// Ends when the piece's file is on this node and intact. It comes from a member or a provider if it must, and waits
+/// for room on the disk (fetch_queue.hpp). errc::unreachable if none could give it.
 struct restore_piece {
   static constexpr auto service = service_ids::local_store;
   static constexpr std::chrono::hours timeout{48};
   using response = nothing;
   cid piece;
+  std::optional<deal_urgency> for_deals{}; ///< set if it is needed only until it has new copies
+  bool is_replica = false;                 ///< the cluster has allocated it to this member
+};
+
+/// Asks the disk account whether a file of this size can be uploaded now. It reserves nothing.
+struct check_upload_room {
+  static constexpr auto service = service_ids::local_store;
+  using response = nothing;
+  std::uint64_t size = 0;
 };
 
 /// Ends when all blocks of a content or a pin are on this node. An empty owner is the node.

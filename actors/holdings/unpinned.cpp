@@ -1,5 +1,6 @@
 #include "actors/holdings/unpinned.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/unpinned_usage.hpp"
 #include "actors/model/accounts/limits.hpp"
@@ -92,6 +93,7 @@ unpinned_sink::~unpinned_sink() {
 }
 
 status unpinned_sink::write(const cid& id, bytes_view block) {
+  WEIR_CHECK(ledger_->disk().admit(disk_use::copy, block.size()));
   WEIR_CHECK(admit_unpinned(*records_, holder_, id, block.size(), max_bytes_));
   return sink_.put(id, block);
 }

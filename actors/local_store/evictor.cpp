@@ -1,6 +1,7 @@
 #include "actors/local_store/evictor.hpp"
 
 #include "actors/content/local_copy_changes.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/held_contents.hpp"
@@ -238,11 +239,13 @@ task<nothing> evictor::pass_over_piece(cid id) {
   const auto retry = [to = caf::actor_cast<caf::weak_actor_ptr>(parts_.owner.self()->address()), id] {
     send_if_alive(to, release_request{id});
   };
+  auto policy = policy_;
+  policy.renew_before = std::max(policy.renew_before, parts_.shelf->ledger().disk().renewal_lead());
   const auto pass =
       std::make_shared<piece_eviction>(piece_eviction{env(),
                                                       parts_.shelf,
                                                       {env().commits.records, parts_.shelf, env().cluster},
-                                                      policy_,
+                                                      policy,
                                                       id,
                                                       forced_pieces_.contains(id),
                                                       retry,

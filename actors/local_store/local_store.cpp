@@ -20,6 +20,7 @@ public:
     serve(&store_service::on_damaged_block);
     serve(&store_service::on_damaged_piece);
     serve(&store_service::on_release);
+    serve(&store_service::on_check_upload_room);
   }
 
 private:
@@ -30,7 +31,11 @@ private:
   }
 
   task<nothing> on_restore_piece(const request_context& /* c */, const restore_piece& request) {
-    return pieces_.restore(request.piece);
+    return pieces_.restore(request);
+  }
+
+  task<nothing> on_check_upload_room(const request_context& /* c */, const check_upload_room& request) {
+    return to_result(parts_.shelf->ledger().disk().check_upload(request.size));
   }
 
   task<content> on_restore_content(const request_context& /* c */, const restore_local_content& request) {
@@ -80,10 +85,18 @@ private:
       evictor_.on_event(e);
   }
 
-  void on_tick(epoch now) override { evictor_.on_tick(now); }
+  void on_tick(epoch now) override {
+    evictor_.on_tick(now);
+    if (now >= next_pruning_) {
+      next_pruning_ = now + epochs_per_day;
+      pieces_.queue().prune_downloads();
+    }
+  }
 
   task<nothing> reconcile(const std::string& key) override {
-    return block_repairer::takes(key) ? blocks_.reconcile(key) : evictor_.reconcile(key);
+    WEIR_AWAIT_RESULT(auto outcome, block_repairer::takes(key) ? blocks_.reconcile(key) : evictor_.reconcile(key));
+    pieces_.queue().wake(); // the pass may have deleted a file
+    co_return outcome;
   }
 
   store_parts parts_;
@@ -93,6 +106,7 @@ private:
   evictor evictor_;
   scrub scrub_{parts_, blocks_, pieces_};
   scrub_options scrubs_;
+  epoch next_pruning_ = no_epoch;
 };
 
 } // namespace local_store

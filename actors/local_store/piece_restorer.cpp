@@ -51,11 +51,15 @@ bool is_own_failure(const error& e, const piece& p) {
 
 } // namespace
 
-task<nothing> piece_restorer::restore(const cid& id) {
+task<nothing> piece_restorer::restore(const restore_piece& request) {
+  const auto id = request.piece;
+  queue_.want(request);
   const auto [entry, is_new] = waiting_.try_emplace(id);
   auto done = entry->second.emplace_back().get_task();
   if (is_new)
     run(id).then([this, id](const result<nothing>& outcome) {
+      queue_.release(id, !outcome && outcome.error().code != errc::disk_full);
+      queue_.forget(id);
       const auto callers = waiting_.extract(id);
       for (const auto& caller : callers.mapped())
         caller(outcome);
@@ -67,8 +71,8 @@ task<nothing> piece_restorer::run(cid id) {
   WEIR_CO_TRY(const auto p, parts_.newest()->get<piece>(id));
   WEIR_AWAIT(auto claim, parts_.claim(id));
   attempt x{p.value, {std::move(claim)}};
-  WEIR_CO_TRY(const auto providers, sources_of(*parts_.newest(), id));
-  const auto members = other_holders_of(parts_.env(), id);
+  WEIR_CO_TRY(auto providers, sources_of(*parts_.newest(), id));
+  auto members = other_holders_of(parts_.env(), id);
   const bool is_lost = !parts_.shelf->has_whole(x.what);
   bool is_here = false;
   if (is_lost) {
@@ -79,10 +83,16 @@ task<nothing> piece_restorer::run(cid id) {
   } else {
     WEIR_AWAIT(is_here, verify_local_file(x));
   }
+  if (!is_here && !(members.empty() && providers.empty())) {
+    WEIR_AWAIT_CHECK(queue_.acquire(x.what));
+    WEIR_CO_TRY(providers, sources_of(*parts_.newest(), id)); // the wait can take days
+    members = other_holders_of(parts_.env(), id);
+  }
   for (auto member = members.begin(); !is_here && member != members.end(); ++member) {
     WEIR_AWAIT(is_here, copy_from_member(x, *member));
   }
   if (!is_here && is_lost && providers.empty()) {
+    queue_.release(id, false); // the former pieces ask for their own room
     // A follower that cannot reach the holders leaves the decision to repack the contents to the leader.
     WEIR_AWAIT(const bool may_salvage, members.empty() ? task<bool>{true} : is_leader());
     if (may_salvage) {

@@ -2,6 +2,7 @@
 // Makes a piece's file present and intact. It takes the first of these that verifies: the local file, a member's file,
 // a provider's download. A damaged file is replaced only by a verified one. A partial download is resumed after a
 // restart, and the records change last.
+#include "actors/local_store/fetch_queue.hpp"
 #include "actors/local_store/losses.hpp"
 #include "actors/local_store/piece_verifier.hpp"
 
@@ -13,7 +14,10 @@ public:
 
   /// The file is a pack of the block store after a success. Calls for one piece share their work.
   /// errc::unreachable if no source could give it.
-  task<nothing> restore(const cid& id);
+  task<nothing> restore(const restore_piece& request);
+  task<nothing> restore(const cid& id) { return restore(restore_piece{id}); }
+
+  fetch_queue& queue() { return queue_; }
 
 private:
   struct attempt {
@@ -35,6 +39,7 @@ private:
 
   const store_parts& parts_;
   piece_verifier verifier_{parts_};
+  fetch_queue queue_{parts_};
   std::map<cid, std::vector<task_promise<nothing>>> waiting_;
 };
 

@@ -55,8 +55,8 @@ status temporary_blocks::open() {
 status temporary_blocks::copy(const cid& root, const std::vector<member>& sources, const std::stop_token& stop,
                               const std::shared_ptr<std::atomic<std::uint64_t>>& progress) {
   WEIR_CHECK(open());
-  const auto blocks = std::make_shared<fetched_blocks>(d_.records(), ledger_, holder_,
-                                                       std::make_unique<rehashed_blocks>(ledger_.blocks()));
+  const auto blocks = std::make_shared<fetched_blocks>(
+      d_.records(), ledger_, holder_, std::make_unique<rehashed_blocks>(ledger_.blocks()), nullptr, use_);
   dag_request request{.root = root, .origins = origins_of(sources), .by_operator = true};
   request.origins_only = true;
   if (progress)

@@ -1,5 +1,6 @@
 #pragma once
 // Copies the DAGs of contents from other members. The calls block.
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/ledger.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/support/domain.hpp"
@@ -9,7 +10,9 @@ namespace weir::cluster {
 /// Blocks that stay on this member while the object lives. After a crash, the next start releases them.
 class temporary_blocks {
 public:
-  temporary_blocks(const domain& d, block_ledger& ledger) : d_{d}, ledger_{ledger} {}
+  /// A packing borrows its blocks here, so by default they may take the room that is kept for it.
+  temporary_blocks(const domain& d, block_ledger& ledger, disk_use use = disk_use::packing)
+      : d_{d}, ledger_{ledger}, use_{use} {}
   temporary_blocks(const temporary_blocks&) = delete;
   temporary_blocks& operator=(const temporary_blocks&) = delete;
   ~temporary_blocks();
@@ -33,6 +36,7 @@ private:
 
   const domain& d_;
   block_ledger& ledger_;
+  disk_use use_;
   content_id holder_; ///< empty until the first copy
 };
 

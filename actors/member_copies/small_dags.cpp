@@ -1,5 +1,6 @@
 #include "actors/member_copies/small_dags.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -76,9 +77,13 @@ public:
     return walked.ok();
   }
 
-  status store(block_ledger& ledger) const {
+  status store(block_ledger& ledger, disk_use use) const {
     if (holdings_.empty())
       return {};
+    std::uint64_t size = 0;
+    for (const auto& [id, block] : blocks_)
+      size += block.size();
+    WEIR_CHECK(ledger.disk().admit(use, size));
     WEIR_CHECK(ledger.hold_all(holdings_));
     const auto writer = ledger.blocks().writer();
     for (const auto& held : holdings_)
@@ -126,7 +131,7 @@ result<std::vector<const content*>> copy_small_dags(const domain& d, block_ledge
     if (!wanted.empty() && is_responsive(*d.cluster, source.id) && received.ask(d, source.id, wanted))
       std::erase_if(wanted,
                     [&](const content* c) { return received.take(c->cid, holder.value.empty() ? c->id : holder); });
-  WEIR_CHECK(received.store(ledger));
+  WEIR_CHECK(received.store(ledger, holder.value.empty() ? disk_use::copy : disk_use::packing));
   return wanted;
 }
 

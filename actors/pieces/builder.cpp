@@ -1,5 +1,6 @@
 #include "actors/pieces/builder.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/member_copies/dag_copy.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/by_copies.hpp"
@@ -33,6 +34,9 @@ namespace {
 constexpr std::size_t blocks_together = 64;
 constexpr std::uint64_t bytes_together = 16 << 20;
 
+/// How far a packing may reach into the room that is set aside for the records.
+constexpr std::uint64_t packing_allowance = 1 << 20, packing_allowance_per_content = 1 << 10;
+
 /// What a content contributes to the record of its piece.
 struct packing_settings {
   owner_id owner;
@@ -55,6 +59,13 @@ bool is_one_leaf(const cid& root) {
 
 content_blocks unmeasured_leaf(const content& c) {
   return {c.id, c.cid, {{c.cid, c.dag_size}}, c.owner};
+}
+
+std::uint64_t payload_size_of(const planned_piece& plan) {
+  std::uint64_t size = 0;
+  for (const auto& segment : plan)
+    size += segment.car_size;
+  return size;
 }
 
 /// A block is not here, or not what it was.
@@ -322,12 +333,26 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
   work.out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
   if (!work.out.refused.empty())
     return std::move(work.out);
+  std::vector<planned_piece> plans;
   for (auto& together : work.split_by_copies(std::move(contents))) {
     WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
-    work.end_phase();
-    for (auto& p : plan)
-      if (const auto packed = encrypt ? pack_encrypted(std::move(p), work) : pack_piece(std::move(p), work); !packed)
-        return blame(work, packed.error());
+    std::ranges::move(plan, std::back_inserter(plans));
+  }
+  work.end_phase();
+  std::uint64_t total = 0;
+  for (const auto& p : plans)
+    total += payload_size_of(p);
+  // The records of the contents have grown since they were admitted, and so has the room that is set aside for them.
+  total -= std::min(total, packing_allowance + work.settings.size() * packing_allowance_per_content);
+  WEIR_TRY(const auto room,
+           shelf_.ledger().disk().reserve(disk_use::packing, total, {shelf_.unfinished(order.bucket)}));
+  work.out.claims.push_back(room); // until the pieces are recorded
+  std::uint64_t written = 0;
+  for (auto& p : plans) {
+    written += payload_size_of(p);
+    if (const auto packed = encrypt ? pack_encrypted(std::move(p), work) : pack_piece(std::move(p), work); !packed)
+      return blame(work, packed.error());
+    room->set_written(written);
   }
   crash_point("piece.before_record");
   return std::move(work.out);

@@ -49,6 +49,11 @@ public:
 
   /// Adds a measurement of the rate of all transfers together, in bytes a second.
   void add_rate(std::uint64_t rate);
+  /// 0 until a transfer has been measured.
+  std::uint64_t measured_rate() const {
+    const std::lock_guard lock{mutex_};
+    return rate_;
+  }
   /// Succeeds if `bytes` more, and what open transfers still lack, can be served in half of `start_delay`; the
   /// other half is for sealing. Always succeeds when nothing is open. Otherwise errc::overloaded.
   status admit(std::uint64_t bytes, epoch_delta start_delay) const;

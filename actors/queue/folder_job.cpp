@@ -1,11 +1,12 @@
 // The kind folder: makes a collection follow a folder. It plans as `weir sync` does, and stores a batch at a time.
-#include "actors/collections/objects.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "actors/folder_sync/folder_planner.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/verdict/verdict.hpp"
+#include "actors/queue/disk_waiter.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/service/ask.hpp"
@@ -244,7 +245,7 @@ private:
       else if (must_wait(f))
         postpone(f);
       else
-        WEIR_AWAIT_CHECK(store(std::move(f)));
+        WEIR_AWAIT_CHECK(store_when_room(std::move(f)));
     }
     WEIR_AWAIT_CHECK(send_batch());
     co_return nothing{};
@@ -264,6 +265,15 @@ private:
   }
 
   /// Its error is the node's, and ends the run.
+  task<nothing> store_when_room(planned_file f) {
+    for (;;) {
+      WEIR_AWAIT_RESULT(const auto stored, store(f));
+      if (stored)
+        co_return stored;
+      WEIR_AWAIT_CHECK(disk_.pause(stored.error()));
+    }
+  }
+
   task<nothing> store(planned_file f) {
     auto file = folder_sync::live_reader::open(f);
     auto data = read_chunk(f, file);
@@ -281,6 +291,12 @@ private:
       batched_.push_back(std::move(f));
       co_return nothing{};
     }
+    WEIR_AWAIT_RESULT(const auto room, ask(check_upload_room{f.size}));
+    if (!room && room.error().code == errc::disk_full) { // smaller files may still fit
+      skip(f, room.error());
+      co_return nothing{};
+    }
+    WEIR_CO_CHECK(room);
     WEIR_AWAIT(const auto writer, collections::open_object_writer(run_.self, run_.services.objects, run_.job.owner));
     md5_stream md5;
     for (bool more = !data->empty(); more;) {
@@ -310,8 +326,7 @@ private:
     if (files.empty())
       co_return nothing{};
     batch_bytes_ = 0;
-    WEIR_AWAIT(const auto outcomes,
-               ask_actor(run_.self, folder_write_timeout, run_.services.objects, std::exchange(batch_, {})));
+    WEIR_AWAIT(const auto outcomes, disk_.put(std::exchange(batch_, {})));
     if (std::ranges::none_of(outcomes.entries, [](const auto& entry) { return entry.ok(); }))
       co_return outcomes.entries.at(0).error();
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -356,6 +371,7 @@ private:
   std::set<std::pair<std::uint64_t, std::string>> unstored_; ///< the sizes and times of files that failed or wait
   std::map<std::string, std::pair<std::uint64_t, std::string>> notes_; ///< the count and an example of each
   std::string data_folders_;
+  disk_waiter disk_{run_};
 
   // The small files that have been read and not sent.
   put_small_objects batch_;

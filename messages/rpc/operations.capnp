@@ -4213,6 +4213,7 @@ struct MultipartBeginRequest @0xa43edbd0d2f86fc3 {
   symlink @5 :Bool; # The bytes are the target of a symbolic link.
   changeStamp @6 :Text; # The file's change time and inode, kept as `x-amz-meta-weir-change`.
   attributes @7 :Text; # The file's owner and extended attributes, kept as `x-amz-meta-weir-attributes`.
+  size @8 :UInt64; # The size of the whole file, if it is known. The request fails if the disk has no room for it.
 }
 
 struct MultipartCompleteRequest @0xa0328aecca92b39e {

@@ -96,8 +96,8 @@ void progress::update(std::uint64_t done, const std::string& detail) {
     draw(line(done, detail));
 }
 
-void progress::show(const std::string& detail) {
-  draw(line(0, detail));
+void progress::show(const std::string& detail, std::uint64_t done) {
+  draw(line(done, detail));
 }
 
 void progress::finish(const std::string& detail) {

@@ -24,7 +24,7 @@ public:
   void start_unmeasured(std::string label, std::function<std::uint64_t()> measure);
   void update(std::uint64_t done, const std::string& detail = {});
   /// At once, for what may stay true for long.
-  void show(const std::string& detail);
+  void show(const std::string& detail, std::uint64_t done = 0);
   /// The thing is done; `detail` stands behind its name.
   void finish(const std::string& detail = {});
 

@@ -44,6 +44,7 @@ struct node_options {
   bool tls_in_front = false; ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
   std::string log_level = "info";
   std::uint64_t bucket_size = 0;                   ///< threshold of buckets that name none, bytes; 0: the default
+  std::uint64_t keep_free = 0;                     ///< bytes of the disk, for which safe data is offloaded; 0: off
   std::uint64_t max_piece = 0;                     ///< largest padded piece, bytes; 0: the default
   std::uint64_t small_block = 64 << 10;            ///< blocks up to it share packs, bytes; 0: each is a file
   token_amount max_price;                          ///< attoFIL per GiB and epoch; 0: the default

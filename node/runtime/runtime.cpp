@@ -9,6 +9,7 @@
 #include "node/config/tree_settings.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/dataset_backends.hpp"
+#include "node/runtime/disk_probe.hpp"
 #include "node/runtime/replication.hpp"
 #include "node/runtime/runtime_parts.hpp"
 #include "node/runtime/startup/ask.hpp"
@@ -184,6 +185,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.routing = routing->services->parts;
   parts.cluster = member ? member->context() : nullptr;
   parts.datasets = datasets;
+  parts.free_disk = make_disk_probe(folder.pieces(), folder.records());
   return parts;
 }
 

@@ -62,7 +62,7 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
 
 def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> None:
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\n")
+    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\nmuch\n20GiB\n")
     done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True, env=home_in(folder),
                           timeout=DEADLINE, check=False)
     os.close(keyboard)
@@ -72,6 +72,7 @@ def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> N
     written = tomllib.loads(pathlib.Path(made["config"]).read_text())
     check((written["chain"], written["budget"], written.get("storage")) == ("http://chain.invalid/rpc/v1", "2FIL/30d", None), f"{written}")
     check(written["heartbeat"] == "https://monitor.invalid/ping" and done.stderr.count("heartbeat?") == 2, f"{done}")
+    check(written["keep-free"] == "20GiB" and done.stderr.count("larger than the disk?") == 2, f"{done}")
     check(f"Send FIL to {made['address']}" in done.stderr, done.stderr)
 
 

@@ -84,7 +84,7 @@ def check_fallbacks(folder: pathlib.Path, *settings: str) -> None:
         for number, setting in enumerate(settings, 1):
             set_all(site, **{setting: "on"})
             content = site.add(setting)
-            site.until(lambda number=number: len(site.rented()) == 2 * number, f"two copies with {setting}", 1)
+            site.until(lambda site=site, count=2 * number: len(site.rented()) == count, f"two copies with {setting}", 1)
             check(traffic(site, "uploads") == 2 * number, f"with {setting}: {site.net.state()}")
             set_all(site, **{setting: "off"})
             site.await_safe(content)

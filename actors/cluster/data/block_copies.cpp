@@ -66,7 +66,7 @@ status fetch_contents(const domain& d, block_ledger& ledger, const fetch_replica
     return report_failed(d, request.object.id, missing, fail(errc::not_found, "No member delivered the content."),
                          *request.failed);
   for (const auto* c : missing) {
-    temporary_blocks blocks{d, ledger};
+    temporary_blocks blocks{d, ledger, disk_use::copy};
     WEIR_CHECK(blocks.copy(c->cid, request.sources, request.stop, request.progress));
     WEIR_CHECK(blocks.give_to(c->id));
   }

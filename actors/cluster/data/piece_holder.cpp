@@ -50,7 +50,7 @@ replica_holder_actor::behavior_type piece_holder(replica_holder_actor::pointer s
   auto run = [self, pool = d.pool](auto work) { return respond_from_pool(self, *pool, pool_lane::transfer, work); };
   return {
       [self, d](const fetch_replica& q) {
-        auto restored = d.directory->ask(self, restore_piece::service, {}, restore_piece{q.object.root});
+        auto restored = d.directory->ask(self, restore_piece::service, {}, restore_piece{q.object.root, {}, true});
         return respond_with(self,
                             std::move(restored).map([size = q.object.size](nothing) { return replica_size{size}; }));
       },

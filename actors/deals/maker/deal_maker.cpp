@@ -1,6 +1,7 @@
 #include "actors/deals/maker/deal_maker.hpp"
 
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/content_groups.hpp"
@@ -105,9 +106,10 @@ void deal_maker::on_event(const event& e) {
 }
 
 void deal_maker::on_tick(epoch head) {
+  policy.renew_before = std::max(min_renewal_lead, parts.shelf->ledger().disk().renewal_lead());
   for (const auto& resume : std::exchange(awaiting_head, {}))
     resume(nothing{});
-  while (!renewals.empty() && renewals.begin()->first <= head) {
+  while (!renewals.empty() && renewals.begin()->first - policy.renew_before <= head) {
     mark_target(renewals.begin()->second);
     renewals.erase(renewals.begin());
   }

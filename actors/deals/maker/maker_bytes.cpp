@@ -9,6 +9,18 @@
 
 namespace weir {
 
+namespace {
+
+/// Renewals go first, by their deadline. Repairs follow, those with the fewest copies first.
+deal_urgency urgency_of(const target_plan& p) {
+  deal_urgency urgency{.copies = p.plan.lasting};
+  if (!p.plan.renew.empty() && p.plan.lasting == 0)
+    urgency.deadline = std::ranges::max(p.plan.renew, {}, &deal::end).end.value;
+  return urgency;
+}
+
+} // namespace
+
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
 /// before the next provider is sent to it.
 void deal_maker::doubt_file(const deal& x) {
@@ -38,8 +50,7 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
   if (can_be_pulled(p))
     co_return early_outcome{};
   if (!is_ready && (p.plan.wanted > 0 || std::ranges::any_of(p.present, awaits_bytes))) {
-    if (restoring.insert(id).second)
-      run_detached(id.text(), restore(p.key, p.what));
+    begin_restore(p);
     co_return early_outcome{plan_outcome::done()};
   }
   if (p.plan.wanted == 0)
@@ -56,12 +67,17 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
   co_return early_outcome{plan_again(p)}; // the contents that stay may still lack deals
 }
 
+void deal_maker::begin_restore(const target_plan& p) {
+  if (restoring.insert(p.key.piece).second)
+    run_detached(p.key.piece.text(), restore(p.key, p.what, urgency_of(p)));
+}
+
 /// Restores a file that is missing or may be damaged. If its source no longer gives it, a provider still can.
-task<nothing> deal_maker::restore(promise_key key, piece what) {
+task<nothing> deal_maker::restore(promise_key key, piece what, deal_urgency urgency) {
   WEIR_AWAIT_RESULT(const auto supplied, supply_piece(what));
-  WEIR_AWAIT_RESULT(const auto restored, ask(restore_piece{key.piece}));
+  WEIR_AWAIT_RESULT(const auto restored, ask(restore_piece{key.piece, urgency}));
   restoring.erase(key.piece);
-  if (restored) {
+  if (restored || restored.error().code == errc::timeout) { // after a timeout it still waits for its turn
     unrestorable_since.erase(key.piece);
     mark_piece(key.piece);
     wake_for_room();

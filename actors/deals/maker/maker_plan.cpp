@@ -212,11 +212,10 @@ plan_outcome deal_maker::plan_again(const target_plan& p) {
 void deal_maker::note_renewal(const deal& x) {
   if (!is_good(x.state) || x.is_warm() || (!x.content.value.empty() && datasets::replication_of(x.round).empty()))
     return;
-  auto at = x.end - policy.renew_before;
-  auto [from, to] = renewals.equal_range(at);
+  auto [from, to] = renewals.equal_range(x.end);
   const promise_key key{x.piece, x.content};
   if (std::none_of(from, to, [&](auto& known) { return known.second == key; }))
-    renewals.emplace(at, key);
+    renewals.emplace(x.end, key);
 }
 
 } // namespace weir

@@ -8,6 +8,7 @@
 #include "actors/deals/maker/payers.hpp"
 #include "actors/deals/maker/piece_splitter.hpp"
 #include "actors/deals/maker/room_queues.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/budgets/piece_shares.hpp"
 #include "actors/model/budgets/running_totals.hpp"
 #include "actors/model/budgets/tables.hpp"
@@ -117,7 +118,8 @@ private:
   // the bytes: maker_bytes.cpp
   task<early_outcome> prepare_piece(target_plan& p);
   void doubt_file(const deal& x);
-  task<nothing> restore(promise_key key, piece what);
+  void begin_restore(const target_plan& p);
+  task<nothing> restore(promise_key key, piece what, deal_urgency urgency);
   task<bool> repack_sparse_piece(const target_plan& p);
 
   // the copies on other members: maker_copies.cpp
@@ -181,7 +183,8 @@ private:
   leaver_actor leaver; ///< ends with this one
   repacker_actor repacker;
   budgets::piece_splitter_actor splitter;
-  deal_policy policy;
+  deal_policy policy; ///< its `renew_before` follows the disk account's forecast
+  epoch_delta min_renewal_lead = policy.renew_before;
 
   std::vector<task_promise<nothing>> awaiting_head; ///< passes that began before the first tick
   payer_lines<promise_key> payers;
@@ -190,7 +193,7 @@ private:
   std::map<promise_key, budgets::owner_amounts> reserved;
   budgets::running_totals totals;
   budgets::upkeep_reserve upkeep;
-  std::multimap<epoch, promise_key> renewals;
+  std::multimap<epoch, promise_key> renewals; ///< by the end of a deal
   std::set<cid> restoring;
   std::set<cid> failed_pulls;              ///< offloaded pieces that must be restored for a waiting warm copy
   std::map<cid, epoch> unrestorable_since; ///< the first of the current series of failed downloads

@@ -61,6 +61,8 @@ task<plan_outcome> deal_maker::plan_warm(target_plan& p) {
   p.answer = std::move(made.answer);
   p.intents = std::move(made.intents);
   p.new_sets = std::move(made.new_sets);
+  if (p.intents.empty() && !p.what.local) // no provider will pull it, so the node keeps a copy while it can get one
+    begin_restore(p);
   auto why = made.shortage;
   if (why.code == errc::none && p.intents.size() < p.plan.wanted)
     why = lack_of_providers(p.answer, p.plan.wanted, p.copies);

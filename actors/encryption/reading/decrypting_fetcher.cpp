@@ -12,6 +12,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <list>
 
 #include <fcntl.h>
@@ -24,6 +25,14 @@ namespace {
 constexpr std::size_t max_open_piece_readers = 64;
 constexpr std::uint64_t max_outer_range = 12 << 20; ///< the fetcher's limit
 
+constexpr std::uint64_t min_download_range = 256 << 10, max_download_range = 4 << 20;
+constexpr std::size_t parallel_download_ranges = 4;
+/// The ranges of a download shrink when it has to wait this long for one.
+constexpr std::chrono::seconds slow_download_range{2};
+/// The pauses double, and together outlast the 5 s for which Curio caches an error.
+constexpr std::chrono::milliseconds first_download_pause{1000};
+constexpr unsigned download_retries = 3;
+
 /// The root is compared before the header is opened, so only a wrong key of this node is errc::forbidden.
 error as_decryption_error(const error& e, const piece& p) {
   if (e.code == errc::forbidden)
@@ -34,17 +43,50 @@ error as_decryption_error(const error& e, const piece& p) {
               p.cid.text());
 }
 
-status decrypt_download(const piece& p, const age::identity& key, const std::string& outer, const std::string& into,
-                        const std::atomic<bool>& stopping) {
-  WEIR_TRY(const auto out, open_descriptor(into, O_WRONLY | O_CREAT | O_TRUNC));
-  const auto write = [&](bytes_view data) -> status {
-    if (stopping.load())
-      return fail(errc::cancelled, "The node is stopping.");
-    return write_all(out.get(), data, into);
-  };
-  if (const auto done = encrypted::decrypt_piece(outer, {&key, 1}, write, p.root); !done)
-    return as_decryption_error(done.error(), p);
-  return sync_file(out.get(), into);
+/// The plain CAR of a download, which is written in order. It blocks.
+class partial_download {
+public:
+  explicit partial_download(std::string into) : into_{std::move(into)}, path_{into_ + ".part"} {}
+
+  /// Returns where to continue. The bytes after the last sync may not have survived a power cut.
+  result<std::uint64_t> open(std::uint64_t total) {
+    WEIR_TRY(file_, open_descriptor(path_, O_WRONLY | O_CREAT));
+    std::error_code failed;
+    const auto size = std::filesystem::file_size(path_, failed);
+    size_ = failed || size > total || size == 0 ? 0 : (size - 1) / sync_interval * sync_interval;
+    WEIR_CHECK(cut_file(file_.get(), size_, path_));
+    return size_;
+  }
+
+  status append(bytes_view data) {
+    while (!data.empty()) {
+      const auto part = data.first(std::min<std::uint64_t>(data.size(), sync_interval - size_ % sync_interval));
+      WEIR_CHECK(write_all_at(file_.get(), part, size_, path_));
+      size_ += part.size();
+      data = data.subspan(part.size());
+      if (size_ % sync_interval == 0)
+        WEIR_CHECK(sync_file(file_.get(), path_));
+    }
+    return {};
+  }
+
+  status finish() {
+    WEIR_CHECK(sync_file(file_.get(), path_));
+    return rename_file(path_, into_);
+  }
+
+private:
+  static constexpr std::uint64_t sync_interval = 16 << 20;
+
+  std::string into_;
+  std::filesystem::path path_;
+  file_descriptor file_;
+  std::uint64_t size_ = 0;
+};
+
+bool is_passing_failure(const error& e) {
+  return e.code == errc::timeout || e.code == errc::overloaded || e.code == errc::unreachable
+         || e.code == errc::protocol;
 }
 
 /// The part of the outer CAR to request for a plain range. It includes the last group's node, and the front if that is
@@ -139,18 +181,45 @@ struct decrypting_fetcher_state {
     co_return chunk{std::make_shared<const bytes>(*std::move(plain))};
   }
 
-  task<nothing> download(piece p, fetch_piece request) const {
-    WEIR_AWAIT(const auto key, key_of(p));
-    const auto into = std::exchange(request.into, request.into + "-outer");
-    WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, providers, request));
-    const auto decrypt = [p, key, outer = request.into, into, stopping = d.stopping] {
-      auto done = decrypt_download(p, key, outer, into, *stopping);
-      (void)remove_file(outer);
-      if (!done)
-        (void)remove_file(into);
-      return done;
-    };
-    WEIR_AWAIT_CHECK(d.pool->run(self, {pool_lane::transfer}, decrypt));
+  /// Writes only the plain CAR, so the piece needs its room once. The ranges grow while they succeed. A failure is
+  /// retried with small ones, unless the provider has not answered at all.
+  task<nothing> download(piece p, fetch_piece request) {
+    const auto total = p.file_size();
+    const auto file = std::make_shared<partial_download>(request.into);
+    WEIR_AWAIT(auto written, d.pool->run(self, {pool_lane::file}, [file, total] { return file->open(total); }));
+    std::deque<task<chunk>> running;
+    auto requested = written, length = min_download_range;
+    std::size_t window = 1; // the first range opens the reader
+    for (unsigned retries_left = 0; written < total;) {
+      while (running.size() < window && requested < total) {
+        const auto size = static_cast<std::uint32_t>(std::min(length, total - requested));
+        running.push_back(read_range(p, fetch_range{request.from, p.cid, requested, size}));
+        requested += size;
+      }
+      const auto asked_at = self->clock().now();
+      WEIR_AWAIT_RESULT(const auto data, std::move(running.front()));
+      running.pop_front();
+      if (d.stopping->load())
+        co_return fail(errc::cancelled, "The node is stopping.");
+      if (!data && (retries_left == 0 || !is_passing_failure(data.error())))
+        co_return data.error();
+      if (!data) {
+        running.clear();
+        requested = written;
+        length = min_download_range;
+        window = 1;
+        WEIR_AWAIT_CHECK(
+            delay(self, d.commits.timer, first_download_pause * (1 << (download_retries - retries_left--))));
+        continue;
+      }
+      const bool is_fast = self->clock().now() - asked_at < slow_download_range;
+      length = std::clamp(is_fast ? length * 2 : length / 2, min_download_range, max_download_range);
+      window = parallel_download_ranges;
+      retries_left = download_retries;
+      WEIR_AWAIT_CHECK(d.pool->run(self, {pool_lane::file}, [file, plain = *data] { return file->append(*plain); }));
+      written += (*data)->size();
+    }
+    WEIR_AWAIT_CHECK(d.pool->run(self, {pool_lane::file}, [file] { return file->finish(); }));
     co_return nothing{};
   }
 

@@ -5,7 +5,7 @@
 //
 // Errors: those of the fetcher; errc::corrupt if the provider's bytes are wrong; errc::precondition if this node lacks
 // the key, which says nothing about the provider.
-// Survives a restart: an unfinished download, as `into + "-outer.part"`.
+// Survives a restart: an unfinished download, as `into + ".part"`.
 #include "actors/support/domain.hpp"
 #include "messages/actors/fetch.hpp"
 

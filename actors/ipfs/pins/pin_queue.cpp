@@ -7,6 +7,7 @@
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_indexer.hpp"
 #include "actors/ipfs/service_pins.hpp"
+#include "actors/model/contents/disk_wait.hpp"
 #include "actors/support/service/stall_detector.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
@@ -165,7 +166,7 @@ private:
       running_.erase(key);
       co_return nothing{};
     }
-    if (!outcome && accounts::is_disk_full(outcome.error())) {
+    if (!outcome && (accounts::is_disk_full(outcome.error()) || is_disk_wait(outcome.error()))) {
       retry_later(key, outcome.error());
       co_return nothing{};
     }

@@ -1,5 +1,6 @@
 #include "node/api/core/http_call.hpp"
 
+#include "actors/model/contents/disk_wait.hpp"
 #include "messages/types/user_error.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/open_requests.hpp"
@@ -41,6 +42,8 @@ void http_call::fail(const error& e) const {
     response.fields.add("WWW-Authenticate", "Bearer realm=\"weir\"");
   if (e.code == errc::rate_limited)
     response.fields.add("Retry-After", e.limit);
+  if (is_disk_wait(e))
+    response.fields.set("Retry-After", disk_wait_seconds);
   c.respond(std::move(response));
 }
 

@@ -1,5 +1,6 @@
 #include "node/api/estuary/request.hpp"
 
+#include "actors/model/contents/disk_wait.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
@@ -86,6 +87,8 @@ json::value refuse(const request& r, const error& why, const std::vector<error_r
   auto response = error_response(expired ? errors::token_expired : kind_of_error(why.code), why.message);
   if (why.code == errc::rate_limited)
     response.fields.add("Retry-After", why.limit);
+  if (is_disk_wait(why))
+    response.fields.set("Retry-After", disk_wait_seconds);
   r.respond(std::move(response));
   return already_sent();
 }

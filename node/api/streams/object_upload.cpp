@@ -7,6 +7,7 @@
 #include "node/api/streams/batch_body.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "node/api/streams/downloads.hpp"
+#include "node/api/streams/upload_room.hpp"
 
 namespace weir::api {
 
@@ -61,7 +62,10 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
   if (!c.node->actors.object_store)
     return not_in_this_role<content_actor>();
   WEIR_CHECK(collections::check_may_write(c.who, *c.newest(), into.id));
-  return collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size);
+  WEIR_TRY(auto object,
+           collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size));
+  WEIR_CHECK(check_disk_room(*c.node, size));
+  return object;
 }
 
 void put_entry_request::describe(schema::builder& f) {
@@ -130,6 +134,7 @@ task<collections::put_outcomes> put_batch(const http_call& c, const put_batch_re
 
 task<part_view> put_part(const http_call& c, const put_part_request& q) {
   WEIR_CO_TRY(const auto found, collections::find_multipart(c.who, *c.node->commits.records, q));
+  WEIR_CO_CHECK(check_disk_room(*c.node, c.x->request().content_length.value_or(0)));
   object_upload upload{c, found.into.owner};
   WEIR_AWAIT_CHECK(receive_plain(c, upload));
   WEIR_AWAIT(const auto part, upload.finish(finish_part{found.upload, {q.number}}));

@@ -1,6 +1,7 @@
 // The body of a PUT on its way to the content actor. Memory does not depend on the file's size (upload_pump.hpp).
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/upload_pump.hpp"
+#include "node/api/streams/upload_room.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 namespace weir::api {
@@ -27,6 +28,10 @@ task<imported_file> receive(const http_call& c, const upload_reference& q, std::
   const auto& contents = c.node->actors.content;
   WEIR_CO_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
   WEIR_CO_CHECK(whole_and_plain(c));
+  // Only the upload itself can tell whether waiting helps, because its other files hold room too.
+  if (const auto room = check_disk_room(*c.node, c.x->request().content_length.value_or(0));
+      !room && room.error().code == errc::disk_full)
+    co_return room.error();
   WEIR_AWAIT(const auto ticket, c.ask(ask_time, contents, open_file{upload, std::move(path), car, root}));
   const upload_file file{upload, ticket.file};
   const auto pump = std::make_shared<upload_pump>();

@@ -106,12 +106,29 @@ status add_deal_settings(context& c, const std::string& network, choices& chosen
   return {};
 }
 
-/// A command whose options have answered every other question stays silent here too.
-status add_heartbeat(context& c, setting_list& chosen) {
+/// A command whose options have answered the main questions gets no optional ones.
+bool has_asked(context& c) {
   const auto& given = c.given();
-  const bool has_asked =
-      !given.has("network") || (given.get("network") != "none" && !(given.has("storage") && given.has("budget")));
-  if (!given.has("heartbeat") && !has_asked)
+  return !given.has("network") || (given.get("network") != "none" && !(given.has("storage") && given.has("budget")));
+}
+
+status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
+  if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
+    return {};
+  const question size{"keep-free",
+                      "Is the data larger than the disk? Give the space to keep free, such as 20GiB, and the node "
+                      "deletes its own copies of data that is safe with providers. With none it keeps them all.",
+                      "none", false, [](const std::string& answer) {
+                        return answer == "none" ? status{} : try_setting("keep-free", answer);
+                      }};
+  WEIR_TRY(const auto answer, answer_to(c, size));
+  if (answer != "none")
+    chosen.emplace_back("keep-free", answer);
+  return {};
+}
+
+status add_heartbeat(context& c, setting_list& chosen) {
+  if (!c.given().has("heartbeat") && !has_asked(c))
     return {};
   const question url{"heartbeat",
                      "A node that is down sends no alert. Which URL should get its heartbeat? Give that of a push "
@@ -140,6 +157,7 @@ result<choices> choose_settings(context& c) {
     chosen.emplace_back(network == "devnet" ? "devnet" : "chain", network == "devnet" ? "true" : network);
   WEIR_CHECK(add_deal_settings(c, network, all));
   WEIR_CHECK(add_heartbeat(c, chosen));
+  WEIR_CHECK(add_keep_free(c, network, chosen));
   chosen.insert(chosen.end(), {{"encrypt", "true"},
                                {"catalog", "true"},
                                {"versions", "true"},
@@ -252,6 +270,7 @@ std::vector<command> init_commands() {
             {"budget", "BUDGET",
              "spending cap as in 10FIL/30d; for warm storage a month's rent and fees, as in 5USDFC; or none"},
             {"heartbeat", "URL", "a push monitor that the node requests while no condition is serious (default: none)"},
+            {"keep-free", "SIZE", "offload safe data to keep this much of the disk free (default: none)"},
             {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
             {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
             {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};

@@ -1,11 +1,13 @@
 #include "node/cli/sync/sync_sender.hpp"
 
 #include "actors/model/collections/put_many_limits.hpp"
+#include "actors/model/contents/disk_wait.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/file_sender.hpp"
+#include "node/cli/sync/request_bodies.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/import/extra_attributes.hpp"
 
@@ -58,17 +60,6 @@ struct planned_batch {
   }
 };
 
-void list_file(json::writer& list, const planned_file& f) {
-  list.begin_object().member("path", f.path).member("size", f.size).member("mtime", f.mtime);
-  if (f.mode)
-    list.member("mode", *f.mode);
-  if (f.kind == file_kind::link)
-    list.member("symlink", true);
-  if (!f.attributes.empty())
-    list.member("changeStamp", f.change_stamp).member("attributes", f.attributes);
-  list.end_object();
-}
-
 /// A node of an earlier release lacks the route, and a reverse proxy may refuse the size of the body.
 bool refuses_batches(const error& e) {
   return e.code == errc::not_found || e.code == errc::too_large || e.code == errc::protocol;
@@ -80,27 +71,6 @@ status outcome_in(const json::value& answer, std::size_t index) {
     return fail(errc::protocol, "The node's response has no outcome for a file of the batch.");
   const auto& code = items[index]["code"].text;
   return code == "none" ? status{} : fail(errc_from_name(code), items[index]["message"].text);
-}
-
-json::value entry_body(const planned_file& f) {
-  auto body = json::object({{"path", f.path}, {"mtime", f.mtime}});
-  if (f.mode)
-    member_at(body, "mode") = json::scalar(*f.mode);
-  if (!f.attributes.empty()) {
-    member_at(body, "changeStamp") = json_string(f.change_stamp);
-    member_at(body, "attributes") = json_string(f.attributes);
-  }
-  return body;
-}
-
-std::string copy_body(const planned_file& f, const std::string& source, const std::string& etag) {
-  auto body = entry_body(f);
-  member_at(body, "source") = json_string(source);
-  member_at(body, "sourceEtag") = json_string(etag);
-  member_at(body, "contentType") = json_string(f.content_type);
-  member_at(body, "replaceMetadata") = json::scalar(true);
-  member_at(body, "symlink") = json::scalar(f.kind == file_kind::link);
-  return body.dump();
 }
 
 } // namespace
@@ -226,9 +196,13 @@ status sync_sender::try_batch(client& node, std::vector<const planned_file*>& pe
   return outage;
 }
 
-/// Gives up as soon as another request has ended the command.
 status sync_sender::with_retries(const std::function<status()>& attempt) {
-  return target_.with_retries([&] { return outcome() ? attempt() : fail(errc::cancelled); });
+  return target_.with_retries([&] { return when_room(attempt); });
+}
+
+/// Gives up as soon as another request has ended the command.
+status sync_sender::when_room(const std::function<status()>& attempt) {
+  return room_.run([&] { return outcome() ? attempt() : fail(errc::cancelled); });
 }
 
 result<json::value> sync_sender::post(client& node, const std::string& route, const std::string& body) {
@@ -286,9 +260,12 @@ result<std::string> sync_sender::find_upload(client& node, const planned_file& f
   }));
   if (!id.empty())
     return id;
-  const auto body = entry_body(f);
-  WEIR_TRY(const auto made, node.send("POST", route_ + "/uploads", body.dump()));
-  return made["id"].text;
+  auto body = entry_body(f);
+  member_at(body, "size") = json::scalar(f.size);
+  auto made = node.send("POST", route_ + "/uploads", body.dump());
+  if (!made && made.error().code == errc::invalid_argument) // a node of an earlier release does not know `size`
+    made = node.send("POST", route_ + "/uploads", entry_body(f).dump());
+  return made ? result<std::string>{(*made)["id"].text} : made.error();
 }
 
 /// Sends the parts that the upload lacks, and returns the number of all.
@@ -317,7 +294,7 @@ result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& 
       count(data.size(), 0);
     else
       workers.add([this, &parts_outcome, target = std::move(target), data = std::move(data)](client& own) {
-        (void)parts_outcome(put(own, target, data));
+        (void)parts_outcome(when_room([&] { return put(own, target, data); }));
       });
   }
   workers.finish();
@@ -332,7 +309,10 @@ status sync_sender::send_in_parts(client& node, const planned_file& f, live_read
   WEIR_TRY(const auto id, find_upload(node, f));
   const auto upload = route_ + "/uploads/" + coded(id), at_path = query_text({{"path", f.path}});
   const auto parts = send_parts(node, f, file, upload);
-  if (!parts && parts.error().code == errc::changed) // no later run would resume it
+  // No later run would resume a changed file, and the parts of one that does not fit would keep the disk full.
+  if (!parts
+      && (parts.error().code == errc::changed
+          || (parts.error().code == errc::disk_full && parts.error().limit.empty())))
     (void)node.send("DELETE", upload + at_path);
   if (!parts && parts.error().code == errc::not_found)
     return fail(errc::unreachable, "The node that had the parts of a file no longer serves this upload.", f.path);
@@ -352,12 +332,18 @@ status sync_sender::send_in_parts(client& node, const planned_file& f, live_read
 
 status sync_sender::put(client& node, const std::string& target, bytes_view rest) {
   const auto source = source_of(rest);
-  WEIR_CHECK(node.put(target, rest.size(), [&](std::span<std::uint8_t> into) -> result<std::size_t> {
+  std::uint64_t counted = 0;
+  const auto answer = node.put(target, rest.size(), [&](std::span<std::uint8_t> into) -> result<std::size_t> {
     WEIR_TRY(const auto size, source(into));
     count(size, size);
+    counted += size;
     return size;
-  }));
-  return {};
+  });
+  if (const std::lock_guard guard{mutex_}; !answer && is_disk_wait(answer.error())) { // they will be sent again
+    sent_ -= counted;
+    done_ -= counted;
+  }
+  return answer ? status{} : answer.error();
 }
 
 void sync_sender::count(std::uint64_t done, std::uint64_t sent) {

@@ -2,6 +2,7 @@
 // Carries out the plan of `weir sync`. It continues after a path that fails, unless every other would fail too.
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/progress.hpp"
+#include "node/cli/sync/room_waiter.hpp"
 #include "node/cli/sync/sync_plan.hpp"
 
 #include <atomic>
@@ -32,6 +33,7 @@ private:
   using live_reader = weir::folder_sync::live_reader;
 
   status with_retries(const std::function<status()>& attempt);
+  status when_room(const std::function<status()>& attempt);
   result<json::value> post(client& node, const std::string& route, const std::string& body);
   status finish_reading(const planned_file& f, const live_reader& file);
   result<bytes> read_whole(const planned_file& f, live_reader& file);
@@ -58,6 +60,10 @@ private:
   std::set<std::string> spared_; ///< the old paths of moved files that could not be stored
   noted_paths grown_;
   status outcome_; ///< the first error that ends the command
+  room_waiter room_{[this](const std::string& why) {
+    const std::lock_guard guard{mutex_};
+    bar_.show(why, done_);
+  }};
 };
 
 } // namespace weir::cli::folder_sync

@@ -1,5 +1,7 @@
 #include "node/operations/conditions/node_conditions.hpp"
 
+#include "actors/holdings/disk_account.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/maintenance/seed_check.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/requests.hpp"
@@ -79,6 +81,23 @@ void add_chain_conditions(const services& node, const summary_view& summary, std
     }
 }
 
+void add_disk_conditions(disk_account& disk, std::vector<condition>& found) {
+  if (auto why = disk.forecast().problem; why.any()) {
+    const bool needs_space = why.code == errc::disk_full;
+    auto& blocked = found.emplace_back(condition::of(data_blocked, "node", "disk", std::move(why)));
+    blocked.id += ":upkeep";
+    blocked.ageing = ageing::calendar;
+    blocked.remedy = needs_space ? "Free space on the disk of the data folder, or move that folder to a larger disk."
+                                 : "Give the node a faster link to the providers.";
+  }
+  if (const auto why = disk.recent_wait(); !why.empty()) {
+    auto& waiting =
+        found.emplace_back(condition::of(data_waiting, "node", "disk", {errc::overloaded, "New data waits. " + why}));
+    waiting.id += ":disk";
+    waiting.remedy = "The uploads continue when there is room. More free space on the disk makes them faster.";
+  }
+}
+
 template <class Predicate>
 std::string names_of_members(const cluster_survey& survey, const Predicate& wanted) {
   std::vector<std::string> names;
@@ -142,6 +161,8 @@ std::vector<condition> present_conditions(const services& node, const summary_vi
   if (node.cluster && !node.cluster->caught_up)
     found.push_back(unknown_state("cluster", "This member has not caught up with a majority of its cluster."));
   add_chain_conditions(node, summary, found);
+  if (const auto shelf = node.actors.shelf.lock())
+    add_disk_conditions(shelf->ledger().disk(), found);
   return found;
 }
 

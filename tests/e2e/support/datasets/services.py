@@ -115,10 +115,10 @@ def dns_server(text: str) -> Iterator[str]:
 
 
 @contextlib.contextmanager
-def standalone_devnet(folder: pathlib.Path) -> Iterator[Process]:
+def standalone_devnet(folder: pathlib.Path, *options: str) -> Iterator[Process]:
     data = folder / "devnet"
     data.mkdir()
-    devnet = Process("devnet", data, ["devnet", "--data", data]).start()
+    devnet = Process("devnet", data, ["devnet", "--data", data, *options]).start()
     try:
         check(devnet.wait_ready(), f"the devnet ended: {devnet.tail()}")
         yield devnet

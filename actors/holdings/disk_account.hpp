@@ -1,0 +1,189 @@
+#pragma once
+// The one account of the node's disk space. Work reserves its room here before it writes. Thread-safe.
+// The rules are in docs/internals/disk-space.md.
+//
+// A refusal is the error of disk_wait.hpp if the node will free enough room by itself, and otherwise errc::disk_full.
+// Survives a restart: nothing. The free space is measured, and the rest is read from the records.
+#include "actors/model/contents/disk_wait.hpp"
+#include "actors/model/deals/upkeep_forecast.hpp"
+#include "messages/types/result.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <list>
+#include <memory>
+#include <mutex>
+
+namespace weir {
+
+/// What room is for, which decides what it must leave free.
+enum class disk_use : std::uint8_t {
+  repair,  ///< a piece for a repair or a renewal; leaves only the room of the records
+  packing, ///< the same
+  restore, ///< leaves room for one packing and one renewal
+  copy,    ///< a member's copy, a pin or a CAR; leaves room for one packing or one renewal
+  upload,  ///< the same, and its own packing counts
+  parts,   ///< the parts of a multipart upload. They are written already, and will be packed as one content.
+};
+
+/// The contents that are stored and not packed yet.
+struct packing_backlog {
+  std::uint64_t bytes = 0;
+  std::uint64_t largest_bucket = 0; ///< of an open one, the size at which it closes
+};
+
+/// The bytes that the node will free without a command, and those that it will not.
+struct disk_outlook {
+  std::uint64_t fetched = 0;     ///< piece files that are here only until their new copies are checked
+  std::uint64_t blocked = 0;     ///< the same, but a person must act before they get those copies
+  std::uint64_t leaving = 0;     ///< files of offloaded pieces that are not deleted yet
+  std::uint64_t offloadable = 0; ///< with `keep-free`, the files whose contents are safe or on their way there
+  std::uint64_t unpackable = 0;  ///< the part of the backlog that is blocked, or too small for the providers
+  bool offloads = false;         ///< `keep-free` is in force
+
+  std::uint64_t returning() const { return fetched + leaving + offloadable; }
+};
+
+/// Any thread calls these.
+struct disk_sources {
+  std::function<std::uint64_t()> free_bytes; ///< without the room that is kept for the records
+  std::function<packing_backlog()> backlog = [] { return packing_backlog{}; };
+  std::function<disk_outlook()> outlook = [] { return disk_outlook{}; };
+  std::function<void()> on_shortage = [] {}; ///< see `take_shortage`; it must not call the account
+  /// Without a clock, nothing that the functions above return is cached.
+  std::function<std::chrono::steady_clock::time_point()> clock{};
+  std::uint64_t bucket_size = 0; ///< 0 on a node that does not pack
+  /// A node with `keep-free` makes the room for a renewal when that needs it.
+  bool keeps_renewal_room = true;
+};
+
+/// The bytes that a file takes on the disk; 0 if it does not exist.
+std::uint64_t allocated_bytes(const std::filesystem::path& file);
+
+class disk_room;
+
+class disk_account : public std::enable_shared_from_this<disk_account> {
+public:
+  /// What a small file adds to the records and to a piece, besides its bytes.
+  static constexpr std::uint64_t file_overhead = 512;
+
+  /// Call it before any actor starts. An account without it refuses nothing.
+  void connect(disk_sources sources) { sources_ = std::move(sources); }
+  bool is_connected() const { return sources_.free_bytes != nullptr; }
+
+  /// Reserves `size` bytes. What `files` take on the disk counts as written.
+  result<std::shared_ptr<disk_room>> reserve(disk_use use, std::uint64_t size,
+                                             std::vector<std::filesystem::path> files = {});
+  /// Admits a block that is written at once.
+  status admit(disk_use use, std::uint64_t size);
+  /// Whether an upload of this size would be admitted now. It reserves nothing.
+  status check_upload(std::uint64_t size);
+
+  /// The free bytes that are not reserved, measured now.
+  std::uint64_t available();
+  /// What the packing of the backlog needs.
+  std::uint64_t packing_room();
+  /// The room of running fetches and packings that is returned when they end.
+  std::uint64_t working_room();
+  /// Reads the records and lists the piece files.
+  disk_outlook read_outlook() const { return sources_.outlook(); }
+
+  /// The most that waiting work has lacked since the last call. `on_shortage` reports that it is no longer 0.
+  std::uint64_t take_shortage();
+  /// Why an upload had to wait within the last minute; empty if none had to.
+  std::string recent_wait();
+
+  /// Keeps the room that is freed for a repair or a renewal of this size that waits. 0 ends that.
+  void set_awaited(std::uint64_t size);
+  void set_forecast(upkeep_forecast made);
+  upkeep_forecast forecast();
+  /// The forecast's lead. The functions of `disk_sources` may call it.
+  epoch_delta renewal_lead() const { return lead_.load(); }
+
+private:
+  friend disk_room;
+  using time_point = std::chrono::steady_clock::time_point;
+
+  struct entry {
+    disk_use use;
+    std::uint64_t size = 0;
+    std::uint64_t unwritten = 0; ///< the part of `size` that the free space does not show yet
+    std::uint64_t finished = 0;  ///< written, and no longer in `files`
+    std::vector<std::filesystem::path> files{};
+    bool was_refused = false;
+  };
+  /// New data of several uploads.
+  struct new_data {
+    std::uint64_t bytes = 0, largest = 0;
+  };
+  /// A reading of the records is reused for a multiple of the time that it took.
+  template <class T>
+  struct reading {
+    T value{};
+    std::optional<time_point> expires{};
+  };
+
+  time_point now() const { return sources_.clock ? sources_.clock() : time_point{}; }
+  // These need the mutex.
+  template <class T>
+  bool refresh(reading<T>& cached, const std::function<T()>& read);
+  void measure();
+  void refresh_backlog();
+  std::uint64_t unreserved() const;
+  std::uint64_t total_of(disk_use use) const;
+  std::uint64_t room_to_pack(new_data data) const;
+  std::uint64_t packing_reserve(std::uint64_t added, std::uint64_t item) const;
+  std::uint64_t to_leave_free(disk_use use, std::uint64_t packing, std::uint64_t awaited) const;
+  status check(const entry& own, std::uint64_t size, std::uint64_t written);
+  error refuse(const entry& own, std::uint64_t size, std::uint64_t written, std::uint64_t missing);
+  void set_unwritten(entry& e, std::uint64_t size);
+  void note_written(std::uint64_t size);
+
+  disk_sources sources_;
+  std::mutex mutex_;
+  std::list<entry> entries_;
+  std::uint64_t free_ = 0; ///< as measured, less what was written since
+  std::optional<time_point> measured_at_;
+  std::uint64_t reserved_ = 0; ///< the sum of `unwritten`
+  std::uint64_t open_ = 0;     ///< the sum of the sizes of uploads and parts
+  reading<packing_backlog> backlog_;
+  new_data ended_; ///< uploads since `backlog_` was read
+  reading<disk_outlook> outlook_;
+  bool is_outlook_outdated_ = false; ///< work has ended since it was read
+  /// The blocks of a packed bucket are deleted a moment after its packing has ended.
+  std::uint64_t settling_ = 0;
+  time_point settled_at_{};
+  std::uint64_t shortage_ = 0, awaited_ = 0;
+  std::string wait_reason_;
+  time_point waited_at_{};
+  upkeep_forecast forecast_;
+  std::atomic<epoch_delta> lead_{0};
+};
+
+/// A reservation, which is returned when it is destroyed. For one thread at a time.
+class disk_room {
+public:
+  disk_room(disk_account& account, disk_use use, std::vector<std::filesystem::path> files = {});
+  disk_room(const disk_room&) = delete;
+  disk_room& operator=(const disk_room&) = delete;
+  ~disk_room();
+
+  /// Raises the total.
+  status grow_to(std::uint64_t size);
+  /// The same for bytes that take no space until they are packed.
+  status grow_by_reference_to(std::uint64_t size);
+  /// Sets the total of parts that are on the disk, without a check.
+  void restore(std::uint64_t size);
+  /// Reports how many bytes are on the disk so far, not counting the watched files.
+  void set_written(std::uint64_t size);
+
+private:
+  status grow(std::uint64_t size, bool writes);
+
+  std::shared_ptr<disk_account> account_;
+  std::list<disk_account::entry>::iterator entry_;
+};
+
+} // namespace weir

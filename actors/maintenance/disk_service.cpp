@@ -1,0 +1,238 @@
+#include "actors/maintenance/disk_service.hpp"
+
+#include "actors/buckets/requests.hpp"
+#include "actors/content/local_copy_service.hpp"
+#include "actors/model/cluster/context.hpp"
+#include "actors/model/gate/sparse_pieces.hpp"
+#include "messages/support/log.hpp"
+#include "messages/types/units.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace disk_space {
+
+constexpr const char *room_item = "room", *forecast_item = "forecast";
+/// No event tells that another program has taken or freed space.
+constexpr std::chrono::milliseconds free_space_poll_interval = std::chrono::minutes{1};
+constexpr retry_policy offload_retries{.first = std::chrono::seconds{5}, .max = std::chrono::hours{1}};
+/// For this long the file of an offloaded piece counts as deleted.
+constexpr std::chrono::milliseconds deletion_time = std::chrono::seconds{10};
+
+struct report_shortage {
+  static constexpr auto service = service_ids::disk_space;
+  using response = nothing;
+};
+
+bool leads(const std::shared_ptr<cluster::cluster_context>& cluster) {
+  return !cluster || cluster->leading;
+}
+
+/// The bytes of a fetched piece are kept from its download to the check of its new deal.
+upkeep_capacity capacity_for(const deal_policy& policy, std::uint64_t room, std::uint64_t rate) {
+  return {room, rate, policy.start_delay + epochs_per_day, std::max(policy.renew_before, policy.duration / 3)};
+}
+
+result<std::vector<content_id>> local_contents_of(const records::reader& state, const cid& piece_id) {
+  std::vector<content_id> ids;
+  WEIR_CHECK(all_local_sets(state, piece_id, [&](const content_set& set, std::uint32_t) -> result<bool> {
+    WEIR_TRY(const auto members, records::member_ids(state, set, set.count));
+    ids.insert(ids.end(), members.begin(), members.end());
+    return true;
+  }));
+  return ids;
+}
+
+class disk_service final : public service {
+public:
+  disk_service(std::shared_ptr<piece_shelf> shelf, disk_policy policy, std::function<std::uint64_t()> link_rate)
+      : service{{.events = {event_kind::content_active, event_kind::piece_built, event_kind::piece_restored,
+                            event_kind::piece_offloaded, event_kind::piece_retired},
+                 .parallel = 2,
+                 .contents = content_events::per_set}},
+        shelf_{std::move(shelf)}, policy_{std::move(policy)}, link_rate_{std::move(link_rate)} {
+    serve(&disk_service::on_shortage);
+  }
+
+private:
+  struct failed_offload {
+    unsigned count = 0;
+    unix_ms retry_at{};
+  };
+
+  disk_account& disk() const { return shelf_->ledger().disk(); }
+  bool offloads() const { return policy_.keep_free != 0 && leads(env().cluster); }
+  unix_ms after(std::chrono::milliseconds time) const { return unix_ms{now().value + time.count()}; }
+
+  status start(const records::reader& /* state */) override {
+    mark(room_item);
+    return {};
+  }
+
+  task<nothing> on_shortage(const request_context& /* c */, const report_shortage& /* report */) {
+    mark(room_item);
+    return nothing{};
+  }
+
+  void on_event(const event& e) override {
+    if (policy_.keep_free != 0)
+      mark(room_item);
+    if (e.kind == event_kind::piece_offloaded || e.kind == event_kind::piece_restored
+        || (e.kind == event_kind::piece_retired && disk().forecast().pieces != 0))
+      mark(forecast_item);
+    else if (e.kind == event_kind::content_active && policy_.keep_free != 0 && current_epoch() != no_epoch)
+      mark_at(forecast_item, current_epoch() + 1);
+  }
+
+  void on_tick(epoch /* now */) override {
+    if (!std::exchange(has_ticked_, true))
+      mark(forecast_item);
+    if (policy_.keep_free != 0)
+      mark(room_item);
+    const auto known = disk().forecast();
+    if (known.pieces == 0)
+      return;
+    const auto free = disk().available() + disk().working_room();
+    const bool fits = free >= known.largest, did_fit = forecast_free_ >= known.largest;
+    if (fits != did_fit || free > forecast_free_ + forecast_free_ / 4 || free < forecast_free_ - forecast_free_ / 4)
+      mark(forecast_item);
+  }
+
+  task<nothing> reconcile(const std::string& key) override { return key == room_item ? make_room() : forecast(); }
+
+  task<disk_survey> survey() const {
+    return run_blocking(pool_lane::read,
+                        [state = newest(), shelf = shelf_, policy = policy_, is_leader = leads(env().cluster),
+                         head = current_epoch()] { return survey_disk(*state, *shelf, policy, is_leader, head); });
+  }
+
+  task<nothing> make_room() {
+    if (policy_.keep_free != 0)
+      mark_at(room_item, after(free_space_poll_interval));
+    const auto shortage = disk().take_shortage();
+    // A packing frees as much as it takes.
+    const auto free = disk().available() + disk().working_room();
+    auto missing = std::max(shortage, offloads() ? policy_.keep_free - std::min(policy_.keep_free, free) : 0);
+    if (missing == 0)
+      co_return nothing{};
+    WEIR_AWAIT(const auto found, survey());
+    if (shortage != 0)
+      close_buckets(found, shortage);
+    std::erase_if(failed_, [this](const auto& entry) { return !shelf_->has_file(entry.first); });
+    std::erase_if(offloaded_, [this](const auto& entry) { return entry.second <= now(); });
+    for (const auto& [id, until] : offloaded_)
+      missing -= std::min(missing, allocated_bytes(shelf_->path_of(id)));
+    for (auto file = found.safe.begin(); missing != 0 && file != found.safe.end(); ++file) {
+      if (const auto failed = failed_.find(file->piece); failed != failed_.end() && now() < failed->second.retry_at)
+        continue;
+      WEIR_AWAIT_RESULT(const auto done, offload(file->piece));
+      if (done) {
+        offloaded_[file->piece] = after(deletion_time);
+        missing -= std::min(missing, file->size);
+      } else {
+        auto& failed = failed_[file->piece];
+        failed.retry_at = after(offload_retries.delay_after(++failed.count));
+        env().health().log_error("piece " + file->piece.text() + " cannot be offloaded to make room", done.error());
+      }
+    }
+    co_return nothing{};
+  }
+
+  /// A small bucket stays open while other room is coming, or the pieces would get ever smaller.
+  void close_buckets(const disk_survey& found, std::uint64_t shortage) {
+    const auto coming = found.outlook.returning() + disk().working_room();
+    const bool is_only_way = coming < shortage && !found.is_packing;
+    const auto room = disk().available() + coming;
+    for (const auto& b : found.closable)
+      if (is_only_way || b.size >= room / 4) {
+        spdlog::info("bucket {} closes at {}, because the disk needs the room", b.id.value, size_text(b.size));
+        env().directory->notify(close_bucket_request{{{}, b.id, {}}});
+      }
+  }
+
+  task<nothing> offload(cid piece_id) {
+    WEIR_AWAIT(const auto ids, run_blocking(pool_lane::read, [state = newest(), piece_id] {
+                 return local_contents_of(*state, piece_id);
+               }));
+    for (std::span rest{ids}; !rest.empty();) {
+      const auto page = rest.first(std::min(rest.size(), change_local_copies::max_ids));
+      rest = rest.subspan(page.size());
+      change_local_copies request;
+      request.ids.assign(page.begin(), page.end());
+      do {
+        WEIR_AWAIT(const auto outcome, ask(request));
+        if (!outcome.errors.empty())
+          co_return outcome.errors.front();
+        request.after = outcome.next;
+      } while (!request.after.empty());
+    }
+    co_return nothing{};
+  }
+
+  task<nothing> forecast() {
+    const auto head = current_epoch();
+    if (head == no_epoch)
+      co_return nothing{};
+    mark_at(forecast_item, head + (disk().forecast().problem.any() ? epochs_per_day / 24 : epochs_per_day));
+    WEIR_AWAIT(const auto demands, run_blocking(pool_lane::read, [state = newest(), all = offloads()] {
+                 return read_upkeep_demands(*state, all);
+               }));
+    const auto with_room = [&](std::uint64_t room) {
+      return forecast_upkeep(demands, capacity_for(policy_.deals, room, link_rate_()), head, disk().renewal_lead());
+    };
+    const auto room = forecast_free_ = disk().available() + disk().working_room();
+    auto made = with_room(room);
+    if (made.problem.any() || made.lead > policy_.deals.renew_before) {
+      WEIR_AWAIT(const auto found, survey());
+      const auto unpacked = offloads() ? read_backlog(*newest()).value_or({}).bytes : 0;
+      // The survey can have missed a file that was deleted meanwhile.
+      const auto free = std::max(room, disk().available() + disk().working_room());
+      made = with_room(free + found.outlook.returning() + found.outlook.blocked + unpacked);
+    }
+    if (!leads(env().cluster))
+      made.problem = {};
+    disk().set_forecast(std::move(made));
+    co_return nothing{};
+  }
+
+  std::shared_ptr<piece_shelf> shelf_;
+  disk_policy policy_;
+  std::function<std::uint64_t()> link_rate_;
+  std::map<cid, failed_offload> failed_;
+  std::map<cid, unix_ms> offloaded_; ///< each with the time until which it counts as deleted
+  std::uint64_t forecast_free_ = 0;  ///< the free space at the last forecast
+  bool has_ticked_ = false;
+};
+
+} // namespace disk_space
+
+/// The account belongs to the shelf's ledger, so the functions must keep neither the shelf nor any actor alive.
+void connect_disk_account(const domain& d, const std::shared_ptr<piece_shelf>& shelf, const disk_policy& policy,
+                          std::function<std::uint64_t()> free_bytes) {
+  disk_sources sources{std::move(free_bytes)};
+  sources.bucket_size = policy.bucket_size;
+  sources.keeps_renewal_room = policy.keep_free == 0;
+  sources.backlog = [store = d.commits.records] { return read_backlog(*store->snapshot()).value_or({}); };
+  sources.outlook = [store = d.commits.records, files = std::weak_ptr{shelf}, policy, clock = d.clock,
+                     cluster = std::weak_ptr{d.cluster}] {
+    const auto alive = files.lock();
+    const bool is_leader = disk_space::leads(cluster.lock());
+    return alive ? survey_disk(*store->snapshot(), *alive, policy, is_leader, clock->now()).value_or({}).outlook
+                 : disk_outlook{};
+  };
+  sources.on_shortage = [services = std::weak_ptr{d.directory}] {
+    if (const auto directory = services.lock())
+      directory->notify(disk_space::report_shortage{});
+  };
+  if (d.detach)
+    sources.clock = [] { return std::chrono::steady_clock::now(); };
+  shelf->ledger().disk().connect(std::move(sources));
+}
+
+std::shared_ptr<service> make_disk_service(std::shared_ptr<piece_shelf> shelf, disk_policy policy,
+                                           std::function<std::uint64_t()> link_rate) {
+  return std::make_shared<disk_space::disk_service>(std::move(shelf), std::move(policy), std::move(link_rate));
+}
+
+} // namespace weir

@@ -1,0 +1,186 @@
+#include "actors/maintenance/disk_survey.hpp"
+
+#include "actors/buckets/draft.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/deals/needs.hpp"
+#include "actors/model/gate/offload_policy.hpp"
+#include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/model/pieces/piece_sizes.hpp"
+#include "storage/filecoin/provider_filter.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace disk_surveys {
+
+/// No bucket closes early below this size, whatever the providers take.
+constexpr std::uint64_t min_early_bucket = 1 << 20;
+/// A piece whose deals have failed for this long is not expected to get them soon.
+constexpr epoch_delta max_failing_time = 3 * epochs_per_day;
+
+std::uint64_t size_to_pack(std::uint64_t size, std::uint64_t count) {
+  return size + count * disk_account::file_overhead;
+}
+
+bool is_blocked(const piece& p, epoch now) {
+  constexpr std::array codes{errc::insufficient_funds, errc::over_budget, errc::needs_approval, errc::price_too_high,
+                             errc::precondition,       errc::no_network,  errc::too_large,      errc::forbidden};
+  return p.awaits_approval || std::ranges::count(codes, p.problem.code) > 0
+         || (p.failing_since != no_epoch && now - p.failing_since > max_failing_time);
+}
+
+class surveyor {
+public:
+  surveyor(const records::reader& state, piece_shelf& shelf, disk_policy policy, bool leads, epoch now)
+      : state_{state}, shelf_{shelf}, policy_{std::move(policy)}, leads_{leads}, now_{now} {
+    policy_.deals.renew_before = std::max(policy_.deals.renew_before, shelf.ledger().disk().renewal_lead());
+    found_.outlook.offloads = leads && policy_.keep_free != 0;
+  }
+
+  result<disk_survey> run() && {
+    for (const auto& id : shelf_.files()) {
+      WEIR_TRY(const auto p, state_.find<piece>(id));
+      if (p && p->value.state != piece_state::retired)
+        WEIR_CHECK(add_file(p->value));
+    }
+    std::ranges::sort(found_.safe, {}, &disk_survey::safe_file::written);
+    WEIR_CHECK(add_buckets());
+    return std::move(found_);
+  }
+
+private:
+  status add_file(const piece& p) {
+    const auto size = allocated_bytes(shelf_.path_for(p));
+    WEIR_TRY(const bool is_needed, is_needed_locally(state_, p.cid));
+    if (is_needed)
+      return found_.outlook.offloads ? add_local_file(p, size) : status{};
+    WEIR_TRY(const auto deals, deals_of_piece(state_, p.cid));
+    WEIR_TRY(const bool lacks_deals, wants_deals(state_, p, policy_.deals, now_));
+    const bool is_upkeep = !datasets::has_car_source(state_, p.cid);
+    const auto is_under_way = [this](const deal& x) {
+      const bool is_recent = now_ - x.created_at < 2 * policy_.deals.start_delay;
+      return awaits_bytes(x) || (is_good(x.state) && is_recent && x.checked_at == no_epoch);
+    };
+    if (lacks_deals && is_blocked(p, now_))
+      found_.outlook.blocked += is_upkeep ? size : 0;
+    else if (lacks_deals || std::ranges::any_of(deals, is_under_way))
+      (is_upkeep ? found_.outlook.fetched : found_.outlook.leaving) += size;
+    else if (std::ranges::any_of(deals, [](const deal& x) { return is_good(x.state); }))
+      found_.outlook.leaving += size;
+    return {};
+  }
+
+  status add_local_file(const piece& p, std::uint64_t size) {
+    bool is_safe = true;
+    const auto wants_copies = [&is_safe](const content_set& set, std::uint32_t) {
+      const auto& c = set.sample;
+      is_safe = is_safe && queue::offload_policy{}.admits_set_of(c);
+      return !c.terms.own && c.use == content_use::promise && c.state != content_state::failed;
+    };
+    WEIR_TRY(const bool can_leave, all_local_sets(state_, p.cid, wants_copies));
+    if (!can_leave || (!is_safe && is_blocked(p, now_)))
+      return {};
+    found_.outlook.offloadable += size;
+    if (std::error_code code; is_safe)
+      found_.safe.push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
+    return {};
+  }
+
+  result<std::uint64_t> min_size_of(const bucket& b) {
+    if (!sizer_) {
+      WEIR_TRY(sizer_, piece_sizer::load(state_, policy_.pieces, policy_.limits, now_));
+    }
+    auto size = min_early_bucket;
+    WEIR_CHECK(records::each_set_of_bucket(state_, b.id, [&](const content_set& set) {
+      size = std::max(size, sizer_->for_packing(terms_for(set.sample.providers), set.sample.copies).min_piece);
+      return false;
+    }));
+    return size;
+  }
+
+  status add_buckets() {
+    std::uint64_t unassigned = 0;
+    WEIR_CHECK(each_unassigned(state_, [&unassigned](const content_set& set) {
+      unassigned += set.dag_size;
+      return true;
+    }));
+    std::vector<bucket> unpacked;
+    WEIR_CHECK(state_.each<bucket>([&unpacked](const stored<bucket>& b) {
+      if (b.value.state == bucket_state::init && b.value.count != 0)
+        unpacked.push_back(b.value);
+    }));
+    for (const auto& b : unpacked) {
+      bool advances = !b.problem.any() || b.problem.code == errc::overloaded;
+      if (b.ready == bucket_ready::open) {
+        WEIR_TRY(const auto min_size, min_size_of(b));
+        advances = leads_ && b.size + unassigned >= min_size;
+        if (leads_ && b.size >= min_size)
+          found_.closable.push_back(b);
+      } else {
+        found_.is_packing = found_.is_packing || advances;
+      }
+      found_.outlook.unpackable += advances ? 0 : size_to_pack(b.size, b.count);
+    }
+    return {};
+  }
+
+  const records::reader& state_;
+  piece_shelf& shelf_;
+  disk_policy policy_;
+  bool leads_;
+  epoch now_;
+  std::optional<piece_sizer> sizer_;
+  disk_survey found_;
+};
+
+} // namespace disk_surveys
+
+result<packing_backlog> read_backlog(const records::reader& state) {
+  using disk_surveys::size_to_pack;
+  packing_backlog found;
+  std::uint64_t unassigned = 0;
+  WEIR_CHECK(each_unassigned(state, [&](const content_set& set) {
+    unassigned += size_to_pack(set.dag_size, set.count);
+    return true;
+  }));
+  WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& record) {
+    const auto& b = record.value;
+    if (b.state != bucket_state::init || b.count == 0)
+      return;
+    const auto size = size_to_pack(b.size, b.count);
+    found.bytes += size;
+    found.largest_bucket = std::max({found.largest_bucket, size, b.ready == bucket_ready::open ? b.threshold : 0});
+  }));
+  return packing_backlog{found.bytes + unassigned, found.largest_bucket + unassigned};
+}
+
+result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, bool leads,
+                                epoch now) {
+  return disk_surveys::surveyor{state, shelf, policy, leads, now}.run();
+}
+
+result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads) {
+  std::map<cid, epoch> ends; // of the pieces that a provider has or is getting
+  WEIR_CHECK(state.each<deal>([&ends](const stored<deal>& record) {
+    const auto& x = record.value;
+    if (!is_good(x.state))
+      return;
+    auto& end = ends.try_emplace(x.piece, no_epoch).first->second;
+    if (!x.is_warm() && x.content.value.empty())
+      end = std::max(end, x.end);
+  }));
+  std::vector<upkeep_demand> demands;
+  WEIR_CHECK(state.each<piece>([&](const stored<piece>& record) {
+    const auto& p = record.value;
+    const auto end = ends.find(p.cid);
+    if (p.state == piece_state::retired || end == ends.end())
+      return;
+    const bool is_fetched = (!p.local || (offloads && p.copies != 0)) && !datasets::has_car_source(state, p.cid);
+    demands.push_back({is_fetched ? room_to_fetch(p) : 0, p.unpadded_size() * (p.copies + (is_fetched ? 1 : 0)),
+                       p.copies != 0 ? end->second : no_epoch});
+  }));
+  return demands;
+}
+
+} // namespace weir

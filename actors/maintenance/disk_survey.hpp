@@ -1,0 +1,39 @@
+#pragma once
+// Reads from the records what holds the disk's space, and what of it will be freed. These functions block.
+#include "actors/holdings/disk_account.hpp"
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/deals/plan.hpp"
+#include "actors/model/pieces/options.hpp"
+#include "actors/model/providers/select.hpp"
+
+namespace weir {
+
+struct disk_policy {
+  std::uint64_t keep_free = 0; ///< 0: the node offloads nothing by itself
+  std::uint64_t bucket_size = 0;
+  deal_policy deals;
+  piece_options pieces;
+  selection_limits limits;
+};
+
+struct disk_survey {
+  struct safe_file {
+    cid piece;
+    std::uint64_t size = 0;
+    std::filesystem::file_time_type written;
+  };
+
+  disk_outlook outlook;
+  std::vector<safe_file> safe;  ///< can be offloaded now; the oldest first
+  std::vector<bucket> closable; ///< open, and large enough for the providers
+  bool is_packing = false;      ///< a closed bucket waits for its packing or is in it
+};
+
+result<packing_backlog> read_backlog(const records::reader& state);
+/// Only a node that `leads` closes buckets and offloads.
+result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, bool leads,
+                                epoch now);
+/// With `offloads`, every piece counts as one that must be fetched.
+result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads);
+
+} // namespace weir

@@ -1,0 +1,85 @@
+#include "actors/model/deals/upkeep_forecast.hpp"
+
+#include "messages/types/units.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace {
+
+/// Allows for failed deals and for a link that is not always up.
+constexpr double lead_margin = 1.5;
+
+/// The epochs by which a piece lengthens the queue, on the disk and on the link.
+std::pair<double, double> queue_time_of(const upkeep_demand& demand, const upkeep_capacity& capacity) {
+  const auto at_once = std::max<std::uint64_t>(1, capacity.room / 2 / std::max<std::uint64_t>(demand.room, 1));
+  const auto bytes_per_epoch = static_cast<double>(capacity.rate) * epoch_seconds;
+  return {demand.room == 0 ? 0 : static_cast<double>(capacity.turnover) / static_cast<double>(at_once),
+          capacity.rate == 0 ? 0 : static_cast<double>(demand.transfer) / bytes_per_epoch};
+}
+
+/// Schedules the renewals backwards from their ends. `demands` is sorted by them.
+double longest_lead(const std::vector<upkeep_demand>& demands, const upkeep_capacity& capacity) {
+  double lead = 0, start = demands.empty() ? 0 : static_cast<double>(demands.back().end.value);
+  for (auto demand = demands.rbegin(); demand != demands.rend(); ++demand) {
+    const auto [on_disk, on_link] = queue_time_of(*demand, capacity);
+    const auto end = static_cast<double>(demand->end.value);
+    start = std::min(start, end) - std::max(on_disk, on_link) * lead_margin;
+    lead = std::max(lead, end - start);
+  }
+  return lead;
+}
+
+problem find_late_renewals(const std::vector<upkeep_demand>& demands, const upkeep_capacity& capacity, epoch now,
+                           epoch_delta lead) {
+  double done = static_cast<double>(now.value), disk_time = 0, link_time = 0;
+  std::size_t late = 0;
+  for (const auto& demand : demands) {
+    const auto [on_disk, on_link] = queue_time_of(demand, capacity);
+    disk_time += on_disk;
+    link_time += on_link;
+    done = std::max(done, static_cast<double>((demand.end - lead).value)) + std::max(on_disk, on_link);
+    late += done > static_cast<double>(demand.end.value) ? 1 : 0;
+  }
+  if (late == 0)
+    return {};
+  const auto text = "Renewals cannot finish in time for " + std::to_string(late) + " of "
+                    + std::to_string(demands.size()) + " pieces. ";
+  if (link_time > disk_time)
+    return {errc::precondition, text + "The link to the providers carries only " + size_text(capacity.rate) + "/s."};
+  return {errc::disk_full, text + "Each is fetched and stays on the disk for days, and the disk has room for only "
+                               + size_text(capacity.room) + "."};
+}
+
+} // namespace
+
+std::uint64_t room_to_fetch(const piece& p) {
+  if (p.encrypted)
+    return p.file_size();
+  return p.providers.is_warm() && p.segments <= 1 ? p.payload_size : p.unpadded_size();
+}
+
+upkeep_forecast forecast_upkeep(std::vector<upkeep_demand> demands, const upkeep_capacity& capacity, epoch now,
+                                epoch_delta previous_lead) {
+  upkeep_forecast made;
+  for (const auto& demand : demands) {
+    made.largest = std::max(made.largest, demand.room);
+    made.pieces += demand.room != 0 ? 1 : 0;
+  }
+  std::erase_if(demands, [now](const upkeep_demand& demand) { return demand.end <= now; });
+  std::ranges::sort(demands, {}, &upkeep_demand::end);
+  const auto needed = longest_lead(demands, capacity) + static_cast<double>(capacity.turnover);
+  made.lead = static_cast<epoch_delta>(std::min(needed, static_cast<double>(capacity.max_lead)));
+  if (!demands.empty() && demands.front().end - previous_lead <= now)
+    made.lead = std::max(made.lead, previous_lead);
+  if (made.largest > capacity.room)
+    made.problem = {errc::disk_full, "A piece cannot be repaired or renewed, because fetching it needs "
+                                         + size_text(made.largest) + " and the disk has room for "
+                                         + size_text(capacity.room) + "."};
+  else
+    made.problem = find_late_renewals(demands, capacity, now, made.lead);
+  return made;
+}
+
+} // namespace weir

@@ -1,0 +1,47 @@
+#include "node/runtime/disk_probe.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+namespace weir {
+
+namespace {
+
+constexpr std::uint64_t min_records_room = 2 << 20;
+constexpr std::chrono::seconds max_records_size_age{30};
+
+/// 0 for a folder that is on another disk than `beside`.
+std::uint64_t folder_size_beside(const std::filesystem::path& folder, const std::filesystem::path& beside) {
+  struct stat own {};
+  struct stat other {};
+  if (::stat(folder.c_str(), &own) != 0 || ::stat(beside.c_str(), &other) != 0 || own.st_dev != other.st_dev)
+    return 0;
+  std::uint64_t size = 0;
+  std::error_code code;
+  for (std::filesystem::recursive_directory_iterator it{folder, code}, end; !code && it != end; it.increment(code))
+    if (::stat(it->path().c_str(), &own) == 0)
+      size += static_cast<std::uint64_t>(own.st_blocks) * 512;
+  return size;
+}
+
+} // namespace
+
+std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std::filesystem::path records) {
+  return [pieces = std::move(pieces), records = std::move(records), kept = std::uint64_t{0},
+          expires = std::chrono::steady_clock::time_point{}]() mutable -> std::uint64_t {
+    struct statvfs disk {};
+    if (::statvfs(pieces.c_str(), &disk) != 0 || disk.f_blocks == 0)
+      return UINT64_MAX;
+    if (const auto now = std::chrono::steady_clock::now(); now >= expires) {
+      kept = min_records_room + folder_size_beside(records, pieces);
+      expires = now + max_records_size_age;
+    }
+    const std::uint64_t free = disk.f_bavail * disk.f_frsize;
+    return free - std::min(free, kept);
+  };
+}
+
+} // namespace weir

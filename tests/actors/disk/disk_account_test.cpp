@@ -1,0 +1,161 @@
+// The rules of the disk account and of the forecast, without a node.
+#include "actors/holdings/disk_account.hpp"
+
+#include "tests/support/temp_dir.hpp"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+namespace weir::test {
+namespace {
+
+struct disk_rules : testing::Test {
+  static constexpr std::uint64_t mib = 1 << 20;
+  std::shared_ptr<disk_account> disk = std::make_shared<disk_account>();
+  disk_sources sources;
+  std::uint64_t free = 100 * mib;
+  packing_backlog backlog;
+  disk_outlook outlook;
+  int measurements = 0, shortages = 0;
+
+  void SetUp() override {
+    sources.free_bytes = [this] { return ++measurements, free; };
+    sources.backlog = [this] { return backlog; };
+    sources.outlook = [this] { return outlook; };
+    sources.on_shortage = [this] { ++shortages; };
+    sources.bucket_size = 10 * mib;
+    disk->connect(sources);
+  }
+
+  template <class Outcome>
+  static std::string answer(const Outcome& outcome) {
+    return outcome ? "ok" : is_disk_wait(outcome.error()) ? "wait" : std::string{to_string(outcome.error().code)};
+  }
+};
+
+TEST_F(disk_rules, an_upload_needs_the_room_of_its_packing_too) {
+  EXPECT_EQ(answer(disk->check_upload(45 * mib)), "ok");
+  const auto refused = disk->check_upload(64 * mib);
+  ASSERT_EQ(answer(refused), "disk-full");
+  EXPECT_THAT(refused.error().message, testing::HasSubstr("needs 132 MiB"));
+  EXPECT_EQ(shortages, 0);
+  EXPECT_EQ(answer(disk->check_upload(UINT64_MAX)), "disk-full");
+}
+
+TEST_F(disk_rules, an_upload_waits_only_if_enough_room_will_come) {
+  free = 10 * mib;
+  outlook.blocked = 500 * mib;
+  EXPECT_EQ(answer(disk->check_upload(20 * mib)), "disk-full");
+  outlook.offloadable = 40 * mib;
+  EXPECT_EQ(answer(disk->check_upload(20 * mib)), "wait");
+  EXPECT_EQ(answer(disk->check_upload(30 * mib)), "disk-full");
+  EXPECT_EQ(shortages, 1);
+  EXPECT_GT(disk->take_shortage(), 30 * mib);
+  free = 50 * mib; // another program has freed it
+  EXPECT_EQ(answer(disk->check_upload(20 * mib)), "ok");
+}
+
+TEST_F(disk_rules, a_backlog_keeps_the_room_of_one_bucket) {
+  backlog = {500 * mib, 10 * mib};
+  free = 14 * mib;
+  EXPECT_EQ(answer(disk->check_upload(mib)), "ok");
+  EXPECT_EQ(answer(disk->check_upload(3 * mib)), "wait");
+  EXPECT_EQ(answer(disk->reserve(disk_use::packing, 14 * mib)), "ok");
+  outlook.unpackable = backlog.bytes;
+  EXPECT_EQ(answer(disk->check_upload(3 * mib)), "disk-full");
+}
+
+TEST_F(disk_rules, parts_are_packed_as_one_content) {
+  disk_room parts{*disk, disk_use::parts};
+  free = 30 * mib;
+  parts.restore(20 * mib);
+  {
+    disk_room part{*disk, disk_use::upload};
+    ASSERT_EQ(answer(part.grow_to(4 * mib)), "ok");
+    free = 22 * mib;
+    EXPECT_EQ(answer(parts.grow_to(24 * mib)), "disk-full");
+  }
+  free = 19 * mib;
+  EXPECT_EQ(answer(disk->check_upload(mib)), "disk-full");
+}
+
+TEST_F(disk_rules, other_work_leaves_the_room_of_a_renewal) {
+  disk->set_forecast({.largest = 60 * mib, .pieces = 2});
+  EXPECT_EQ(answer(disk->check_upload(45 * mib)), "disk-full");
+  EXPECT_EQ(answer(disk->reserve(disk_use::restore, 45 * mib)), "disk-full");
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 60 * mib)), "ok");
+  disk->set_forecast({.largest = 60 * mib, .pieces = 1});
+  EXPECT_EQ(answer(disk->reserve(disk_use::restore, 60 * mib)), "ok");
+}
+
+TEST_F(disk_rules, a_reservation_counts_once_and_is_returned) {
+  const temp_dir dir;
+  {
+    const auto room = disk->reserve(disk_use::repair, 60 * mib, {dir / "file"});
+    EXPECT_EQ(disk->available(), 40 * mib);
+    EXPECT_EQ(answer(disk->reserve(disk_use::packing, 50 * mib)), "wait");
+    std::ofstream{dir / "file"} << std::string(mib, 'x');
+    free -= allocated_bytes(dir / "file");
+    EXPECT_EQ(disk->available(), 40 * mib);
+  }
+  EXPECT_EQ(disk->available(), free);
+}
+
+TEST_F(disk_rules, an_upload_keeps_the_room_of_the_chunks_that_it_buffers) {
+  disk_room upload{*disk, disk_use::upload};
+  ASSERT_TRUE(upload.grow_to(8 * mib));
+  ASSERT_TRUE(upload.grow_to(16 * mib));
+  EXPECT_EQ(disk->available() / mib, 83U);
+  free -= 16 * mib;
+  upload.set_written(16 * mib);
+  ASSERT_TRUE(upload.grow_to(17 * mib));
+  EXPECT_EQ(disk->available() / mib, 82U);
+}
+
+TEST_F(disk_rules, small_uploads_share_one_measurement) {
+  sources.clock = [] { return std::chrono::steady_clock::time_point{}; };
+  disk->connect(sources);
+  for (int i = 0; i < 1000; ++i)
+    ASSERT_TRUE(disk->reserve(disk_use::upload, 4096));
+  EXPECT_EQ(measurements, 1);
+}
+
+struct upkeep_rules : testing::Test {
+  static constexpr std::uint64_t gib = 1 << 30;
+  static constexpr epoch_delta day = epochs_per_day;
+  upkeep_capacity capacity{.room = 100 * gib, .turnover = 4 * day, .max_lead = 170 * day};
+
+  /// Fifty pieces of 10 GiB, the first of which ends after 300 days.
+  static std::vector<upkeep_demand> archive(epoch_delta apart = 0) {
+    std::vector<upkeep_demand> demands;
+    for (int i = 0; i < 50; ++i)
+      demands.push_back({10 * gib, 30 * gib, epoch{300 * day + i * apart}});
+    return demands;
+  }
+};
+
+TEST_F(upkeep_rules, the_lead_follows_the_slower_of_the_disk_and_the_link) {
+  const auto by_disk = forecast_upkeep(archive(), capacity, epoch{0}); // ten rounds of four days
+  EXPECT_EQ(by_disk.lead / day, 64);
+  EXPECT_FALSE(by_disk.problem.any());
+  EXPECT_LT(forecast_upkeep(archive(2 * day), capacity, epoch{0}).lead, 7 * day);
+  capacity.rate = 200'000;
+  EXPECT_GT(forecast_upkeep(archive(), capacity, epoch{0}).lead, 140 * day);
+}
+
+TEST_F(upkeep_rules, the_lead_does_not_shrink_during_renewals) {
+  EXPECT_EQ(forecast_upkeep(archive(), capacity, epoch{210 * day}, 100 * day).lead, 100 * day);
+  EXPECT_LT(forecast_upkeep(archive(), capacity, epoch{0}, 100 * day).lead, 100 * day);
+}
+
+TEST_F(upkeep_rules, what_cannot_work_is_a_problem) {
+  EXPECT_THAT(forecast_upkeep(archive(), capacity, epoch{280 * day}).problem.message, testing::HasSubstr("25 of 50"));
+  capacity.rate = 50'000;
+  EXPECT_THAT(forecast_upkeep(archive(), capacity, epoch{0}).problem.message, testing::HasSubstr("The link"));
+  capacity.room = 9 * gib;
+  EXPECT_THAT(forecast_upkeep(archive(), capacity, epoch{0}).problem.message, testing::HasSubstr("needs 10.0 GiB"));
+}
+
+} // namespace
+} // namespace weir::test

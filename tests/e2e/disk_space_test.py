@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+"""A node on a file system that is much smaller than its data."""
+import contextlib
+import json
+import os
+import pathlib
+import random
+import shutil
+import urllib.error
+from collections.abc import Iterator
+
+from support.datasets.services import standalone_devnet
+from support.harness import Api, Process, check, run_tests, same_trees, weir, write_tree
+from support.node.faults import run_weir, small_disk
+from support.node.s3 import client
+from support.polling import eventually
+from support.values import MIB
+
+
+@contextlib.contextmanager
+def small_node(folder: pathlib.Path, *options: str, clock: tuple[str, ...] = ()) -> Iterator[tuple[Process, Api]]:
+    """The node has about 24 MiB for data. The providers keep theirs on another disk."""
+    with standalone_devnet(folder, *clock) as devnet, small_disk(folder, 64) as disk:
+        data = disk / "node"
+        data.mkdir()
+        node = Process("node", data, ["node", "--data", data, "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces",
+                                      "127.0.0.1:0", "--chain", devnet.addresses["rpc"], *options])
+        try:
+            check(node.start().wait_ready(), node.tail())
+            api = Api(node.addresses["api"])
+            address = api.post("/api/v1/wallets", {"name": "main"})["addr"]
+            Api(devnet.addresses["control"]).post("/devnet/fund", {"address": address, "amount": "100 FIL"})
+            weir(api, "collection", "create", "photos", "--copies", 1)
+            (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 26 * MIB))
+            yield node, api
+        finally:
+            node.kill()
+
+
+def photos(folder: pathlib.Path, sizes: list[int]) -> pathlib.Path:
+    write_tree(folder / "photos", {f"{i:03}": random.Random(i).randbytes(size) for i, size in enumerate(sizes)})
+    return folder / "photos"
+
+
+def conditions(api: Api) -> list[str]:
+    return [item["id"] for item in api.get("/api/v1/conditions")["items"]]
+
+
+def one_sync_stores_three_times_the_disk(folder: pathlib.Path) -> None:
+    source = photos(folder, [100_000] * 60 + [9 * MIB] + [MIB] * 60)
+    with small_node(folder, "--keep-free", "8MiB", "--encrypt") as (node, api):
+        done = run_weir("sync", source, "photos", "--api", api.base)
+        check(done.returncode == 0 and "has no room until" in done.stderr, f"{done}")
+        weir(api, "get", "photos", "-o", folder / "back")
+        check(same_trees(source, folder / "back"), "the files differ")
+        check("No space left" not in node.log.read_text(), node.tail())
+
+
+def an_encrypted_piece_needs_its_room_once(folder: pathlib.Path) -> None:
+    source = photos(folder, [9 * MIB])
+    with small_node(folder, "--encrypt", "--bucket-size", "8MiB") as (_, api):
+        weir(api, "sync", source, "photos")
+        weir(api, "status", "photos", "--wait")
+        weir(api, "offload", "photos")
+        disk = folder / "disk"
+        eventually(lambda: shutil.disk_usage(disk).free > 24 * MIB, "the deletion of the piece and its blocks")
+        (disk / "more").write_bytes(bytes(shutil.disk_usage(disk).free - 13 * MIB))
+        (disk / "too much").write_bytes(bytes(6 * MIB))
+        devnet = Api(json.loads((folder / "devnet/addresses.json").read_text())["control"])
+        eventually(lambda: devnet.post("/devnet/advance", {"epochs": 1}) and "data-blocked:upkeep" in conditions(api),
+                   "the condition of a piece that does not fit", interval=0.2)
+        (disk / "too much").unlink()
+        weir(api, "restore", "photos")
+        check(len(list((disk / "node/pieces").glob("*.plain"))) == 1, "the piece is not back")
+
+
+def a_file_that_never_fits_does_not_stop_the_others(folder: pathlib.Path) -> None:
+    source = photos(folder, [MIB, 20 * MIB, MIB])
+    with small_node(folder) as (_, api):
+        summary = weir(api, "sync", source, "photos", expect=1)[-1]
+        check((summary["files"], summary["bytes"], len(summary["failed"])) == (2, 2 * MIB, 1), summary)
+        check("needs 41." in summary["failed"][0]["message"], summary)
+        check(not api.get("/api/v1/collections/photos/uploads")["items"], "the refused file has left an upload")
+
+
+def a_folder_job_waits_for_room_and_skips_what_never_fits(folder: pathlib.Path) -> None:
+    source = photos(folder, [20 * MIB] + [2 * MIB] * 14)
+    for file in source.iterdir():
+        os.utime(file, (0, 0))
+    with small_node(folder, "--keep-free", "8MiB") as (node, api):
+        weir(api, "queue", "set", "inbox", "--kind", "folder", "--source", source, "--target", "photos", "--retries", 0)
+        run = eventually(lambda: next((r for r in weir(api, "queue", "log", "inbox") if r["number"] == 1 and r["state"] == "failed"), None),
+                         "the end of the run", interval=0.2)
+        check(run["message"].startswith("Stored 14 files. 1 failed."), run)
+        check("Job inbox waits" in node.log.read_text(), node.tail())
+
+
+def clients_are_told_to_retry_while_room_will_come(folder: pathlib.Path) -> None:
+    """The chain stands still, so nothing becomes safe."""
+    with small_node(folder, "--keep-free", "8MiB", "--s3", "127.0.0.1:0", clock=("--clock", "still")) as (node, api):
+        s3 = client(node, api)
+        answers = (s3("PUT", f"/photos/{i}", random.Random(i).randbytes(MIB)) for i in range(24))
+        refused = next((answer for answer in answers if answer.status != 200), None)
+        check(refused and refused.status == 503 and b"SlowDown" in refused.body, refused)
+        try:
+            api.request("POST", "/api/v1/collections/photos/uploads", {"path": "large", "size": 9 * MIB})
+            check(False, "the large file was accepted")
+        except urllib.error.HTTPError as problem:
+            told = json.loads(problem.read())
+            check((problem.code, problem.headers["Retry-After"], told["value"]) == (503, "10", "disk-room"), told)
+        eventually(lambda: "data-waiting:disk" in conditions(api), "the condition")
+
+
+if __name__ == "__main__":
+    run_tests([one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
+               a_file_that_never_fits_does_not_stop_the_others,
+               a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come])
