@@ -99,7 +99,8 @@
 // clang-format off
 
 // The services below it ask for local copies.
-WEIR_SERVICE(local_store, true, make_local_store(shelf, actors.piece_fetcher, options.deals, options.scrubs))
+WEIR_SERVICE(local_store, true,
+             make_local_store(shelf, actors.car_supplier, actors.piece_fetcher, options.deals, options.scrubs))
 
 // Deals
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))

@@ -68,6 +68,7 @@ result<block_copies> inspect_block(const domain& d, piece_shelf& shelf, const ci
   WEIR_TRY(auto review, shelf.blocks().review(block));
   block_copies found{.is_damaged = review.was_damaged,
                      .is_served = review.is_served,
+                     .is_listed = shelf.blocks().has(block),
                      .to_rewrite = std::move(review.damaged),
                      .source = std::move(review.source)};
   bytes data;

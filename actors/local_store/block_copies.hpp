@@ -8,6 +8,7 @@ namespace weir::local_store {
 struct block_copies {
   bool is_damaged = false; ///< a copy is unusable, or was since the last inspection
   bool is_served = false;  ///< the block store serves an intact copy
+  bool is_listed = false;  ///< it has one in service, which is damaged if a read-only disk refused its quarantine
   bool is_referenced = false;
   std::optional<bytes> intact{};                 ///< from any local copy
   std::vector<block_review::place> to_rewrite{}; ///< in packs

@@ -15,14 +15,6 @@ namespace {
 
 constexpr const char* repair_work = "a damaged block cannot be repaired";
 
-void announce_event(const store_parts& parts, event what) {
-  parts.announce([what = std::move(what)](const records::reader&) -> result<transaction_builder> {
-    transaction_builder t;
-    t.say(what);
-    return t;
-  });
-}
-
 } // namespace
 
 void block_repairer::report(const cid& block, chunk intact) {
@@ -79,7 +71,7 @@ task<nothing> block_repairer::inspect(cid block) {
     WEIR_AWAIT(auto damaged, parts_.run([name, source = copies.source](const domain& d, piece_shelf& shelf) {
       return damage_event(d, shelf, name, source);
     }));
-    announce_event(parts_, std::move(damaged));
+    parts_.announce(std::move(damaged));
   }
   auto intact = std::exchange(copies.intact, std::nullopt);
   const bool is_wanted =
@@ -110,7 +102,7 @@ task<nothing> block_repairer::fetch_queued() {
     } else {
       outcome = intact.error();
       restore_pieces(blocks_.at(block).copies.to_rewrite, false);
-      parts_.owner.run_detached(repair_work, incomplete_.add_holders_of(blocks_.at(block).name));
+      parts_.owner.run_detached(repair_work, record_as_missing(blocks_.at(block).name));
     }
     if (!outcome)
       finish(block, outcome.error());
@@ -152,10 +144,9 @@ task<nothing> block_repairer::rewrite(cid block, bytes intact) {
       const auto still_damaged,
       parts_.run([name, intact = std::move(intact), places = blocks_.at(block).copies.to_rewrite](
                      const domain& d, piece_shelf& shelf) { return rewrite_block(d, shelf, name, intact, places); }));
-  announce_event(parts_, {event_kind::store_repaired, name.text(), {}, {}});
+  parts_.announce(event{event_kind::store_repaired, name.text(), {}, {}});
   restore_pieces(still_damaged, true);
   finish(block, {});
-  parts_.owner.mark(changes_key);
   co_return nothing{};
 }
 
@@ -182,6 +173,8 @@ void block_repairer::finish(const cid& block, const status& outcome) {
     blocks_.at(block).is_queued = false;
     schedule_retry();
   }
+  if (outcome)
+    on_blocks_changed();
   if (!outcome || blocks_.empty())
     parts_.owner.report_outcome(repair_work, outcome);
 }
@@ -209,7 +202,7 @@ task<nothing> block_repairer::complete(content_id holder) {
     } else if (outcome) {
       outcome = intact.error();
       if (!parts_.env().cluster) { // another member may be about to send it
-        WEIR_AWAIT_CHECK(incomplete_.add_holders_of(block));
+        WEIR_AWAIT_CHECK(record_as_missing(block));
       }
     }
   }
@@ -217,6 +210,15 @@ task<nothing> block_repairer::complete(content_id holder) {
   if (!incomplete_.empty())
     schedule_retry();
   co_return outcome;
+}
+
+/// The block may have returned by the time that a failing disk takes the commit.
+task<nothing> block_repairer::record_as_missing(const cid& block) {
+  return incomplete_.add_holders_of(block).map([this](nothing) {
+    on_blocks_changed();
+    schedule_retry();
+    return nothing{};
+  });
 }
 
 void block_repairer::on_blocks_changed() {
@@ -251,13 +253,13 @@ task<nothing> block_repairer::reconcile(const std::string& key) {
 
 /// Reads no copy, so it can follow every change.
 task<nothing> block_repairer::recheck_changed() {
-  std::map<cid, bool> was_served;
+  std::map<cid, bool> was_listed;
   for (const auto& [block, state] : blocks_)
     if (!state.is_queued)
-      was_served.emplace(block, state.copies.is_served);
-  auto find = [was_served = std::move(was_served)](const domain& d, piece_shelf& shelf) -> result<std::vector<cid>> {
+      was_listed.emplace(block, state.copies.is_listed);
+  auto find = [was_listed = std::move(was_listed)](const domain& d, piece_shelf& shelf) -> result<std::vector<cid>> {
     std::vector<cid> changed;
-    for (const auto& entry : was_served) {
+    for (const auto& entry : was_listed) {
       WEIR_TRY(const bool is_wanted, is_block_wanted(d, shelf, entry.first));
       if (!is_wanted || (!entry.second && shelf.blocks().has(entry.first)))
         changed.push_back(entry.first);

@@ -56,6 +56,7 @@ private:
   task<nothing> rewrite(cid block, bytes intact);
   void restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued);
   void finish(const cid& block, const status& outcome);
+  task<nothing> record_as_missing(const cid& block);
   void schedule_retry();
   task<nothing> recheck_changed();
   void retry_all();

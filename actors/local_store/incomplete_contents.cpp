@@ -84,8 +84,8 @@ task<nothing> incomplete_contents::add_holders_of(cid block) {
   const problem damaged{errc::corrupt, "A block of the content is damaged or missing, and there is no other copy ("
                                            + block.text() + "). Add the content again if you still have it."};
   for (const auto& id : holders) {
-    missing_[id] = block;
     WEIR_AWAIT_CHECK(set_problem(id, damaged));
+    missing_[id] = block;
   }
   co_return nothing{};
 }
@@ -127,8 +127,8 @@ task<nothing> incomplete_contents::clear_complete() {
     missing_[entry.first] = entry.second;
     if (!entry.second.empty())
       continue;
-    missing_.erase(entry.first);
     WEIR_AWAIT_CHECK(set_problem(entry.first, none));
+    missing_.erase(entry.first);
   }
   co_return nothing{};
 }

@@ -12,9 +12,12 @@ namespace local_store {
 
 class store_service final : public service {
 public:
-  store_service(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher, deal_policy policy, scrub_options scrubs)
-      : service{{.events = watched_events(), .contents = content_events::per_set}},
-        parts_{*this, std::move(shelf), std::move(fetcher)}, evictor_{parts_, policy}, scrubs_{scrubs} {
+  store_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier, fetcher_actor fetcher,
+                deal_policy policy, scrub_options scrubs)
+      : service{{.events = watched_events(), .contents = content_events::per_set}}, parts_{*this, std::move(shelf),
+                                                                                           std::move(car_supplier),
+                                                                                           std::move(fetcher)},
+        evictor_{parts_, policy}, scrubs_{scrubs} {
     serve(&store_service::on_restore_piece);
     serve(&store_service::on_restore_content);
     serve(&store_service::on_damaged_block);
@@ -111,9 +114,10 @@ private:
 
 } // namespace local_store
 
-std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher, deal_policy policy,
-                                          scrub_options scrubs) {
-  return std::make_shared<local_store::store_service>(std::move(shelf), std::move(fetcher), policy, scrubs);
+std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier,
+                                          fetcher_actor fetcher, deal_policy policy, scrub_options scrubs) {
+  return std::make_shared<local_store::store_service>(std::move(shelf), std::move(car_supplier), std::move(fetcher),
+                                                      policy, scrubs);
 }
 
 void connect_local_store(piece_shelf& shelf, const caf::weak_actor_ptr& to) {

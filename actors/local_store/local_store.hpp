@@ -11,12 +11,13 @@
 #include "actors/model/deals/plan.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/fetch.hpp"
+#include "messages/actors/replication.hpp"
 
 namespace weir {
 
 /// `fetcher` is null in a node without a network.
-std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher, deal_policy policy,
-                                          scrub_options scrubs);
+std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier,
+                                          fetcher_actor fetcher, deal_policy policy, scrub_options scrubs);
 
 /// Sends the reports of the block store, the ledger and the shelf to the service. They outlive it.
 void connect_local_store(piece_shelf& shelf, const caf::weak_actor_ptr& to);

@@ -210,6 +210,7 @@ task<nothing> piece_restorer::attach(piece p, bool is_new_file) {
   WEIR_AWAIT_CHECK(parts_.commit_all(
       [this, id](const records::reader& state, bool& more) { return losses().regain(state, id, more); }));
   std::ignore = losses().forget(id);
+  verifier_.on_intact(id);
   co_return nothing{};
 }
 

@@ -104,6 +104,11 @@ task<bool> piece_verifier::verify(cid id) {
   co_return false;
 }
 
+void piece_verifier::on_intact(const cid& id) {
+  if (damaged_.erase(id) != 0)
+    parts_.announce(event{event_kind::store_repaired, id.text(), {}, {}});
+}
+
 task<bool> piece_verifier::matches(const piece& p, const std::filesystem::path& file) {
   return read_in_turn(
       [p, file](const domain& d, piece_shelf&) { return is_piece(file, p, while_running(d), piece_keys_of(d)); });
@@ -142,6 +147,7 @@ void piece_verifier::announce_damage(const cid& id) {
   spdlog::error("piece {}: its file is damaged: {}", id.text(), file);
   const auto now = parts_.owner.current_epoch();
   parts_.shelf->note_damage(id, now);
+  damaged_.insert(id);
   parts_.announce([id, file, now](const records::reader& state) -> result<transaction_builder> {
     WEIR_TRY(auto t, forgive_providers(state, id, now));
     t.say(event_kind::store_damaged, id.text(), {},

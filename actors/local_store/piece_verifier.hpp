@@ -17,6 +17,8 @@ public:
 
   /// Reads the file unless its state is known. errc::corrupt if it is damaged, and no member or provider has the piece.
   task<bool> verify(cid id);
+  /// Emits store.repaired if the file had been found damaged.
+  void on_intact(const cid& id);
   /// Whether a downloaded file is the piece.
   task<bool> matches(const piece& p, const std::filesystem::path& file);
 
@@ -35,7 +37,8 @@ private:
   std::size_t reads_ = 0;
   std::deque<task_promise<nothing>> waiting_reads_;
   std::map<cid, epoch> salvaged_; ///< when the last attempt began
-  std::set<cid> announced_;       ///< as the only copy
+  std::set<cid> damaged_;
+  std::set<cid> announced_; ///< as the only copy
 };
 
 } // namespace weir::local_store

@@ -2,6 +2,7 @@
 
 #include "actors/holdings/pieces/scrub_schedule.hpp"
 #include "actors/local_store/block_release.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 
 namespace weir::local_store {
 
@@ -80,6 +81,12 @@ task<nothing> scrub::repair_piece(cid id) {
   WEIR_AWAIT_CHECK(blocks_.await_idle());
   parts_.shelf->note_good(id, std::nullopt);
   WEIR_AWAIT_RESULT(auto restored, pieces_.restore(id));
+  if (!restored && datasets::has_car_source(*parts_.newest(), id)) {
+    WEIR_AWAIT_RESULT(const auto supplied, parts_.owner.ask(own_timeout, parts_.car_supplier, supply_car{id, true}));
+    if (supplied) {
+      WEIR_AWAIT_RESULT(restored, pieces_.restore(id));
+    }
+  }
   repairing_.erase(id);
   co_return restored;
 }

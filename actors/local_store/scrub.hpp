@@ -16,7 +16,8 @@ public:
 
   /// A `scrub_pass` over the loose blocks, the store's own packs and the piece files.
   task<std::string> run(std::string cursor, std::uint64_t bytes_per_second);
-  /// Repairs the blocks of a piece file that may be damaged. It is downloaded whole only if that is not enough.
+  /// Repairs the blocks of a piece file that may be damaged. It is downloaded whole only if that is not enough,
+  /// and the CAR of a data set is generated from its source if that fails too.
   task<nothing> repair_piece(cid id);
 
 private:

@@ -25,6 +25,14 @@ void store_parts::announce(build_transaction build) const {
   owner.run_detached("cannot record an event", owner.commit(std::move(once)));
 }
 
+void store_parts::announce(event what) const {
+  announce([what = std::move(what)](const records::reader&) -> result<transaction_builder> {
+    transaction_builder t;
+    t.say(what);
+    return t;
+  });
+}
+
 void send_if_alive(const caf::weak_actor_ptr& to, std::any request) {
   if (const auto alive = to.lock())
     caf::anon_send(caf::actor_cast<service_actor>(alive), service_request{{}, std::move(request)});

@@ -4,13 +4,15 @@
 #include "actors/support/commit_steps.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/fetch.hpp"
+#include "messages/actors/replication.hpp"
 
 namespace weir::local_store {
 
 struct store_parts {
   service& owner;
   std::shared_ptr<piece_shelf> shelf;
-  fetcher_actor fetcher; ///< null in a node without a network
+  car_supplier_actor car_supplier; ///< null in a node without data sets
+  fetcher_actor fetcher;           ///< null in a node without a network
 
   const domain& env() const { return owner.env(); }
   snapshot newest() const { return owner.newest(); }
@@ -27,6 +29,7 @@ struct store_parts {
   task<nothing> commit_all(build_step next, commit_options options = {}) const;
   /// Commits what `build` makes at most once, and does not wait for it. For events, which no record shows as done.
   void announce(build_transaction build) const;
+  void announce(event what) const;
 };
 
 /// Sends a request to the service from any thread, without keeping it alive.

@@ -163,7 +163,10 @@ private:
       return next();
     request_by(
         self_, repairers_.supplier, supply_timeout,
-        [self = shared_from_this(), id](const supplied_car&) { self->repaired(id); },
+        [self = shared_from_this(), id](const supplied_car&) {
+          self->repairers_.services->notify(restore_piece{id}); // the owner of the copies announces the repair
+          self->repaired(id);
+        },
         [self = shared_from_this(), id](const caf::error& e) {
           spdlog::warn("piece {}: its CAR could not be repaired: {}", id.text(), to_string(from_caf(e)));
           self->next();

@@ -40,7 +40,9 @@ result<problem> check_seed(const records::reader& state, const filecoin::keystor
     WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
     if (needed.empty() && (!account || account->value.funds.zero()))
       return problem{};
-    return problem{errc::not_found, "The node's seed is missing, and its encrypted data or its warm storage needs it."};
+    return problem{
+        errc::not_found,
+        "The node's seed is missing or cannot be read, and its encrypted data or its warm storage needs it."};
   }
   for (const auto& seed : needed) {
     WEIR_TRY(const bool is_opened, is_opened_by(state, seed, current->id));

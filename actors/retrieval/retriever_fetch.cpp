@@ -131,7 +131,8 @@ void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
   if (sources->empty()) {
     auto what = problems.empty() ? "No available provider has the block."
                                  : "The block could not be retrieved from any provider:";
-    done(fail(errc::unreachable, what + problems, block.text()));
+    done(fail(errc::unreachable, (damaged ? "The local copy of a block is damaged. " : "") + (what + problems),
+              block.text()));
     return;
   }
   auto range = sources->front();

@@ -189,7 +189,7 @@ constexpr auto all_settings = std::to_array<setting>({
     {"bucket-size", "SIZE", "default size at which a bucket is packed", "16GiB",
      [](node_options& o, text t) { return into(o.bucket_size, parse_size(t)); }},
     {"keep-free", "SIZE", "offload the oldest safe data while the disk has less free, or work waits for room; 0 is off",
-     "off", [](node_options& o, text t) { return into(o.keep_free, parse_size(t)); }},
+     "off", [](node_options& o, text t) { return into(o.keep_free, parse_size(t == "off" || t == "none" ? "0" : t)); }},
     {"small-block", "SIZE",
      "blocks up to this size, at most 1MiB, share pack files; 0 stores each as a file, as Kubo does", "64KiB",
      [](node_options& o, text t) { return into_small_block(o.small_block, t); }},

@@ -42,8 +42,11 @@ private:
     if (!options_.repair || !state_.has_owner())
       return {};
     for (const auto& multihash : state_.files->list_quarantined())
-      if (const auto id = cid::v1(codec::raw, multihash); !store_.has(id))
-        WEIR_CHECK(state_.release_from_quarantine(id));
+      if (const auto id = cid::v1(codec::raw, multihash); !store_.has(id)) {
+        WEIR_TRY(const bool is_back, state_.release_from_quarantine(id));
+        if (is_back)
+          state_.report(id);
+      }
     return {};
   }
 
@@ -216,7 +219,12 @@ private:
     if (std::any_of(known.begin(), known.end(), [&](auto& at) { return at.place == where.place; }))
       return {};
     ++out_.unindexed;
-    return options_.repair ? state_.packed->remember(multihash, where) : status{};
+    if (!options_.repair)
+      return {};
+    WEIR_CHECK(state_.packed->remember(multihash, where));
+    if (state_.has_owner() && known.empty()) // it may count the block as missing
+      state_.report(id);
+    return {};
   }
 
   /// Whether a copy in an own pack is already quarantined and another pack has the block intact. It is then only

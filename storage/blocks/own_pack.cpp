@@ -187,6 +187,11 @@ result<store_compaction> block_store::compact(const keep_rule& keep, const std::
   // Two at a time would each pass over what the other looks at, and say it was done.
   std::lock_guard one_at_a_time{state_->compacting};
   store_compaction out;
+  // A quarantined file has served its purpose once its block has a verified copy, or is not needed.
+  for (const auto& multihash :
+       state_->has_owner() && !dry_run ? state_->files->list_quarantined() : std::vector<bytes>{})
+    if (const auto id = cid::v1(codec::raw, multihash); has(id) ? check(id).ok() : !keep(multihash).value_or(true))
+      WEIR_CHECK(remove_file(state_->files->quarantine_path_of(multihash)));
   for (const auto& p : state_->packed->packs()) {
     if (!p->fd || !state_->packed->is_own(*p))
       continue;

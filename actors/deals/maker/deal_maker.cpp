@@ -71,10 +71,10 @@ std::vector<promise_key> deal_maker::promises_of(const records::reader& state, c
 
 std::vector<event_kind> deal_maker::kinds() {
   using enum event_kind;
-  return {piece_built,     piece_approved, content_wanted,   provider_seen,        provider_changed,
-          chain_back,      message_landed, wallet_created,   replication_changed,  deal_activated,
-          metrics_updated, user_changed,   deal_published,   deal_rejected,        deal_failed,
-          deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed, deal_expired};
+  return {piece_built,          piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
+          message_landed,       wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
+          deal_published,       deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy,   payments_resumed,
+          warm_account_changed, deal_expired,   store_damaged,       store_repaired};
 }
 
 void deal_maker::on_event(const event& e) {
@@ -82,6 +82,8 @@ void deal_maker::on_event(const event& e) {
   switch (e.kind) {
   case piece_built:
   case piece_approved:
+  case store_damaged: // a block is no piece
+  case store_repaired:
     return mark_piece(cid_of(e.subject));
   case content_wanted:
     return mark_content(content_id{e.subject});

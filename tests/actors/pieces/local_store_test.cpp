@@ -140,6 +140,34 @@ TEST_F(local_store_faults, an_only_copy_returns_after_a_restart_too) {
   EXPECT_TRUE(is_readable());
 }
 
+TEST_F(local_store_faults, a_check_that_finds_the_block_again_ends_the_problem) {
+  {
+    const bad_sector sector{file_with_data(), some_data()};
+    EXPECT_FALSE(is_readable());
+  }
+  ASSERT_TRUE(has_problem());
+  ASSERT_TRUE(ask<store_report_ptr>(domain_tree.keeper, check_store{true}));
+  EXPECT_FALSE(has_problem());
+}
+
+TEST_F(local_store_faults, a_quarantined_file_stays_only_while_its_block_is_needed) {
+  const bad_sector sector{file_with_data(), some_data()};
+  EXPECT_FALSE(is_readable());
+  ASSERT_TRUE(ask<garbage>(domain_tree.keeper, collect_garbage{}));
+  ASSERT_EQ(blocks->stat()->quarantined, 1);
+  ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, kept.id}));
+  EXPECT_EQ(blocks->stat()->quarantined, 0);
+}
+
+TEST_F(local_store_faults, a_damaged_piece_that_waits_for_providers_is_reported_at_once) {
+  set_providers_offline(true);
+  ASSERT_TRUE(close_global());
+  live(3);
+  const bad_sector sector{file_with_data(), some_data()};
+  EXPECT_FALSE(is_readable());
+  EXPECT_EQ(all<piece>().at(0).problem.code, errc::corrupt);
+}
+
 TEST_F(local_store_faults, a_repair_is_repeated_when_the_providers_return) {
   make_safe();
   const bad_sector sector{file_with_data(), some_data()};
