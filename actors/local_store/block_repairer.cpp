@@ -101,7 +101,7 @@ task<nothing> block_repairer::fetch_queued() {
       WEIR_AWAIT_RESULT(outcome, rewrite(block, *std::move(intact)));
     } else {
       outcome = intact.error();
-      restore_pieces(blocks_.at(block).copies.to_rewrite, false);
+      blocks_.at(block).awaits_piece = restore_pieces(blocks_.at(block).copies.to_rewrite, false);
       parts_.owner.run_detached(repair_work, record_as_missing(blocks_.at(block).name));
     }
     if (!outcome)
@@ -152,8 +152,9 @@ task<nothing> block_repairer::rewrite(cid block, bytes intact) {
 
 /// If the block was rescued and no provider has the piece, its contents are readable, and it waits until it needs
 /// deals.
-void block_repairer::restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued) {
+bool block_repairer::restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued) {
   const auto state = parts_.newest();
+  bool has_begun = false;
   for (const auto& place : damaged) {
     const auto id = piece_named(place.file);
     if (!id || !state->get<piece>(*id).value_or({}).value.local
@@ -161,22 +162,33 @@ void block_repairer::restore_pieces(const std::vector<block_review::place>& dama
       continue;
     if (parts_.shelf->known_good(*id) == true)
       parts_.shelf->note_good(*id, std::nullopt);
-    parts_.owner.run_detached("piece " + id->text() + ": its file could not be repaired", pieces_.restore(*id));
+    pieces_.restore(*id).then([this, piece_id = *id](const result<nothing>& restored) {
+      if (restored)
+        on_blocks_changed();
+      else if (!blocks_.empty())
+        parts_.owner.report_outcome(repair_work, restored.error());
+      else
+        parts_.env().health().log_error("piece " + piece_id.text() + " cannot be repaired", restored.error());
+    });
+    has_begun = true;
   }
+  return has_begun;
 }
 
 void block_repairer::finish(const cid& block, const status& outcome) {
   supplied_.erase(block);
   if (outcome) {
     blocks_.erase(block);
-  } else {
-    blocks_.at(block).is_queued = false;
-    schedule_retry();
-  }
-  if (outcome)
     on_blocks_changed();
-  if (!outcome || blocks_.empty())
+    if (blocks_.empty())
+      parts_.owner.report_outcome(repair_work, outcome);
+    return;
+  }
+  auto& failed = blocks_.at(block);
+  failed.is_queued = false;
+  if (!std::exchange(failed.awaits_piece, false))
     parts_.owner.report_outcome(repair_work, outcome);
+  schedule_retry();
 }
 
 task<nothing> block_repairer::complete(content_id holder) {

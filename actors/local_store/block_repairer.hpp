@@ -45,7 +45,8 @@ private:
   struct damaged_block {
     cid name; ///< the CID that the reader used, for events
     bool is_queued = false, is_announced = false;
-    block_copies copies{}; ///< of the last inspection, without the bytes
+    bool awaits_piece = false; ///< the restore of its piece may still repair it, and reports its own failure
+    block_copies copies{};     ///< of the last inspection, without the bytes
   };
 
   void start_queues();
@@ -54,7 +55,8 @@ private:
   task<nothing> inspect(cid block);
   task<bytes> fetch(cid block, std::set<address>& failed_providers);
   task<nothing> rewrite(cid block, bytes intact);
-  void restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued);
+  /// Returns whether it has begun a restore.
+  bool restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued);
   void finish(const cid& block, const status& outcome);
   task<nothing> record_as_missing(const cid& block);
   void schedule_retry();

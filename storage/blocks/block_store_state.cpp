@@ -49,14 +49,22 @@ status block_store::state::quarantine(bytes_view multihash, const pack_place& pl
   return packed->forget(multihash, place);
 }
 
-error block_store::state::damage_error(const cid& id, const std::optional<status>& quarantined) {
-  if (!quarantined)
-    return fail(errc::corrupt, "A stored block does not match its CID, or cannot be read from the disk.", id.text());
+error block_store::state::damaged(const cid& id, const status& put_aside, const std::string& source) {
+  report(id, source);
   return fail(errc::corrupt,
-              *quarantined ? "A stored block does not match its CID and was quarantined."
-                           : "A stored block does not match its CID and could not be quarantined: "
-                                 + quarantined->error().message,
+              put_aside
+                  ? "A stored block does not match its CID and was quarantined."
+                  : "A stored block does not match its CID and could not be quarantined: " + put_aside.error().message,
               id.text());
+}
+
+error block_store::state::damaged_loose(const cid& id) {
+  return damaged(id, files->quarantine(id.multihash()));
+}
+
+error block_store::state::suspect(const cid& id, const std::string& source) {
+  report(id, source);
+  return fail(errc::corrupt, "A stored block does not match its CID, or cannot be read from the disk.", id.text());
 }
 
 status block_store::state::check_once(const cid& id, bytes_view block, std::uint64_t place) {
@@ -115,11 +123,7 @@ status block_store::state::read_loose(const cid& id, bytes& out, read_for purpos
   auto read = verify_loose(id, out);
   if (!shows_damage(read))
     return read;
-  std::optional<status> quarantined;
-  if (purpose == read_for::maintenance || !has_owner())
-    quarantined = files->quarantine(id.multihash());
-  report(id);
-  return damage_error(id, quarantined);
+  return purpose == read_for::maintenance || !has_owner() ? damaged_loose(id) : suspect(id);
 }
 
 /// Says which file of the user is not what it was.
@@ -160,13 +164,12 @@ status block_store::state::read_place(const cid& id, const pack_set::found& wher
   auto read = verify_place(id, where, out, how);
   if (!shows_damage(read, where))
     return read;
-  std::optional<status> quarantined;
-  if (purpose == read_for::maintenance || !has_owner())
-    quarantined = quarantine(id.multihash(), where.place);
   const bool is_reference = where.in->manifest.references;
-  auto failure = is_reference ? changed_source(id, where, read.error()) : damage_error(id, quarantined);
-  report(id, is_reference ? failure.value : std::string{});
-  return failure;
+  const auto changed = is_reference ? changed_source(id, where, read.error()) : error{};
+  const auto failure = purpose == read_for::maintenance || !has_owner()
+                           ? damaged(id, quarantine(id.multihash(), where.place), changed.value)
+                           : suspect(id, changed.value);
+  return is_reference ? changed : failure;
 }
 
 status block_store::state::read_packed(const cid& id, bytes& out, check_by how) {

@@ -55,8 +55,11 @@ struct block_store::state {
   void report(const cid& id, const std::string& source = {});
   /// Stops serving a packed copy.
   status quarantine(bytes_view multihash, const pack_place& place);
-  /// The error of a damaged copy. `quarantined` is the outcome of its quarantine, if there was one.
-  static error damage_error(const cid& id, const std::optional<status>& quarantined);
+  /// Reports a copy that was quarantined with this outcome, and returns the reader's error.
+  error damaged(const cid& id, const status& put_aside, const std::string& source = {});
+  error damaged_loose(const cid& id);
+  /// The same for a copy that stays in service.
+  error suspect(const cid& id, const std::string& source = {});
   static error changed_source(const cid& id, const pack_set::found& where, const error& why);
   status check_once(const cid& id, bytes_view block, std::uint64_t place);
   bool uses_checksum(std::size_t block_size) const {
