@@ -28,6 +28,7 @@ add_executable(weir main.cpp)
 target_link_libraries(weir PRIVATE weir_node)
 weir_link_optimized_first(weir weir_node)
 target_link_options(weir PRIVATE LINKER:--gc-sections) # the loader would relocate unused tables too
+target_link_options(weir PRIVATE "LINKER:--version-script=${PROJECT_SOURCE_DIR}/cmake/local_strings.map")
 # What threads hand to one another is many small pieces of memory; sanitizers bring an allocator of their own.
 find_library(WEIR_ALLOCATOR jemalloc)
 if(WEIR_ALLOCATOR AND NOT WEIR_SANITIZE)
