@@ -1,0 +1,56 @@
+#include "actors/pieces/builder.hpp"
+
+#include "actors/model/pieces/piece_sizes.hpp"
+#include "actors/pieces/bucket_packing.hpp"
+#include "actors/pieces/piece_packer.hpp"
+#include "actors/support/prepare.hpp"
+#include "actors/support/self.hpp"
+#include "messages/support/log.hpp"
+
+namespace weir {
+
+namespace {
+
+struct builder_state {
+  explicit builder_state(piece_builder_actor::pointer self) : self{self} {}
+
+  result<built_pieces> build(build_pieces order) {
+    spdlog::info("packing {} contents of bucket {}", order.contents.size() + order.ids.size(), order.bucket.value);
+    auto state = d.look();
+    WEIR_TRY(auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));
+    piece_packer packer{*shelf, *index, d};
+    return pack_bucket({*state, *shelf, packer, sizer, d.clock->now()}, std::move(order));
+  }
+
+  static constexpr const char* name = "piece_builder";
+  piece_builder_actor::pointer self;
+  domain d;
+  std::shared_ptr<piece_shelf> shelf;
+  std::unique_ptr<block_index> index;
+  piece_options options;
+  selection_limits limits;
+};
+
+piece_builder_actor::behavior_type piece_builder(self_of<piece_builder_actor, builder_state> self, domain d,
+                                                 std::shared_ptr<piece_shelf> shelf, piece_options options,
+                                                 selection_limits limits) {
+  prepare(self);
+  auto& state = self->state;
+  state.index = std::make_unique<block_index>(d.commits.records);
+  state.d = std::move(d);
+  state.shelf = std::move(shelf);
+  state.options = options;
+  state.limits = std::move(limits);
+  return {[self](build_pieces& order) { return reply(self->state.build(std::move(order))); }};
+}
+
+} // namespace
+
+piece_builder_actor spawn_piece_builder(caf::actor_system& system, domain d, std::shared_ptr<piece_shelf> shelf,
+                                        piece_options options, selection_limits limits) {
+  if (d.detach)
+    return system.spawn<caf::detached>(piece_builder, std::move(d), std::move(shelf), options, std::move(limits));
+  return system.spawn(piece_builder, std::move(d), std::move(shelf), options, std::move(limits));
+}
+
+} // namespace weir
