@@ -3,7 +3,6 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "storage/blocks/unusable_copy.hpp"
 
-#include "storage/blocks/unusable_copy.hpp"
 #include <map>
 #include <mutex>
 

@@ -94,6 +94,7 @@ eth_address record_keeper_of(const json::value& body) {
 bytes addition_call(std::uint64_t set, const eth_address& listener, const std::vector<cid>& pieces,
                     const bytes& extra_data) {
   std::vector<abi_value> cids;
+  cids.reserve(pieces.size());
   for (const auto& piece : pieces)
     cids.push_back(abi_value::tuple({abi_value::blob(piece.data())}));
   return ethereum::abi_call(add_pieces_signature, {set, listener, abi_value::array(cids), abi_value::blob(extra_data)});

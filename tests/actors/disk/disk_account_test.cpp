@@ -129,6 +129,7 @@ struct upkeep_rules : testing::Test {
   /// Fifty pieces of 10 GiB, the first of which ends after 300 days.
   static std::vector<upkeep_demand> archive(epoch_delta apart = 0) {
     std::vector<upkeep_demand> demands;
+    demands.reserve(50);
     for (int i = 0; i < 50; ++i)
       demands.push_back({10 * gib, 30 * gib, epoch{300 * day + i * apart}});
     return demands;

@@ -329,6 +329,7 @@ TEST_F(devnet_warm, a_pull_needs_a_valid_permission_which_is_its_key) {
   set("stall-pulls", "on");
   for (std::size_t batch = 0; batch < 3; ++batch) {
     std::vector<cid> ids;
+    ids.reserve(40);
     for (std::size_t i = 0; i < 40; ++i)
       ids.push_back(piece_of(300 + 40 * batch + i));
     const auto reply = pull(1, 3, ids, peer);
