@@ -166,6 +166,7 @@ void evictor::on_tick(epoch now) {
 }
 
 void evictor::retry_held() {
+  downloads_.clear();
   if (!held_sets_.empty())
     mark(all_sets); // the member that stood for a group may have left it
   for (const auto& id : std::exchange(held_sets_, {}))
@@ -252,6 +253,8 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;
   WEIR_AWAIT_RESULT(const auto outcome, run_steps(pass, steps));
+  if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
+    env().directory->notify(restore_piece{id});
   if (!pass->is_held)
     held_pieces_.erase(id);
   else if (held_pieces_.insert(id).second && evidence_events_ != events_before)

@@ -69,6 +69,7 @@ private:
   std::set<std::string> changed_;
   held_contents held_sets_;
   std::set<cid> held_pieces_;
+  std::set<cid> downloads_;     ///< of truncated files, requested since the last retry
   std::set<cid> forced_pieces_; ///< of forced offloads, until their files are gone
   std::set<cid> unregistered_;  ///< deleted files whose remaining contents the cluster does not replicate yet
   /// Counts the events that retry only the pieces in `held_pieces_`.

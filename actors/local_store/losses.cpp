@@ -138,6 +138,14 @@ bool piece_losses::noted(const cid& id) const {
   return found && *found;
 }
 
+bool piece_losses::has_lost_contents(const records::reader& state, const cid& id) const {
+  const auto names = records_->local_find(losses_table, records::encode_key(id)).value_or({});
+  return std::ranges::any_of(ids_in(names.value_or("")), [&state](const content_id& lost) {
+    const auto c = state.get<content>(lost);
+    return c && !c->value.local && c->value.state != content_state::removed;
+  });
+}
+
 status piece_losses::forget(const cid& id) const {
   if (!noted(id))
     return {};

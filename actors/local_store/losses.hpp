@@ -25,6 +25,8 @@ public:
   result<transaction_builder> regain(const records::reader& state, const cid& id, bool& more) const;
 
   bool noted(const cid& id) const;
+  /// Whether a content that still exists is not local only because the file was lost.
+  bool has_lost_contents(const records::reader& state, const cid& id) const;
   /// It is not missed any more: it is here, or may go.
   status forget(const cid& id) const;
 

@@ -156,6 +156,12 @@ result<std::optional<release_permit>> piece_eviction::prepare_deletion(const rec
     return std::optional<release_permit>{};
   }
   WEIR_TRY(auto decision, ask_gate(state)); // the rest of a damaged file may be the last copy
+  // A truncated file was not offloaded on purpose, so its intact part stays until a download replaces it.
+  if (decision.permit && p && p->value.state != piece_state::retired && !is_forced && shelf->has_file(id)
+      && losses.has_lost_contents(state, id)) {
+    is_held = needs_download = true;
+    decision.permit.reset();
+  }
   if (decision.permit && p && shelf->has_file(id) && !can_do_without(state))
     decision.permit.reset();
   return decision.permit;

@@ -34,8 +34,9 @@ struct piece_eviction {
   std::function<void()> on_read_end; ///< called when a read that has kept the file ends
 
   // What the steps have found
-  bool is_held = false;  ///< the gate holds the file back
-  bool is_spare = false; ///< other members have the piece, and this one no longer needs it
+  bool is_held = false;        ///< the gate holds the file back
+  bool is_spare = false;       ///< other members have the piece, and this one no longer needs it
+  bool needs_download = false; ///< the file is truncated, and providers have the piece
 
 private:
   result<release_decision> ask_gate(const records::reader& state);

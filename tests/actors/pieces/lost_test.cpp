@@ -70,10 +70,7 @@ TEST_F(lost_piece, a_file_that_was_cut_off_does_not_keep_the_node_from_starting)
   options.checks.scheduled = true;
   restart();
   live(2);
-  EXPECT_FALSE(fs::exists(file())) << "providers have the whole piece";
-  restart();
-  ASSERT_TRUE(ask<content>(domain_tree.content, restore_content{{}, kept.id}));
-  EXPECT_TRUE(is_here());
+  EXPECT_TRUE(is_here()) << "providers have the whole piece, so a download replaces the file";
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);
 }
 
