@@ -47,6 +47,7 @@ struct tree {
   std::shared_ptr<service_directory> directory;
   std::shared_ptr<archive_context> archive;
   std::shared_ptr<held_releases> held;
+  std::shared_ptr<uplink> link;
   std::weak_ptr<piece_shelf> shelf; ///< expires with the actors
 
 #define WEIR_ACTOR(name, interface, ...) interface name;

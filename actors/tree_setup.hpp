@@ -53,6 +53,7 @@ struct tree_options {
   version_options versions;
   queue::configured_jobs jobs;
   archive_options archive;
+  std::uint64_t upload_limit = 0; ///< bytes a second to providers; 0: none
 };
 
 /// What the node opened. `chain`, `carrier`, `fetcher` are null in a node

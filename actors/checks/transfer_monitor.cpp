@@ -6,6 +6,7 @@
 #include "actors/model/deals/provider_record.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/model/replicas/transfer_claims.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"

@@ -5,7 +5,7 @@
 //
 // in:  deal events (log watch), ticks, the counts of the transfer meter
 // out: deal.bytes_served; deal.failed for a stalled transfer, and for one whose only
-//      file is damaged (store.damaged); the measured rate; a warning when the node stops during a transfer
+//      file is damaged (store.damaged); a warning when the node stops during a transfer
 //
 // A deal is given up only if its operator cannot have the piece, so that it
 // cannot be published next to its replacement. A deal that Boost reports as queued
@@ -14,11 +14,12 @@
 // transfer that the restart interrupted is not blamed.
 #include "actors/model/checks/options.hpp"
 #include "actors/model/deals/plan.hpp"
-#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/handles.hpp"
 #include "actors/support/subscription.hpp"
 
 namespace weir {
+
+class transfer_meter;
 
 transfer_monitor_actor spawn_transfer_monitor(caf::actor_system& system, domain d,
                                               std::shared_ptr<transfer_meter> meter, transfer_options options,

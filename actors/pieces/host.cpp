@@ -6,6 +6,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/replicas/transfer_claims.hpp"
 #include "actors/pieces/piece_packer.hpp"
+#include "actors/pieces/transfer_meter.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/record_change.hpp"

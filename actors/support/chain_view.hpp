@@ -85,6 +85,9 @@ public:
   std::chrono::milliseconds grace_period() const;
   /// The epochs that a devnet has advanced while this process was connected to it. 0 on a real network.
   epoch_delta simulated_epochs() const;
+  /// Whether the node was stopped, asleep or cut off from the chain at some time after `time`. Providers could then
+  /// probably not reach it either.
+  bool was_offline_since(unix_ms time) const;
   bool is_simulated() const { return options_.is_simulated; }
 
 private:
@@ -114,8 +117,9 @@ private:
   options options_;
   mutable std::mutex mutex_;
   seen_head head_, saved_;
-  epoch recordable_ = no_epoch; ///< the newest head that arrived while the store accepted writes
-  unix_ms passed_leader_at_{};  ///< when a head first was over a day ahead of the leader's
+  epoch recordable_ = no_epoch;         ///< the newest head that arrived while the store accepted writes
+  unix_ms passed_leader_at_{};          ///< when a head first was over a day ahead of the leader's
+  unix_ms heard_at_{}, online_since_{}; ///< the arrival of the newest head, and of the first one after an outage
   epoch_delta simulated_epochs_ = 0;
   bool is_follower_ = false;
   bool is_live_ = false, is_connected_ = false, has_failed_ = false;

@@ -23,6 +23,7 @@ class blocking_pool;
 class chain_view;
 class held_releases;
 class service_directory;
+class uplink;
 
 struct outside_world {
   std::function<unix_ms()> wall;
@@ -65,6 +66,7 @@ struct domain {
   /// See actors/model/encryption/archive_context.hpp. Set in every tree.
   std::shared_ptr<archive_context> archive = {};
   std::shared_ptr<held_releases> held = {}; ///< null shows nothing
+  std::shared_ptr<uplink> link = {};        ///< set in every tree
 
   snapshot look() const { return commits.records->snapshot(); }
   /// Whether the node has seen the chain's head since it started, and that head is at most a day old. Only then do its

@@ -46,6 +46,8 @@ struct client_request {
   loop::milliseconds connect_timeout{10'000};
   loop::milliseconds stall_timeout{30'000}; ///< without a byte either way, pauses not counted
   loop::milliseconds timeout{0};            ///< for everything; zero: none
+  /// Gets the size of each part of the response, and returns how long the call then pauses. Not for `blocking_client`.
+  std::function<loop::milliseconds(std::size_t)> pace{};
 };
 
 struct client_head {

@@ -118,8 +118,8 @@ struct ping {
   using response = nothing;
   std::string url;
 };
-/// Sends the piece, unless the provider has it. The size is that in the CID. Four uploads run at a time, each for at
-/// most 30 minutes. An error of the source is returned unchanged.
+/// Sends the piece, unless the provider has it. The size is that in the CID. An upload times out only if it makes no
+/// progress, but Curio ends it after 30 minutes. An error of the source is returned unchanged.
 struct upload_piece {
   using response = nothing;
   std::string url;
@@ -127,6 +127,8 @@ struct upload_piece {
   std::string path; ///< the file to send the first bytes of; zeros follow if it is shorter than the piece
   /// Used instead of `path` if set, like `hosted_piece::generate`. It is called in order on one thread, and may block.
   std::function<result<bytes>(std::uint64_t offset, std::size_t length)> generate = {};
+  /// Gets the size of each part before it is sent, and returns how long that must wait. May be null.
+  std::function<std::chrono::milliseconds(std::size_t)> pace = {};
 };
 enum class pull_state : std::uint8_t { pending, running, complete, failed };
 /// Has the provider download the piece from another provider. A repetition with the same permission starts nothing, and

@@ -27,6 +27,7 @@ struct archive_options {
   storage_choice storage = storage_choice::inherit, catalog_storage = storage_choice::inherit; ///< inherit: not given
   epoch_delta warm_wait = 0;                   ///< how long a small warm bucket waits for more contents; 0: not given
   std::map<std::string, std::string> limits{}; ///< the configured budget, price caps and provider rules, by setting
+  bool auto_deposit = false; ///< USDFC that arrives in the wallet is deposited while the node has a rent budget
 };
 
 /// What is needed, besides the keys, to generate an encrypted piece again and to read ranges of it. It holds no secret.
@@ -64,12 +65,16 @@ struct user_change {
 struct listed_names {
   std::string lineage{};
   revision at{};
+  /// Pairs of revisions, each the range (first, second]. The list also has the names that contents of other pieces got
+  /// in these ranges.
+  std::vector<revision> carried{};
 
   bool exists() const { return at.value != 0; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("lineage", s.lineage);
     v("at", s.at);
+    v("carried", s.carried, 6);
   }
 };
 

@@ -180,6 +180,8 @@ constexpr std::array kinds{
     event_info{risk_raised, "risk.raised",
                "A renewal is blocked or overdue, a read and its check failed, or the chain's head is over a day old."},
     event_info{risk_cleared, "risk.cleared", "The cause of a `risk.raised` has ended."},
+    event_info{deletion_released, "deletion.released",
+               "Deletions in a collection no longer keep the copies of a piece at its providers."},
 };
 
 } // namespace listed
@@ -192,7 +194,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::risk_cleared, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::deletion_released, "a kind without an entry");
 
 } // namespace
 

@@ -167,6 +167,7 @@ enum class event_kind : std::uint16_t {
   invariant_violated,
   risk_raised,
   risk_cleared,
+  deletion_released,
 };
 
 struct event_info {

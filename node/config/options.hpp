@@ -41,10 +41,15 @@ struct node_options {
   std::string chain_token_file; ///< file with its token
   std::string wallet_key_file;  ///< file with what seals the keys; empty: a key file in the data folder
   node_role role = node_role::both;
-  bool tls_in_front = false; ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
+  bool tls_in_front = false;  ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
+  bool require_token = false; ///< also on loopback
+  std::string ca_file;        ///< PEM file with the authorities that outgoing HTTPS trusts; empty: the system's
+  std::string proxy;          ///< of outgoing HTTP: a URL, which may hold a password, or "env"; empty: none
   std::string log_level = "info";
   std::uint64_t bucket_size = 0;                   ///< threshold of buckets that name none, bytes; 0: the default
   std::uint64_t keep_free = 0;                     ///< bytes of the disk, for which safe data is offloaded; 0: off
+  std::uint64_t upload_limit = 0;                  ///< bytes a second to providers; 0: none
+  std::uint64_t download_limit = 0;                ///< bytes a second from providers; 0: none
   std::uint64_t max_piece = 0;                     ///< largest padded piece, bytes; 0: the default
   std::uint64_t small_block = 64 << 10;            ///< blocks up to it share packs, bytes; 0: each is a file
   token_amount max_price;                          ///< attoFIL per GiB and epoch; 0: the default

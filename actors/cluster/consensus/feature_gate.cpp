@@ -1,4 +1,4 @@
-// This file describes the formats of feature levels 1 to 4. It does not change when a format does.
+// This file describes the formats of feature levels 1 to 5. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/datasets/preparation_leases.hpp"
@@ -14,12 +14,15 @@
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "actors/model/queue/job_records.hpp"
+#include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/tables.hpp"
 #include "actors/model/replicas/transfer_claims.hpp"
 #include "actors/model/verdict/piece_risks.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/support/service/access.hpp"
 #include "storage/records/derived_indexes.hpp"
+#include "storage/records/group_tables.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "storage/records/usage.hpp"
 #include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
@@ -37,7 +40,8 @@ struct level_limits {
 constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, event_kind::client_changed},
                                       level_limits{table_id::version_totals, event_kind::warm_set_changed},
                                       level_limits{table_id::source_failures, event_kind::risk_cleared},
-                                      level_limits{table_id::fee_charges, event_kind::risk_cleared}};
+                                      level_limits{table_id::fee_charges, event_kind::risk_cleared},
+                                      level_limits{table_id::batched_contents, event_kind::risk_cleared}};
 static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
 static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149
                   && static_cast<int>(limits_of_levels[2].event) == 152,
@@ -83,8 +87,13 @@ struct enumerator_check {
 };
 
 /// Returns false if the level's version cannot hold the record.
-template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4>
+template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4,
+          std::uint32_t Level5>
 bool rewrite_for_level(std::string& value, std::uint64_t level) {
+  // A member row has no version of its own; the record of its group is checked instead.
+  if constexpr (std::same_as<R, content>)
+    if (level >= 5 && !records::group_of_row(value).empty())
+      return true;
   auto record = records::decode<R>(value);
   if (!record)
     return false;
@@ -107,11 +116,14 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, warm::set_record>)
     if (level < 4)
       record->fees.clear();
+  // The next name list then carries these names again.
+  if constexpr (std::same_as<R, piece>)
+    record->names.carried.clear();
   // An older member would describe an append-only key as a full one.
   if constexpr (std::same_as<R, access_token>)
-    if (record->scopes == append_scopes)
+    if (level < 5 && record->scopes == append_scopes)
       return false;
-  enumerator_check check{std::array{Level1, Level2, Level3, Level4}.at(level - 1)};
+  enumerator_check check{std::array{Level1, Level2, Level3, Level4, Level5}.at(level - 1)};
   R::fields(std::as_const(*record), check);
   if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
     auto older = records::encode_as_version_without_loss(*record, check.version);
@@ -129,12 +141,13 @@ struct table_format {
 
 /// A record with its version at each level. 0 is for a table that the level lacks.
 template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2,
-          std::uint32_t Level4 = Level3>
-constexpr table_format format_of{records::table_of<R>::id, rewrite_for_level<R, Level1, Level2, Level3, Level4>};
+          std::uint32_t Level4 = Level3, std::uint32_t Level5 = Level4>
+constexpr table_format format_of{records::table_of<R>::id,
+                                 rewrite_for_level<R, Level1, Level2, Level3, Level4, Level5>};
 /// A record that forwarded operations carry declares its versions itself.
 template <class R>
-constexpr table_format declared_format =
-    format_of<R, R::level_versions[0], R::level_versions[1], R::level_versions[2], R::level_versions[3]>;
+constexpr table_format declared_format = format_of<R, R::level_versions[0], R::level_versions[1], R::level_versions[2],
+                                                   R::level_versions[3], R::level_versions[4]>;
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -157,7 +170,7 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<replaced_content>,
                                    format_of<public_root>,
                                    format_of<dag_fetch, 1, 3>,
-                                   format_of<queue::queue_job>,
+                                   format_of<queue::queue_job, 1, 1, 1, 1, 2>,
                                    format_of<queue::queue_run>,
                                    format_of<replication, 1, 2>,
                                    format_of<replication_car>,
@@ -182,9 +195,9 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<access_token, 2, 2>,
                                    format_of<idempotent_answer>,
                                    format_of<content_selection, 2, 2>,
-                                   format_of<accounts::user>,
+                                   format_of<accounts::user, 1, 1, 1, 1, 2>,
                                    format_of<accounts::user_key>,
-                                   format_of<accounts::invitation>,
+                                   format_of<accounts::invitation, 1, 1, 1, 1, 2>,
                                    format_of<accounts::quota_share>,
                                    format_of<accounts::serial_number>,
                                    format_of<accounts::numbered_object>,
@@ -201,7 +214,7 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<collection, 1, 3>,
                                    format_of<collection_name>,
                                    format_of<collection_entry>,
-                                   format_of<s3_key, 1, 2>,
+                                   format_of<s3_key, 1, 2, 2, 2, 3>,
                                    format_of<dataset>,
                                    format_of<dataset_name>,
                                    format_of<generation>,
@@ -225,7 +238,11 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<piece_risk, 0, 0, 1>,
                                    format_of<datasets::source_failure, 0, 0, 1>,
                                    format_of<catalog_check, 0, 0, 0, 5>,
-                                   format_of<warm::fee_charge, 0, 0, 0, 1>};
+                                   format_of<warm::fee_charge, 0, 0, 0, 1>,
+                                   format_of<records::content_group, 0, 0, 0, 0, 6>,
+                                   format_of<sync_run, 0, 0, 0, 0, 1>,
+                                   format_of<replica_batch, 0, 0, 0, 0, 1>,
+                                   format_of<batched_content, 0, 0, 0, 0, 1>};
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {

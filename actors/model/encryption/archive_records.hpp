@@ -22,7 +22,7 @@ struct stored_limit {
 
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   static constexpr const char* key = "node";
   bool encrypt = false;
   bool catalog = false;
@@ -32,6 +32,7 @@ struct archive_settings {
   storage_choice catalog_storage = storage_choice::inherit; ///< of the catalog's own pieces; `inherit` is `storage`
   epoch_delta warm_wait = 0;                                ///< 0: the default
   std::vector<stored_limit> limits{};                       ///< sorted by name
+  bool is_rent_ended = false; ///< from `weir warm end` until new data or a deposit. The catalog is off meanwhile.
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -44,6 +45,7 @@ struct archive_settings {
     v("catalogStorage", s.catalog_storage, 2);
     v("warmWait", s.warm_wait, 3);
     v("limits", s.limits, 3);
+    v("isRentEnded", s.is_rent_ended, 4);
   }
 };
 
@@ -92,6 +94,7 @@ inline result<archive_settings> effective_archive_settings(const records::reader
     if (settings.warm_wait == 0)
       settings.warm_wait = archive->options.warm_wait;
   }
+  settings.catalog = settings.catalog && !settings.is_rent_ended;
   return settings;
 }
 

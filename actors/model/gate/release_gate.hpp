@@ -112,6 +112,8 @@ public:
   /// Removing the marker of a part of the catalog. `replacements` are the pieces of the current, retrievable chain.
   result<release_decision> replaced_marker(const content_id& id, bool is_obsolete,
                                            std::span<const cid> replacements) const;
+  /// Removing any marker of the catalog, once the operator has ended the rent of a node without data.
+  result<release_decision> ended_catalog() const;
   /// Taking a CAR that exists nowhere out of its data set. `is_forced` is --forget-lost; otherwise newer CARs have all
   /// its paths. `is_damaged` says that the only local file has failed its verification.
   result<release_decision> lost_car(const std::string& dataset_id, const cid& piece_id, bool is_forced,

@@ -1,6 +1,7 @@
 #pragma once
 // Sizes of pieces that the operator can set; padded bytes, powers of two.
 #include <cstdint>
+#include <functional>
 
 namespace weir {
 
@@ -11,6 +12,8 @@ struct piece_options {
   bool follow_asks = false;
   bool approve_padding = false; ///< a piece that is mostly padding waits for the operator
   bool dense = false;           ///< only the payload is paid for, so a plain piece is one CAR and not an aggregate
+  /// Returns the bytes a second that the node can send, or 0 if that is not known. May be null.
+  std::function<std::uint64_t()> link_rate{};
 };
 
 } // namespace weir

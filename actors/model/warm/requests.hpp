@@ -55,13 +55,16 @@ struct check_set_change {
   std::uint64_t pieces = 0, size = 0; ///< `size` is their sum, in bytes
 };
 
-/// Moves tokens between the wallet and Filecoin Pay. The response is the CID of the message.
+/// Moves tokens between the wallet and Filecoin Pay, or from the wallet to another account. The response is the CID of
+/// the message.
 struct move_funds {
   static constexpr auto service = service_ids::warm_accounts;
   using response = cid;
   std::string id; ///< the same for a repeated request; may be empty
   bool is_deposit = true;
-  std::optional<token_amount> amount; ///< none withdraws all that is available
+  std::optional<token_amount> amount; ///< none withdraws or sends all that is available
+  address recipient{};                ///< f410; with it, the tokens leave the wallet
+  bool is_automatic = false;
 };
 
 struct set_rent_budget {

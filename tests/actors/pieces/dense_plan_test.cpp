@@ -33,7 +33,7 @@ std::uint64_t written_size(const planned_segment& s) {
 }
 
 TEST(dense_plan, every_piece_is_one_car_that_fits_and_split_contents_stay_alone) {
-  constexpr piece_options options{.max_piece = 4096, .dense = true};
+  const piece_options options{.max_piece = 4096, .dense = true};
   for (std::uint64_t size = 0; size < 3950; size += 7) {
     const auto plan = plan_pieces({dense_content("a", 1, size), dense_content("split", 5, 1000),
                                    dense_content("b", 2, 500), dense_content("c", 1, size)},
