@@ -26,6 +26,7 @@
 #include "actors/checks/copy_checker.hpp"
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/tracker/deal_tracker.hpp"
+#include "actors/deals/transfers/transfer_queue.hpp"
 #include "actors/providers/selector.hpp"
 #include "actors/wallet/wallet.hpp"
 
@@ -107,9 +108,10 @@ WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain,
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
 WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
              make_copy_checker(parts.chain, actors.piece_fetcher, check_options()))
+WEIR_SERVICE(transfer_queue, makes_deals(),
+             make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
 WEIR_SERVICE(deal_maker,     makes_deals(),
-             make_deal_maker({parts.chain, parts.carrier, parts.piece_url, shelf,
-                              options.pieces, options.limits, meter, actors.car_supplier},
+             make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits, actors.car_supplier},
                              options.deals))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
              make_deal_tracker({parts.chain, parts.carrier}, options.deals))
@@ -129,7 +131,7 @@ WEIR_SERVICE(bucket_gc,        options.core,  make_bucket_gc(options.buckets))
 
 // The disk
 WEIR_SERVICE(disk_space, parts.free_disk,
-             make_disk_service(shelf, disk_settings(), [link = meter] { return link->measured_rate(); }))
+             make_disk_service(shelf, disk_settings(), [link = actors.link] { return link->rate(); }))
 
 // Accounts and credentials
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))

@@ -18,6 +18,7 @@
 #include "actors/support/held_releases.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/supervisor.hpp"
+#include "actors/support/uplink.hpp"
 #include "actors/tree_setup.hpp"
 #include "actors/tree_table.hpp"
 #include "messages/support/log.hpp"
@@ -48,6 +49,8 @@ public:
     actors.shelf = shelf;
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.held = std::make_shared<held_releases>();
+    actors.link = std::make_shared<uplink>(this->options.upload_limit);
+    this->options.pieces.link_rate = [link = actors.link] { return link->rate(); };
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
     if (clustered())
@@ -245,7 +248,8 @@ private:
             .pool = actors.pool,
             .directory = actors.directory,
             .archive = actors.archive,
-            .held = actors.held};
+            .held = actors.held,
+            .link = actors.link};
   }
 
   disk_policy disk_settings() const {
@@ -292,7 +296,7 @@ private:
 
   caf::actor_system& system;
   const tree_parts parts;
-  const tree_options options;
+  tree_options options;
   pin_copy pins{parts.pieces.parent_path() / "pins"};
   std::shared_ptr<block_ledger> ledger = std::make_shared<block_ledger>(parts.records, parts.blocks);
   std::shared_ptr<collections::multipart_store> multiparts =

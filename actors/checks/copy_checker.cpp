@@ -10,6 +10,7 @@
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
+#include "messages/support/download_meter.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
@@ -110,8 +111,8 @@ private:
     const auto from = endpoint_for(p->value);
     last_probed_[x.provider] = r.now;
     for (const auto& next : r.probes) {
-      WEIR_AWAIT_RESULT(const auto data,
-                        ask(probe_timeout, fetcher_, fetch_range{from, r.piece, next.offset, next.length}));
+      WEIR_AWAIT_RESULT(const auto data, ask(download_meter::of_process().allow_for_limit(probe_timeout), fetcher_,
+                                             fetch_range{from, r.piece, next.offset, next.length}));
       if (!data || !*data || !verify_probe(next, **data))
         co_return note_failed_probe(r, x.uuid, data);
     }

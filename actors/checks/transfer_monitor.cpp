@@ -3,6 +3,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/outages.hpp"
 #include "actors/model/deals/provider_record.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/model/replicas/transfer_claims.hpp"
@@ -21,7 +22,8 @@ namespace {
 
 constexpr epoch_delta record_progress_every = 20; ///< ten minutes
 constexpr epoch_delta outage_gap = 10;            ///< between two ticks: the node or its network was down
-constexpr std::int64_t min_rate_interval_ms = 10'000;
+/// After an outage of this length, providers get the whole time to come back to their downloads.
+constexpr std::int64_t long_outage_ms = 120'000;
 
 bool awaits_download(const deal& d) {
   // A deal without a token is offline, or is downloaded from another server.
@@ -151,19 +153,18 @@ struct transfer_monitor_state {
   void on_tick(epoch now) {
     if (now == no_epoch)
       return;
-    const bool outage = last_tick != no_epoch && now - last_tick > outage_gap;
+    const auto time = d.world.wall(), last_time = std::exchange(last_tick_time, time);
+    const bool was_offline = last_tick != no_epoch && was_offline_since(d.world, last_time);
+    const bool outage = was_offline || (last_tick != no_epoch && now - last_tick > outage_gap);
     last_tick = now;
     std::map<deal_uuid, std::uint64_t> to_record;
-    std::uint64_t moved = 0;
-    bool busy = false;
     for (auto& [id, w] : open) {
       auto t = meter->progress(id).value_or(transfer_progress{});
       w.interrupted |= outage;
-      if (t.served != w.served) {
-        moved += t.served - w.served;
-        busy |= w.served > 0 && !t.reached_end;
+      if (was_offline && time.value - last_time.value >= long_outage_ms)
+        w.progress_at = w.moved_at = no_epoch;
+      if (t.served != w.served)
         last_progress = now;
-      }
       if (t.served != w.served || w.progress_at == no_epoch)
         w.progress_at = now;
       if (t.served != w.served || w.moved_at == no_epoch)
@@ -181,20 +182,6 @@ struct transfer_monitor_state {
     }
     if (!to_record.empty())
       record(to_record);
-    measure(moved, busy);
-  }
-
-  /// Only an interval in which some transfer ran from beginning to end says what the link can do.
-  void measure(std::uint64_t moved, bool busy) {
-    const auto now = d.world.wall();
-    interval_bytes += moved;
-    const auto elapsed = now.value - interval_start.value;
-    if (busy && elapsed < min_rate_interval_ms)
-      return;
-    if (busy)
-      meter->add_rate(interval_bytes * 1000 / static_cast<std::uint64_t>(elapsed));
-    interval_start = now;
-    interval_bytes = 0;
   }
 
   result<transaction_builder> end_stalled(const records::reader& state, const deal_uuid& id, const watched& w) const {
@@ -268,8 +255,7 @@ struct transfer_monitor_state {
   std::map<deal_uuid, watched> open;
   epoch last_tick = no_epoch;
   epoch last_progress = no_epoch; ///< of any transfer
-  unix_ms interval_start;
-  std::uint64_t interval_bytes = 0;
+  unix_ms last_tick_time;
 };
 
 transfer_monitor_actor::behavior_type transfer_monitor(self_of<transfer_monitor_actor, transfer_monitor_state> self,

@@ -92,25 +92,4 @@ std::optional<transfer_progress> transfer_meter::progress(const deal_uuid& id) c
   return found == transfers_.end() ? std::nullopt : std::optional<transfer_progress>{found->second};
 }
 
-/// The link can do at least what was seen, so the estimate rises at once and falls slowly.
-void transfer_meter::add_rate(std::uint64_t rate) {
-  const std::lock_guard lock{mutex_};
-  rate_ = std::max({rate, rate_ - rate_ / 10 + rate / 10, min_rate});
-}
-
-status transfer_meter::admit(std::uint64_t bytes, epoch_delta start_delay) const {
-  const std::lock_guard lock{mutex_};
-  std::uint64_t outstanding = 0;
-  for (const auto& [id, t] : transfers_)
-    if (!t.reached_end && !t.revoked)
-      outstanding += t.size - std::min(t.served, t.size);
-  const auto seconds = static_cast<std::uint64_t>(std::max<epoch_delta>(start_delay, 0) * epoch_seconds / 2);
-  const auto capacity = (rate_ == 0 ? assumed_rate : rate_) * seconds;
-  if (outstanding == 0 || outstanding + bytes <= capacity)
-    return {};
-  return fail(errc::overloaded,
-              "The deals wait for open transfers: at this node's upload rate, more transfers would not finish in time.",
-              std::to_string(outstanding + bytes), std::to_string(capacity));
-}
-
 } // namespace weir

@@ -1,7 +1,6 @@
 #pragma once
-// Counts the bytes that the piece host serves to each deal's token, and limits
-// new transfers by the measured upload rate. Thread-safe: the HTTP loop reports,
-// the transfer monitor and the deal maker read.
+// Counts the bytes that the piece host serves to each deal's token. Thread-safe: the
+// HTTP loop reports, the transfer monitor and the transfer queue read.
 //
 // A transfer is complete when the token was given every byte, in ranges of any
 // order. Such a provider can publish the deal, which must then never be given up.
@@ -28,11 +27,6 @@ struct transfer_progress {
 
 class transfer_meter {
 public:
-  /// Bytes a second that are assumed until a transfer has been measured: 20 Mbit/s.
-  static constexpr std::uint64_t assumed_rate = 2'500'000;
-  /// A lower measurement is raised to this, so that one crawling provider cannot hold up all new deals.
-  static constexpr std::uint64_t min_rate = 125'000;
-
   explicit transfer_meter(std::shared_ptr<records::record_store> records) : records_{std::move(records)} {}
 
   /// Starts to meter the deal, unless it is metered already.
@@ -46,17 +40,6 @@ public:
   /// Serves a revoked token again.
   void reinstate(const deal_uuid& id);
   std::optional<transfer_progress> progress(const deal_uuid& id) const;
-
-  /// Adds a measurement of the rate of all transfers together, in bytes a second.
-  void add_rate(std::uint64_t rate);
-  /// 0 until a transfer has been measured.
-  std::uint64_t measured_rate() const {
-    const std::lock_guard lock{mutex_};
-    return rate_;
-  }
-  /// Succeeds if `bytes` more, and what open transfers still lack, can be served in half of `start_delay`; the
-  /// other half is for sealing. Always succeeds when nothing is open. Otherwise errc::overloaded.
-  status admit(std::uint64_t bytes, epoch_delta start_delay) const;
 
 private:
   /// A transfer with more gaps than this is treated as one whose ranges are unknown.
@@ -73,7 +56,6 @@ private:
   std::shared_ptr<records::record_store> records_;
   mutable std::mutex mutex_;
   std::map<deal_uuid, transfer> transfers_;
-  std::uint64_t rate_ = 0; ///< 0: not measured
 };
 
 } // namespace weir

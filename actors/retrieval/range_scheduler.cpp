@@ -113,6 +113,8 @@ void range_scheduler::watch(const range_ptr& range, std::chrono::milliseconds pe
 
 bool range_scheduler::hedge_if_slow(const range_ptr& range, const download_counts& gained,
                                     std::chrono::milliseconds period) {
+  if (gained.was_held)
+    return false;
   const auto link_rate = rate_of(gained.total, period);
   if (gained.is_stalled() || link_rate * min_speedup < known_rate_) {
     known_rate_ = 0; // it may be the link that has become slower

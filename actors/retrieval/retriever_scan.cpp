@@ -1,5 +1,6 @@
 // Retrieves a block that the block index cannot locate, by scanning the segments of the content that is being read.
 #include "actors/retrieval/retriever_state.hpp"
+#include "messages/support/download_meter.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir {
@@ -90,7 +91,7 @@ void retriever_state::continue_search(const search_ptr& search) {
 }
 
 void retriever_state::advance_scan(const search_ptr& search, const scan_ptr& scan) {
-  constexpr std::chrono::seconds timeout{120};
+  const auto timeout = download_meter::of_process().allow_for_limit(std::chrono::minutes{2});
   const auto range = scan->next_range();
   const auto failed = [this, search, scan](const error& e) {
     if (e.code == errc::too_large)

@@ -18,6 +18,8 @@ constexpr std::int64_t head_save_interval_ms = 600'000;
 constexpr std::chrono::milliseconds max_provisional_age = std::chrono::days{5};
 /// A member can get a head before the leader has reported it.
 constexpr std::int64_t leader_report_delay_ms = 10'000;
+/// The chain makes a head every 30 s. A chain node in the same house still answers when the link is off.
+constexpr std::int64_t max_head_gap_ms = 300'000;
 
 } // namespace
 
@@ -51,6 +53,9 @@ void chain_view::on_head(epoch height, std::int64_t timestamp) {
                          : is_live_ || head_.of_leader == no_epoch   ? height
                                                                      : head_.of_leader;
   head_ = {height, time, options_.is_simulated ? now : std::min(now, time), of_leader};
+  if (!is_connected_ || (!options_.is_simulated && now.value - heard_at_.value > max_head_gap_ms))
+    online_since_ = now;
+  heard_at_ = now;
   const bool is_first = !std::exchange(is_live_, true);
   is_connected_ = true;
   const bool is_due = is_first || std::abs(now.value - saved_.current_at.value) >= head_save_interval_ms
@@ -145,6 +150,13 @@ bool chain_view::is_current() const {
   const std::lock_guard lock{mutex_};
   const auto found = locked_evidence(false); // refused writes stop a release by themselves
   return is_live_ && !found.is_stale() && (options_.is_simulated || found.behind <= epochs_per_day);
+}
+
+bool chain_view::was_offline_since(unix_ms time) const {
+  const std::lock_guard lock{mutex_};
+  const bool is_silent = !options_.is_simulated && options_.wall().value - heard_at_.value > max_head_gap_ms;
+  // A clock that was set back must not make the outage last.
+  return !is_connected_ || is_silent || (time < online_since_ && online_since_ <= options_.wall());
 }
 
 epoch_delta chain_view::simulated_epochs() const {

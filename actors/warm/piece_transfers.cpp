@@ -1,7 +1,10 @@
 #include "actors/warm/piece_transfers.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/outages.hpp"
 #include "actors/model/warm/pull_sources.hpp"
+#include "actors/support/uplink.hpp"
 #include "actors/warm/local_piece.hpp"
 #include "messages/support/log.hpp"
 #include "storage/blocks/unusable_copy.hpp"
@@ -15,6 +18,8 @@ namespace {
 
 /// A busy Curio takes ten pieces from one payer, and answers further pulls with a pause of all requests.
 constexpr std::size_t max_pulls_per_set = 8;
+/// One runs, and the next is in the queue so that the link has no gap.
+constexpr std::size_t max_uploads_per_set = 2;
 /// The first request can get the stored result of a pull from before a restart, so one source gets two tries.
 constexpr std::size_t min_pull_tries = 2, max_pull_tries = 4;
 /// In multiples of the timeout, which is ten minutes. Curio ends a pull by itself after 40 minutes.
@@ -27,6 +32,15 @@ unix_ms time_after(unix_ms time, std::chrono::milliseconds wait) {
 }
 
 } // namespace
+
+bool is_repair(const deal& copy, std::span<const deal> of_piece) {
+  const auto was_final = [&copy](const moment& m) {
+    return m.state == static_cast<std::uint8_t>(deal_state::activated) && m.at <= copy.created_at;
+  };
+  return std::ranges::any_of(of_piece, [&](const deal& d) {
+    return (!is_good(d.state) || d.written_off) && std::ranges::any_of(d.life, was_final);
+  });
+}
 
 const std::shared_ptr<piece_transfers::transfer>& piece_transfers::shared_state_of(const deal& copy) {
   auto& state = transfers_[copy.uuid];
@@ -44,19 +58,21 @@ std::chrono::milliseconds piece_transfers::time_since(unix_ms time) const {
   return std::chrono::milliseconds{owner_.now().value - time.value};
 }
 
-// A copy waits only for a transfer that is running, and that has its own timeout. So two sets cannot block each other.
+// A copy waits only for a transfer that is running or queued, and that has its own timeout. So two sets cannot block
+// each other.
 result<transfer_step> piece_transfers::next_step(const deal& copy) {
   using enum transfer_step::kind;
   const auto& state = of(copy);
   if (state.delivered_at != no_epoch)
     return transfer_step{none};
-  if (state.is_pulling)
+  if (state.is_pulling || state.is_uploading)
     return transfer_step{wait};
-  if (state.pull_error.code != errc::none)
+  if (state.failure.code != errc::none)
     return transfer_step{report};
   const auto newest = owner_.newest();
   WEIR_TRY(auto others, deals_of_piece(*newest, copy.piece));
   std::erase_if(others, [&](const deal& d) { return d.uuid == copy.uuid; });
+  transfer_rank rank{.is_upkeep = is_repair(copy, others)};
   const bool is_pull_planned = has_final_pull_source(others);
   std::erase_if(others, [&](const deal& d) { return d.warm.piece != copy.warm.piece; });
   auto sources = pull_sources(others);
@@ -70,6 +86,7 @@ result<transfer_step> piece_transfers::next_step(const deal& copy) {
     else if (found->second->is_uploading && !failing_providers_.contains(other.provider))
       running_upload = found->second.get();
   }
+  rank.copies = static_cast<std::uint32_t>(sources.size()) + (running_upload != nullptr ? 1 : 0);
   if (may_pull(copy.provider) && state.failed_pulls < std::clamp(sources.size(), min_pull_tries, max_pull_tries)) {
     if (!sources.empty())
       return transfer_step{pulling_sets_.count(copy.warm.set) < max_pulls_per_set ? pull : wait,
@@ -80,7 +97,14 @@ result<transfer_step> piece_transfers::next_step(const deal& copy) {
     }
   }
   WEIR_TRY(const auto p, newest->get<piece>(copy.piece));
-  return transfer_step{!p.value.local && is_pull_planned ? restore : upload};
+  if (!p.value.local && is_pull_planned)
+    return transfer_step{restore};
+  rank.built_at = p.value.created_at.value;
+  return transfer_step{uploading_sets_.count(copy.warm.set) < max_uploads_per_set ? upload : wait, {}, rank};
+}
+
+bool piece_transfers::goes_first(const transfer_rank& a, const transfer_rank& b) const {
+  return goes_before(a, b, !shelf_->ledger().disk().recent_wait().empty());
 }
 
 void piece_transfers::mark_sets_of(const cid& piece) {
@@ -89,34 +113,89 @@ void piece_transfers::mark_sets_of(const cid& piece) {
       owner_.mark(d.warm.set);
 }
 
+task<bool> piece_transfers::was_link_down(address silent, unix_ms since) const {
+  if (was_offline_since(owner_.env().world, since))
+    co_return true;
+  constexpr std::size_t max_pings = 3;
+  std::vector<task<nothing>> pings;
+  WEIR_CO_CHECK(owner_.newest()->each<provider>([&](const stored<provider>& p) {
+    if (p.value.is_warm() && p.value.reachable && p.value.id != silent && pings.size() < max_pings)
+      pings.push_back(ask_warm(owner_.self(), chain_, ping{p.value.service_url}));
+  }));
+  for (auto& each : pings) {
+    WEIR_AWAIT_RESULT(const auto answer, std::move(each));
+    if (answer || (answer.error().code != errc::unreachable && answer.error().code != errc::timeout))
+      co_return false;
+  }
+  co_return !pings.empty();
+}
+
 // ---- uploads
 
-task<nothing> piece_transfers::upload(std::string url, deal copy) {
+bool piece_transfers::needs_smaller_piece(const deal& copy) {
+  if (copy.attempts != 0 || !is_too_large_to_upload(copy.warm.size, owner_.env().link->rate()))
+    return false;
+  const auto step = next_step(copy);
+  return step && step->what == transfer_step::kind::upload && step->rank.copies == 0
+         && too_large_.emplace(copy.piece, copy.provider).second;
+}
+
+void piece_transfers::start_upload(std::string url, const deal& copy, const transfer_rank& rank) {
+  owner_.run_detached(copy.warm.set, run_upload(std::move(url), copy, rank));
+}
+
+task<nothing> piece_transfers::run_upload(std::string url, deal copy, transfer_rank rank) {
+  const auto state = shared_state_of(copy);
+  state->is_uploading = true;
+  const auto slot = uploading_sets_.insert(copy.warm.set);
+  const auto sent = std::make_shared<std::atomic<std::uint64_t>>(0);
+  const request_upload request{
+      copy.uuid, copy.piece, {transfer_kind::upload, copy.warm.size, 1, rank, max_upload_time}, sent};
+  WEIR_AWAIT_RESULT(const auto turn, owner_.ask(request));
   const auto began_at = owner_.current_epoch();
-  of(copy).is_uploading = true;
-  WEIR_AWAIT_RESULT(const auto uploaded, send_file(url, copy));
-  auto& state = of(copy);
-  state.is_uploading = false;
+  // The provider has no part in an error of the queue.
+  WEIR_AWAIT_RESULT(const auto uploaded,
+                    turn ? send_file(url, copy, sent) : task<nothing>{fail(errc::cancelled, turn.error().message)});
+  owner_.env().directory->notify(end_transfer{copy.uuid.value, uploaded.ok()});
+  state->is_uploading = false;
+  uploading_sets_.erase(slot);
   if (uploaded) {
     crash_point("warm.uploaded");
     failing_providers_.erase(copy.provider);
-    state.delivered_at = began_at;
-    state.delivery_time = owner_.now();
-    state.was_pulled = false;
+    state->delivered_at = began_at;
+    state->delivery_time = owner_.now();
+    state->was_pulled = false;
   } else {
     failing_providers_.insert(copy.provider);
+    state->failure = uploaded.error();
   }
-  for (const auto& set : std::exchange(state.waiting_sets, {}))
+  for (const auto& set : std::exchange(state->waiting_sets, {}))
     owner_.mark(set);
-  co_return uploaded;
+  owner_.mark(copy.warm.set);
+  co_return nothing{};
 }
 
-task<nothing> piece_transfers::send_file(std::string url, deal copy) {
+/// A provider that has the piece takes no bytes, so this needs no turn.
+task<bool> piece_transfers::renew_upload(std::string url, deal copy) {
+  const auto began_at = owner_.current_epoch();
+  WEIR_AWAIT(const bool is_parked, ask_warm(owner_.self(), chain_, find_piece{url, copy.warm.piece}));
+  if (is_parked) {
+    WEIR_AWAIT_CHECK(send_file(url, copy, std::make_shared<std::atomic<std::uint64_t>>(0)));
+    of(copy).delivered_at = began_at;
+  }
+  co_return is_parked || time_since(of(copy).delivery_time) < timeout_; // until then it may still be storing it
+}
+
+task<nothing> piece_transfers::send_file(std::string url, deal copy, byte_count sent) {
   WEIR_AWAIT(const auto claim, owner_.run_blocking(pool_lane::file, [shelf = shelf_, id = copy.piece] {
     return result<std::shared_ptr<const void>>{shelf->claim(id)};
   }));
   WEIR_CO_TRY(const auto p, owner_.newest()->get<piece>(copy.piece));
-  WEIR_CO_TRY(const auto request, make_upload_request(owner_.env(), *shelf_, p.value, copy, url));
+  WEIR_CO_TRY(auto request, make_upload_request(owner_.env(), *shelf_, p.value, copy, url));
+  request.pace = [sent, link = owner_.env().link](std::size_t size) {
+    *sent += size;
+    return link->limiter().take(size);
+  };
   WEIR_AWAIT_RESULT(const auto uploaded, ask_warm(owner_.self(), chain_, request));
   if (!uploaded && (uploaded.error().code == errc::deal_rejected || is_damage(uploaded.error()))) {
     WEIR_AWAIT_CHECK(verify_file(copy, p.value));
@@ -189,7 +268,7 @@ task<nothing> piece_transfers::run_pull(pull_job job) {
   WEIR_AWAIT_RESULT(const auto pulled, await_pull(&job));
   if (!pulled) {
     WEIR_AWAIT_RESULT(std::ignore, owner_.delay(pull_retries.delay_after(state.pulls)));
-    state.pull_error = pulled.error();
+    state.failure = pulled.error();
   } else if (*pulled) {
     crash_point("warm.pulled");
     state.delivered_at = owner_.current_epoch();

@@ -2,6 +2,7 @@
 // Brings the bytes of warm copies to their providers, for the upload service. A provider pulls a piece from another one
 // if it can. Otherwise the node uploads it. Nothing here is stored. See docs/internals/warm-copies.md.
 #include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/transfers/requests.hpp"
 #include "actors/warm/warm_service_base.hpp"
 
 #include <map>
@@ -13,15 +14,19 @@ namespace weir::warm {
 struct transfer_step {
   enum class kind : std::uint8_t {
     none,    ///< its provider has the bytes
-    wait,    ///< a transfer is running, whose end marks the copy's set
-    report,  ///< its pull has ended with an error that an upload would have met too
+    wait,    ///< a transfer is queued or running, whose end marks the copy's set
+    report,  ///< its upload has failed, or its pull with an error that an upload would have met too
     pull,    ///< from `source`
     upload,  ///< from the local file
     restore, ///< it must be uploaded, and the piece is offloaded
   };
   kind what = kind::none;
   deal source{};
+  transfer_rank rank{}; ///< of an upload
 };
+
+/// Whether the copy replaces one that the piece has had.
+bool is_repair(const deal& copy, std::span<const deal> of_piece);
 
 /// Marks the owner's items, which are the ids of data sets.
 class piece_transfers {
@@ -32,7 +37,7 @@ public:
     bool is_uploading = false, is_pulling = false, was_pulled = false;
     bool has_damaged_file = false; ///< no upload can succeed
     unsigned pulls = 0, failed_pulls = 0;
-    error pull_error{errc::none};
+    error failure{errc::none};
     std::set<std::string> waiting_sets; ///< whose copies pull the piece after this upload
   };
 
@@ -44,7 +49,17 @@ public:
   void forget(const deal_uuid& copy) { transfers_.erase(copy); }
   result<transfer_step> next_step(const deal& copy);
 
-  task<nothing> upload(std::string url, deal copy);
+  /// Runs outside the pass, and waits for its turn in the transfer queue.
+  void start_upload(std::string url, const deal& copy, const transfer_rank& rank);
+  /// Keeps the provider from deleting a delivered piece, which it does after two hours. Returns false if it has done
+  /// so, and the piece must be delivered again.
+  task<bool> renew_upload(std::string url, deal copy);
+  /// Whether the first upload of the piece cannot end in time. True only once for a piece and a provider, because the
+  /// deal maker may be unable to repack it.
+  bool needs_smaller_piece(const deal& copy);
+  /// Whether the node has been offline since that time, or reaches none of the other providers either.
+  task<bool> was_link_down(address silent, unix_ms since) const;
+  bool goes_first(const transfer_rank& a, const transfer_rank& b) const;
   /// Runs outside the pass. `addition` adds this piece alone, and its permission authorizes the pull.
   status start_pull(const deal& copy, const deal& source, add_pieces addition);
   /// The provider has reported a pull as complete, and does not have the piece.
@@ -67,7 +82,9 @@ private:
   const std::shared_ptr<transfer>& shared_state_of(const deal& copy);
   bool may_pull(const address& provider) const;
   std::chrono::milliseconds time_since(unix_ms time) const;
-  task<nothing> send_file(std::string url, deal copy);
+  using byte_count = std::shared_ptr<std::atomic<std::uint64_t>>;
+  task<nothing> run_upload(std::string url, deal copy, transfer_rank rank);
+  task<nothing> send_file(std::string url, deal copy, byte_count sent);
   task<nothing> verify_file(deal copy, piece p);
   task<nothing> run_pull(pull_job job);
   task<bool> await_source(const pull_job* job);
@@ -81,6 +98,8 @@ private:
   std::map<address, unix_ms> no_pulls_until_; ///< providers that lack the route, or have let a pull stall
   std::set<address> failing_providers_;       ///< whose last upload failed, so no other copy waits for their next
   std::multiset<std::string> pulling_sets_;   ///< one entry for each running pull
+  std::multiset<std::string> uploading_sets_; ///< one entry for each upload that is queued or running
+  std::set<std::pair<cid, address>> too_large_;
 };
 
 } // namespace weir::warm

@@ -1,4 +1,5 @@
 // The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
+#include "actors/model/deals/outages.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/warm/removal_batch.hpp"
@@ -185,6 +186,8 @@ private:
     std::map<deal_uuid, unix_ms> overdue;
     for (const auto& d : deals) {
       const auto found = seen.landings.find(d.uuid);
+      if (was_offline_since(env().world, known[d.uuid])) // the permission is sent again first
+        known[d.uuid] = {};
       if (found != seen.landings.end() && found->second.data_set == 0 && seen.now > d.start && !is_paused())
         found->second.is_overdue = has_waited_since(overdue[d.uuid] = known[d.uuid], seen.set);
     }

@@ -2,8 +2,8 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/warm/addition_records.hpp"
 #include "actors/model/warm/requests.hpp"
-#include "actors/warm/addition_reader.hpp"
-#include "actors/warm/piece_transfers.hpp"
+#include "actors/support/uplink.hpp"
+#include "actors/warm/set_queue.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -13,8 +13,6 @@ namespace weir::warm {
 
 namespace {
 
-/// A permission that has not reached the chain is sent again after this long.
-constexpr epoch_delta resend_after = 30;
 constexpr unsigned min_tries = 3;
 constexpr retry_policy upload_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
 /// A delivered piece waits this long for the others of its batch. The provider deletes it after two hours.
@@ -35,24 +33,13 @@ public:
         policy_{std::move(policy)}, transfers_{*this, this->handles().chain, std::move(shelf), policy_.patience} {}
 
 private:
-  struct progress {
-    epoch sent_at = no_epoch;
-    unix_ms failing_since{};
-    unsigned failures = 0;          ///< in a row
-    bool is_behind_failure = false; ///< the provider has failed another copy while this one waited
-  };
-  struct set_queue {
-    addition_reader reader;
-    std::map<std::pair<unix_ms, deal_uuid>, progress> copies{}; ///< not on chain yet, the oldest first
-    std::uint64_t known_data_set = 0;                           ///< the provider has said that it knows this one
-    unix_ms quiet_until{};
-  };
   struct batch {
     set_record set;
     std::string url, nonce;
     std::uint64_t data_set = 0; ///< 0 creates the set
     std::vector<deal> copies;
     std::set<std::string> under_way; ///< the nonces that were sent a moment ago
+    std::vector<deal> ahead{};       ///< the first copies that do not fit into the batch
   };
 
   status start(const records::reader& state) override {
@@ -61,7 +48,7 @@ private:
 
   void note(const deal& d) {
     if (d.is_warm() && d.state <= deal_state::proposed)
-      sets_.try_emplace(d.warm.set, set_queue{{self(), handles().chain}}).first->second.copies[{d.created, d.uuid}];
+      sets_.try_emplace(d.warm.set, set_queue{{self(), handles().chain}}).first->second.add(*newest(), d);
     if (sets_.contains(d.warm.set))
       mark_at(d.warm.set, epoch{0});
   }
@@ -81,7 +68,7 @@ private:
     }
   }
 
-  progress& progress_of(const deal& copy) { return sets_.at(copy.warm.set).copies.at({copy.created, copy.uuid}); }
+  set_queue::progress& progress_of(const deal& copy) { return sets_.at(copy.warm.set).copies.at(copy.uuid); }
   std::chrono::milliseconds since(unix_ms time) const { return std::chrono::milliseconds{now().value - time.value}; }
 
   /// A member below feature level 4 takes each nonce for that of one piece.
@@ -90,52 +77,20 @@ private:
     return level_in == nullptr || level_in(*newest()).value_or(0) >= 4;
   }
 
-  /// One pass uploads at most one new piece, so that the sets take turns.
   task<nothing> reconcile(const std::string& key) override {
     if (is_paused() || !sets_.contains(key))
       co_return nothing{};
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(key));
     WEIR_CO_TRY(const auto to, newest()->get<provider>(set.value.provider));
-    batch next{set.value, to.value.service_url, {}, 0, {}, {}};
-    WEIR_CO_TRY(const auto due, due_copies(next));
+    WEIR_CO_TRY(const auto found, sets_.at(key).read_front(*this, transfers_, may_batch()));
+    batch next{set.value, to.value.service_url, {}, 0, {}, found.under_way, found.ahead};
     if (sets_.at(key).copies.empty() && !next.set.takes_pieces())
       sets_.erase(key);
-    if (due.empty())
+    if (found.due.empty())
       co_return nothing{};
-    WEIR_AWAIT_CHECK(choose_copies(&next, due));
-    if (!next.copies.empty())
-      WEIR_AWAIT_CHECK(advance(next));
+    WEIR_AWAIT_CHECK(choose_copies(&next, found.due));
+    WEIR_AWAIT_CHECK(advance(next));
     co_return nothing{};
-  }
-
-  /// The oldest copies that were never sent, or not lately.
-  result<std::vector<waiting_copy>> due_copies(batch& next) {
-    auto& copies = sets_.at(next.set.id).copies;
-    const auto state = newest();
-    std::vector<waiting_copy> due;
-    for (auto at = copies.begin(); at != copies.end() && due.size() < max_pieces_per_addition;) {
-      WEIR_TRY(const auto found, state->find<deal>(at->first.second));
-      if (!found || found->value.state > deal_state::proposed || found->value.warm.data_set != 0) {
-        transfers_.forget(at->first.second);
-        at = copies.erase(at);
-        continue;
-      }
-      auto& sent_at = (at++)->second.sent_at;
-      if (found->value.state == deal_state::proposed && sent_at == no_epoch)
-        sent_at = current_epoch();
-      if (sent_at != no_epoch && current_epoch() - sent_at < resend_after) {
-        next.under_way.insert(found->value.warm.nonce);
-        mark_at(next.set.id, sent_at + resend_after);
-        continue;
-      }
-      if (transfers_.awaits_file(found->value))
-        continue;
-      WEIR_TRY(auto waiting, describe_waiting_copy(*state, found->value, may_batch()));
-      const auto is_twin = [&found](const waiting_copy& other) { return other.copy.piece == found->value.piece; };
-      if (waiting && std::ranges::none_of(due, is_twin))
-        due.push_back(*std::move(waiting));
-    }
-    return due;
   }
 
   /// A batch that was permitted before goes first, and gets no new members: they would have to wait for finality if
@@ -173,8 +128,16 @@ private:
     using enum transfer_step::kind;
     const bool must_wait = next.data_set == 0 ? !next.under_way.empty() : next.under_way.contains(next.nonce);
     std::vector<deal> delivered, movable;
+    std::optional<transfer_rank> best_upload; ///< set if `movable` is an upload
     unix_ms send_by{INT64_MAX};
-    bool is_gathering = false;
+    bool is_gathering = false, is_failing = false;
+    const auto consider = [&](const deal& copy, const transfer_step& step) {
+      const bool is_better = best_upload && (step.what != upload || transfers_.goes_first(step.rank, *best_upload));
+      if (!movable.empty() && !is_better)
+        return;
+      movable.assign(1, copy);
+      best_upload = step.what == upload ? std::optional{step.rank} : std::nullopt;
+    };
     for (const auto& copy : next.copies) {
       WEIR_CO_TRY(const auto step, transfers_.next_step(copy));
       if (step.what == none) {
@@ -182,18 +145,25 @@ private:
         send_by = std::min(send_by, unix_ms{transfers_.of(copy).delivery_time.value + max_gathering.count()});
         continue;
       }
-      is_gathering = is_gathering || progress_of(copy).failures == 0;
+      is_failing = progress_of(copy).failures != 0;
+      is_gathering = is_gathering || !is_failing;
       if (step.what != wait && !(step.what == pull && must_wait)) // a pull needs a nonce that is not about to be used
-        movable.push_back(copy);
-      if (progress_of(copy).failures != 0) // the later copies would fail in the same way
+        consider(copy, step);
+      if (is_failing) // the later copies would fail in the same way
         break;
     }
-    const bool is_submission = !must_wait && !delivered.empty() && (!is_gathering || now() >= send_by);
+    for (auto copy = next.ahead.begin(); copy != next.ahead.end() && !is_failing && movable.empty(); ++copy) {
+      WEIR_CO_TRY(const auto step, transfers_.next_step(*copy));
+      if (step.what == upload && copy->state == deal_state::intended && copy->attempts == 0)
+        consider(*copy, step);
+    }
+    // A submission takes a while, so the link gets its next uploads first.
+    const bool is_submission = !best_upload && !must_wait && !delivered.empty() && (!is_gathering || now() >= send_by);
     if (!delivered.empty() && now() < send_by && is_gathering)
       mark_at(next.set.id, send_by);
     if (!is_submission && movable.empty())
       co_return nothing{};
-    next.copies = is_submission ? delivered : std::vector<deal>(1, movable[0]);
+    next.copies = is_submission ? delivered : movable;
     WEIR_AWAIT(const bool has_cancelled, cancel_obstructed(&next));
     if (has_cancelled)
       co_return nothing{};
@@ -212,11 +182,11 @@ private:
     const auto& copy = next->copies[0];
     WEIR_CO_TRY(const auto step, transfers_.next_step(copy));
     if (step.what == report)
-      co_return std::exchange(transfers_.of(copy).pull_error, error{errc::none});
+      co_return std::exchange(transfers_.of(copy).failure, error{errc::none});
     if (step.what == restore)
       transfers_.request_file(copy);
     if (step.what == upload)
-      WEIR_AWAIT_CHECK(transfers_.upload(next->url, copy));
+      transfers_.start_upload(next->url, copy, step.rank);
     if (step.what == pull) {
       WEIR_AWAIT(auto addition, permit(next));
       WEIR_CO_CHECK(transfers_.start_pull(copy, step.source, std::move(addition)));
@@ -237,6 +207,8 @@ private:
         why.message = "The copy is no longer needed.";
       else if (copy.attempts == 0 && progress_of(copy).is_behind_failure)
         why.message = "The provider has failed to add an earlier piece.";
+      else if (transfers_.needs_smaller_piece(copy))
+        why.message = "The piece is too large to upload in time over the node's link, so it is repacked.";
       else
         continue;
       WEIR_AWAIT_CHECK(give_up(copy, why));
@@ -256,8 +228,11 @@ private:
     }
     for (const auto& copy : std::views::reverse(next->copies)) { // the newest is the last to be stored
       const auto& state = transfers_.of(copy);
-      if (!state.was_pulled && current_epoch() - state.delivered_at >= one_hour) // it may be deleted soon
-        WEIR_AWAIT_CHECK(transfers_.upload(next->url, copy));
+      if (!state.was_pulled && current_epoch() - state.delivered_at >= one_hour) {
+        WEIR_AWAIT(const bool is_kept, transfers_.renew_upload(next->url, copy));
+        if (!is_kept)
+          co_return fail(errc::timeout, "The provider has deleted an uploaded piece, or has never stored it.");
+      }
       WEIR_AWAIT(const bool is_parked, call(find_piece{next->url, copy.warm.piece}));
       if (!is_parked && state.was_pulled) {
         transfers_.note_lost_pull(copy);
@@ -362,6 +337,11 @@ private:
     for (const auto& copy : copies) // the provider may have discarded them
       transfers_.of(copy).delivered_at = no_epoch;
     auto& state = progress_of(copies[0]);
+    const bool is_silence = why.code == errc::unreachable || why.code == errc::timeout;
+    if (is_silence && state.failures + 1 >= min_tries) {
+      WEIR_AWAIT(const bool is_ours, transfers_.was_link_down(copies[0].provider, state.failing_since));
+      state.failures = is_ours ? 0 : state.failures;
+    }
     if (state.failures++ == 0)
       state.failing_since = now();
     const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
@@ -372,6 +352,7 @@ private:
     const auto account = newest()->get<account_record>(account_record::key);
     const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full
                           || why.code == errc::insufficient_funds
+                          || (is_silence && is_too_large_to_upload(copies[0].warm.size, env().link->rate()))
                           || (account && account->value.is_in_debt(current_epoch()));
     problem ending{is_local ? errc::cancelled : why.code, why.message};
     for (const auto& copy : copies) {

@@ -17,7 +17,9 @@ struct watched_socket {
 class running_call final : public call, public std::enable_shared_from_this<running_call> {
 public:
   running_call(std::weak_ptr<client::core> core, client_request what, call_events events, const client_options& options)
-      : transfer{std::move(what), std::move(events), options}, core_{std::move(core)} {}
+      : transfer{std::move(what), std::move(events), options}, core_{std::move(core)} {
+    transfer.on_paced = [this](loop::milliseconds time) { pause_for(time); };
+  }
 
   void cancel() override {
     auto core = core_.lock();
@@ -48,8 +50,16 @@ public:
   curl_call transfer;
   bool added = false;
   std::unique_ptr<loop::timer> deadline; ///< the total timeout of a call that had to wait in the queue
+  std::unique_ptr<loop::timer> pace_timer;
 
 private:
+  void pause_for(loop::milliseconds time) {
+    pause();
+    if (!pace_timer)
+      pace_timer = std::make_unique<loop::timer>(core_.lock()->loop);
+    pace_timer->start(time, [this] { resume(); });
+  }
+
   /// In the next turn: unpausing hands over data at once, and who resumes does
   /// not expect to be called back from inside its own call.
   void unpause() {
@@ -242,6 +252,7 @@ void client::core::end(const std::shared_ptr<running_call>& what, const status& 
   if (std::exchange(keep->added, false))
     curl_multi_remove_handle(multi, keep->transfer.easy());
   keep->deadline.reset();
+  keep->pace_timer.reset();
   if (queue)
     queue->remove(keep.get());
   calls.erase(keep);

@@ -204,6 +204,15 @@ bool curl_call::length_fits() {
 std::size_t curl_call::body_arrived(bytes_view data) {
   if (receive_paused)
     return CURL_WRITEFUNC_PAUSE;
+  if (request_.pace && on_paced) {
+    const auto unpaid = data.size() - std::min(data.size(), paid_);
+    paid_ += unpaid;
+    if (const auto wait = unpaid != 0 ? request_.pace(unpaid) : loop::milliseconds{0}; wait.count() > 0) {
+      on_paced(wait);
+      return CURL_WRITEFUNC_PAUSE;
+    }
+    paid_ -= data.size();
+  }
   received_ += data.size();
   if (received_ > allowed_) {
     refuse(fail(errc::too_large, "The response is too large.", {}, std::to_string(allowed_) + " bytes"));

@@ -32,6 +32,8 @@ public:
 
   bool receive_paused = false; ///< data is held back
   bool upload_waits = false;   ///< the source had nothing yet
+  /// Must pause the call for this long. Without it, the request's `pace` is ignored.
+  std::function<void(loop::milliseconds)> on_paced;
 
 private:
   void apply_options(const client_options& options);
@@ -60,6 +62,7 @@ private:
   std::uint64_t received_ = 0; ///< of the body
   std::size_t heads_ = 0;      ///< bytes of heads and trailers
   std::uint64_t allowed_ = 0;
+  std::size_t paid_ = 0; ///< given to `pace` and not delivered yet
   std::size_t sent_ = 0; ///< of a whole body
   std::optional<error> refusal_;
   bool barred_ = false; ///< an address of the peer is none that may be called

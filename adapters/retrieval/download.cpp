@@ -132,6 +132,8 @@ void download::fetch(std::uint64_t chunk) {
   r.range = http::byte_range{c->at, c->end - c->at};
   r.max_body = error_text_limit;
   r.stall_timeout = loop::milliseconds{15'000};
+  if (what_.pace)
+    r.pace = [c, pace = what_.pace](std::size_t size) { return c->problem ? pace(size) : loop::milliseconds{0}; };
   http::call_events events;
   events.head = [c, url = what_.url, pauses = what_.pauses](const http::client_head& h) {
     if (pauses)
@@ -162,8 +164,6 @@ void download::on_data(range_call& c, bytes_view data) {
   }
   c.at += data.size();
   set_present(c.chunk, c.at - c.chunk * what_.chunk);
-  if (what_.on_received)
-    what_.on_received(data.size());
   this_run_ += data.size();
   if (this_run_ > what_.break_off_after && !std::exchange(breaking_off_, true))
     loop_.post([self = shared_from_this()] { self->cancel(); });

@@ -34,7 +34,7 @@ struct download_request {
   std::uint64_t break_off_after = UINT64_MAX;
   /// If set, no range starts before a Retry-After has passed. One of more than a minute fails the download.
   std::shared_ptr<http::retry_after_gate> pauses = {};
-  std::function<void(std::size_t)> on_received = {}; ///< gets the number of bytes as they arrive
+  decltype(http::client_request::pace) pace = {}; ///< for the bytes of the file
 };
 
 /// Loop thread only, but for `received`.

@@ -110,7 +110,7 @@ struct fetcher_state {
         return;
       const auto now = read();
       const auto gained = now.since(std::exchange(watched->counts, now));
-      if (gained.own < min_bytes && (gained.total < min_bytes || gained.is_stalled()))
+      if (!gained.was_held && gained.own < min_bytes && (gained.total < min_bytes || gained.is_stalled()))
         stop(*watched);
     };
     t->counts = read();
@@ -153,11 +153,12 @@ struct fetcher_state {
       *http_status = head.status;
       gate->note(url, head.status, head.fields);
     };
-    events.data = [weak, http_status, provider = what.from.provider](bytes_view data) {
-      if (const auto own = weak.lock(); own && *http_status == 206) {
+    events.data = [weak, http_status](bytes_view data) {
+      if (const auto own = weak.lock(); own && *http_status == 206)
         own->received.insert(own->received.end(), data.begin(), data.end());
-        download_meter::of_process().add(provider, data.size());
-      }
+    };
+    r.pace = [http_status, from = what.from.provider](std::size_t size) {
+      return *http_status == 206 ? download_meter::of_process().add(from, size) : loop::milliseconds{0};
     };
     events.done = [this, weak, http_status, what, answer = promise, url, before](const status& how) mutable {
       const auto own = weak.lock();
@@ -208,7 +209,7 @@ struct fetcher_state {
     r.parallel = options.parallel;
     r.busy_pause = options.busy_pause;
     r.pauses = pauses;
-    r.on_received = [from = what.from.provider](std::size_t size) { download_meter::of_process().add(from, size); };
+    r.pace = [from = what.from.provider](std::size_t size) { return download_meter::of_process().add(from, size); };
     watch_progress(t, what.from.provider, 4 * options.progress_period, // longer than a pause for Retry-After
                    [url = r.url](trip& slow) { slow.whole->give_up(too_slow(url)); });
     std::weak_ptr<trip> weak = t;

@@ -64,18 +64,25 @@ result<piece_generator> file_generator(const std::string& path) {
 /// Feeds the HTTP client's small buffers from large chunks of the source.
 class upload_feed {
 public:
-  upload_feed(piece_generator source, std::uint64_t size) : source_{std::move(source)}, size_{size} {}
+  /// Gets the size of each part, and returns for how long it has held it back.
+  using throttle = std::function<loop::milliseconds(std::size_t)>;
+
+  upload_feed(piece_generator source, std::uint64_t size, throttle hold, loop::milliseconds chunk_timeout)
+      : source_{std::move(source)}, size_{size}, hold_{std::move(hold)}, chunk_timeout_{chunk_timeout} {}
 
   http::upload_step fill(std::span<std::uint8_t> into) {
     if (used_ == chunk_.size() && offset_ == size_)
       return http::upload_step::end();
     if (used_ == chunk_.size())
       outcome_ = next_chunk();
+    else if (std::chrono::steady_clock::now() > chunk_deadline_)
+      outcome_ = fail(errc::timeout, "The provider has taken too little of the upload in time.");
     if (!outcome_)
       return http::upload_step::failed();
     const auto count = std::min(into.size(), chunk_.size() - used_);
     std::ranges::copy(bytes_view{chunk_}.subspan(used_, count), into.begin());
     used_ += count;
+    chunk_deadline_ += hold_(count);
     return http::upload_step::bytes(count);
   }
 
@@ -89,17 +96,34 @@ private:
       return fail(errc::internal, "The source of a piece returned the wrong number of bytes.");
     offset_ += length;
     used_ = 0;
+    chunk_deadline_ = std::chrono::steady_clock::now() + chunk_timeout_;
     return {};
   }
 
   piece_generator source_;
   std::uint64_t size_, offset_ = 0;
+  throttle hold_;
+  loop::milliseconds chunk_timeout_;
+  std::chrono::steady_clock::time_point chunk_deadline_;
   bytes chunk_;
   std::size_t used_ = 0;
   status outcome_;
 };
 
 } // namespace
+
+void provider_client::cancel() {
+  http_.cancel();
+  const std::lock_guard lock{mutex_};
+  is_cancelled_ = true;
+  cancelled_.notify_all();
+}
+
+void provider_client::pause(loop::milliseconds time) {
+  std::unique_lock lock{mutex_};
+  if (time.count() > 0)
+    cancelled_.wait_for(lock, time, [this] { return is_cancelled_; });
+}
 
 status provider_client::check_pause(const std::string& url) const {
   const auto seconds = options_.pauses->remaining(url).count();
@@ -161,12 +185,16 @@ result<nothing> provider_client::send(const ping& request) {
 
 status provider_client::put_piece(const upload_piece& request, const std::string& path, std::uint64_t size) {
   WEIR_TRY(auto source, request.generate ? request.generate : file_generator(request.path));
-  upload_feed feed{std::move(source), size};
+  const auto hold = [&](std::size_t count) {
+    const auto wait = request.pace ? request.pace(count) : loop::milliseconds{0};
+    pause(wait);
+    return wait;
+  };
+  upload_feed feed{std::move(source), size, hold, options_.upload_stall_timeout};
   http::client_request put;
   put.verb = "PUT";
   put.fields.add("Content-Type", "application/octet-stream");
   put.source = http::upload{std::bind_front(&upload_feed::fill, &feed), size};
-  put.timeout = options_.upload_timeout;
   put.stall_timeout = options_.upload_stall_timeout;
   const auto reply = exchange(request.url, path, std::move(put));
   if (!feed.outcome())

@@ -4,15 +4,18 @@
 #include "adapters/http/retry_after_gate.hpp"
 #include "messages/actors/warm.hpp"
 
+#include <condition_variable>
+#include <mutex>
+
 namespace weir::warm {
 
 struct provider_options {
   http::client_options transport; ///< with the private-address rule; `public_only` must be thread-safe
   loop::milliseconds query_timeout{15'000};
-  loop::milliseconds submit_timeout{120'000};       ///< the provider sends a transaction before it answers
-  loop::milliseconds upload_timeout{30 * 60'000};   ///< Curio's own limit
-  loop::milliseconds upload_stall_timeout{300'000}; ///< it includes the wait for the provider's verdict
-  std::size_t max_reply = 64 << 10;                 ///< bytes
+  loop::milliseconds submit_timeout{120'000}; ///< the provider sends a transaction before it answers
+  /// For each MiB of an upload, not counting the pauses of its `pace`, and for the provider's verdict.
+  loop::milliseconds upload_stall_timeout{300'000};
+  std::size_t max_reply = 64 << 10; ///< bytes
   /// Shared by all clients that are made from copies of these options.
   std::shared_ptr<http::retry_after_gate> pauses = std::make_shared<http::retry_after_gate>();
 };
@@ -33,7 +36,7 @@ public:
   result<nothing> send(const terminate_set& request);
 
   /// Ends the running request and every later one with errc::cancelled.
-  void cancel() { http_.cancel(); }
+  void cancel();
 
 private:
   status check_pause(const std::string& url) const;
@@ -43,10 +46,15 @@ private:
   result<http::client_response> query(const std::string& base, const std::string& path, bool status_only = false);
   result<http::client_response> submit(const char* verb, const std::string& base, const std::string& path,
                                        std::string body);
+  /// Ends early if the client is cancelled.
+  void pause(loop::milliseconds time);
   status put_piece(const upload_piece& request, const std::string& path, std::uint64_t size);
 
   provider_options options_;
   http::blocking_client http_;
+  std::mutex mutex_;
+  std::condition_variable cancelled_;
+  bool is_cancelled_ = false;
 };
 
 } // namespace weir::warm

@@ -11,7 +11,7 @@ namespace {
 
 constexpr lane_limits contract_lane{.threads = 8, .threads_per_key = 8, .waiting = 4096};
 constexpr lane_limits provider_lane{.threads = 16, .threads_per_key = 4, .waiting = 4096};
-constexpr lane_limits upload_lane{.threads = 4, .threads_per_key = 2, .waiting = 1024};
+constexpr lane_limits upload_lane{.threads = 16, .threads_per_key = 4, .waiting = 1024};
 
 error client_stopped() {
   return fail(errc::shutting_down, "The node is shutting down.");

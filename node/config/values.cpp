@@ -1,6 +1,7 @@
 #include "node/config/values.hpp"
 
 #include "adapters/http/url.hpp"
+#include "messages/support/rate_limiter.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "storage/pieces/piece_tree.hpp"
@@ -69,6 +70,13 @@ status into_piece_size(std::uint64_t& size, const std::string& t) {
 status into_small_block(std::uint64_t& size, const std::string& t) {
   WEIR_TRY(size, parse_size(t));
   return size <= 1 << 20 ? status{} : fail(errc::invalid_argument, "The size must be at most 1MiB.", t);
+}
+
+status into_rate_limit(std::uint64_t& limit, const std::string& t) {
+  WEIR_TRY(limit, parse_size(t == "off" || t == "none" ? "0" : t.substr(0, t.size() - (t.ends_with("/s") ? 2 : 0))));
+  if (limit != 0 && limit < rate_limiter::min_limit)
+    return fail(errc::invalid_argument, "The limit must be at least 32KiB a second, or 0 for none.", t);
+  return {};
 }
 
 status into_folders(std::string& folders, const std::string& t) {

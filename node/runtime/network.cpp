@@ -9,6 +9,7 @@
 #include "adapters/warm/warm_client.hpp"
 #include "adapters/webhooks/poster.hpp"
 #include "messages/actors/genesis.hpp"
+#include "messages/support/download_meter.hpp"
 #include "node/config/singularity.hpp"
 #include "node/runtime/new_devnet.hpp"
 #include "node/runtime/startup/ask.hpp"
@@ -105,6 +106,7 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     carrying.propose_timeout = devnet_propose;
   }
   out->carrier = deals::spawn_mk12_http(*p.host, *p.providers, carrying);
+  download_meter::of_process().set_limit(options.download_limit);
   out->fetcher = retrieval::spawn_fetcher(*p.host, p.loop, *p.providers, {.boost = p.boost.get()});
   return out;
 }

@@ -26,6 +26,7 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
       parts{std::move(parts)}, policy{policy} {
   serve(&deal_maker::on_plan_piece);
   serve(&deal_maker::on_restore_for_upload);
+  serve(&deal_maker::on_delivery_ended);
 }
 
 /// Placed pieces are looked at when a renewal comes; all others now. So are
@@ -172,6 +173,8 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
   else if (!is_retry_open)
     report_outcome(item, {});
 
+  if (!is_in_line && !p.awaits_turn)
+    leave_queue(p.key);
   if (!is_in_line)
     release_turn(p.key);
   while (const auto next = payers.called())

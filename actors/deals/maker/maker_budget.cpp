@@ -217,12 +217,16 @@ task<deal_maker::early_outcome> deal_maker::keep_to_budgets(target_plan& p) {
   }
   if (p.intents.empty())
     co_return early_outcome{plan_outcome::wait(p.over_budget)};
+  reserve_budgets(p);
+  co_return early_outcome{};
+}
+
+void deal_maker::reserve_budgets(const target_plan& p) {
   budgets::owner_amounts amounts;
   amounts[node_account] = price_of_intents(p);
   for (const auto& charge : p.charges)
     amounts[charge.owner] = amounts[charge.owner] + charge.amount;
   reserved[p.key] = std::move(amounts);
-  co_return early_outcome{};
 }
 
 /// Returns whether contents have moved to other pieces.

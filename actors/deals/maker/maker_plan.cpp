@@ -93,8 +93,11 @@ result<bool> deal_maker::load_plan(target_plan& p) {
 }
 
 task<plan_outcome> deal_maker::plan_market(target_plan& p) {
-  if (is_hosted_here(p))
-    WEIR_CO_CHECK(parts.meter->admit(p.what.unpadded_size() * p.plan.wanted, policy_for(p.terms, policy).start_delay));
+  if (queued.contains(p.key)) { // it has passed the checks below, which need not be repeated until its turn
+    WEIR_AWAIT(const auto granted, request_turn(p, p.plan.wanted));
+    if (granted == 0)
+      co_return wait_for_link();
+  }
   const selection_request request{p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, p.terms.verified,
                                   p.terms,    p.plan.holders};
   WEIR_AWAIT(p.answer, ask(select_providers{request}));
@@ -128,9 +131,12 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
   WEIR_AWAIT(const auto uncovered, keep_to_budgets(p));
   if (uncovered)
     co_return *uncovered;
+  WEIR_AWAIT(const bool is_partial, is_hosted_here(p) ? keep_to_link(p) : task<bool>{false});
+  if (p.intents.empty())
+    co_return wait_for_link();
   WEIR_AWAIT_CHECK(fund_intents(p));
-  auto shortage = p.over_budget;
-  if (shortage.code == errc::none && p.answer.chosen.size() < p.plan.wanted)
+  auto shortage = is_partial ? fail(errc::none) : p.over_budget; // the end of the delivery brings the next plan
+  if (!is_partial && shortage.code == errc::none && p.answer.chosen.size() < p.plan.wanted)
     shortage = lack_of_providers(p.answer, p.plan.wanted, p.copies);
   WEIR_AWAIT(auto outcome, commit_plan(p, shortage));
   co_return outcome;

@@ -238,12 +238,9 @@ task<deal_maker::early_outcome> deal_maker::prepare_replica(target_plan& p, bool
     return early_outcome{wait_for_room(p)};
   if (!is_hosted_here(p) || p.plan.wanted == 0 || r.single_deal)
     return early_outcome{};
-  const auto room = p.terms.warm ? status{}
-                                 : parts.meter->admit(p.what.unpadded_size() * p.plan.wanted,
-                                                      policy_for(p.terms, policy).start_delay);
-  if (room && (ready || restoring.size() < max_restored_at_once || restoring.contains(p.key.piece)))
+  if (ready || restoring.size() < max_restored_at_once || restoring.contains(p.key.piece))
     return early_outcome{};
-  p.blocked = room ? fail(errc::overloaded, "The CAR waits while others are being generated or copied.") : room.error();
+  p.blocked = fail(errc::overloaded, "The CAR waits while others are being generated or copied.");
   p.full = {address{}};
   return early_outcome{wait_for_room(p)};
 }
@@ -262,32 +259,6 @@ task<nothing> deal_maker::supply_piece(const piece& what) {
   if (parts.supplier && !parts.shelf->has_whole(what) && datasets::has_car_source(*newest(), what.cid))
     WEIR_AWAIT_CHECK(ask(supply_timeout, parts.supplier, supply_car{what.cid, true}));
   co_return nothing{};
-}
-
-/// The CARs of a private data set are not announced to IPNI.
-void deal_maker::address_parcel(proposal_parcel& parcel) const {
-  const auto state = newest();
-  const auto r = state->get<replication>(datasets::replication_of(parcel.record.round));
-  if (!r)
-    return;
-  for (const auto& car : datasets::cars_named(*state, parcel.record.piece).value_or({}))
-    if (const auto set = state->get<dataset>(car.dataset);
-        set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
-      parcel.skip_announce = parcel.skip_announce || !set->value.is_public;
-  parcel.offline = r->value.offline;
-  const auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece);
-  if (url.empty())
-    return;
-  parcel.transfer_url = url;
-  const auto note_size = [&](const stored<placement>& at) {
-    if (at.value.piece != parcel.record.piece)
-      return;
-    const auto p = state->get<piece>(at.value.piece);
-    const auto car_size = p ? datasets::as_exported(at.value, p->value).length : at.value.length;
-    parcel.transfer_size =
-        r->value.dataset.empty() ? at.value.length : datasets::download_size(car_size, parcel.record.padded_size);
-  };
-  (void)state->each<placement>(note_size, {records::encode_prefix(parcel.record.content), {}});
 }
 
 } // namespace weir

@@ -3,7 +3,7 @@
 //
 // An item is a replication target: that of a piece, or of a content with its own terms. Its pass is `make_plan`.
 // Plans of one paying address run one at a time, from the selection to the commit of their intents, so that two never
-// count on the same escrow. Restores and deliveries run outside the passes.
+// count on the same escrow. Restores run outside the passes.
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/maker/payers.hpp"
 #include "actors/deals/maker/piece_splitter.hpp"
@@ -14,6 +14,7 @@
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/budgets/upkeep.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/transfers/requests.hpp"
 #include "actors/model/warm/pull_sources.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/tables.hpp"
@@ -43,6 +44,7 @@ struct target_plan {
   std::uint32_t upkeep = 0;      ///< how many of the wanted deals are repairs or renewals
   std::vector<budgets::deal_charge> charges;
   bool split_tried = false;
+  bool awaits_turn = false; ///< in the transfer queue
   std::optional<stored<replication>> replicated;
   error blocked{errc::none};   ///< why its replication can ask no provider now
   std::vector<address> full{}; ///< the providers that it would ask if they had room
@@ -112,6 +114,7 @@ private:
   task<plan_outcome> plan_warm(target_plan& p);
   task<warm::copy_plan> request_warm_plan(target_plan& p);
   result<budgets::owner_amounts> rent_kept_free(const target_plan& p);
+  task<early_outcome> shrink_for_link(target_plan& p);
   bool can_be_pulled(const target_plan& p);
   task<nothing> on_restore_for_upload(const request_context& c, const warm::restore_for_upload& q);
 
@@ -131,6 +134,7 @@ private:
 
   // budgets: maker_budget.cpp
   task<early_outcome> keep_to_budgets(target_plan& p);
+  void reserve_budgets(const target_plan& p);
   status keep_to_node_budget(target_plan& p);
   result<budgets::owner_set> keep_to_user_budgets(target_plan& p);
   status keep_to_spending_quota(const target_plan& p, const token_amount& funds);
@@ -157,27 +161,19 @@ private:
   static bool is_hosted_here(const target_plan& p);
   void mark_replicas();
   task<nothing> supply_piece(const piece& what);
-  void address_parcel(proposal_parcel& parcel) const;
 
   // money: maker_money.cpp
   task<address> payer_of(const target_plan& p);
   task<nothing> fund_intents(const target_plan& p);
   task<nothing> explain_slow_deposit(promise_key key, std::weak_ptr<const address> waiting_payer);
 
-  // delivery: maker_delivery.cpp
-  struct delivery;
-  struct delivery_outcome;
+  // the transfer queue: maker_link.cpp
+  task<std::uint32_t> request_turn(target_plan& p, std::uint32_t count);
+  task<bool> keep_to_link(target_plan& p);
+  static plan_outcome wait_for_link();
+  void leave_queue(const promise_key& key);
   void begin_delivery(const deal& x, bool may_have_arrived);
-  task<nothing> deliver(delivery x);
-  task<bool> attempt_delivery(delivery& x);
-  task<delivery_outcome> propose(delivery& x);
-  std::optional<delivery_outcome> reason_not_to_send(const delivery& x) const;
-  proposal_parcel parcel_of(const deal& x, const bytes& signature) const;
-  result<delivery_outcome> after_signing_error(const delivery& x, const error& e) const;
-  delivery_outcome after_silence(delivery& x) const;
-  task<nothing> acquire_delivery_slot();
-  void grant_delivery_slots();
-  provider_endpoint endpoint_of(const address& id) const;
+  task<nothing> on_delivery_ended(const request_context& c, const delivery_ended& q);
 
   deal_maker_parts parts;
   leaver_actor leaver; ///< ends with this one
@@ -205,11 +201,8 @@ private:
   datasets::car_padder_actor padder;
   datasets::provider_pool pool;
   std::tuple<std::string, revision, epoch> pool_key;
-  std::set<deal_uuid> doubted; ///< whose providers found other bytes, and what follows from that is done
-  std::set<deal_uuid> deliveries;
-  std::deque<task_promise<nothing>> awaiting_slot;
-  std::size_t used_slots = 0;
-  bool is_granting_slots = false;
+  std::set<deal_uuid> doubted;  ///< whose providers found other bytes, and what follows from that is done
+  std::set<promise_key> queued; ///< that have a place or a turn in the transfer queue
 };
 
 } // namespace weir

@@ -4,6 +4,7 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/providers/select.hpp"
 #include "actors/model/warm/requests.hpp"
+#include "actors/support/uplink.hpp"
 
 namespace weir {
 
@@ -50,7 +51,24 @@ task<warm::copy_plan> deal_maker::request_warm_plan(target_plan& p) {
   return ask(std::move(request));
 }
 
+/// Repacks a piece that was built before the link was known to be too slow for it. One that cannot be repacked is tried
+/// as it is.
+task<deal_maker::early_outcome> deal_maker::shrink_for_link(target_plan& p) {
+  if (!is_too_large_to_upload(p.what.payload_size, env().link->rate()) || !warm::pull_sources(p.present).empty())
+    co_return early_outcome{};
+  if (std::ranges::any_of(p.present, [](const deal& x) { return x.is_warm() && x.state == deal_state::intended; }))
+    co_return early_outcome{plan_outcome::wait(wait_for_link().why, current_epoch() + retry_soon)};
+  WEIR_AWAIT(const bool is_replaced, repack_for_providers(p));
+  if (!is_replaced)
+    co_return early_outcome{};
+  waiting.erase(p.key);
+  co_return early_outcome{plan_outcome::done()};
+}
+
 task<plan_outcome> deal_maker::plan_warm(target_plan& p) {
+  WEIR_AWAIT(const auto shrunk, shrink_for_link(p));
+  if (shrunk)
+    co_return *shrunk;
   WEIR_AWAIT(auto made, request_warm_plan(p));
   if (!made.over_budget.empty()) {
     WEIR_AWAIT(const bool has_moved, split_piece(p, made.over_budget));

@@ -1,6 +1,7 @@
 #include "actors/deals/tracker/deal_tracker.hpp"
 
 #include "actors/deals/tracker/tracker_state.hpp"
+#include "actors/model/deals/outages.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
@@ -232,7 +233,7 @@ task<nothing> deal_tracker::commit_end(const deal& x, verdict v) {
     WEIR_TRY(auto current, state.get<deal>(x.uuid));
     if (current.value.id != x.id)
       return transaction_builder{}; // it was found on the chain meanwhile
-    return end_deal(state, x.uuid, v.state, v.why, policy, moment_now());
+    return end_market_deal(state, env().world, x.uuid, v.state, v.why, policy, moment_now());
   };
   WEIR_AWAIT_CHECK(commit(build));
   crash_point("tracker.ended");

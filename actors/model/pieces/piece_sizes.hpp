@@ -11,7 +11,8 @@ public:
   static result<piece_sizer> load(const records::reader& state, const piece_options& options,
                                   const selection_limits& limits, epoch now);
 
-  /// The node's options, narrowed to the sizes that `copies` operators take, or as many operators as possible.
+  /// The node's options, narrowed to the sizes that `copies` operators take, or as many operators as possible. On a
+  /// slow link the maximum falls to what one transfer can send in time, but not below the providers' minimum.
   piece_options for_packing(const deal_terms& terms, std::uint32_t copies) const;
   /// Options under which more operators take the data than take a piece of `padded_size`, if there are any.
   std::optional<piece_options> for_repacking(const deal_terms& terms, std::uint32_t copies,

@@ -5,6 +5,7 @@
 #include "actors/support/service/ask.hpp"
 #include "messages/actors/fetch.hpp"
 #include "messages/actors/warm.hpp"
+#include "messages/support/download_meter.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
@@ -31,7 +32,9 @@ struct outside_calls {
     if (*env.stopping)
       return fail(errc::shutting_down, "The node is stopping.");
     const auto asker = system->spawn(std::function<void(caf::event_based_actor*)>{[to, message, promise](auto* self) {
-      ask_actor(self, timeout, to, message).then([promise](answer got) { promise->set_value(std::move(got)); });
+      ask_actor(self, download_meter::of_process().allow_for_limit(timeout), to, message).then([promise](answer got) {
+        promise->set_value(std::move(got));
+      });
     }});
     while (future.wait_for(stop_latency) != std::future_status::ready)
       if (*env.stopping) {

@@ -57,9 +57,13 @@ void add_name_hooks(gateway::backend& backend, services& node) {
 }
 
 void send_piece(services& node, const http::exchange_ptr& x, const cid& id, const hosted_piece& piece) {
-  if (piece.generate)
-    return send_generated(node, x,
-                          {"application/piece", http::entity_tag(id.text()), piece.size, piece.generate, piece.report});
+  if (piece.generate || has_upload_limit(node)) {
+    const auto generate = piece.generate ? piece.generate : read_parts_of(piece.path);
+    if (!generate)
+      return x->respond(http::response::problem(generate.error()));
+    return send_generated(
+        node, x, {"application/piece", http::entity_tag(id.text()), piece.size, *generate, piece.report, true});
+  }
   auto file = open_descriptor(piece.path, O_RDONLY);
   if (!file)
     return x->respond(http::response::problem(file.error()));

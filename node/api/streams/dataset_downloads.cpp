@@ -127,8 +127,8 @@ status data(const http_call& c, const data_request& q) {
 }
 
 /// A piece file is the CAR and zeros. With `pad`, the zeros are sent where a provider requires them.
-status send_car_file(http::exchange& x, const std::string& path, const placement& place, bool pad,
-                     loop::file_observer observer) {
+status send_car_file(services& node, const http::exchange_ptr& x, const std::string& path, const placement& place,
+                     bool pad, bool is_for_provider, loop::file_observer observer) {
   std::error_code code;
   const auto capacity = std::filesystem::file_size(path, code);
   auto file = open_descriptor(path, O_RDONLY);
@@ -138,16 +138,21 @@ status send_car_file(http::exchange& x, const std::string& path, const placement
   what.type = car_type;
   what.size = pad ? datasets::download_size(place.length, capacity / 127 * 128) : place.length;
   what.etag = http::entity_tag(place.piece.text() + (what.size == place.length ? ".car" : ""));
+  if (is_for_provider && has_upload_limit(node)) {
+    WEIR_TRY(auto read, read_parts_of(path));
+    send_generated(node, x, {what.type, what.etag, what.size, std::move(read), std::move(observer), true});
+    return {};
+  }
   what.fields.add("X-Content-Type-Options", "nosniff");
   what.file = loop::owned_fd{file->release()};
   what.observer = std::move(observer);
-  http::respond_content(x, std::move(what));
+  http::respond_content(*x, std::move(what));
   return {};
 }
 
 /// Sends the outer CAR, which is generated from the plain one at `path`.
 status send_encrypted_car(services& node, const http::exchange_ptr& x, const std::string& path, const piece& p,
-                          bool pad, const loop::file_observer& observer) {
+                          bool pad, bool is_for_provider, const loop::file_observer& observer) {
   const auto check = [stopping = node.actors.stopping] {
     return stopping->load() ? status{fail(errc::shutting_down, "The node is stopping.")} : status{};
   };
@@ -162,7 +167,7 @@ status send_encrypted_car(services& node, const http::exchange_ptr& x, const std
   };
   const auto size = pad ? datasets::download_size(p.payload_size, p.padded_size) : p.payload_size;
   const auto etag = http::entity_tag(p.cid.text() + (size == p.payload_size ? ".car" : ""));
-  send_generated(node, x, {std::string{car_type}, etag, size, generate, observer});
+  send_generated(node, x, {std::string{car_type}, etag, size, generate, observer, is_for_provider});
   return {};
 }
 
@@ -201,15 +206,16 @@ loop::file_observer with_claim(loop::file_observer observer, piece_claim claim) 
 
 /// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
 /// A member of a cluster first copies a CAR that only others have.
-void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad,
+void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad, bool is_for_provider,
               const loop::file_observer& observer) {
   const auto record = node.newest()->get<piece>(place.piece);
   if (!record)
     return x->respond(http::response::problem(record.error()));
-  const auto send = [&node, x, place, p = record->value, pad, observer](const std::string& path,
-                                                                        const piece_claim& claim = {}) {
-    const auto sent = p.encrypted ? send_encrypted_car(node, x, path, p, pad, with_claim(observer, claim))
-                                  : send_car_file(*x, path, place, pad, with_claim(observer, claim));
+  const auto send = [&node, x, place, p = record->value, pad, is_for_provider,
+                     observer](const std::string& path, const piece_claim& claim = {}) {
+    const auto sent = p.encrypted
+                          ? send_encrypted_car(node, x, path, p, pad, is_for_provider, with_claim(observer, claim))
+                          : send_car_file(node, x, path, place, pad, is_for_provider, with_claim(observer, claim));
     if (!sent)
       x->respond(http::response::problem(sent.error()));
   };
@@ -256,7 +262,7 @@ status car(const http_call& c, const car_request& q) {
   auto while_valid = [reader = context{c.who, c.node}](std::uint64_t, std::uint64_t, bool sent) {
     return sent || reader.check_caller().ok();
   };
-  send_car(*c.node, c.x, place, q.pad, c.who.token_hash.empty() ? loop::file_observer{} : while_valid);
+  send_car(*c.node, c.x, place, q.pad, false, c.who.token_hash.empty() ? loop::file_observer{} : while_valid);
   return {};
 }
 
@@ -287,7 +293,7 @@ status serve_hosted_car(services& node, const piece_host_actor& host, const http
   if (cars.empty() || !host)
     return refusal; // the same as for a private CAR
   const auto respond = [&node, x, place = cars.front().place](const loop::file_observer& observer) {
-    send_car(node, x, place, x->request().params.get("pad") == "1", observer);
+    send_car(node, x, place, x->request().params.get("pad") == "1", true, observer);
   };
   if (std::ranges::any_of(cars, [&](const auto& car) { return is_auction_token(*state, car.place, token); })) {
     respond({});

@@ -44,6 +44,8 @@ void print_facts(context& c, const json::value& status) {
   c.line("kept until  "
          + (is_set(status["keptUntil"]) ? fill("{keptUntil:minute}, if the node does nothing more", status)
                                         : "no provider has a copy"));
+  if (const auto& sending = status["transfers"]["text"].text; !sending.empty())
+    c.line("sending     " + sending);
   c.line("bill        " + bill_text(c, status));
   c.line(status["encrypted"].boolean() ? "encryption  on for new data"
                                        : "encryption  off: providers can read new data");

@@ -5,6 +5,7 @@
 #include "actors/wallet/requests.hpp"
 #include "node/operations/conditions/condition_monitor.hpp"
 #include "node/operations/core/operation.hpp"
+#include "node/operations/summary/transfers_view.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -106,6 +107,7 @@ struct status_view {
   std::optional<monthly_bill> bill{};
   bool is_encrypted = false;
   std::optional<next_step> step{};
+  std::optional<transfers_view> transfers{};
   void describe(schema::builder& f) {
     f.named("Status");
     schema::describe_verdict(f, verdict, dates);
@@ -115,6 +117,7 @@ struct status_view {
     f("bill", bill, "Of the whole node. Only for the operator, and null if the records cannot be read.");
     f("encrypted", is_encrypted, "Whether new data without a choice of its own is encrypted.");
     f("nextStep", step, "What a node that is not set up, unfunded or empty needs next.");
+    f("transfers", transfers, "What the node has left to send to providers. Only for the operator.");
   }
 };
 
@@ -170,6 +173,7 @@ task<status_view> get_status(const context& c, const no_request&) {
   const auto& summary = report.summary;
   status_view view{summary.verdict, summary.dates, summary.contents, condition_list::of(report.conditions)};
   view.is_encrypted = effective_archive_settings(*c.newest(), c.node->actors.archive.get()).value_or({}).encrypt;
+  view.transfers = read_transfers(c);
   if (c.who.admin) {
     const auto read = [state = c.newest()] { return read_bill(*state); };
     WEIR_AWAIT_RESULT(const auto bill, c.run_blocking(pool_lane::read, read));

@@ -5,6 +5,7 @@
 #include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"
+#include "node/operations/summary/transfers_view.hpp"
 
 #include <algorithm>
 
@@ -32,6 +33,7 @@ struct explanation_view : explanation {
   std::optional<next_step> step;
   std::vector<rejection> rejections;
   std::vector<deal_brief> deals;
+  std::optional<transfers_view> transfers;
   void describe(schema::builder& f) {
     f.named("Explanation");
     f("id", content.id);
@@ -43,6 +45,7 @@ struct explanation_view : explanation {
     f("rejections", rejections, "Why providers were not selected.");
     f("deals", deals);
     f("waitReason", wait_reason, "Why the content waits for more data before it is packed; empty if it does not.");
+    f("transfers", transfers, "What the node has left to send to providers. Only for the operator.");
     f.rpc_only_from_here();
     f("nextText", next);
     f("nextAt", next_at);
@@ -71,6 +74,9 @@ result<explanation_view> explain_content(const context& c, const explain_request
     view.sentences.push_back(
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
         + c.node->options.public_url + ", or set `weir node --public-url`.");
+  view.transfers = q.at ? std::nullopt : read_transfers(c);
+  if (!view.safe && view.transfers && view.transfers->bytes_left != 0)
+    view.sentences.push_back("For all its data, the node has " + view.transfers->text + ".");
   if (!view.next.empty() && c.on_http_thread())
     view.step = {view.next, epoch_time_text(view.next_at, c.node->figures().genesis_time), view.next_at};
   for (const auto& p : view.pieces)

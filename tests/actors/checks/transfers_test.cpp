@@ -1,5 +1,4 @@
 // Transfers to providers: counted for each token, given up when they stand still, limited by the rate.
-#include "actors/pieces/transfer_meter.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 namespace weir::test {
@@ -114,41 +113,59 @@ TEST_F(transfers, a_renewal_is_not_given_up_because_its_provider_has_the_piece_a
   EXPECT_EQ(all<deal>().size(), 12u);
 }
 
-TEST_F(transfers, the_measured_rate_decides_how_much_may_be_open) {
-  start();
-  transfer_meter meter{records};
-  deal large;
-  large.uuid = deal_uuid{"large"};
-  large.padded_size = 32ULL << 30;
-  const auto start_delay = 3 * epochs_per_day;
-  EXPECT_TRUE(meter.admit(1ULL << 50, start_delay)) << "nothing is open";
-  meter.open(large);
-  EXPECT_TRUE(meter.admit(6 * large.padded_size, start_delay));
-  meter.add_rate(1'000'000); // 130 GB in 36 hours
-  EXPECT_EQ(meter.admit(6 * large.padded_size, start_delay).error().code, errc::overloaded);
-  meter.add_rate(10'000'000);
-  EXPECT_TRUE(meter.admit(6 * large.padded_size, start_delay));
-}
-
-TEST_F(transfers, the_deal_maker_holds_a_piece_back_while_slow_transfers_are_open) {
-  options.deals.start_delay = 100;    // 1,500 s for transfers: 187 MB at the lowest rate
-  options.pieces.min_piece = 1 << 24; // 100 MB for six copies
+TEST_F(transfers, on_a_slow_link_each_deal_is_proposed_when_the_one_before_has_its_piece) {
+  options.upload_limit = 32 << 10;
+  options.pieces.min_piece = 1 << 25; // 17 minutes
   packed(6);
   live(2);
-  ASSERT_EQ(all<deal>().size(), 6u) << all<piece>().at(0).problem.message;
-  for (std::uint64_t i = 0; i < 3; ++i) {
-    download(nth(0), i * 1000, 1000);
-    wall += 30'000;
-    live(1);
-  }
   pack();
-  live(1);
-  EXPECT_EQ(all<deal>().size(), 6u);
-  EXPECT_EQ(std::ranges::count(all<piece>(), errc::overloaded, [](const piece& p) { return p.problem.code; }), 1);
-  for (std::size_t n = 0; n < 6; ++n)
+  for (std::size_t n = 0; n < 4; ++n) {
+    live(2);
+    ASSERT_EQ(all<deal>().size(), n + 1);
     download(nth(n), 0, size());
-  live(12);
-  EXPECT_EQ(all<deal>().size(), 12u);
+  }
+  EXPECT_NE(nth(0).piece, nth(1).piece) << "a first copy goes before a second one";
+  EXPECT_NE(nth(2).piece, nth(3).piece);
+}
+
+/// The link goes down when the first intent is committed.
+struct link_outage : promise {
+  void dress(tree_parts& parts) override {
+    parts.store = filter = sys.spawn([this](record_store_actor::pointer me) -> record_store_actor::behavior_type {
+      return {
+          [this, me](atom::commit verb, const transaction& t) -> caf::result<committed_ptr> {
+            if (std::ranges::count(t.events, event_kind::deal_intended, &event::kind) > 0
+                && !std::exchange(has_begun, true))
+              set_link_down(true);
+            return me->delegate(gate, verb, t);
+          },
+          [](const fold_log&) {},
+          [this, me](atom::status verb) -> caf::result<record_store_status> { return me->delegate(gate, verb); },
+      };
+    });
+  }
+  void undress() override { stop(std::exchange(filter, {})); }
+  void set_link_down(bool is_down) {
+    chain->down = is_down;
+    for (auto& [id, each] : providers->all)
+      each.offline = is_down;
+  }
+
+  record_store_actor filter;
+  bool has_begun = false;
+};
+
+TEST_F(link_outage, proposals_wait_for_the_link_and_no_provider_is_blamed) {
+  packed(6);
+  for (int minute = 0; minute < 60; ++minute)
+    advance(std::chrono::minutes{1});
+  EXPECT_EQ(deal_states()[deal_state::intended], 6);
+  set_link_down(false);
+  live(4);
+  EXPECT_EQ(deal_states()[deal_state::proposed], 6);
+  EXPECT_EQ(all<deal>().size(), 6U);
+  for (const auto& each : all<provider>())
+    EXPECT_EQ(each.deals_failed, 0U);
 }
 
 TEST_F(transfers, restarted_downloads_that_add_up_to_the_size_are_no_delivery) {

@@ -54,12 +54,12 @@ TEST_F(failing_deal_work, the_maker_sends_nothing_without_its_intent) {
   EXPECT_EQ(chain->seen_messages.size(), 1U) << "the escrow was filled twice";
 }
 
-TEST_F(failing_deal_work, the_maker_does_not_resend_a_proposal_whose_answer_it_cannot_record) {
+TEST_F(failing_deal_work, the_queue_does_not_resend_a_proposal_whose_answer_it_cannot_record) {
   refused = event_kind::deal_proposed;
   packed(6);
   live(5);
   EXPECT_EQ(providers->taken().size(), 6U);
-  expect_failure_and_recovery("deal_maker");
+  expect_failure_and_recovery("transfer_queue");
 }
 
 TEST_F(failing_deal_work, the_tracker_cannot_record_an_activation) {

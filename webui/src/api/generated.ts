@@ -39,6 +39,38 @@ export type Attention = {
   contentName: string // The name of one affected content, if the node knows one.
 }
 
+export type Backup = {
+  name: string
+  owner: string
+  origin: 'built-in' | 'config' | 'api'
+  kind: string
+  every: number
+  on: string
+  retries: number
+  source: string
+  target: string
+  keep: number
+  olderThan: number
+  minSize: number
+  repair: boolean
+  at: string // The time of the daily run, in the node's time zone; empty if there is none.
+  exclude: string[] // For folder, the patterns of paths to leave out, as for `weir sync`.
+  links: boolean // For folder, store symbolic links.
+  folders: boolean // For folder, store empty folders and the attributes of folders.
+  delete: boolean // For folder, delete the entries that the folder no longer has.
+  allowEmpty: boolean // For folder, let `delete` mirror a folder that has no files left.
+  excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
+  oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
+  noWatch: boolean // For folder, start no run when its files change.
+  paused: boolean
+  running: boolean
+  due: number // When the next run starts; 0 if none is planned.
+  lastRun: QueueRun | null
+  runsOn?: 'all' | 'leader' | 'member' // In a cluster: the members that run the job.
+  member?: string // The id of the member whose configuration or folder it is.
+  leftOut: string[] // The file systems that are mounted below the folder now, and are not stored.
+}
+
 export type Bucket = {
   id: string
   owner: string
@@ -321,6 +353,7 @@ export type CollectionEntry = {
   legalHold: boolean
   tags: Tag[]
   replacedEpoch?: number // The chain's epoch at `replaced`, if the node knew it.
+  needsSource?: boolean // With `verdict`: the file can get its copies only if it is stored again.
 }
 
 export type CollectionPath = {
@@ -843,6 +876,19 @@ export type DealRecord = {
 
 export type DealState = 'intended' | 'proposed' | 'published' | 'activated' | 'active' | 'rejected' | 'failed' | 'slashed' | 'expired'
 
+export type DueRemoval = {
+  collection: string
+  name: string
+  owner: string
+  versions: number // The number of old versions and delete markers that its rules remove.
+  size: number // The sum of their sizes.
+  expired: number // The number of current files that its lifecycle rules delete.
+}
+
+export type DueRemovals = {
+  items: DueRemoval[] // One for each collection from which something is removed.
+}
+
 export type Encryption = 'inherit' | 'on' | 'off'
 
 export type EncryptionSettings = {
@@ -927,6 +973,7 @@ export type Explanation = {
   rejections: Rejection[] // Why providers were not selected.
   deals: DealBrief[]
   waitReason: string // Why the content waits for more data before it is packed; empty if it does not.
+  transfers: Transfers | null // What the node has left to send to providers. Only for the operator.
 }
 
 export type ExportedIdentities = {
@@ -1000,6 +1047,40 @@ export type FoundEntry = {
   encodedPath?: string
 }
 
+export type FoundPath = {
+  path: string // The whole path. That of a folder ends with `/`.
+  type: 'file' | 'folder'
+  size: number
+  cid: string
+  content: string
+  etag: string
+  modified: number
+  ownsContent: boolean // Removing the entry removes the content, unless another entry has it.
+  metadata: Record<string, string>
+  verdict?: string // The verdict of the file's content.
+  asOf?: number // With `verdict`: the time of the chain's newest head; 0 if unknown.
+  keptUntil?: number // With `verdict`: when providers would no longer have it; 0 if none has.
+  offloaded: boolean // Only providers have the file.
+  files: number // The number of files below a folder, in a listing with `totals`.
+  mtime?: string // The file's own modification time, in seconds since 1970.
+  mode?: number // The file's permission bits.
+  symlink: boolean // The bytes are the target of a symbolic link.
+  version?: string // The id of this version. It is `null` for one that was written without versions.
+  latest: boolean // This is the newest version of its path.
+  deleteMarker: boolean // This version records a deletion, and has no content.
+  replaced: number // When a newer version took its place; 0 for the newest.
+  lockMode: LockMode
+  lockedUntil: number
+  legalHold: boolean
+  tags: Tag[]
+  replacedEpoch?: number // The chain's epoch at `replaced`, if the node knew it.
+  needsSource?: boolean // With `verdict`: the file can get its copies only if it is stored again.
+  collectionName: string
+  state: 'present' | 'renamed' | 'deleted' // Unless it is present, the other fields describe the path's last file.
+  renamedTo?: string // The present path of a renamed file.
+  removed: number // When the path was renamed or deleted; 0 if that is not recorded.
+}
+
 export type Generation = {
   index: number
   state: 'waiting' | 'generating' | 'paused' | 'failed' | 'completed'
@@ -1016,7 +1097,7 @@ export type Generation = {
 }
 
 export type HeldRelease = {
-  kind: string // piece, content, warm-copy, version, index or catalog-part.
+  kind: string // piece, old-piece, content, warm-copy, version, deletion, index or catalog-part.
   subject: string // The CID, id or path of what is kept.
   reason: string // What the release waits for.
 }
@@ -1710,11 +1791,15 @@ export type QueueJob = {
   olderThan: number
   minSize: number
   repair: boolean
+  at: string // The time of the daily run, in the node's time zone; empty if there is none.
   exclude: string[] // For folder, the patterns of paths to leave out, as for `weir sync`.
   links: boolean // For folder, store symbolic links.
   folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder, delete the entries that the folder no longer has.
   allowEmpty: boolean // For folder, let `delete` mirror a folder that has no files left.
+  excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
+  oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
+  noWatch: boolean // For folder, start no run when its files change.
   paused: boolean
   running: boolean
   due: number // When the next run starts; 0 if none is planned.
@@ -1741,6 +1826,11 @@ export type Quota = {
 export type RankedProvider = {
   id: string
   metrics: unknown // Numbers, booleans and strings by name.
+}
+
+export type RecordedMountPoints = {
+  known: boolean // A run of this source has recorded them. Otherwise any folder may be a mount point.
+  mountPoints: string[] // The folders below the source that are or may be mount points.
 }
 
 export type RecoveryCheck = {
@@ -1771,6 +1861,10 @@ export type Rejection = {
   reason: string
   value: string
   limit: string
+}
+
+export type ReleasedDeletions = {
+  deletions: number // The number of deletions that were held.
 }
 
 export type RentBudget = {
@@ -1989,6 +2083,7 @@ export type Status = {
   bill: MonthlyBill | null // Of the whole node. Only for the operator, and null if the records cannot be read.
   encrypted: boolean // Whether new data without a choice of its own is encrypted.
   nextStep: NextStep | null // What a node that is not set up, unfunded or empty needs next.
+  transfers: Transfers | null // What the node has left to send to providers. Only for the operator.
 }
 
 export type Storage = 'inherit' | 'market' | 'warm'
@@ -2098,7 +2193,8 @@ export type SwarmPeer = {
 
 export type SyncRun = {
   number: number
-  state: string // complete, partial (some paths failed), failed (it stopped early) or unfinished.
+  state: string // complete, thinned, partial (some paths failed), failed (it stopped early) or unfinished.
+  thinned: boolean // The collection's rules have removed files that the run left, so it cannot be restored whole.
   host: string // The name of the machine that has the source.
   source: string // The absolute path of the folder that is read.
   folder: string // The folder of the collection that is written. The default is its top.
@@ -2159,6 +2255,15 @@ export type Transaction = {
   time: number
   events: Event[]
   changes?: Change[] // In a stream with `records`.
+}
+
+export type Transfers = {
+  bytesLeft: number // Of the pieces that are built. A warm piece counts once, because providers pull it.
+  rate: number // The bytes per second that are being sent.
+  secondsLeft: number | null // At that rate, or else at the link's. Null if neither is known.
+  running: number // The transfers that have their turn.
+  waiting: number
+  text: string // The same in words; empty if nothing is left.
 }
 
 export type TreePath = {
@@ -2266,6 +2371,8 @@ export type WarmAccount = {
   reserves: string // The locked funds from which the data sets pay fees.
   nextRefill: string // The available funds that the next refill of reserves takes.
   messageGas: string // The most attoFIL that the account's last message could cost.
+  onlyCatalog: boolean // No data is left, and the rent goes on for the catalog.
+  ended: boolean // The rent was ended, and the funds are withdrawn as they become free.
 }
 
 export type WarmCopy = {

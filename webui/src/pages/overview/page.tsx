@@ -21,6 +21,7 @@ import { Headline } from './headline'
 import { Buckets, LastEvents } from './pipeline'
 import { Prose } from './prose'
 import { Recovery } from './recovery'
+import { Sending } from './sending'
 import { Terms } from './terms'
 
 function NextStep() {
@@ -93,6 +94,7 @@ export function OverviewPage() {
         <div class="holdings">
           {!tenant.value && <Collections s={s} />}
           <div class="stack">
+            <Sending />
             <Terms s={s} />
             <Recovery />
           </div>
