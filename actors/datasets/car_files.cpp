@@ -1,5 +1,6 @@
 #include "actors/datasets/car_files.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/datasets/remote_source.hpp"
@@ -76,6 +77,8 @@ result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& fi
 }
 
 status car_series::write(const cid& id, bytes_view block) {
+  if (reserves_)
+    WEIR_CHECK(shelf_.ledger().disk().admit(disk_use::copy, car_frame_size(id, block.size())));
   if (open_ && open_->size() + car_frame_size(id, block.size()) > max_size_)
     WEIR_CHECK(close());
   if (!open_) {

@@ -35,6 +35,8 @@ public:
              std::optional<car_encryptor> encryptor)
       : shelf_{shelf}, max_size_{max_size}, min_piece_{min_piece}, encryptor_{std::move(encryptor)} {}
 
+  /// Asks the disk account for each block. Call it unless the room of the whole series is reserved.
+  void reserve_as_it_grows() { reserves_ = true; }
   /// The root of each CAR is its last block. At least one block must have been put.
   result<std::vector<stored_car>> finish();
 
@@ -48,6 +50,7 @@ private:
   std::filesystem::path path_;
   std::unique_ptr<car_builder> open_;
   cid last_;
+  bool reserves_ = false;
   std::vector<stored_car> stored_;
 };
 

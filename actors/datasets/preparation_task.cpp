@@ -324,6 +324,7 @@ result<build_transaction> task_runner::index() {
   const bool replaces_damaged = has_damaged_index();
   WEIR_TRY(auto encryptor, index_encryptor(env_, set_, [this] { return check(); }));
   car_series series{*env_.shelf, set_.max_size, min_piece(), std::move(encryptor)};
+  series.reserve_as_it_grows();
   WEIR_TRY(const auto index, write_dataset_index(env_, set_, generated, series, [this] { return check(); }));
   std::set<cid> unused;
   for (std::size_t i = 0; i < generated.size(); ++i)

@@ -25,6 +25,45 @@ struct report_shortage {
   using response = nothing;
 };
 
+/// Offloads the piece, or closes the bucket. Only a node that is alone or leads can.
+struct free_room {
+  static constexpr auto service = service_ids::disk_space;
+  static constexpr std::chrono::minutes timeout{30};
+  static constexpr std::uint32_t version = 1;
+  using response = nothing;
+  cid piece{};
+  bucket_id bucket{};
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("piece", s.piece);
+    v("bucket", s.bucket);
+  }
+};
+
+constexpr const char* free_room_method = "disk.free";
+
+/// Passes the requests of other members to the service.
+cluster::peer_handler::behavior_type free_room_server(cluster::peer_handler::pointer self, const domain& d,
+                                                      const caf::actor_addr& owner) {
+  prepare(self);
+  self->monitor(owner);
+  self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
+  self->send(d.cluster->peers,
+             cluster::register_method{free_room_method, cluster::call_policy::members, cluster::peer_handler{self}});
+  return {[self, directory = d.directory](const cluster::peer_request& call) -> caf::result<cluster::peer_reply> {
+    auto request = records::decode<free_room>(call.body);
+    if (!request)
+      return to_caf(request.error());
+    auto answer = self->make_response_promise<cluster::peer_reply>();
+    directory->ask(self, free_room::service, {}, *std::move(request))
+        .then([answer](const result<nothing>& done) mutable {
+          done ? answer.deliver(cluster::peer_reply{}) : answer.deliver(to_caf(done.error()));
+        });
+    return answer;
+  }};
+}
+
 bool leads(const std::shared_ptr<cluster::cluster_context>& cluster) {
   return !cluster || cluster->leading;
 }
@@ -53,6 +92,7 @@ public:
                  .contents = content_events::per_set}},
         shelf_{std::move(shelf)}, policy_{std::move(policy)}, link_rate_{std::move(link_rate)} {
     serve(&disk_service::on_shortage);
+    serve(&disk_service::on_free_room);
   }
 
 private:
@@ -62,10 +102,12 @@ private:
   };
 
   disk_account& disk() const { return shelf_->ledger().disk(); }
-  bool offloads() const { return policy_.keep_free != 0 && leads(env().cluster); }
+  bool offloads() const { return policy_.keep_free != 0; }
   unix_ms after(std::chrono::milliseconds time) const { return unix_ms{now().value + time.count()}; }
 
   status start(const records::reader& /* state */) override {
+    if (env().cluster)
+      self()->system().spawn(free_room_server, env(), self()->address());
     mark(room_item);
     return {};
   }
@@ -75,23 +117,41 @@ private:
     return nothing{};
   }
 
+  task<nothing> on_free_room(const request_context& /* c */, const free_room& request) { return free_here(request); }
+
+  task<nothing> free_here(const free_room& request) {
+    if (!request.piece.empty())
+      return offload(request.piece);
+    env().directory->notify(close_bucket_request{{{}, request.bucket, {}}});
+    return nothing{};
+  }
+
+  task<nothing> free_on_leader(const free_room& request) {
+    if (leads(env().cluster))
+      return free_here(request);
+    const cluster::peer_call call{{}, free_room_method, records::encode(request), free_room::timeout};
+    return ask(free_room::timeout + std::chrono::minutes{1}, env().cluster->peers, call)
+        .map([](const cluster::peer_reply&) { return nothing{}; });
+  }
+
   void on_event(const event& e) override {
-    if (policy_.keep_free != 0)
+    if (offloads())
       mark(room_item);
     if (e.kind == event_kind::piece_offloaded || e.kind == event_kind::piece_restored
         || (e.kind == event_kind::piece_retired && disk().forecast().pieces != 0))
       mark(forecast_item);
-    else if (e.kind == event_kind::content_active && policy_.keep_free != 0 && current_epoch() != no_epoch)
+    else if (e.kind == (offloads() ? event_kind::content_active : event_kind::piece_built)
+             && current_epoch() != no_epoch)
       mark_at(forecast_item, current_epoch() + 1);
   }
 
   void on_tick(epoch /* now */) override {
     if (!std::exchange(has_ticked_, true))
       mark(forecast_item);
-    if (policy_.keep_free != 0)
+    if (offloads())
       mark(room_item);
     const auto known = disk().forecast();
-    if (known.pieces == 0)
+    if (known.pieces == 0 && !known.problem.any())
       return;
     const auto free = disk().available() + disk().working_room();
     const bool fits = free >= known.largest, did_fit = forecast_free_ >= known.largest;
@@ -102,18 +162,18 @@ private:
   task<nothing> reconcile(const std::string& key) override { return key == room_item ? make_room() : forecast(); }
 
   task<disk_survey> survey() const {
-    return run_blocking(pool_lane::read,
-                        [state = newest(), shelf = shelf_, policy = policy_, is_leader = leads(env().cluster),
-                         head = current_epoch()] { return survey_disk(*state, *shelf, policy, is_leader, head); });
+    return run_blocking(pool_lane::read, [state = newest(), shelf = shelf_, policy = policy_, head = current_epoch()] {
+      return survey_disk(*state, *shelf, policy, head);
+    });
   }
 
   task<nothing> make_room() {
-    if (policy_.keep_free != 0)
+    if (offloads())
       mark_at(room_item, after(free_space_poll_interval));
     const auto shortage = disk().take_shortage();
     // A packing frees as much as it takes.
     const auto free = disk().available() + disk().working_room();
-    auto missing = std::max(shortage, offloads() ? policy_.keep_free - std::min(policy_.keep_free, free) : 0);
+    auto missing = std::max(shortage, policy_.keep_free - std::min(policy_.keep_free, free));
     if (missing == 0)
       co_return nothing{};
     WEIR_AWAIT(const auto found, survey());
@@ -126,7 +186,7 @@ private:
     for (auto file = found.safe.begin(); missing != 0 && file != found.safe.end(); ++file) {
       if (const auto failed = failed_.find(file->piece); failed != failed_.end() && now() < failed->second.retry_at)
         continue;
-      WEIR_AWAIT_RESULT(const auto done, offload(file->piece));
+      WEIR_AWAIT_RESULT(const auto done, free_on_leader({.piece = file->piece}));
       if (done) {
         offloaded_[file->piece] = after(deletion_time);
         missing -= std::min(missing, file->size);
@@ -147,7 +207,7 @@ private:
     for (const auto& b : found.closable)
       if (is_only_way || b.size >= room / 4) {
         spdlog::info("bucket {} closes at {}, because the disk needs the room", b.id.value, size_text(b.size));
-        env().directory->notify(close_bucket_request{{{}, b.id, {}}});
+        run_detached("cannot close a bucket to make room", free_on_leader({.bucket = b.id}));
       }
   }
 
@@ -190,6 +250,12 @@ private:
       const auto free = std::max(room, disk().available() + disk().working_room());
       made = with_room(free + found.outlook.returning() + found.outlook.blocked + unpacked);
     }
+    if (!made.problem.any() && !offloads()) {
+      const auto free = std::max(room, disk().available() + disk().working_room());
+      WEIR_AWAIT(made.problem, run_blocking(pool_lane::read, [state = newest(), shelf = shelf_, free] {
+                   return check_offloading(*state, *shelf, free + read_backlog(*state).value_or({}).bytes);
+                 }));
+    }
     if (!leads(env().cluster))
       made.problem = {};
     disk().set_forecast(std::move(made));
@@ -214,12 +280,9 @@ void connect_disk_account(const domain& d, const std::shared_ptr<piece_shelf>& s
   sources.bucket_size = policy.bucket_size;
   sources.keeps_renewal_room = policy.keep_free == 0;
   sources.backlog = [store = d.commits.records] { return read_backlog(*store->snapshot()).value_or({}); };
-  sources.outlook = [store = d.commits.records, files = std::weak_ptr{shelf}, policy, clock = d.clock,
-                     cluster = std::weak_ptr{d.cluster}] {
+  sources.outlook = [store = d.commits.records, files = std::weak_ptr{shelf}, policy, clock = d.clock] {
     const auto alive = files.lock();
-    const bool is_leader = disk_space::leads(cluster.lock());
-    return alive ? survey_disk(*store->snapshot(), *alive, policy, is_leader, clock->now()).value_or({}).outlook
-                 : disk_outlook{};
+    return alive ? survey_disk(*store->snapshot(), *alive, policy, clock->now()).value_or({}).outlook : disk_outlook{};
   };
   sources.on_shortage = [services = std::weak_ptr{d.directory}] {
     if (const auto directory = services.lock())

@@ -4,6 +4,7 @@
 // - With `keep-free`, it offloads the oldest safe pieces while less than that is free or work waits for room. It does
 //   so as `weir offload` does, with a retrieval check and through the release gate.
 // - It closes a bucket early if waiting work needs the room that is kept for its packing.
+// - In a cluster the leader does both for a member that asks, because it runs the checks and owns the buckets.
 // - It keeps the account's forecast current (upkeep_forecast.hpp).
 #include "actors/maintenance/disk_survey.hpp"
 #include "actors/support/service/service.hpp"

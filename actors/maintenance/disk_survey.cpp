@@ -3,9 +3,11 @@
 #include "actors/buckets/draft.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/replication_round.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
+#include "messages/types/units.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -30,12 +32,19 @@ bool is_blocked(const piece& p, epoch now) {
          || (p.failing_since != no_epoch && now - p.failing_since > max_failing_time);
 }
 
+bool is_renewed_by_replication(const records::reader& state, const deal& x) {
+  if (!x.round.starts_with(datasets::replication_round))
+    return false;
+  const auto c = state.get<content>(x.content);
+  return c && c->value.copies != 0 && c->value.terms.open && c->value.terms.renew_before != 0;
+}
+
 class surveyor {
 public:
-  surveyor(const records::reader& state, piece_shelf& shelf, disk_policy policy, bool leads, epoch now)
-      : state_{state}, shelf_{shelf}, policy_{std::move(policy)}, leads_{leads}, now_{now} {
+  surveyor(const records::reader& state, piece_shelf& shelf, disk_policy policy, epoch now)
+      : state_{state}, shelf_{shelf}, policy_{std::move(policy)}, now_{now} {
     policy_.deals.renew_before = std::max(policy_.deals.renew_before, shelf.ledger().disk().renewal_lead());
-    found_.outlook.offloads = leads && policy_.keep_free != 0;
+    found_.outlook.offloads = policy_.keep_free != 0;
   }
 
   result<disk_survey> run() && {
@@ -114,8 +123,8 @@ private:
       bool advances = !b.problem.any() || b.problem.code == errc::overloaded;
       if (b.ready == bucket_ready::open) {
         WEIR_TRY(const auto min_size, min_size_of(b));
-        advances = leads_ && b.size + unassigned >= min_size;
-        if (leads_ && b.size >= min_size)
+        advances = b.size + unassigned >= min_size;
+        if (b.size >= min_size)
           found_.closable.push_back(b);
       } else {
         found_.is_packing = found_.is_packing || advances;
@@ -128,7 +137,6 @@ private:
   const records::reader& state_;
   piece_shelf& shelf_;
   disk_policy policy_;
-  bool leads_;
   epoch now_;
   std::optional<piece_sizer> sizer_;
   disk_survey found_;
@@ -155,19 +163,41 @@ result<packing_backlog> read_backlog(const records::reader& state) {
   return packing_backlog{found.bytes + unassigned, found.largest_bucket + unassigned};
 }
 
-result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, bool leads,
+result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy,
                                 epoch now) {
-  return disk_surveys::surveyor{state, shelf, policy, leads, now}.run();
+  return disk_surveys::surveyor{state, shelf, policy, now}.run();
+}
+
+result<problem> check_offloading(const records::reader& state, piece_shelf& shelf, std::uint64_t room) {
+  std::uint64_t largest = 0;
+  for (const auto& id : shelf.files()) {
+    WEIR_TRY(const auto p, state.find<piece>(id));
+    if (!p)
+      continue;
+    room += allocated_bytes(shelf.path_for(p->value));
+    if (p->value.state != piece_state::retired && p->value.copies != 0)
+      largest = std::max(largest, room_to_fetch(p->value));
+  }
+  if (largest <= room)
+    return problem{};
+  return problem{errc::too_large,
+                 "A piece could not be repaired or renewed after an offload, because fetching it needs "
+                     + size_text(largest) + " and the disk would have room for " + size_text(room) + "."};
 }
 
 result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads) {
   std::map<cid, epoch> ends; // of the pieces that a provider has or is getting
-  WEIR_CHECK(state.each<deal>([&ends](const stored<deal>& record) {
+  std::set<cid> replicated;
+  WEIR_CHECK(state.each<deal>([&](const stored<deal>& record) {
     const auto& x = record.value;
     if (!is_good(x.state))
       return;
     auto& end = ends.try_emplace(x.piece, no_epoch).first->second;
-    if (!x.is_warm() && x.content.value.empty())
+    if (!x.content.value.empty() && disk_surveys::is_renewed_by_replication(state, x))
+      replicated.insert(x.piece);
+    else if (!x.content.value.empty())
+      return;
+    if (!x.is_warm())
       end = std::max(end, x.end);
   }));
   std::vector<upkeep_demand> demands;
@@ -178,7 +208,7 @@ result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& st
       return;
     const bool is_fetched = (!p.local || (offloads && p.copies != 0)) && !datasets::has_car_source(state, p.cid);
     demands.push_back({is_fetched ? room_to_fetch(p) : 0, p.unpadded_size() * (p.copies + (is_fetched ? 1 : 0)),
-                       p.copies != 0 ? end->second : no_epoch});
+                       p.copies != 0 || replicated.contains(p.cid) ? end->second : no_epoch});
   }));
   return demands;
 }

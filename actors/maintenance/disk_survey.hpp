@@ -30,9 +30,9 @@ struct disk_survey {
 };
 
 result<packing_backlog> read_backlog(const records::reader& state);
-/// Only a node that `leads` closes buckets and offloads.
-result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, bool leads,
-                                epoch now);
+result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, epoch now);
+/// errc::too_large if a local piece could not be fetched into `room` and the space of all piece files.
+result<problem> check_offloading(const records::reader& state, piece_shelf& shelf, std::uint64_t room);
 /// With `offloads`, every piece counts as one that must be fetched.
 result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads);
 

@@ -1,5 +1,6 @@
 #include "actors/pieces/encrypted_pack.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "storage/encrypted/block_offsets.hpp"
 #include "storage/encrypted/name_list.hpp"
 #include "storage/encrypted/piece_writer.hpp"
@@ -28,17 +29,23 @@ result<segment_source> measured_source(std::function<status(const byte_sink&)> p
   return segment_source{size, std::move(produce)};
 }
 
+/// This much of a part of the catalog may take the room that is set aside for the records.
+constexpr std::uint64_t unreserved_part_size = 256 << 10;
+
 /// Asks for a part of the catalog for a plain CAR that has `plain_size` without it. It takes the placements.
+/// A piece of other data takes no part above `max_optional_size`.
 result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, encrypted_pack_order& order,
-                                                      std::uint64_t plain_size, const piece_limits& limits) {
+                                                      std::uint64_t plain_size, const piece_limits& limits,
+                                                      std::uint64_t max_optional_size) {
   if (!archive.catalog)
     return std::optional<supplied_part>{};
   WEIR_TRY(const auto padded_size, encrypted::planned_size(plain_size, limits));
   const auto room_in_piece = [plain_size](std::uint64_t padded) {
     return encrypted::max_attachment_size(std::max(encrypted::max_plain_size(padded), plain_size) - plain_size);
   };
-  auto part = archive.catalog->part_for(
-      {order.bucket, std::move(order.placements), room_in_piece(padded_size), room_in_piece(limits.most)});
+  auto part =
+      archive.catalog->part_for({order.bucket, std::move(order.placements),
+                                 std::min(room_in_piece(padded_size), max_optional_size), room_in_piece(limits.most)});
   // The packer reads these two codes as damage to a content.
   if (!part && (part.error().code == errc::not_found || part.error().code == errc::corrupt))
     return fail(errc::internal, "The catalog could not be added to the piece. " + part.error().message);
@@ -58,8 +65,12 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
       encrypted::attachment_of(encrypted::attachment_kind::block_offsets, std::move(offsets)),
       {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(std::move(names), keys.catalog)}};
   WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
-  WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits));
+  auto& disk = shelf.ledger().disk();
+  const auto max_part_size = unreserved_part_size + disk.available() / 2; // it is written to a temporary file first
+  WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits, max_part_size));
+  disk_room part_room{disk, disk_use::packing};
   if (part) {
+    WEIR_CHECK(part_room.grow_to(std::max(part->contents.size, unreserved_part_size) - unreserved_part_size));
     made.record.catalog = part->part;
     attachments.push_back({encrypted::attachment_kind::catalog, std::move(part->contents)});
   }

@@ -2,6 +2,7 @@
 
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/holdings/disk_account.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
@@ -149,6 +150,8 @@ struct car_padder {
       return padded;
     claim = shelf->claim(padded.cid);
     const auto file = unfinished_car_path(*shelf);
+    const auto copy_size = padded.encrypted ? old.value.file_size() : old.value.payload_size;
+    WEIR_TRY(const auto room, shelf->ledger().disk().reserve(disk_use::copy, copy_size, {file}));
     const auto copied = padded.encrypted ? copy_encrypted(old.value, padded, file) : copy(old.value, padded, file);
     if (!copied) {
       (void)remove_file(file);

@@ -133,6 +133,7 @@ private:
   bool paused_ = false;
   bool held_ = false; ///< the parser stopped for it, perhaps with nothing but the message's end left
   bool discarding_ = false;
+  bool lacks_capacity_ = false; ///< the last response was 503 or 507
   std::uint64_t body_seen_ = 0;
   std::uint64_t body_limit_ = 0;
   std::optional<std::uint64_t> body_length_;

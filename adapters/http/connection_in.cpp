@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::size_t max_waiting = 64 * 1024;
 constexpr std::uint64_t max_lingering = 4 << 20;
+/// Many clients send the whole body before they read, and must learn whether to retry. This is S3's largest request.
+constexpr std::uint64_t max_refused_upload = 5ULL << 30;
 
 } // namespace
 
@@ -32,7 +34,10 @@ void connection::on_data(bytes_view data) {
     return upgraded_->on_data(data);
   if (stage_ == stage::lingering) {
     body_seen_ += data.size();
-    return body_seen_ > max_lingering ? close_now(false) : void();
+    const auto upload = lacks_capacity_ ? std::min(body_length_.value_or(UINT64_MAX), max_refused_upload) : 0;
+    if (body_seen_ <= upload && !core_.draining)
+      set_deadline(core_.options.body_timeout);
+    return body_seen_ > upload + max_lingering ? close_now(false) : void();
   }
   auto arrived = as_text(data);
   if (input_.empty())

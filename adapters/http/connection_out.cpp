@@ -72,6 +72,7 @@ bool connection::unread_body_is_heavy() const {
 }
 
 void connection::send_head(const head& what, coding body, owned_bytes first) {
+  lacks_capacity_ = what.status == 503 || what.status == 507;
   if (unread_body_is_heavy() || body == coding::until_close || core_.draining)
     keep_alive_ = false;
   if (bodiless(what.status))

@@ -1,4 +1,5 @@
-# `./dev test long`: the slow cases, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node.
+# `./dev test long`: the slow cases, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node,
+# the home rehearsal.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -80,12 +81,13 @@ long_cluster_model() { run_seeds 50 model_cluster.py; }
 long_model_years() { WEIR_MODEL_YEARS=5 run_seeds 100 model_years_test.py; }
 long_cluster_model_years() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 20 model_years_test.py; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
+long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/home_rehearsal_test.py; }
 long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
   local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills disk_damage cluster_simulation partitions upgrade
-    cluster_model model_years cluster_model_years years warm_year gcc)
+    cluster_model model_years cluster_model_years years warm_year home gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do

@@ -9,8 +9,9 @@ import shutil
 import urllib.error
 from collections.abc import Iterator
 
+from support.cluster.fixture import Cluster
 from support.datasets.services import standalone_devnet
-from support.harness import Api, Process, check, run_tests, same_trees, weir, write_tree
+from support.harness import CRASHED, Api, Process, check, run_tests, same_trees, weir, write_tree
 from support.node.faults import run_weir, small_disk
 from support.node.s3 import client
 from support.polling import eventually
@@ -42,6 +43,17 @@ def photos(folder: pathlib.Path, sizes: list[int]) -> pathlib.Path:
     return folder / "photos"
 
 
+def devnet_of(folder: pathlib.Path) -> Api:
+    return Api(json.loads((folder / "devnet/addresses.json").read_text())["control"])
+
+
+def leave_free(folder: pathlib.Path, size: int) -> None:
+    """Another program takes the rest of the disk."""
+    filler = folder / "disk/filler"
+    filler.unlink(missing_ok=True)
+    filler.write_bytes(bytes(shutil.disk_usage(filler.parent).free - size))
+
+
 def conditions(api: Api) -> list[str]:
     return [item["id"] for item in api.get("/api/v1/conditions")["items"]]
 
@@ -66,7 +78,7 @@ def an_encrypted_piece_needs_its_room_once(folder: pathlib.Path) -> None:
         eventually(lambda: shutil.disk_usage(disk).free > 24 * MIB, "the deletion of the piece and its blocks")
         (disk / "more").write_bytes(bytes(shutil.disk_usage(disk).free - 13 * MIB))
         (disk / "too much").write_bytes(bytes(6 * MIB))
-        devnet = Api(json.loads((folder / "devnet/addresses.json").read_text())["control"])
+        devnet = devnet_of(folder)
         eventually(lambda: devnet.post("/devnet/advance", {"epochs": 1}) and "data-blocked:upkeep" in conditions(api),
                    "the condition of a piece that does not fit", interval=0.2)
         (disk / "too much").unlink()
@@ -109,9 +121,85 @@ def clients_are_told_to_retry_while_room_will_come(folder: pathlib.Path) -> None
             told = json.loads(problem.read())
             check((problem.code, problem.headers["Retry-After"], told["value"]) == (503, "10", "disk-room"), told)
         eventually(lambda: "data-waiting:disk" in conditions(api), "the condition")
+        refused = s3("PUT", "/photos/large", bytes(11 * MIB))  # this client reads only when it has sent everything
+        check(refused.status == 503, refused)
+
+
+def add_waits_for_room_and_refuses_a_folder_that_never_fits(folder: pathlib.Path) -> None:
+    with small_node(folder, "--keep-free", "8MiB") as (_, api):
+        source = photos(folder, [MIB] * 20)
+        done = run_weir("add", source, "--api", api.base)
+        check(done.returncode == 1 and "needs 41." in done.stderr, f"{done}")
+        write_tree(folder, {f"{name}/{i}": random.Random(f"{name}{i}").randbytes(MIB) for name in "abc" for i in range(10)})
+        done = run_weir("add", *(folder / name for name in "abc"), "--copies", 1, "--api", api.base)
+        check(done.returncode == 0 and "has no room until" in done.stderr, f"{done}")
+        weir(api, "get", "b", "-o", folder / "back")
+        check(same_trees(folder / "b", folder / "back"), "the files differ")
+
+
+def a_piece_that_could_not_come_back_is_reported_before_its_offload(folder: pathlib.Path) -> None:
+    """The padding of a plain piece takes no room until the piece is fetched."""
+    with small_node(folder, "--bucket-size", "8MiB") as (_, api):
+        weir(api, "sync", photos(folder, [9 * MIB]), "photos")
+        weir(api, "status", "photos", "--wait")
+        eventually(lambda: shutil.disk_usage(folder / "disk").free > 15 * MIB, "the deletion of the blocks")
+        leave_free(folder, 6 * MIB)
+        eventually(lambda: devnet_of(folder).post("/devnet/advance", {"epochs": 720}) and "data-blocked:upkeep" in conditions(api),
+                   "the condition", interval=0.2)
+        (folder / "disk/filler").unlink()
+        eventually(lambda: devnet_of(folder).post("/devnet/advance", {"epochs": 1}) and "data-blocked:upkeep" not in conditions(api),
+                   "the end of the condition", interval=0.2)
+
+
+def the_index_and_the_padding_of_a_data_set_reserve_room(folder: pathlib.Path) -> None:
+    source = photos(folder, [3 * MIB])
+    with small_node(folder, "--reference-root", str(source), "--allow-padding") as (node, _):
+        def restart(**environment: str) -> Api:
+            node.stop()
+            check(node.start(**environment).wait_ready(), node.tail())
+            return Api(node.addresses["api"])
+
+        run_weir("prep", "start", "--name", "set", "--path", source, "--deal-size", "8MiB",
+                 "--api", restart(WEIR_CRASH_AT="dataset.indexed").base)
+        check(node.wait_exit() == CRASHED, node.tail())
+        leave_free(folder, MIB)
+        for provider in devnet_of(folder).get("/devnet/providers"):
+            devnet_of(folder).post(f"/devnet/providers/{provider['id']}", {"min-piece": 8 * MIB})
+        api = restart()
+        eventually(lambda: (found := api.get("/api/v1/datasets/set"))["problem"] or found["index"], "the index step")
+        check(not api.get("/api/v1/datasets/set")["index"], "the index has taken the room of the records")
+        leave_free(folder, 4 * MIB + MIB // 2)
+        weir(api, "prep", "resume", "set")
+        eventually(lambda: api.get("/api/v1/datasets/set")["index"], "the index")
+
+        def status() -> dict:
+            devnet_of(folder).post("/devnet/advance", {"epochs": 5})
+            return api.get("/api/v1/replications/set")
+        weir(api, "rep", "start", "--dataset-id", "set", "--min-replicas", 1)
+        eventually(lambda: (found := status())["state"] == "completed" or (found["problem"] or {}).get("code") == "disk-full", "the plan")
+        check(status()["state"] != "completed", "the padded copy has taken the room of the records")
+        (folder / "disk/filler").unlink()
+        eventually(lambda: status()["state"] == "completed", "the deals")
+
+
+def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
+    source = photos(folder, [MIB] * 40)
+    with Cluster(folder, 1) as cluster, small_disk(folder, 112) as disk:
+        cluster.fund()
+        member = cluster.node("disk/member", "--keep-free", "8MiB", first_start=["--join", cluster.invite()])
+        member.log = folder / "member.log"
+        cluster.members.append(member.restart())
+        weir(member.api, "collection", "create", "photos", "--copies", 1)
+        (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 30 * MIB))
+        weir(member.api, "sync", source, "photos")
+        check(cluster.leader() is not member and "No space left" not in member.log.read_text(), member.tail())
+        weir(member.api, "get", "photos", "-o", folder / "back")
+        check(same_trees(source, folder / "back"), "the files differ")
 
 
 if __name__ == "__main__":
     run_tests([one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
                a_file_that_never_fits_does_not_stop_the_others,
-               a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come])
+               a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
+               add_waits_for_room_and_refuses_a_folder_that_never_fits, a_piece_that_could_not_come_back_is_reported_before_its_offload,
+               the_index_and_the_padding_of_a_data_set_reserve_room, keep_free_acts_on_a_member_that_does_not_lead])

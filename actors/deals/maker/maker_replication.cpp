@@ -1,6 +1,7 @@
 // What the deal maker does differently for the CARs of a replication.
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/model/contents/disk_wait.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
@@ -162,6 +163,8 @@ task<deal_maker::early_outcome> deal_maker::pad_car(const target_plan& p) {
   }
   WEIR_AWAIT_RESULT(const auto moved,
                     ask(supply_timeout, padder, atom::start_v, p.key.piece, p.key.own.value, p.pad_to));
+  if (!moved && (is_disk_wait(moved.error()) || moved.error().code == errc::disk_full))
+    co_return early_outcome{plan_outcome::wait(moved.error(), current_epoch() + retry_soon)};
   if (!moved)
     spdlog::warn("piece {} cannot be padded: {}", p.key.piece.text(), to_string(moved.error()));
   if (!moved.value_or(false))

@@ -4,11 +4,10 @@
 
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/deals/replication_round.hpp"
 #include "storage/datasets/car_layout.hpp"
 
 namespace weir::datasets {
-
-inline constexpr std::string_view replication_round = "replication:";
 
 /// The id of the replication that a round of terms or of a deal belongs to; empty for any other.
 inline std::string replication_of(std::string_view round) {

@@ -1,6 +1,7 @@
 #include "actors/model/deals/plan.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/replication_round.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -78,7 +79,10 @@ deal_policy policy_for(const deal_terms& terms, deal_policy policy) {
     policy.duration = terms.duration;
   if (terms.start_offset != 0)
     policy.start_delay = terms.start_offset;
-  policy.renew_before = terms.renew_before;
+  // A replication follows the node's lead, which grows with a small disk or a slow link. An FFS tenant has chosen one.
+  const bool follows_node = terms.renew_before != 0 && terms.round.starts_with(datasets::replication_round);
+  const auto lead = follows_node ? std::min(policy.renew_before, policy.duration / 3) : 0;
+  policy.renew_before = std::max(terms.renew_before, lead);
   return policy;
 }
 

@@ -1,6 +1,8 @@
 #include "node/cli/commands/add_tree.hpp"
 
+#include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
+#include "messages/actors/content.hpp"
 #include "node/cli/commands/add_preserved.hpp"
 #include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/encryption.hpp"
@@ -8,6 +10,7 @@
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/placement.hpp"
 #include "node/cli/commands/upload.hpp"
+#include "node/cli/sync/room_waiter.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "storage/import/named_source.hpp"
@@ -37,10 +40,17 @@ public:
       return run_input(path, name);
     totals all;
     WEIR_CHECK(look_at(path, all));
-    WEIR_TRY(auto body, upload_request(c_, name));
-    WEIR_CHECK(upload_.open(body));
+    WEIR_TRY(const auto body, upload_request(c_, name));
+    WEIR_TRY(auto request, json::parse(body));
+    if (all.bytes > max_chunk && !c_.given().has("reference"))
+      member_at(request, "size") = json::scalar(all.bytes);
     bar_.start("adding", all.bytes);
-    WEIR_CHECK(is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path(), excluded_) : send_all(path));
+    // An upload that has lost its room to others starts again, so that it holds none while it waits.
+    WEIR_CHECK(room_.run([&]() -> status {
+      WEIR_CHECK(upload_.open(request.dump()));
+      done_ = 0;
+      return is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path(), excluded_) : send_all(path);
+    }));
     WEIR_TRY(auto made, upload_.commit());
     bar_.finish(counted(all.things, "file"));
     return made;
@@ -153,7 +163,11 @@ private:
     auto body = w.take();
     const auto before = done_;
     for (;;) {
-      WEIR_TRY(auto answer, c_.node().send("POST", upload_.path() + "/references", body));
+      json::value answer;
+      WEIR_CHECK(room_.run([&]() -> status {
+        WEIR_TRY(answer, c_.node().send("POST", upload_.path() + "/references", body));
+        return {};
+      }));
       auto more = answer["more"].u64();
       if (!more)
         break;
@@ -180,6 +194,7 @@ private:
   upload upload_;
   ignore_rules excluded_;
   std::uint64_t done_ = 0;
+  folder_sync::room_waiter room_{[this](const std::string& why) { bar_.show(why, done_); }};
 };
 
 } // namespace

@@ -12,11 +12,18 @@ bool is_unknown(errc code) {
 } // namespace
 
 upload::~upload() {
+  drop();
+}
+
+void upload::drop() {
   if (!path_.empty())
     (void)node_.send("DELETE", path_);
+  undo_.reset();
+  path_.clear();
 }
 
 status upload::open(const std::string& wish) {
+  drop();
   WEIR_TRY(auto opened, node_.send("POST", "/uploads", wish));
   path_ = "/uploads/" + coded(opened["id"].text);
   undo_.emplace([this] { (void)client{node_}.send("DELETE", path_); });

@@ -14,7 +14,7 @@ public:
   explicit upload(client& node) : node_{node} {}
   ~upload();
 
-  /// `wish` is the body of POST /uploads.
+  /// `wish` is the body of POST /uploads. It drops the upload that was open before.
   status open(const std::string& wish);
   /// Below which its parts are sent.
   const std::string& path() const { return path_; }
@@ -22,6 +22,8 @@ public:
   result<json::value> commit();
 
 private:
+  void drop();
+
   client& node_;
   std::string path_;
   std::optional<when_interrupted> undo_;

@@ -1,5 +1,5 @@
 #pragma once
-// Repeats a request of `weir sync` while the node is making room on its disk. Thread-safe.
+// Repeats a request of `weir sync` or `weir add` while the node is making room on its disk. Thread-safe.
 #include "messages/types/result.hpp"
 
 #include <chrono>

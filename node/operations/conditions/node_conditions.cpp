@@ -83,10 +83,11 @@ void add_chain_conditions(const services& node, const summary_view& summary, std
 
 void add_disk_conditions(disk_account& disk, std::vector<condition>& found) {
   if (auto why = disk.forecast().problem; why.any()) {
-    const bool needs_space = why.code == errc::disk_full;
+    const bool is_before_offload = why.code == errc::too_large;
+    const bool needs_space = why.code == errc::disk_full || is_before_offload;
     auto& blocked = found.emplace_back(condition::of(data_blocked, "node", "disk", std::move(why)));
     blocked.id += ":upkeep";
-    blocked.ageing = ageing::calendar;
+    blocked.ageing = is_before_offload ? ageing::none : ageing::calendar; // local data is in no danger
     blocked.remedy = needs_space ? "Free space on the disk of the data folder, or move that folder to a larger disk."
                                  : "Give the node a faster link to the providers.";
   }

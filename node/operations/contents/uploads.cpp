@@ -1,6 +1,7 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/ffs/instances.hpp"
@@ -98,12 +99,12 @@ result<upload_id> find_upload(const context& c, const upload_reference& q) {
 namespace upload_ops {
 
 task<upload_reference> open(const context& c, const open_upload_request& q) {
-  WEIR_TRY(auto request, prepare_upload(c, q));
-  auto remember = [&c](const upload_id& id) {
-    c.node->uploads.add(id.value, c.who);
-    return upload_reference{id.value};
-  };
-  return c.ask(ask_time, c.node->actors.content, std::move(request)).map(remember);
+  WEIR_CO_TRY(auto request, prepare_upload(c, q));
+  if (q.size != 0 && c.node->actors.content)
+    WEIR_AWAIT_CHECK(c.ask(check_upload_room{q.size}));
+  WEIR_AWAIT(const auto id, c.ask(ask_time, c.node->actors.content, std::move(request)));
+  c.node->uploads.add(id.value, c.who);
+  co_return upload_reference{id.value};
 }
 
 struct reference_request : upload_path {

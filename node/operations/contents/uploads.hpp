@@ -43,6 +43,11 @@ struct upload_path : upload_reference {
 
 struct open_upload_request : upload_request {
   using response = upload_reference;
+  std::uint64_t size = 0;
+  void describe(schema::builder& f) {
+    upload_request::describe(f);
+    f("size", size, "The size of all files, if it is known. The request fails if the disk has no room for them.");
+  }
 };
 struct upload_folder_request : upload_path {
   using response = empty_object;

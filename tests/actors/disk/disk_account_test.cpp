@@ -1,5 +1,6 @@
 // The rules of the disk account and of the forecast, without a node.
 #include "actors/holdings/disk_account.hpp"
+#include "actors/model/deals/plan.hpp"
 
 #include "tests/support/temp_dir.hpp"
 
@@ -148,6 +149,16 @@ TEST_F(upkeep_rules, the_lead_follows_the_slower_of_the_disk_and_the_link) {
 TEST_F(upkeep_rules, the_lead_does_not_shrink_during_renewals) {
   EXPECT_EQ(forecast_upkeep(archive(), capacity, epoch{210 * day}, 100 * day).lead, 100 * day);
   EXPECT_LT(forecast_upkeep(archive(), capacity, epoch{0}, 100 * day).lead, 100 * day);
+}
+
+TEST_F(upkeep_rules, a_replication_follows_the_lead_and_a_tenant_keeps_its_own) {
+  const deal_policy node{.renew_before = 90 * day};
+  deal_terms terms{.own = true, .round = "replication:a", .renew_before = 21 * day};
+  EXPECT_EQ(policy_for(terms, node).renew_before, 90 * day);
+  terms.duration = 180 * day;
+  EXPECT_EQ(policy_for(terms, node).renew_before, 60 * day);
+  terms.round = "job";
+  EXPECT_EQ(policy_for(terms, node).renew_before, 21 * day);
 }
 
 TEST_F(upkeep_rules, what_cannot_work_is_a_problem) {

@@ -1,0 +1,167 @@
+#!/usr/bin/env python3
+"""The home rehearsal: an archive that is many times its disk, behind a link that is slow and drops.
+
+The user sets the node up, runs the backup once a day, and recovers once. No other command changes the node.
+The node's own reserve takes 16 MiB of the disk. WEIR_REHEARSAL=full stores twenty times the whole disk, as `./dev test long home` does.
+The short form has the case with market deals only if it is named.
+"""
+import filecmp
+import os
+import pathlib
+import random
+import shutil
+import sys
+import time
+from collections.abc import Callable
+from typing import NamedTuple
+
+from support.harness import check, run_tests, write_tree
+from support.home.link import enter_namespaces
+from support.home.user import COLLECTION, DAY, HOUR, Command, HomeUser, home_user
+from support.node.faults import small_disk
+from support.values import MIB, Json
+
+
+class Scale(NamedTuple):
+    disk: int
+    archive: int
+    days: int
+    bytes_between_outages: int
+
+
+IS_FULL = os.environ.get("WEIR_REHEARSAL") == "full"
+SCALE = Scale(64 * MIB, 1280 * MIB, 7, 150 * MIB) if IS_FULL else Scale(48 * MIB, 48 * MIB, 1, 50 * MIB)
+LINK_MBIT, OUTAGE, MAX_LEAD = 200, 8 * HOUR, 173 * DAY
+
+
+class Rehearsal:
+    def __init__(self, user: HomeUser, storage: str) -> None:
+        self.user, self.storage, self.source = user, storage, user.folder / "Pictures"
+        self.random = random.Random(1)
+        self.outages, self.least_free, self.sealed_on, self.began = 0, SCALE.disk, 0, time.monotonic()
+        self.providers = [provider["id"] for provider in user.control.get("/devnet/providers")] if storage == "market" else []
+        self.set_providers({"min-piece": str(MIB), "never-seal": "on"})
+        user.link.throttle(LINK_MBIT)
+
+    def set_providers(self, settings: dict[str, str]) -> None:
+        for provider in self.providers:
+            self.user.net.set(provider, **settings)
+
+    def add_files(self, folder: str, total: int) -> None:
+        """Documents, photos, and now and then a video of a tenth of the disk."""
+        number = 0
+        while total > 0:
+            size = self.random.randint(*self.random.choices([(0, 20_000), (100_000, MIB), (MIB, SCALE.disk // 10)], [10, 9, 1])[0])
+            write_tree(self.source, {f"{folder}/{number // 100}/{number}": self.random.randbytes(size)})
+            total, number = total - size, number + 1
+
+    def change_files(self, day: int) -> None:
+        changed, removed, renamed = self.random.sample(sorted(path for path in self.source.rglob("*") if path.is_file()), 3)
+        changed.write_bytes(self.random.randbytes(300_000))
+        removed.unlink()
+        renamed.rename(renamed.with_suffix(f".{day}"))
+        self.add_files(f"day{day}", SCALE.disk // 10)
+
+    def step(self) -> None:
+        """Outages follow the bytes, so that each cuts a transfer. Market providers seal once a day."""
+        user = self.user
+        self.least_free = min(self.least_free, shutil.disk_usage(user.disk).free)
+        if sum(user.link.traffic()) > (self.outages + 0.5) * SCALE.bytes_between_outages:
+            self.outages += 1
+            with user.link.outage():
+                user.net.advance(OUTAGE)
+            user.advance(0)
+        user.pass_time()
+        if self.providers and (today := user.head() // DAY) > self.sealed_on:
+            self.sealed_on = today
+            self.set_providers({"never-seal": "off"})
+            user.net.advance(1)
+            self.set_providers({"never-seal": "on"})
+
+    def until(self, probe: Callable[[], object], what: str) -> None:
+        self.user.until(probe, what, self.step)
+        print(f"     {time.monotonic() - self.began:4.0f} s, day {self.user.head() / DAY:5.1f}, {self.outages} outages: {what}", flush=True)
+
+    def finish(self, command: Command) -> Json:
+        self.until(command.has_ended, f"the end of weir {command.words[0]}")
+        return command.result()
+
+    def back_up_daily(self) -> None:
+        self.add_files("archive", SCALE.archive)
+        self.finish(self.user.start_backup(self.source))
+        for day in range(SCALE.days):
+            tomorrow = self.user.head() + DAY
+            self.change_files(day)
+            self.finish(self.user.start_backup(self.source))
+            self.user.until(lambda tomorrow=tomorrow: self.user.head() >= tomorrow, "the next day", self.step)
+        self.until(self.user.is_safe, "all data to be safe")
+
+    def holders(self, ending_after: int = 0) -> dict[str, set[str]]:
+        """The providers that have an active deal, for each piece that is needed."""
+        found = {piece["cid"]: set() for piece in self.user.api.everything("/api/v1/pieces") if piece["state"] != "retired"}
+        for deal in self.user.api.everything("/api/v1/deals", state="active"):
+            if deal["piece"] in found and not deal["writtenOff"] and (not ending_after or deal["end"] > ending_after):
+                found[deal["piece"]].add(deal["provider"])
+        return found
+
+    def lose_provider(self) -> None:
+        """The one with the most pieces stops serving them."""
+        user, holders = self.user, self.holders()
+        lost = max(sorted(set().union(*holders.values())), key=lambda provider: sum(provider in each for each in holders.values()))
+        if self.storage == "warm":
+            name = user.warm_provider_of(next(d for d in user.api.everything("/api/v1/deals", state="active") if d["provider"] == lost))
+            # Without notice, the node waits a week for the provider.
+            user.net.set(name, **({"offline": "on", "silent": "on"} if IS_FULL else {"serve": "off", "terminate": "all"}))
+        else:
+            user.net.set(lost, offline="on", slash_at="1")
+        self.until(lambda: all(len(each - {lost}) >= 2 for each in self.holders().values()) and user.is_safe(), "the repairs")
+
+    def pass_renewal(self) -> None:
+        user = self.user
+        ends = [deal["end"] for deal in user.api.everything("/api/v1/deals", state="active")]
+        while not user.deals_in("intended", "proposed", "published") and (left := min(ends) - user.head()) > 0:
+            user.advance(30 * DAY if left > MAX_LEAD + 30 * DAY else 3 * DAY, skip=True)
+        self.until(lambda: all(len(each) >= 2 for each in self.holders(max(ends)).values()), "the renewals")
+        check(user.head() < max(ends), "the renewals have finished after the end of the old deals")
+        user.advance(max(ends) + DAY - user.head(), skip=True)
+        self.until(user.is_safe, "the end of the old deals")
+
+    def lose_node_and_get_all(self) -> None:
+        user = self.user
+        self.until(lambda: user.api.get("/api/v1/catalog")["upToDate"], "the catalog")
+        user.run("status", "--check")
+        user.lose_node()
+        report = user.recover()
+        check(not report["lost"], f"{report}")
+        restored = user.folder / "restored"
+        self.finish(user.start("get", COLLECTION, "-o", restored))
+        names, found = (sorted(path.relative_to(top) for path in top.rglob("*") if path.is_file()) for top in (self.source, restored))
+        check(names == found, f"these files are missing or surplus: {set(names) ^ set(found)}")
+        check(filecmp.cmpfiles(self.source, restored, names, shallow=False)[0] == names, "the restored files differ")
+
+
+def rehearse(folder: pathlib.Path, storage: str) -> None:
+    with small_disk(folder, SCALE.disk // MIB) as disk, home_user(folder, disk) as user:
+        rehearsal = Rehearsal(user, storage)
+        user.set_up(storage, keep_free=SCALE.disk // 4, **({"allow_padding": "true"} if storage == "market" else {}))
+        rehearsal.back_up_daily()
+        rehearsal.lose_provider()
+        if storage == "market":
+            rehearsal.pass_renewal()
+        rehearsal.lose_node_and_get_all()
+        full = [line for line in user.node.log.read_text().splitlines() if "No space left" in line or "disk-full" in line]
+        check(not full and rehearsal.least_free > 0, f"work has failed for lack of room: {full[:3]}")
+        check(rehearsal.outages > 1, "the link has not dropped")
+
+
+def a_home_archive_in_warm_storage(folder: pathlib.Path) -> None:
+    rehearse(folder, "warm")
+
+
+def a_home_archive_in_market_deals_passes_a_renewal(folder: pathlib.Path) -> None:
+    rehearse(folder, "market")
+
+
+if __name__ == "__main__":
+    enter_namespaces()
+    run_tests([a_home_archive_in_warm_storage, *([a_home_archive_in_market_deals_passes_a_renewal] if IS_FULL or sys.argv[1:] else [])])

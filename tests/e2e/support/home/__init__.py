@@ -1,0 +1,1 @@
+"""A node in a home: a small disk behind a slow link."""
