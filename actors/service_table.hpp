@@ -107,7 +107,7 @@ WEIR_SERVICE(local_store, true,
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
 WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
-             make_copy_checker(parts.chain, actors.piece_fetcher, check_options()))
+             make_copy_checker(parts.chain, actors.piece_fetcher, parts.carrier, check_options()))
 WEIR_SERVICE(transfer_queue, makes_deals(),
              make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
 WEIR_SERVICE(deal_maker,     makes_deals(),

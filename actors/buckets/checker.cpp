@@ -1,7 +1,7 @@
 #include "actors/buckets/checker.hpp"
 
-#include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
@@ -11,17 +11,18 @@ namespace weir {
 
 namespace {
 
-/// Whether the piece, or one of its contents with open terms of its own, has fewer good deals than its target.
-result<bool> lacks_deals(const records::reader& state, const cid& piece_id) {
+/// Whether the piece, or one of its contents with open terms of its own, needs deals or a local copy.
+result<bool> needs_repair(const records::reader& state, const cid& piece_id, epoch now) {
   WEIR_TRY(const auto p, state.find<piece>(piece_id));
   if (!p || p->value.state == piece_state::retired)
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
-  const auto good = [&](const content_id& own) { return tally(deals_for(own, deals)).good; };
-  if (good({}) < p->value.copies)
+  if (plan_deals(p->value, deals_for({}, deals), {}, now).wanted > 0
+      || repair::needs_fetching_back(state, p->value, deals, now))
     return true;
   WEIR_TRY(const auto own, contents_on_own_terms(state, p->value));
-  return std::ranges::any_of(own, [&](const content& c) { return c.terms.open && good(c.id) < c.copies; });
+  return std::ranges::any_of(
+      own, [&](const content& c) { return plan_deals(c, deals_for(c.id, deals), {}, now).wanted > 0; });
 }
 
 /// An item is a piece's CID, a set's key after `set_prefix`, or `all_pieces`.
@@ -63,8 +64,8 @@ private:
     if (key.starts_with(set_prefix))
       return to_result(mark_pieces_of(*state, key.substr(set_prefix.size())));
     const auto id = cid_of(key);
-    WEIR_TRY(const bool lacks, lacks_deals(*state, id));
-    if (lacks)
+    WEIR_TRY(const bool is_due, needs_repair(*state, id, current_epoch()));
+    if (is_due)
       env().directory->notify(plan_piece{id});
     return nothing{};
   }

@@ -204,7 +204,7 @@ result<transaction_builder> completion_steps::build(const records::reader& state
   auto changed = b.value;
   WEIR_TRY(const auto chosen, choose(state));
   WEIR_TRY(auto needed, record_pieces(state, chosen, changed, t));
-  lost_twins twins{state, std::move(needed), t};
+  lost_twins twins{state, std::move(needed), {now, time}, t};
   placement_writer writer{state, t};
   relinked_.clear();
   std::uint64_t placed = 0;

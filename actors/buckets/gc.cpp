@@ -1,9 +1,12 @@
 #include "actors/buckets/gc.hpp"
 
+#include "actors/buckets/tried_time.hpp"
+#include "actors/buckets/twins.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/records/content_groups.hpp"
 
@@ -26,12 +29,14 @@ result<std::set<cid>> pieces_of(const records::reader& state, const content_id& 
   return pieces;
 }
 
-/// Providers keep it, or a part of it, for us.
-result<bool> has_active_deals(const records::reader& state, const content_id& id) {
+/// Whether `matches` holds for the record and the deals of one of the content's pieces.
+result<bool> has_piece(const records::reader& state, const content_id& id,
+                       bool (*matches)(const piece&, const deal_tally&)) {
   WEIR_TRY(auto pieces, pieces_of(state, id));
   for (auto& piece_id : pieces) {
+    WEIR_TRY(const auto p, state.get<piece>(piece_id));
     WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-    if (auto t = tally(deals); t.active + t.written_off > 0)
+    if (matches(p.value, tally(deals)))
       return true;
   }
   return false;
@@ -54,12 +59,29 @@ bool is_collectable(const bucket& b, epoch now, const bucket_policy& policy) {
 result<bool> is_hopeless(const records::reader& state, const content& c, epoch now, const bucket_policy& policy) {
   if (!allowed(c.state, content_state::failed) || !older(c.failing_since, now, policy))
     return false;
-  WEIR_TRY(const bool kept, has_active_deals(state, c.id));
+  const auto is_taken = [](const piece&, const deal_tally& t) { return t.proposed + t.written_off > 0; };
+  WEIR_TRY(const bool kept, has_piece(state, c.id, is_taken));
   return !kept;
 }
 
-result<bool> can_revive(const records::reader& state, const content& c) {
-  return c.state == content_state::failed ? has_active_deals(state, c.id) : result<bool>{false};
+/// The state in which a failed content is taken up again, if nothing else does that. It stays `failed` if only its
+/// pieces need that, because an earlier release has retired them.
+result<std::optional<content_state>> revived_state(const records::reader& state, const content& c) {
+  using next_state = std::optional<content_state>;
+  if (c.state != content_state::failed)
+    return next_state{};
+  const auto is_held = [](const piece&, const deal_tally& t) { return t.active + t.written_off > 0; };
+  WEIR_TRY(const bool is_with_providers, has_piece(state, c.id, is_held));
+  if (is_with_providers)
+    return next_state{content_state::degraded};
+  if (!c.local || c.terms.own)
+    return next_state{};
+  WEIR_TRY(const auto pieces, pieces_of(state, c.id));
+  if (pieces.empty())
+    return repair::has_failed_without_bytes(c) ? next_state{} : next_state{content_state::stored};
+  const auto is_retired = [](const piece& p, const deal_tally&) { return p.state == piece_state::retired; };
+  WEIR_TRY(const bool is_left_out, has_piece(state, c.id, is_retired));
+  return is_left_out ? next_state{content_state::failed} : next_state{};
 }
 
 bool can_forget(const content& c, epoch now, const bucket_policy& policy) {
@@ -82,14 +104,23 @@ result<transaction_builder> revive_contents(const records::reader& state, const 
                                             unix_ms time) {
   transaction_builder t;
   WEIR_TRY(const auto set, records::find_set(state, key));
-  WEIR_TRY(const bool revives, set ? can_revive(state, set->sample) : result<bool>{false});
-  if (!revives)
+  if (!set)
+    return t;
+  WEIR_TRY(const auto next, revived_state(state, set->sample));
+  if (!next)
     return t;
   auto after = set->sample;
-  reach(after, content_state::degraded, now, time);
-  after.failing_since = now;
+  if (*next != after.state) {
+    reach(after, *next, now, time);
+    after.failing_since = now;
+  }
+  if (*next == content_state::stored)
+    after.bucket = {};
   records::update_set(t, *set, after);
-  records::say_for_set(t, *set, event_kind::content_degraded, {fact("cid", after.cid)});
+  if (*next == content_state::stored)
+    records::say_for_set(t, *set, event_kind::content_requeued, {fact("message", after.problem.message)});
+  else if (*next == content_state::degraded)
+    records::say_for_set(t, *set, event_kind::content_degraded, {fact("cid", after.cid)});
   WEIR_TRY(auto pieces, pieces_of(state, after.id));
   for (auto& piece_id : pieces) {
     WEIR_TRY(auto p, state.get<piece>(piece_id));
@@ -137,23 +168,31 @@ struct gc_findings {
   std::vector<bucket_id> buckets;
   std::vector<std::string> hopeless, revived; ///< keys of sets
   std::vector<content_id> forgotten;
+  std::set<content_id> donors;          ///< they have the bytes of a lost content
+  std::optional<bucket_policy> failing; ///< its period reaches back over that much tried time; empty: none can fail
 
-  bool is_full() const { return hopeless.size() + revived.size() + forgotten.size() >= max_sets; }
+  bool is_full() const { return hopeless.size() + revived.size() + forgotten.size() + donors.size() >= max_sets; }
 };
 
 result<gc_findings> find_gc_work(const records::reader& state, epoch now, const bucket_policy& policy,
-                                 const std::atomic<bool>& stopping) {
+                                 std::optional<epoch_delta> failing_after, const std::atomic<bool>& stopping) {
   gc_findings found;
+  if (failing_after)
+    found.failing.emplace(policy).collect_after = *failing_after;
   WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& b) {
     if (is_collectable(b.value, now, policy))
       found.buckets.push_back(b.value.id);
   }));
   const auto may_be_due = [&](const content& c) {
-    return c.state == content_state::failed || older(c.failing_since, now, policy);
+    return c.state == content_state::failed || c.state == content_state::degraded || c.lost || c.at_risk
+           || c.problem.code == errc::corrupt || older(c.failing_since, now, policy);
   };
   WEIR_CHECK(records::each_set_if(state, may_be_due, [&](const records::content_set& set) -> result<bool> {
-    WEIR_TRY(const bool fails, is_hopeless(state, set.sample, now, policy));
-    WEIR_TRY(const bool revives, can_revive(state, set.sample));
+    WEIR_TRY(const bool fails,
+             found.failing ? is_hopeless(state, set.sample, now, *found.failing) : result<bool>{false});
+    WEIR_TRY(const auto revives, revived_state(state, set.sample));
+    if (!revives && may_be_due(set.sample))
+      WEIR_CHECK(find_donors(state, set, found.donors));
     if (fails || revives)
       (fails ? found.hopeless : found.revived).push_back(set.key());
     else if (can_forget(set.sample, now, policy))
@@ -165,10 +204,11 @@ result<gc_findings> find_gc_work(const records::reader& state, epoch now, const 
 
 class bucket_gc final : public service {
 public:
-  explicit bucket_gc(bucket_policy policy) : policy_{policy} {}
+  explicit bucket_gc(bucket_policy policy) : policy_{policy}, tried_{policy.collect_after} {}
 
 private:
   void on_tick(epoch now) override {
+    std::ignore = tried_.on_tick(env().records(), now, env().is_chain_current()); // the time then does not count
     if (next_round_ != no_epoch && now < next_round_)
       return;
     next_round_ = now + epochs_per_day;
@@ -191,10 +231,11 @@ private:
   }
 
   task<gc_findings> find_work() const {
-    return run_blocking(pool_lane::read,
-                        [state = newest(), at = current_epoch(), policy = policy_, stopping = env().stopping] {
-                          return find_gc_work(*state, at, policy, *stopping);
-                        });
+    const auto at = current_epoch();
+    return run_blocking(pool_lane::read, [state = newest(), at, policy = policy_, stopping = env().stopping,
+                                          failing_after = tried_.calendar_span(env().records(), at)] {
+      return find_gc_work(*state, at, policy, failing_after, *stopping);
+    });
   }
 
   /// The steps refer to `found`.
@@ -206,11 +247,13 @@ private:
     for (const auto& id : found.buckets)
       steps.emplace_back([this, &id](const reader& s) { return collect_bucket(s, id, current_epoch(), policy_); });
     for (const auto& key : found.hopeless)
-      steps.emplace_back([this, &key](const reader& s) {
-        return fail_contents(s, key, current_epoch(), clock_reading{env()}, policy_);
+      steps.emplace_back([this, &key, policy = found.failing.value_or(policy_)](const reader& s) {
+        return fail_contents(s, key, current_epoch(), clock_reading{env()}, policy);
       });
     for (const auto& key : found.revived)
       steps.emplace_back([this, &key](const reader& s) { return revive_contents(s, key, current_epoch(), now()); });
+    for (const auto& id : found.donors)
+      steps.emplace_back([this, &id](const reader& s) { return adopt_lost_twins(s, id, current_epoch(), now()); });
     for (std::span rest{found.forgotten}; !rest.empty();) {
       const auto ids = rest.first(std::min(rest.size(), forgotten_per_step));
       steps.emplace_back([this, ids](const reader& s) { return forget_contents(s, ids, current_epoch(), policy_); });
@@ -220,6 +263,7 @@ private:
   }
 
   bucket_policy policy_;
+  tried_time tried_;
   epoch next_round_ = no_epoch;
 };
 

@@ -2,8 +2,10 @@
 // The service that cleans up after three months. It runs once a day of the chain.
 //
 // - It deletes the records of empty and complete buckets (bucket.collected), and of removed contents.
-// - A content that never got a copy fails (content.failed). Its bytes go only if its owner allowed that.
-// - A failed content that providers still keep is taken up again (content.degraded).
+// - A content that never got a copy fails (content.failed). Only the time in which providers were tried counts. Its
+//   bytes go only if its owner allowed that.
+// - A failed content that providers still keep, or that has its bytes, is taken up again.
+// - A lost content whose bytes another one has joins that one's piece (twins.hpp).
 #include "actors/buckets/requests.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/contents/clock_reading.hpp"

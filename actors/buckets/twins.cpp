@@ -1,7 +1,10 @@
 #include "actors/buckets/twins.hpp"
 
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/piece_records.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
-#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/leaving_contents.hpp"
 
@@ -9,30 +12,64 @@ namespace weir {
 
 using records::fact;
 
-/// A piece of it is neither whole here nor with a provider. What has terms of its own is its job's.
-result<bool> lost_twins::is_lost(const content& c) const {
-  if (c.state < content_state::packed || c.state > content_state::degraded || c.terms.own)
+namespace {
+
+/// The daily cleanup moves the rest.
+constexpr std::size_t max_twins_per_transaction = records::max_contents_per_transaction;
+
+/// Whether its place gives it no copies. A content with terms of its own is left to its job.
+result<bool> is_stranded(const records::reader& state, const content& c, const std::set<cid>& built = {}) {
+  if (c.state < content_state::packed || c.state == content_state::removed || c.terms.own
+      || c.use != content_use::promise)
     return false;
-  result<bool> lost = false;
-  WEIR_CHECK(state_.each<placement>(
-      [&](const stored<placement>& at) {
-        auto p = state_.get<piece>(at.value.piece);
-        lost = p ? is_with_nobody(state_, at.value.piece) : result<bool>{p.error()};
-        if (lost && *lost)
-          lost = !built_.contains(at.value.piece) && (!p->value.local || p->value.problem.code == errc::corrupt);
-        return lost && !*lost;
-      },
-      {records::encode_prefix(c.id), {}}));
-  return lost;
+  if (repair::has_failed_without_bytes(c))
+    return true;
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  return repair::is_out_of_reach(state, places, built);
 }
 
-status lost_twins::move_out(const content& c) {
-  return state_.each<placement>(
+/// A content that nobody has asked to keep plain may become encrypted, but never the reverse.
+bool may_follow(const content& twin, const content& donor) {
+  return twin.id != donor.id
+         && (needs_encryption(twin) == needs_encryption(donor) || twin.encryption == encryption_choice::inherit);
+}
+
+/// The content's only placement, if its twins can get copies there.
+result<std::optional<placement>> place_to_share(const records::reader& state, const content& c) {
+  const std::optional<placement> none;
+  if (c.state < content_state::packed || c.state > content_state::degraded || c.terms.own || c.unverified
+      || c.copies == 0)
+    return none;
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  if (places.parts.size() != 1 || places.old)
+    return none;
+  WEIR_TRY(const bool is_missing, repair::is_out_of_reach(state, places));
+  return is_missing ? none : std::optional{places.parts[0]};
+}
+
+} // namespace
+
+status lost_twins::move_out(const stored<content>& twin, const content& donor) {
+  WEIR_CHECK(state_.each<placement>(
       [&](const stored<placement>& at) {
         made_.remove(at);
-        left_[at.value.piece].insert(c.id);
+        left_[at.value.piece].insert(twin.value.id);
       },
-      {records::encode_prefix(c.id), {}});
+      {records::encode_prefix(twin.value.id), {}}));
+  auto after = twin.value;
+  if (after.state == content_state::failed) {
+    reach(after, content_state::packed, at_.now, at_.time);
+    after.failing_since = no_epoch;
+    after.bucket = donor.bucket;
+    after.providers.storage = donor.providers.storage;
+  }
+  if (needs_encryption(donor))
+    after.encryption = encryption_choice::on;
+  after.problem = {};
+  after.lost = false;
+  after.group = {};
+  made_.update(twin, after);
+  return {};
 }
 
 result<std::vector<content_id>> lost_twins::take_twins_of(const content& c, const cid& new_piece) {
@@ -40,13 +77,15 @@ result<std::vector<content_id>> lost_twins::take_twins_of(const content& c, cons
   std::set<group_id> intact;
   WEIR_CHECK(each_with_cid(state_, c.cid, [&](const stored<content>& found) -> result<bool> {
     const auto& twin = found.value;
-    if (twin.id == c.id || needs_encryption(twin) != needs_encryption(c) || intact.contains(twin.group))
+    if (moved_.size() == max_twins_per_transaction)
+      return false;
+    if (!may_follow(twin, c) || intact.contains(twin.group) || moved_.contains(twin.id))
       return true;
-    WEIR_TRY(const bool lost, is_lost(twin));
+    WEIR_TRY(const bool lost, is_stranded(state_, twin, built_));
     if (lost) {
-      WEIR_CHECK(move_out(twin));
-      made_.must_be_unchanged(found);
+      WEIR_CHECK(move_out(found, c));
       made_.say(event_kind::content_packed, twin.id.value, twin.owner, {fact("piece", new_piece)});
+      moved_.insert(twin.id);
       taken.push_back(twin.id);
     } else if (!twin.group.value.empty()) {
       intact.insert(twin.group);
@@ -75,8 +114,49 @@ status lost_twins::follow(const content& c, const placement& at) {
 
 status lost_twins::leave() {
   for (const auto& [id, gone] : left_)
-    WEIR_CHECK(leave_piece(state_, id, gone, made_));
+    if (!built_.contains(id))
+      WEIR_CHECK(leave_piece(state_, id, gone, made_));
   return {};
+}
+
+status find_donors(const records::reader& state, const records::content_set& set, std::set<content_id>& donors) {
+  WEIR_TRY(const bool is_lost, is_stranded(state, set.sample));
+  if (!is_lost)
+    return {};
+  WEIR_TRY(const auto members, records::members_of(state, set));
+  std::set<cid> searched;
+  for (const auto& lost : members) {
+    const auto visit = [&](const stored<content>& other) -> result<bool> {
+      if (!may_follow(lost.value, other.value))
+        return true;
+      WEIR_TRY(const auto place, place_to_share(state, other.value));
+      if (place)
+        donors.insert(other.value.id);
+      return !place;
+    };
+    if (searched.insert(lost.value.cid).second)
+      WEIR_CHECK(each_with_cid(state, lost.value.cid, visit));
+  }
+  return {};
+}
+
+result<transaction_builder> adopt_lost_twins(const records::reader& state, const content_id& donor, epoch now,
+                                             unix_ms time) {
+  transaction_builder t;
+  WEIR_TRY(const auto c, state.get<content>(donor));
+  WEIR_TRY(const auto place, place_to_share(state, c.value));
+  if (!place)
+    return t;
+  lost_twins twins{state, {place->piece}, {now, time}, t};
+  WEIR_CHECK(twins.follow(c.value, *place));
+  if (t.empty())
+    return t;
+  WEIR_CHECK(twins.leave());
+  WEIR_TRY(const auto p, state.get<piece>(place->piece));
+  WEIR_CHECK(record_piece(state, p.value, t));
+  t.must_be_unchanged(c);
+  WEIR_CHECK(records::group_contents(state, t));
+  return t;
 }
 
 } // namespace weir

@@ -7,6 +7,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/providers/endpoint.hpp"
+#include "actors/model/warm/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
@@ -21,6 +22,8 @@ namespace {
 
 constexpr std::chrono::seconds probe_timeout{120};
 constexpr std::chrono::minutes sector_timeout{5};
+constexpr std::chrono::seconds witness_timeout{30};
+constexpr std::size_t max_witnesses = 3;
 constexpr std::size_t max_release_requests = 1000;
 /// Contents of one piece that are offloaded together share a check that is at most this old.
 constexpr std::chrono::seconds release_check_lifetime{10};
@@ -29,9 +32,9 @@ constexpr std::chrono::seconds release_check_lifetime{10};
 /// fails a check is a result; the service fails only if this node cannot run a check or record it.
 class copy_checker final : public service {
 public:
-  copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options)
+  copy_checker(chain_actor chain, fetcher_actor fetcher, deal_carrier_actor carrier, copy_check_options options)
       : service{{.events = options.scheduled ? kinds() : std::vector<event_kind>{}, .parallel = 2}},
-        chain_{std::move(chain)}, fetcher_{std::move(fetcher)}, options_{options} {
+        chain_{std::move(chain)}, fetcher_{std::move(fetcher)}, carrier_{std::move(carrier)}, options_{options} {
     serve(&copy_checker::confirm);
     serve(&copy_checker::check_piece);
   }
@@ -83,10 +86,11 @@ private:
       if (!checked)
         r.outcome = checked.error();
     }
+    WEIR_AWAIT_RESULT(const auto witnessed, find_witness(r, fetched));
+    r.others_answered = witnessed.value_or(false);
     if (*env().stopping)
       co_return fail(errc::shutting_down, "The node is stopping.");
 
-    r.others_answered = unrelated_provider_passed(r);
     const auto build = [&](const records::reader& state) { return record_checks(state, r, options_); };
     WEIR_AWAIT_RESULT(const auto recorded, commit(build, {.patient = false}));
     if (recorded)
@@ -116,7 +120,7 @@ private:
       if (!data || !*data || !verify_probe(next, **data))
         co_return note_failed_probe(r, x.uuid, data);
     }
-    last_passed_[x.provider] = r.now;
+    last_answered_[x.provider] = r.now;
     if (offsets_->is_needed(*newest(), r.piece))
       WEIR_AWAIT_CHECK(load_offsets(r.piece, from));
     r.results[x.uuid].retrieval = problem{};
@@ -153,12 +157,56 @@ private:
     co_return nothing{};
   }
 
-  bool unrelated_provider_passed(const check_round& round) const {
-    auto deals = active_deals_of(*newest(), round.piece);
-    return deals && std::ranges::any_of(last_passed_, [&](const auto& passed) {
-             return round.now - passed.second <= epochs_per_day
-                    && std::ranges::none_of(*deals, [&](const deal& x) { return x.provider == passed.first; });
-           });
+  /// Whether a provider without a copy of the piece has answered within the hour. If none has, and a round has only
+  /// repeated failures to go by, some providers of the same kind are queried.
+  task<bool> find_witness(const check_round& round, const std::vector<deal>& fetched) {
+    WEIR_CO_TRY(const auto deals, active_deals_of(*newest(), round.piece));
+    std::set<address> holders;
+    for (const auto& x : deals)
+      holders.insert(x.provider);
+    for (const auto& [id, at] : last_answered_)
+      if (round.now - at < epochs_per_hour && !holders.contains(id))
+        co_return true;
+    const deal* failing = nullptr;
+    for (const auto& x : fetched) {
+      const auto found = round.results.find(x.uuid);
+      if (found == round.results.end() || !found->second.retrieval)
+        continue;
+      if (!found->second.retrieval->any())
+        co_return false; // that holder is the witness
+      failing = x.check_problem.any() ? &x : failing;
+    }
+    if (failing == nullptr)
+      co_return false;
+    WEIR_AWAIT(const auto witness, query_providers(failing->is_warm(), holders));
+    if (!witness.empty())
+      last_answered_[witness] = round.now;
+    co_return !witness.empty();
+  }
+
+  /// Returns a provider that answers now, or an empty address.
+  task<address> query_providers(bool is_warm, const std::set<address>& except) {
+    if (is_warm) {
+      const reconcile_key ping_all{warm::providers_item};
+      WEIR_AWAIT_CHECK(env().directory->ask(self(), service_ids::warm_accounts, {}, ping_all));
+    }
+    std::vector<provider> candidates;
+    WEIR_CO_CHECK(newest()->each<provider>([&](const stored<provider>& p) {
+      if (p.value.reachable && p.value.is_warm() == is_warm && !except.contains(p.value.id))
+        candidates.push_back(p.value);
+      return candidates.size() < max_witnesses;
+    }));
+    for (const auto& p : candidates) {
+      if (is_warm)
+        co_return p.id;
+      if (!carrier_)
+        break;
+      const get_ask query{endpoint_for(p)};
+      WEIR_AWAIT_RESULT(const auto answer, ask(witness_timeout, carrier_, query));
+      if (answer)
+        co_return p.id;
+    }
+    co_return address{};
   }
 
   // ---- the schedule
@@ -315,10 +363,11 @@ private:
 
   chain_actor chain_;
   fetcher_actor fetcher_;
+  deal_carrier_actor carrier_; ///< null on a node that makes no deals
   copy_check_options options_;
   std::unique_ptr<block_offsets_loader> offsets_;
   std::unique_ptr<prompt_checks> prompt_;
-  std::map<address, epoch> last_probed_, last_passed_;
+  std::map<address, epoch> last_probed_, last_answered_;
 
   std::map<cid, std::vector<release_request>> waiting_;
   work_queue<cid> requested_{8};
@@ -328,8 +377,9 @@ private:
 
 } // namespace
 
-std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options) {
-  return std::make_shared<copy_checker>(std::move(chain), std::move(fetcher), options);
+std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, deal_carrier_actor carrier,
+                                           copy_check_options options) {
+  return std::make_shared<copy_checker>(std::move(chain), std::move(fetcher), std::move(carrier), options);
 }
 
 } // namespace weir

@@ -4,7 +4,7 @@
 //
 // in:  deal.active and the outcomes of reads (log watch), ticks, requests to check
 //      a piece, or to confirm a content before its last local copy is dropped
-// out: ranges from the fetcher, sector queries to the chain, and one
+// out: ranges from the fetcher, sector queries to the chain, queries to other providers when no holder passes, and one
 //      transaction for each piece whose results are new (copy_health.hpp)
 //
 // Each piece is visited once a day, however far the clock jumps. A visit asks
@@ -16,12 +16,14 @@
 #include "actors/checks/requests.hpp"
 #include "actors/model/checks/options.hpp"
 #include "messages/actors/chain.hpp"
+#include "messages/actors/deals.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir {
 
 class service;
 
-std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, copy_check_options options);
+std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, deal_carrier_actor carrier,
+                                           copy_check_options options);
 
 } // namespace weir

@@ -3,6 +3,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/other_bytes.hpp"
 #include "actors/model/deals/outages.hpp"
 #include "actors/model/deals/provider_record.hpp"
 #include "actors/model/providers/operators.hpp"
@@ -203,8 +204,7 @@ struct transfer_monitor_state {
                                         + " bytes, so its token was revoked."
                                         + (at_fault ? "" : " This node may have been unreachable.")};
     if (w.is_damaged)
-      after.problem = {errc::cancelled,
-                       "This node's file of the piece is damaged, so the provider cannot download it."};
+      after.problem = damaged_file_problem();
     reach(after, deal_state::failed, now, d.world.wall());
     t.update(before, after);
     WEIR_CHECK(say_deal(state, t, event_kind::deal_failed, after));

@@ -89,6 +89,8 @@ void collection_entry_view::describe(schema::builder& f) {
   f("legalHold", lock.legal_hold);
   f("tags", tags);
   f("replacedEpoch", replaced_epoch, "The chain's epoch at `replaced`, if the node knew it.").omit_empty();
+  f("needsSource", needs_source, "With `verdict`: the file can get its copies only if it is stored again.")
+      .omit_empty();
 }
 
 multipart_view multipart_view::of(const multipart_upload& upload) {

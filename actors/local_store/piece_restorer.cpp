@@ -4,7 +4,7 @@
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
-#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/pieces/provider_sources.hpp"
 #include "messages/support/log.hpp"
@@ -22,7 +22,7 @@ constexpr std::chrono::seconds leader_query_timeout{30};
 /// The pieces that the contents were repacked from. None while a provider has the piece itself, or may download it.
 result<std::set<cid>> former_pieces_of(const records::reader& state, const cid& id) {
   std::set<cid> found;
-  WEIR_TRY(const bool has_no_provider, is_with_nobody(state, id));
+  WEIR_TRY(const bool has_no_provider, repair::has_no_source(state, id));
   if (!has_no_provider)
     return found;
   WEIR_CHECK(records::each_set_of_piece(state, id, [&](const records::content_set& set) -> result<bool> {
@@ -91,7 +91,11 @@ task<nothing> piece_restorer::run(cid id) {
   for (auto member = members.begin(); !is_here && member != members.end(); ++member) {
     WEIR_AWAIT(is_here, copy_from_member(x, *member));
   }
-  if (!is_here && is_lost && providers.empty()) {
+  for (auto provider = providers.begin(); !is_here && provider != providers.end(); ++provider) {
+    WEIR_AWAIT(is_here, download(x, *provider));
+  }
+  WEIR_CO_TRY(const bool has_no_source, repair::has_no_source(*parts_.newest(), id));
+  if (!is_here && is_lost && (providers.empty() || has_no_source)) {
     queue_.release(id, false); // the former pieces ask for their own room
     // A follower that cannot reach the holders leaves the decision to repack the contents to the leader.
     WEIR_AWAIT(const bool may_salvage, members.empty() ? task<bool>{true} : is_leader());
@@ -99,9 +103,6 @@ task<nothing> piece_restorer::run(cid id) {
       WEIR_AWAIT_CHECK(restore_former_pieces(x));
       WEIR_AWAIT(is_here, verify_local_file(x));
     }
-  }
-  for (auto provider = providers.begin(); !is_here && provider != providers.end(); ++provider) {
-    WEIR_AWAIT(is_here, download(x, *provider));
   }
   if (!is_here)
     co_return fail(errc::unreachable, "The piece could not be retrieved from any provider." + x.problems, id.text());

@@ -6,6 +6,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "messages/support/log.hpp"
 #include "storage/blocks/unusable_copy.hpp"
 #include "storage/pieces/piece_file.hpp"
@@ -79,6 +80,13 @@ result<bool> rebuild_from_segments(const domain& d, piece_shelf& shelf, const pi
   return true;
 }
 
+/// Contents cannot leave while they are still recorded as active, which ends a moment after their deals.
+result<bool> is_ready_for_salvage(const records::reader& state, const cid& id) {
+  WEIR_TRY(const auto p, state.get<piece>(id));
+  const bool is_outdated = p.value.state == piece_state::placed && p.value.copies != 0;
+  return is_outdated ? result<bool>{false} : repair::has_no_source(state, id);
+}
+
 } // namespace
 
 task<bool> piece_verifier::verify(cid id) {
@@ -93,13 +101,16 @@ task<bool> piece_verifier::verify(cid id) {
   }
   if (is_intact == true || (!is_lost && cluster::is_held_elsewhere(parts_.env(), id)))
     co_return is_intact == true;
-  WEIR_CO_TRY(const bool has_no_provider, is_with_nobody(*parts_.newest(), id));
-  if (has_no_provider)
+  WEIR_CO_TRY(bool has_no_provider, is_ready_for_salvage(*parts_.newest(), id));
+  if (has_no_provider) {
     WEIR_AWAIT_CHECK(salvage(id));
+    WEIR_CO_TRY(has_no_provider, repair::has_no_source(*parts_.newest(), id)); // a new deal keeps the contents in it
+  }
+  // This error marks all contents of the piece as lost, so it comes only after the intact ones have left.
   if (!is_lost && has_no_provider)
     co_return fail(errc::corrupt, "The local piece file is partly damaged, and no provider has a copy.",
                    parts_.shelf->path_of(id).string());
-  if (!is_lost)
+  if (parts_.shelf->has_file(id) && !has_no_provider) // the intact part of a truncated file waits for the salvage too
     WEIR_CO_CHECK(announce_if_only_copy(id));
   co_return false;
 }

@@ -4,7 +4,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
-#include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/pieces/leaving_contents.hpp"
 
@@ -18,7 +18,8 @@ namespace {
 
 /// The state follows the deals a moment later, so it can still be `proposed` when the last of them has ended.
 bool was_never_active(const content& c) {
-  return c.state >= content_state::packed && c.state < content_state::active;
+  return (c.state >= content_state::packed && c.state < content_state::active)
+         || (c.state == content_state::failed && c.local);
 }
 
 /// In this piece alone, which keeps it no more, or never has: it can be packed as if it had not been. Maybe another one
@@ -83,7 +84,7 @@ result<transaction_builder> let_out(const records::reader& state, const cid& pie
 result<transaction_builder> take_out(const records::reader& state, const cid& piece_id,
                                      const std::set<content_id>& contents, epoch now, unix_ms time, bool& more) {
   constexpr std::size_t contents_per_step = 4096;
-  WEIR_TRY(bool nobody, is_with_nobody(state, piece_id));
+  WEIR_TRY(bool nobody, repair::has_no_source(state, piece_id));
   if (!nobody)
     return transaction_builder{};
   std::set<content_id> able;

@@ -3,6 +3,7 @@
 #include "actors/buckets/draft.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
@@ -62,16 +63,19 @@ private:
   status add_file(const piece& p) {
     const auto size = allocated_bytes(shelf_.path_for(p));
     WEIR_TRY(const bool is_needed, is_needed_locally(state_, p.cid));
-    if (is_needed)
-      return found_.outlook.offloads ? add_local_file(p, size) : status{};
+    if (is_needed && !found_.outlook.offloads)
+      return {};
     WEIR_TRY(const auto deals, deals_of_piece(state_, p.cid));
+    const bool ends_unpaid = repair::count_copies(deals, now_).ends_unpaid();
+    if (is_needed)
+      return ends_unpaid ? status{} : add_local_file(p, size);
     WEIR_TRY(const bool lacks_deals, wants_deals(state_, p, policy_.deals, now_));
     const bool is_upkeep = !datasets::has_car_source(state_, p.cid);
     const auto is_under_way = [this](const deal& x) {
       const bool is_recent = now_ - x.created_at < 2 * policy_.deals.start_delay;
       return awaits_bytes(x) || (is_good(x.state) && is_recent && x.checked_at == no_epoch);
     };
-    if (lacks_deals && is_blocked(p, now_))
+    if (ends_unpaid || (lacks_deals && is_blocked(p, now_)))
       found_.outlook.blocked += is_upkeep ? size : 0;
     else if (lacks_deals || std::ranges::any_of(deals, is_under_way))
       (is_upkeep ? found_.outlook.fetched : found_.outlook.leaving) += size;

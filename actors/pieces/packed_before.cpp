@@ -1,9 +1,9 @@
 #include "actors/pieces/packed_before.hpp"
 
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 
 #include <algorithm>
@@ -50,15 +50,15 @@ result<piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
   WEIR_TRY(const auto found, state_.get<piece>(id));
   const auto& p = found.value;
   WEIR_TRY(auto deals, deals_of_piece(state_, id));
-  std::erase_if(deals, [&](const deal& d) { // the warm copies of a retired piece are about to be removed
-    return d.end - deal_policy{}.renew_before <= now_ || (d.is_warm() && p.state == piece_state::retired);
-  });
+  if (p.state == piece_state::retired) // its warm copies are about to be removed
+    std::erase_if(deals, std::mem_fn(&deal::is_warm));
   const bool is_whole =
       p.local && p.problem.code != errc::corrupt && shelf_.has_whole(p) && shelf_.known_good(id).value_or(true);
-  return &pieces_.emplace(id, known_piece{p, is_whole, tally(deals_for({}, deals)).active}).first->second;
+  return &pieces_.emplace(id, known_piece{p, is_whole, repair::count_copies(deals_for({}, deals), now_)}).first->second;
 }
 
-/// Providers have enough copies, or can download the local file. Without that file the content keeps its own blocks.
+/// The piece has enough readable copies, or gets them from its local file. Without that file the content keeps its own
+/// blocks.
 result<bool> piece_dedup::can_take(const cid& id, const content& c) {
   WEIR_TRY(auto* known, examine(id));
   const auto& p = known->record;
@@ -70,7 +70,8 @@ result<bool> piece_dedup::can_take(const cid& id, const content& c) {
     if (!known->is_whole)
       return false;
   }
-  return (p.local && p.state != piece_state::retired && costs_no_more(c, p)) || known->lasting_copies >= c.copies;
+  const bool is_repaired = p.local && p.state != piece_state::retired && !known->copies.is_stuck;
+  return known->copies.readable >= c.copies || (is_repaired && costs_no_more(c, p));
 }
 
 /// Empty unless all pieces of the twin can take the content.

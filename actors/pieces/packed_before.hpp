@@ -4,6 +4,7 @@
 // that have their deals, or are here and get them, is placed there once more
 // instead of being packed anew. Part of the piece builder.
 #include "actors/holdings/pieces/shelf.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "messages/actors/pieces.hpp"
 
 #include <map>
@@ -25,7 +26,7 @@ private:
   struct known_piece {
     piece record;
     bool is_whole = false;
-    std::uint32_t lasting_copies = 0;
+    repair::copy_census copies;
     bool was_read = false;
   };
 

@@ -1,5 +1,6 @@
 #include "actors/providers/provider_service.hpp"
 
+#include "actors/model/checks/copy_health.hpp"
 #include "actors/model/providers/approval.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -42,7 +43,13 @@ task<provider_view> commit_provider_country(const request_context& c, const set_
 }
 
 task<nothing> commit_padding_approval(const request_context& c, const approve_padding& q) {
-  auto committed = c.commit([id = q.piece](const records::reader& newest) { return approve_piece(newest, id); });
+  auto committed = c.commit(
+      [id = q.piece, now = c.env().clock->now()](const records::reader& newest) -> result<transaction_builder> {
+        WEIR_TRY(auto t, approve_piece(newest, id));
+        if (!t.empty())
+          return t;
+        return approve_replacements(newest, id, now);
+      });
   return then_crash_point("provider.approved", std::move(committed));
 }
 

@@ -5,7 +5,7 @@
 #include "actors/folder_sync/folder_planner.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
-#include "actors/model/verdict/verdict.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/queue/disk_waiter.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
@@ -72,10 +72,11 @@ private:
     };
     const auto mode = collections::mode_of(entry.headers);
     WEIR_TRY(const auto target, state->find<content>(entry.content));
-    return std::optional{folder_sync::stored_file{
-        entry.size, header("x-amz-meta-mtime"), header(folder_sync::change_stamp_header),
-        header(extra_attributes_header), entry.cid.text(), entry.etag, header("content-type"), mode.permissions,
-        mode.symlink, target && verdict_of(target->value) == data_verdict::lost}};
+    WEIR_TRY(const bool needs_source, target ? repair::needs_source(*state, target->value) : result<bool>{false});
+    return std::optional{
+        folder_sync::stored_file{entry.size, header("x-amz-meta-mtime"), header(folder_sync::change_stamp_header),
+                                 header(extra_attributes_header), entry.cid.text(), entry.etag, header("content-type"),
+                                 mode.permissions, mode.symlink, needs_source}};
   }
 
   result<std::string> next_path(const std::string& prefix, const std::string& after) const override {

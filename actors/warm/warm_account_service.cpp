@@ -15,7 +15,6 @@ namespace weir::warm {
 namespace {
 
 constexpr const char* account_item = "account";
-constexpr const char* providers_item = "providers";
 /// A plan that lacks funds or providers reads them again if they are older than this.
 constexpr epoch_delta fresh_reading = 10;
 constexpr std::size_t pings_at_once = 16;

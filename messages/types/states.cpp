@@ -44,6 +44,7 @@ constexpr std::array content_table{
     transition<cs>{cs::degraded, cs::active},   transition<cs>{cs::degraded, cs::removed},
     transition<cs>{cs::failed, cs::stored},     transition<cs>{cs::failed, cs::removed},
     transition<cs>{cs::failed, cs::degraded}, // providers keep it after all
+    transition<cs>{cs::failed, cs::packed},   // providers no longer refuse it, or its bytes are back
 };
 
 constexpr std::array bucket_table{transition<bs>{bs::init, bs::complete}};

@@ -151,8 +151,9 @@ def no_provider_takes_it_for_months(rig: Rig) -> Steps:
     rig.set_providers(max_piece="256")
     content = rig.add("ledger")
     eventually(lambda: rig.content(content)["failingSince"] > 0 or rig.advance(20), "the refusals")
-    yield lambda: rig.advance(30 * DAY)
-    rig.weir("rm", content["id"])
+    yield lambda: rig.advance(3 * DAY)
+    rig.set_providers(max_piece=str(1 << 30))
+    yield lambda: rig.advance(300)
 
 
 @row("copy-unhealthy", "warning")
@@ -165,6 +166,20 @@ def two_faulty_sectors(rig: Rig) -> Steps:
     yield lambda: rig.advance(20)
     rig.set_providers(providers, faulty="")
     yield lambda: rig.advance(DAY)
+
+
+@row("copy-unhealthy", "serious")
+def two_rounds_of_replacements_are_unreadable(rig: Rig) -> Steps:
+    rig.start()
+    content = rig.add_safe("film")
+    rig.set_providers(unsealed="off")
+    rig.until(lambda: "copy-unhealthy:stopped" in rig.conditions(), "the end of the replacements", DAY)
+    yield
+    deals = [deal["provider"] for deal in rig.content(content)["deals"] if deal["state"] == "active"]
+    check(len(deals) == 3, f"{deals}")
+    rig.set_providers([each["id"] for each in rig.cluster.control.get("/devnet/providers") if each["id"] not in deals], unsealed="on")
+    rig.weir(*re.search("`weir (piece approve .*)`", rig.conditions()["copy-unhealthy:stopped"]["problem"]["message"])[1].split())
+    rig.until(lambda: rig.content(content)["verdict"] == "safe", "the third replacement")
 
 
 @row("config-unmet", "warning")

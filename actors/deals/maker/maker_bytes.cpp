@@ -5,6 +5,7 @@
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
@@ -22,8 +23,16 @@ deal_urgency urgency_of(const target_plan& p) {
 } // namespace
 
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
-/// before the next provider is sent to it.
+/// before the next provider is sent to it. A download that failed on known damage is no fault of its provider either.
 void deal_maker::doubt_file(const deal& x) {
+  if (has_failed_by_damage(x, parts.shelf->damaged_at(x.piece))) {
+    auto excused = commit(
+        [this, id = x.uuid](const records::reader& newest) { return excuse_download(newest, id, current_epoch()); });
+    return run_detached(x.piece.text(), std::move(excused).map([this, id = x.piece](nothing) {
+      mark_piece(id);
+      return nothing{};
+    }));
+  }
   bool told = x.state == deal_state::failed && finds_other_bytes(x.problem.message);
   if (!told || !doubted.insert(x.uuid).second)
     return;
@@ -47,9 +56,10 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
     if (outcome || !is_hosted_here(p))
       co_return outcome;
   }
-  if (can_be_pulled(p))
+  const bool fetches_back = repair::needs_fetching_back(*newest(), p.what, p.present, current_epoch());
+  if (!fetches_back && can_be_pulled(p))
     co_return early_outcome{};
-  if (!is_ready && (p.plan.wanted > 0 || std::ranges::any_of(p.present, awaits_bytes))) {
+  if (!is_ready && (p.plan.wanted > 0 || fetches_back || std::ranges::any_of(p.present, awaits_bytes))) {
     begin_restore(p);
     co_return early_outcome{plan_outcome::done()};
   }

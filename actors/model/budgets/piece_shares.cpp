@@ -1,6 +1,7 @@
 #include "actors/model/budgets/piece_shares.hpp"
 
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ result<std::optional<piece_shares>> piece_shares::of_single_owner(const records:
   bool is_single = true;
   WEIR_CHECK(records::each_set_of_piece(state, piece_id, [&](const records::content_set& set) -> result<bool> {
     const auto& c = set.sample;
-    const bool live = c.state <= content_state::degraded;
+    const bool live = repair::is_wanted(c);
     if (c.terms.own || (!live && !with_removed))
       return true;
     WEIR_TRY(const auto places, places_of(state, c.id));
@@ -44,7 +45,7 @@ result<piece_shares> piece_shares::load(const records::reader& state, const cid&
     if (!found || (own.value.empty() && found->value.terms.own))
       continue;
     const auto& c = found->value;
-    const bool live = c.state <= content_state::degraded;
+    const bool live = repair::is_wanted(c);
     if (!live && !with_removed)
       continue;
     WEIR_TRY(const auto place, state.get<placement>({id, part}));

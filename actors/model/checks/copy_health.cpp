@@ -1,6 +1,7 @@
 #include "actors/model/checks/copy_health.hpp"
 
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -17,10 +18,6 @@ using records::fact;
 
 namespace {
 
-/// The most that the time between two failed checks adds to a series, so that a node that was down does not take two
-/// failures for a week of them.
-constexpr epoch_delta max_counted_gap = 3 * epochs_per_day;
-
 std::string days_text(epoch_delta epochs) {
   return std::to_string(epochs / epochs_per_day) + " days";
 }
@@ -36,7 +33,7 @@ void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoc
   } else if (d.check_failing_since == no_epoch) {
     d.check_failing_since = now;
   } else if (others_answered) {
-    d.check_failed_for += std::clamp<epoch_delta>(now - d.checked_at, 0, max_counted_gap);
+    d.check_failed_for += std::clamp<epoch_delta>(now - d.checked_at, 0, repair::max_counted_gap);
   }
   if (now != no_epoch || outcome.any()) // a pass before the first head has no date, so the earlier one stands
     d.checked_at = now;
@@ -50,6 +47,7 @@ struct health_update {
   const copy_check_options& options;
   std::vector<deal> deals;
   transaction_builder made;
+  bool is_approved = false; ///< the operator has asked for another round of replacements
 
   const check_result* result_of(const deal& d) const {
     auto found = round.results.find(d.uuid);
@@ -64,15 +62,9 @@ struct health_update {
 
   /// Tells a provider's failure from an outage of this node.
   bool others_answered(const deal& failed) const {
-    bool alone = true;
-    for (const auto& d : deals) {
-      if (d.state != deal_state::active || d.provider == failed.provider)
-        continue;
-      if (passed_recently(d))
-        return true;
-      alone = false;
-    }
-    return alone && round.others_answered;
+    return round.others_answered || std::ranges::any_of(deals, [&](const deal& d) {
+             return d.state == deal_state::active && d.provider != failed.provider && passed_recently(d);
+           });
   }
 
   status update_provider(const address& id, bool passed) {
@@ -136,9 +128,12 @@ struct health_update {
     return {};
   }
 
-  bool replaced_recently() const {
+  /// A round replaces one copy, or all that are due if none can be read.
+  bool replaced_recently(const std::vector<deal>& of_target) const {
+    const bool replaces_all = repair::count_copies(of_target, round.now).readable == 0;
     return std::ranges::any_of(deals, [&](const deal& d) {
-      return d.written_off_at != no_epoch && round.now - d.written_off_at < options.replacement_gap;
+      return d.written_off_at != no_epoch && round.now - d.written_off_at < options.replacement_gap
+             && !(replaces_all && d.written_off_at == round.now);
     });
   }
 
@@ -159,27 +154,40 @@ struct health_update {
     return {};
   }
 
-  /// Writes the deal off if the rules allow it. Returns the sentence that says what was decided.
-  std::string decide(deal& d) {
-    if (!d.written_off && !d.replaceable)
-      return "The deal was imported or made before Weir checked copies, so it is not replaced automatically.";
-    if (!d.written_off && !d.keep_unsealed)
-      return "The deal is sealed-only, so it is not replaced automatically.";
-    if (!d.written_off && d.same_operator_as.empty()) {
-      if (!fails_for_long(d) && !faulty_for_long(d))
-        return "It is not replaced yet, because no other provider answered for part of that time.";
-      if (replaced_recently() && !(d.is_warm() && faulty_for_long(d)))
-        return "It is not replaced yet, because another copy of the piece was replaced in the last "
-               + days_text(options.replacement_gap) + ".";
-      d.written_off_at = round.now;
-    }
-    d.written_off = true;
-    return "The deal no longer counts as a copy.";
+  /// Why the defect buys no replacement now. Its code is set if a person has to decide.
+  problem obstacle_to_replacing(const deal& d) const {
+    if (!d.replaceable)
+      return {errc::none, "The deal was imported or made before Weir checked copies, so it is not replaced "
+                          "automatically."};
+    if (!d.keep_unsealed)
+      return {errc::none, "The deal is sealed-only, so it is not replaced automatically."};
+    if (!d.same_operator_as.empty() || is_approved)
+      return {};
+    if (!fails_for_long(d) && !faulty_for_long(d))
+      return {errc::none, "It is not replaced yet, because no other provider answered for part of that time."};
+    const auto of_target = deals_for(d.content, deals);
+    if (repair::are_replacements_futile(of_target))
+      return {errc::needs_approval, "Two rounds of replacements could not be read back either, so no more are bought. "
+                                    "To buy another round, run `weir piece approve "
+                                        + d.piece.text() + "`."};
+    if (replaced_recently(of_target) && !(d.is_warm() && faulty_for_long(d)))
+      return {errc::none, "It is not replaced yet, because another copy of the piece was replaced in the last "
+                              + days_text(options.replacement_gap) + "."};
+    return {};
   }
 
-  void evaluate(deal& d) {
+  /// Writes the deal off if the rules allow it. Returns the alert, which says what was decided.
+  problem decide(deal& d, const problem& defect) const {
+    if (const auto obstacle = d.written_off ? problem{} : obstacle_to_replacing(d); !obstacle.message.empty())
+      return {obstacle.any() ? obstacle.code : defect.code, defect.message + " " + obstacle.message};
+    if (!std::exchange(d.written_off, true) && d.same_operator_as.empty())
+      d.written_off_at = round.now;
+    return {defect.code, defect.message + " The deal no longer counts as a copy."};
+  }
+
+  void evaluate(deal& d) const {
     if (auto defect = defect_of(d); defect.any()) {
-      d.alert = {defect.code, defect.message + " " + decide(d)};
+      d.alert = decide(d, defect);
     } else if (!d.written_off || (!d.check_problem.any() && d.faulty_since == no_epoch)) {
       d.alert = {};
       d.written_off = false;
@@ -268,8 +276,24 @@ result<transaction_builder> record_checks(const records::reader& state, const ch
   return std::move(update.made);
 }
 
+result<transaction_builder> approve_replacements(const records::reader& state, const cid& piece_id, epoch now) {
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  check_round round{piece_id, {}, now};
+  for (const auto& d : deals) // the node may not have seen a head yet
+    round.now = std::max(round.now, d.checked_at);
+  const copy_check_options options;
+  health_update update{state, round, options, std::move(deals), {}, true};
+  for (auto& d : update.deals) {
+    if (d.state != deal_state::active || d.alert.code != errc::needs_approval)
+      continue;
+    update.evaluate(d);
+    WEIR_CHECK(update.write(d));
+  }
+  return std::move(update.made);
+}
+
 bool is_decided(const deal& d) {
-  return d.alert.any() && (d.written_off || !d.replaceable || !d.keep_unsealed);
+  return d.alert.any() && (d.written_off || !d.replaceable || !d.keep_unsealed || d.alert.code == errc::needs_approval);
 }
 
 epoch next_check_at(const deal& d, const copy_check_options& options) {

@@ -22,7 +22,7 @@ struct check_round {
   cid piece;
   check_results results;
   epoch now = no_epoch;
-  /// Another provider passed a check of any piece recently. Used for a piece that has only one provider.
+  /// A provider without a copy of the piece has just answered, so a failure is not that of this node's link.
   bool others_answered = false;
 };
 
@@ -37,7 +37,10 @@ result<std::vector<deal>> active_deals_of(const records::reader& state, const ci
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options);
 
-/// Whether further failed checks can change nothing: the alert is raised, and the deal is written off or never will be.
+/// Writes off the copies whose replacement has stopped, which buys one more round. Empty if there are none.
+result<transaction_builder> approve_replacements(const records::reader& state, const cid& piece_id, epoch now);
+
+/// Whether further failed checks can change nothing: the alert is raised, and no check would write the deal off.
 bool is_decided(const deal& d);
 
 /// The epoch from which the deal needs another retrieval check; no_epoch if it has never had one.

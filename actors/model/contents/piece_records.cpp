@@ -21,7 +21,9 @@ status record_piece(const records::reader& state, const piece& made, transaction
   const bool retired = again.state == piece_state::retired;
   if (retired || again.copies == 0)
     again.providers = made.providers;
-  again.local = again.local || made.local; // not where only more contents are placed in it
+  again.local = again.local || made.local;               // not where only more contents are placed in it
+  if (made.local && again.problem.code == errc::corrupt) // the damaged file was written again
+    again.problem = made.problem;
   again.copies = retired ? made.copies : std::max(again.copies, made.copies);
   again.awaits_approval = made.awaits_approval && (retired || again.awaits_approval);
   if (retired)

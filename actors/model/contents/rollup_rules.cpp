@@ -1,5 +1,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 
+#include "actors/model/deals/repair_rule.hpp"
+
 #include <algorithm>
 #include <array>
 #include <map>
@@ -75,31 +77,23 @@ piece_state station(piece_state now, std::uint32_t copies, const deal_tally& dea
   return now == piece_state::built ? piece_state::built : piece_state::degraded;
 }
 
-namespace {
-
-bool lives(const content& c) {
-  return c.state != content_state::removed && c.state != content_state::failed;
-}
-
-} // namespace
-
 std::uint32_t promised_copies(std::span<const content> contents) {
   std::uint32_t most = 0;
   for (auto& c : contents)
-    if (lives(c) && !c.terms.own)
+    if (repair::is_wanted(c) && !c.terms.own)
       most = std::max(most, c.copies);
   return most;
 }
 
 bool is_needed(std::span<const content> contents) {
-  return std::any_of(contents.begin(), contents.end(), lives);
+  return std::any_of(contents.begin(), contents.end(), repair::is_wanted);
 }
 
 piece_state station(piece_state now, std::span<const content> contents) {
   if (now == piece_state::retired || !is_needed(contents))
     return piece_state::retired;
   bool placed = std::all_of(contents.begin(), contents.end(), [](const content& c) {
-    return !lives(c) || c.copies == 0 || c.state == content_state::active;
+    return !repair::is_wanted(c) || c.copies == 0 || c.state == content_state::active;
   });
   if (placed)
     return piece_state::placed;

@@ -1,6 +1,8 @@
 #include "actors/model/deals/plan.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/other_bytes.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -8,14 +10,6 @@
 #include <set>
 
 namespace weir {
-
-namespace {
-
-bool near_end(const deal& d, const deal_policy& policy, epoch now) {
-  return d.end - policy.renew_before <= now;
-}
-
-} // namespace
 
 namespace {
 
@@ -33,6 +27,8 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
       replaced.insert(d.replaces);
   std::set<address> lasting, failed, unusable;
   for (auto& d : deals) {
+    if (was_our_failure(d))
+      continue;
     if (!is_good(d.state)) {
       if (!p.round.empty() && d.round == p.round)
         failed.insert(d.provider);
@@ -42,10 +38,10 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
     }
     if (!admits(p.providers, d.provider)) // left from a removed content with the same bytes
       continue;
-    if (d.written_off)
-      unusable.insert(d.provider);
-    else if (!near_end(d, policy, now))
+    if (repair::is_lasting(d, policy.renew_before, now))
       lasting.insert(d.provider);
+    else if (d.written_off)
+      unusable.insert(d.provider);
     else if (!replaced.contains(d.uuid))
       plan.renew.push_back(d);
   }

@@ -6,6 +6,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {
@@ -14,10 +15,15 @@ using records::fact;
 
 namespace {
 
-/// A promise may be given up after months in which no provider took it. Where the money was missing none was asked.
+/// Whether a piece's problem is a failure, and not a wait for money, an approval or the network.
 bool is_refused(const problem& p) {
   return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
          && p.code != errc::over_budget && p.code != errc::no_network;
+}
+
+/// A content fails after months of this. With any other problem, such as a pause, no provider was tried.
+bool has_found_no_provider(const problem& p) {
+  return p.code == errc::no_providers || p.code == errc::too_large;
 }
 
 /// Its piece file is damaged, and no provider has the piece.
@@ -29,12 +35,12 @@ bool is_damaged(const content& c) {
 struct distinct_contents {
   void add(content c, std::uint64_t members) {
     count += static_cast<std::uint32_t>(members);
-    if (kinds.emplace(c.state, c.copies, c.terms.own).second)
+    if (kinds.emplace(c.state, c.copies, c.terms.own, repair::is_wanted(c)).second)
       one_of_each.push_back(std::move(c));
   }
 
   std::uint32_t count = 0;
-  std::set<std::tuple<content_state, std::uint32_t, bool>> kinds;
+  std::set<std::tuple<content_state, std::uint32_t, bool, bool>> kinds;
   std::vector<content> one_of_each;
 };
 
@@ -174,6 +180,18 @@ struct rolling {
     return c.terms.own ? loss(c, p, parts) : p.problem;
   }
 
+  /// Deals are still sought for a failed content that has its bytes. It is `packed` again once that has an effect.
+  status resume_if_taken(content& c, const piece& p) {
+    if (c.state != content_state::failed || !c.local || c.terms.own || p.state == piece_state::retired)
+      return {};
+    WEIR_TRY(const auto deals, tally_of(p.cid, {}));
+    if (deals.proposed > 0 || !has_found_no_provider(p.problem)) {
+      reach(c, content_state::packed, now, time);
+      c.failing_since = no_epoch;
+    }
+    return {};
+  }
+
   /// True when it changed.
   result<bool> move_set(const content_set& before, const piece& p, content& after) {
     WEIR_TRY(auto places, places_of(state, after.id));
@@ -189,7 +207,7 @@ struct rolling {
     if (s != after.state)
       reach(after, s, now, time);
     after.problem = problem_of(after, p, is_old, parts);
-    bool failing = !after.terms.own && (s == content_state::degraded || is_refused(after.problem));
+    bool failing = !after.terms.own && (s == content_state::degraded || has_found_no_provider(after.problem));
     after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
     WEIR_TRY(after.lost, is_lost(after, places));
     after.at_risk =
@@ -256,6 +274,7 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
     if (moved_sets >= limit || moved_contents >= records::max_contents_per_transaction)
       return false;
     auto value = set.sample;
+    WEIR_CHECK(r.resume_if_taken(value, p->value));
     if (value.state >= content_state::packed && value.state != content_state::removed
         && value.state != content_state::failed) {
       WEIR_TRY(const bool changed, r.move_set(set, p->value, value));

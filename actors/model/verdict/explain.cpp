@@ -4,6 +4,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/unpacked_contents.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/plain_copies.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
@@ -356,9 +357,9 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
   WEIR_TRY(auto places, places_of(state, id));
   WEIR_CHECK(explain_pieces(state, e, places, now));
   if (e.content.state == content_state::removed || e.content.state == content_state::failed) {
-    e.next = e.content.state == content_state::failed
-                 ? "Weir has stopped trying to make deals for the content. Add it again."
-                 : "";
+    e.next = e.content.state == content_state::removed     ? ""
+             : repair::has_failed_without_bytes(e.content) ? "Weir no longer has all of the content. Add it again."
+                                                           : "Weir keeps trying to make deals for the content.";
     e.next_at = no_epoch;
   }
   if (has_all_copies(e.content) && e.verdict != data_verdict::lost) {

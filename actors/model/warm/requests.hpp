@@ -13,6 +13,9 @@ inline constexpr service_id warm_accounts{"warm_account", actor_placement::leade
 
 namespace weir::warm {
 
+/// The item of the account's service whose pass pings all warm providers, and records which ones answer.
+inline constexpr const char* providers_item = "providers";
+
 struct copy_plan {
   selection_answer answer;
   std::vector<deal> intents; ///< one for each chosen provider

@@ -50,16 +50,17 @@ private:
 
   bool remember(const json::value& entry) {
     const auto& metadata = entry["metadata"];
-    const auto& file = remote_[entry["path"].text] = {entry["size"].u64().value_or(0),
-                                                      metadata["x-amz-meta-mtime"].text,
-                                                      metadata[weir::folder_sync::change_stamp_header].text,
-                                                      metadata[extra_attributes_header].text,
-                                                      entry["cid"].text,
-                                                      entry["etag"].text,
-                                                      metadata["content-type"].text,
-                                                      entry["mode"].u64(),
-                                                      entry["symlink"].boolean(),
-                                                      entry["verdict"].text == "lost"};
+    const auto& file =
+        remote_[entry["path"].text] = {entry["size"].u64().value_or(0),
+                                       metadata["x-amz-meta-mtime"].text,
+                                       metadata[weir::folder_sync::change_stamp_header].text,
+                                       metadata[extra_attributes_header].text,
+                                       entry["cid"].text,
+                                       entry["etag"].text,
+                                       metadata["content-type"].text,
+                                       entry["mode"].u64(),
+                                       entry["symlink"].boolean(),
+                                       entry["needsSource"].boolean() || entry["verdict"].text == "lost"};
     if (file.size > 0 && !file.is_link && !file.is_lost && target_.has_modes && !c_.given().has("encrypt"))
       by_size_and_time_[{file.size, file.mtime}] = entry["path"].text;
     return true;

@@ -2,6 +2,7 @@
 
 #include "actors/maintenance/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "storage/records/set_counts.hpp"
 
 #include <algorithm>
@@ -84,6 +85,7 @@ result<collection_entry_view> assessed_version(const records::reader& state, ass
   WEIR_TRY(const auto safety, judge(record));
   show_verdict(safety, view);
   view.offloaded = !record.local;
+  WEIR_TRY(view.needs_source, repair::needs_source(state, record));
   return view;
 }
 

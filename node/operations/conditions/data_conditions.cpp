@@ -45,6 +45,13 @@ condition classify_cause(attention_item cause, const summary_view& summary) {
   using enum condition_code;
   if (cause.kind == "chain" || cause.kind == "seed")
     return condition::of(cause.kind == "chain" ? deals_not_followed : seed_unreadable, cause);
+  if (cause.kind == "deal" && cause.problem.code == errc::needs_approval) {
+    auto made = condition::of(copy_unhealthy, std::move(cause), "stopped");
+    made.severity = severity::serious;
+    made.remedy = "Check that this node can download from providers (`weir doctor`). Then buy another round with the "
+                  "`weir piece approve` that the message names.";
+    return made;
+  }
   if (cause.kind == "deal")
     return condition::of(copy_unhealthy, std::move(cause));
   if (cause.kind == "config") {

@@ -129,7 +129,7 @@ operations table() {
       define<get>("pieces.get", "GET /pieces/{cid}", allow::reader,
                   "Show a piece with its deals, contents and provider selection."),
       define<approve>("pieces.approve", "POST /pieces/{cid}/approve", allow::admin,
-                      "Approve deals for a piece that is mostly padding."),
+                      "Approve deals for a piece that is mostly padding, or whose replacements have stopped."),
   };
 }
 

@@ -1,5 +1,6 @@
 #include "node/operations/summary/tally.hpp"
 
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"
@@ -39,7 +40,7 @@ std::string advice(const content& c) {
   case errc::no_network:
     return "start the node with --devnet or --chain";
   default:
-    return c.state == content_state::failed ? "add it again" : "explain";
+    return repair::has_failed_without_bytes(c) ? "add it again" : "explain";
   }
 }
 

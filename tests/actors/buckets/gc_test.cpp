@@ -31,6 +31,10 @@ struct collector : domain_fixture {
     live(3);
     return p;
   }
+  void switch_providers(bool is_on) {
+    for (auto& [id, p] : providers->all)
+      p.offline = !is_on;
+  }
   void pass_days(int days) {
     for (int i = 0; i < days; ++i)
       pass(epochs_per_day);
@@ -86,6 +90,57 @@ TEST_F(collector, the_last_copy_stays_when_nobody_ever_took_it) {
   restart();
   EXPECT_TRUE(fs::exists(only_file()));
   EXPECT_EQ(*read_all(c.id, read_from::local), data);
+}
+
+TEST_F(collector, time_in_which_the_node_was_off_does_not_count) {
+  switch_providers(false);
+  auto c = upload("waiting", random_bytes(100'000));
+  ASSERT_TRUE(close_global());
+  pass_days(2);
+  ASSERT_NE(get<content>(c.id).failing_since, no_epoch);
+  fell();
+  chain->head = chain->head + 100 * epochs_per_day;
+  start();
+  pass_days(80);
+  pass(100 * epochs_per_day); // as after a suspend
+  EXPECT_EQ(get<content>(c.id).state, content_state::packed);
+  pass_days(10);
+  EXPECT_EQ(get<content>(c.id).state, content_state::failed);
+}
+
+TEST_F(collector, a_failed_content_gets_its_copies_when_providers_are_back) {
+  switch_providers(false);
+  auto c = upload("late", random_bytes(100'000));
+  ASSERT_TRUE(close_global());
+  pass_days(96);
+  ASSERT_EQ(get<content>(c.id).state, content_state::failed);
+  fell();
+  const auto before = *records->snapshot()->get<piece>(all<piece>().at(0).cid);
+  auto retired = before.value; // as older versions left it
+  retired.state = piece_state::retired;
+  ASSERT_TRUE(records->commit(transaction_builder{}.update(before, retired).take(), unix_ms{wall}));
+  start();
+  pass_days(2);
+  EXPECT_EQ(get<content>(c.id).state, content_state::failed);
+  switch_providers(true);
+  recover();
+  EXPECT_EQ(get<content>(c.id).state, content_state::active);
+  EXPECT_EQ(events(event_kind::content_failed).size(), 1u);
+}
+
+TEST_F(collector, a_lost_content_joins_the_piece_that_has_its_bytes) {
+  auto lost = place(random_bytes(100'000)); // as a recovery leaves a duplicate that was not packed yet
+  lost.id = content_id{"lost"};
+  lost.state = content_state::failed;
+  lost.local = false;
+  lost.lost = true;
+  fell();
+  ASSERT_TRUE(records->commit(transaction_builder{}.create(lost).take(), unix_ms{wall}));
+  start();
+  pass_days(1);
+  EXPECT_EQ(get<content>(lost.id).state, content_state::active);
+  EXPECT_FALSE(get<content>(lost.id).lost);
+  EXPECT_EQ(all<deal>().size(), 6u);
 }
 
 /// As older versions left it: given up and dropped here, while five providers have it.

@@ -147,11 +147,14 @@ TEST_F(copy_checks, copies_that_are_written_off_are_checked_weekly_and_can_recov
 
 TEST_F(copy_checks, an_outage_of_our_own_buys_nothing_and_blames_no_provider) {
   place();
-  hide(0, 6);
+  for (auto& [id, p] : providers->all)
+    p.offline = true;
   days(10);
   EXPECT_EQ(events(event_kind::deal_unhealthy).size(), 6u);
   EXPECT_EQ(get<provider>(nth(0).provider).checks_failing_since, no_epoch);
-  hide(1, 6, false);
+  for (auto& [id, p] : providers->all)
+    p.offline = false;
+  hide(0, 1);
   days(2);
   EXPECT_EQ(all<deal>().size(), 6u) << "only two days count";
 }

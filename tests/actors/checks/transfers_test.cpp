@@ -1,6 +1,8 @@
 // Transfers to providers: counted for each token, given up when they stand still, limited by the rate.
 #include "tests/actors/deals/promise_fixture.hpp"
 
+#include <fstream>
+
 namespace weir::test {
 namespace {
 
@@ -46,6 +48,25 @@ TEST_F(transfers, a_download_that_stands_still_for_an_hour_goes_to_another_provi
   EXPECT_NE(nth(6).provider, nth(0).provider);
   EXPECT_EQ(nth(1).state, deal_state::proposed) << "it has the piece and may publish";
   EXPECT_EQ(nth(1).bytes_served, size());
+}
+
+TEST_F(transfers, a_provider_whose_download_failed_on_our_damaged_file_gets_the_piece_again) {
+  options.transfers = {};
+  options.deals.start_delay = 3 * epochs_per_day;
+  packed(6);
+  settle();
+  slash_one();
+  pass(epochs_per_day);
+  live(3);
+  const auto repair = first(deal_state::proposed);
+  ASSERT_FALSE(repair.uuid.value.empty());
+  download(repair, 0, 1000);
+  const auto file = connect(repair);
+  std::fstream{file->path, std::ios::in | std::ios::out | std::ios::binary}.seekp(2000).write("damage", 6);
+  file->report(1000, 0, true); // a read has failed
+  live(135);
+  ASSERT_EQ(get<deal>(repair.uuid).state, deal_state::failed);
+  EXPECT_EQ(first(deal_state::proposed).provider, repair.provider);
 }
 
 TEST_F(transfers, the_last_of_five_parallel_ranges_is_no_delivery) {

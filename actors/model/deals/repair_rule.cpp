@@ -1,0 +1,119 @@
+#include "actors/model/deals/repair_rule.hpp"
+
+#include "actors/model/checks/options.hpp"
+#include "actors/model/datasets/source_failures.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/verdict/verdict.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace weir::repair {
+
+namespace {
+
+constexpr epoch_delta unreadable_after = copy_check_options{}.replace_after;
+constexpr unsigned max_futile_rounds = 2;
+
+bool is_exempt_from_repair(const deal& d) {
+  return !d.replaceable || !d.keep_unsealed;
+}
+
+/// A first failure is no evidence yet: it is often transient, and may be this node's.
+bool is_failing_copy(const deal& d) {
+  return d.check_failed_for > 0 || d.faulty_since != no_epoch;
+}
+
+bool may_return_bytes(const deal& d) {
+  return is_good(d.state) && (is_exempt_from_repair(d) || d.check_failed_for < unreadable_after);
+}
+
+epoch first_active_at(const deal& d) {
+  const auto found = std::ranges::find(d.life, static_cast<std::uint8_t>(deal_state::active), &moment::state);
+  return found == d.life.end() ? no_epoch : found->at;
+}
+
+} // namespace
+
+bool is_lasting(const deal& d, epoch_delta renew_before, epoch now) {
+  return is_good(d.state) && !d.written_off && d.end - renew_before > now;
+}
+
+copy_census count_copies(std::span<const deal> deals, epoch now) {
+  copy_census found;
+  std::set<address> readable;
+  for (const auto& d : deals) {
+    if (d.state != deal_state::active)
+      continue;
+    found.is_unpaid = found.is_unpaid || d.warm.unpaid;
+    if (!is_lasting(d, deal_policy{}.renew_before, now))
+      continue;
+    if (is_failing_copy(d))
+      found.is_stuck = found.is_stuck || is_exempt_from_repair(d) || d.alert.code == errc::needs_approval;
+    else if (!d.warm.unpaid)
+      readable.insert(d.provider);
+  }
+  found.readable = static_cast<std::uint32_t>(readable.size());
+  return found;
+}
+
+/// A round begins with a write-off, and has the deals that were made until the next one. A copy was never read back if
+/// it has been failing since its first week.
+bool are_replacements_futile(std::span<const deal> deals) {
+  std::set<epoch> starts;
+  for (const auto& d : deals)
+    if (d.written_off_at != no_epoch)
+      starts.insert(d.written_off_at);
+  std::map<epoch, bool, std::greater<>> was_read_back; // by round, the newest first
+  for (const auto& d : deals) {
+    const auto next_start = starts.upper_bound(d.created_at);
+    const auto active_at = first_active_at(d);
+    if (next_start != starts.begin() && active_at != no_epoch)
+      was_read_back[*std::prev(next_start)] |=
+          d.check_failed_for == 0 || d.check_failing_since - active_at >= unreadable_after;
+  }
+  const auto last_success = std::ranges::find_if(was_read_back, [](const auto& round) { return round.second; });
+  return std::distance(was_read_back.begin(), last_success) >= max_futile_rounds;
+}
+
+result<bool> has_no_source(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  return std::ranges::none_of(deals, may_return_bytes);
+}
+
+result<bool> is_out_of_reach(const records::reader& state, const content_places& places, const std::set<cid>& built) {
+  const auto is_missing = [&](const cid& id) -> result<bool> {
+    WEIR_TRY(const auto p, state.get<piece>(id));
+    const bool is_here = built.contains(id) || (p.value.local && p.value.problem.code != errc::corrupt);
+    return is_here ? result<bool>{false} : has_no_source(state, id);
+  };
+  for (const auto& at : places.parts) {
+    WEIR_TRY(const bool lacks_part, is_missing(at.piece));
+    if (lacks_part)
+      return places.old ? is_missing(places.old->piece) : result<bool>{true};
+  }
+  return false;
+}
+
+bool has_failed_without_bytes(const content& c) {
+  return c.state == content_state::failed
+         && (!c.local || c.problem.code == errc::corrupt || c.problem.code == errc::not_found);
+}
+
+result<bool> needs_source(const records::reader& state, const content& c) {
+  const auto verdict = verdict_of(c);
+  if (verdict == data_verdict::lost || has_failed_without_bytes(c))
+    return true;
+  const bool is_here = c.local && c.problem.code != errc::corrupt;
+  if (is_here || c.terms.own || verdict == data_verdict::safe || verdict == data_verdict::unprotected)
+    return false;
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  return is_out_of_reach(state, places);
+}
+
+bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {
+  return !p.local && p.state != piece_state::retired && count_copies(deals, now).ends_unpaid()
+         && !datasets::has_working_source(state, p.cid);
+}
+
+} // namespace weir::repair

@@ -1,0 +1,112 @@
+// Bytes whose providers stop serving them get readable copies again, from any source that has them.
+#include "actors/model/deals/repair_rule.hpp"
+#include "tests/actors/support/domain_fixture.hpp"
+
+namespace weir::test {
+namespace {
+
+struct unreadable_copies : domain_fixture {
+  bytes data = random_bytes(100'000);
+  content kept;
+
+  /// A piece of two contents, with two copies.
+  void SetUp() override {
+    options.checks.scheduled = true;
+    add_providers(10);
+    start();
+    upload("neighbour", random_bytes(50'000), {}, 2);
+    kept = store("kept", data);
+  }
+  content store(const std::string& name, const bytes& file) {
+    auto c = upload(name, file, {}, 2);
+    EXPECT_TRUE(close_global());
+    settle();
+    return c;
+  }
+  void days(int count) {
+    for (int i = 0; i < count; ++i) {
+      pass(epochs_per_day);
+      settle();
+    }
+  }
+  void hide_at_holders() {
+    for (const auto& d : all<deal>())
+      providers->all.at(d.provider).hides = true;
+  }
+  void offload_all() {
+    for (const auto& c : all<content>())
+      ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c.id}));
+    ASSERT_FALSE(all<piece>().at(0).local);
+  }
+  bool is_safe(const content& c) const {
+    const auto now = get<content>(c.id);
+    return now.state == content_state::active && !now.at_risk;
+  }
+  bool needs_source(const content& c) const { return *repair::needs_source(*records->snapshot(), get<content>(c.id)); }
+};
+
+TEST_F(unreadable_copies, are_replaced_in_one_round_when_no_holder_serves) {
+  hide_at_holders();
+  days(6);
+  EXPECT_EQ(all<deal>().size(), 2u);
+  days(3);
+  EXPECT_EQ(all<deal>().size(), 4u);
+  EXPECT_TRUE(is_safe(kept));
+  EXPECT_TRUE(is_safe(store("new", random_bytes(100'000)))) << "new data avoids the providers that serve nothing";
+}
+
+TEST_F(unreadable_copies, are_replaced_twice_if_no_replacement_can_be_read) {
+  for (auto& [id, p] : providers->all)
+    p.hides = true;
+  days(30);
+  EXPECT_EQ(all<deal>().size(), 4u);
+  days(70);
+  EXPECT_EQ(all<deal>().size(), 6u);
+  EXPECT_EQ(all<deal>().back().alert.code, errc::needs_approval);
+}
+
+TEST_F(unreadable_copies, are_replaced_again_and_again_if_the_replacements_have_served) {
+  for (int round = 0; round < 3; ++round) {
+    hide_at_holders();
+    days(35);
+  }
+  EXPECT_EQ(all<deal>().size(), 8u);
+  EXPECT_TRUE(is_safe(kept));
+}
+
+TEST_F(unreadable_copies, are_not_joined_by_a_new_upload_which_heals_the_old_one) {
+  offload_all();
+  hide_at_holders();
+  days(3);
+  EXPECT_FALSE(needs_source(kept));
+  days(6);
+  EXPECT_TRUE(needs_source(kept));
+  EXPECT_TRUE(is_safe(store("again", data)));
+  EXPECT_TRUE(is_safe(kept));
+  EXPECT_FALSE(needs_source(kept));
+}
+
+TEST_F(unreadable_copies, are_left_by_a_duplicate_that_has_its_own_blocks) {
+  offload_all();
+  const auto duplicate = store("duplicate", data);
+  ASSERT_EQ(all<piece>().size(), 1u);
+  hide_at_holders();
+  days(14);
+  EXPECT_TRUE(is_safe(duplicate));
+  EXPECT_TRUE(is_safe(kept));
+  EXPECT_EQ(*read_all(kept.id, read_from::provider), data);
+}
+
+TEST_F(unreadable_copies, are_trusted_during_an_outage_of_our_own) {
+  offload_all();
+  for (auto& [id, p] : providers->all)
+    p.offline = true;
+  days(20);
+  EXPECT_FALSE(needs_source(kept));
+  store("duplicate", data);
+  EXPECT_EQ(all<piece>().size(), 1u);
+  EXPECT_EQ(all<deal>().size(), 2u);
+}
+
+} // namespace
+} // namespace weir::test
