@@ -41,6 +41,7 @@
 #include "actors/deals/rollup.hpp"
 #include "actors/local_store/local_store.hpp"
 #include "actors/maintenance/disk_service.hpp"
+#include "actors/maintenance/move_completion.hpp"
 #include "actors/maintenance/regrouper.hpp"
 
 // Collections
@@ -119,6 +120,7 @@ WEIR_SERVICE(deal_tracker,   makes_deals(),
 // Stored contents
 WEIR_SERVICE(rollup,       options.core, make_rollup())
 WEIR_SERVICE(regrouper,    options.core, make_regrouper())
+WEIR_SERVICE(move_completion, makes_deals(), make_move_completion())
 WEIR_SERVICE(local_copies, options.api,
              make_local_copy_service(shelf, can_fetch(), {require_credential}))
 

@@ -6,6 +6,7 @@
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/pieces/repacker.hpp"
 #include "storage/records/group_tables.hpp"
 
@@ -171,7 +172,7 @@ result<std::set<cid>> completion_steps::record_pieces(const records::reader& sta
   for (const auto& p : built_.pieces)
     if (std::erase(changed.pieces, p.cid) > 0)
       needed.insert(p.cid);
-  piece_replacement replacement{state, built_, t};
+  piece_move move{state, t};
   std::vector<cid> joined;
   if (is_last()) {
     std::ranges::set_difference(sources_, needed, std::back_inserter(joined));
@@ -180,9 +181,12 @@ result<std::set<cid>> completion_steps::record_pieces(const records::reader& sta
   }
   for (const auto& id : joined) {
     WEIR_TRY(const auto p, state.get<piece>(id));
-    if (p.value.awaits_approval)
-      WEIR_CHECK(replacement.move_from(p.value, needed));
+    if (!p.value.awaits_approval)
+      continue;
+    WEIR_TRY(const auto contents, contents_replaced_by(state, p.value, built_));
+    WEIR_CHECK(place_built(move, contents, built_));
   }
+  needed.insert(move.targets().begin(), move.targets().end());
   for (const auto& [at, c] : chosen)
     needed.insert(at->piece);
   for (const auto& p : built_.pieces)
@@ -190,7 +194,7 @@ result<std::set<cid>> completion_steps::record_pieces(const records::reader& sta
       WEIR_CHECK(record_piece(state, p, t));
       changed.pieces.push_back(p.cid);
     }
-  WEIR_CHECK(replacement.retire(needed));
+  WEIR_CHECK(move.finish({}, needed));
   return needed;
 }
 

@@ -6,7 +6,6 @@
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
-#include "actors/pieces/leaving_contents.hpp"
 
 namespace weir {
 
@@ -50,12 +49,7 @@ result<std::optional<placement>> place_to_share(const records::reader& state, co
 } // namespace
 
 status lost_twins::move_out(const stored<content>& twin, const content& donor) {
-  WEIR_CHECK(state_.each<placement>(
-      [&](const stored<placement>& at) {
-        made_.remove(at);
-        left_[at.value.piece].insert(twin.value.id);
-      },
-      {records::encode_prefix(twin.value.id), {}}));
+  WEIR_CHECK(move_.take_out(twin.value));
   auto after = twin.value;
   if (after.state == content_state::failed) {
     reach(after, content_state::packed, at_.now, at_.time);
@@ -113,9 +107,7 @@ status lost_twins::follow(const content& c, const placement& at) {
 }
 
 status lost_twins::leave() {
-  for (const auto& [id, gone] : left_)
-    if (!built_.contains(id))
-      WEIR_CHECK(leave_piece(state_, id, gone, made_));
+  WEIR_CHECK(move_.finish({}, built_));
   return {};
 }
 

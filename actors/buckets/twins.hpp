@@ -2,6 +2,7 @@
 // A content whose bytes can be read nowhere moves to the piece of another content that has the same bytes. Otherwise it
 // would stay lost although the bytes are back.
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <map>
@@ -35,8 +36,8 @@ private:
   deal_moment at_;
   transaction_builder& made_;
   std::map<std::pair<cid, bool>, followed> followed_; ///< by CID and encryption
-  std::map<cid, std::set<content_id>> left_;          ///< piece → who was in it
   std::set<content_id> moved_;
+  piece_move move_{state_, made_};
 };
 
 /// If the set is lost, adds a content with the same bytes, in a piece that can be read, for each member that has one.

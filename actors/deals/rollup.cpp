@@ -1,7 +1,8 @@
 #include "actors/deals/rollup.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/lifecycle/rollup_records.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "actors/support/piece_throttle.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -11,18 +12,6 @@ namespace {
 
 constexpr std::size_t sets_per_rollup = 500;
 constexpr const char* all_pieces_to_roll = "all pieces";
-
-/// Whether the piece's deals keep contents that are being repacked. In doubt they do.
-bool is_left(const records::reader& state, const cid& piece_id) {
-  bool found = false;
-  const auto scanned = state.scan_raw(table_id::piece_contents, {records::encode_prefix(piece_id), {}},
-                                      [&found](std::string_view key, std::string_view, revision) {
-                                        const auto parts = records::decode_key<records::piece_contents::key_type>(key);
-                                        found = !parts || std::get<2>(*parts) == old_part;
-                                        return !found;
-                                      });
-  return found || !scanned;
-}
 
 /// A piece without a target of its own takes its state from its contents, which can span several pieces.
 result<std::set<cid>> other_pieces_moved_by(const records::reader& state, const cid& piece_id, const transaction& t) {
@@ -57,7 +46,7 @@ private:
 
   status start(const records::reader& state) override {
     return state.each<piece>([&](const stored<piece>& p) {
-      if (p.value.state != piece_state::retired || is_left(state, p.value.cid))
+      if (p.value.state != piece_state::retired || has_old_places(state, p.value.cid).value_or(true))
         mark(p.value.cid.text());
     });
   }
@@ -91,7 +80,7 @@ private:
     std::set<cid> others;
     do {
       const auto build = [&, from = cursor](const records::reader& state) -> result<transaction_builder> {
-        WEIR_TRY(auto t, roll_up(state, id, current_epoch(), now(), sets_per_rollup, cursor = from));
+        WEIR_TRY(auto t, roll_up(state, id, current_epoch(), now(), sets_per_rollup, cursor = from, env()));
         WEIR_TRY(auto moved, other_pieces_moved_by(state, id, t.look()));
         others.merge(moved);
         return t;

@@ -1,10 +1,10 @@
 #include "actors/encryption/reencryption.hpp"
 
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/contents/piece_records.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/pieces/remaining_contents.hpp"
 
 #include <algorithm>
@@ -60,24 +60,6 @@ result<reencryption_candidate> examine_candidate(const records::reader& state, c
 content marked_for_encryption(content c) {
   c.encryption = encryption_choice::on;
   return c;
-}
-
-status leave_plain_piece(const records::reader& state, const cid& id, const std::set<content_id>& leaving,
-                         transaction_builder& t) {
-  WEIR_TRY(const auto before, state.get<piece>(id));
-  WEIR_TRY(const auto left, remaining_in(state, id, leaving));
-  auto after = before.value;
-  after.contents = left.count;
-  if (is_needed(left.samples)) {
-    after.copies = promised_copies(left.samples);
-  } else if (after.state != piece_state::retired) {
-    after.state = piece_state::retired;
-    after.awaits_approval = false;
-    after.problem = {};
-    t.say(event_kind::piece_retired, id.text());
-  }
-  t.update(before, after);
-  return {};
 }
 
 /// The placements of `built` by content. An encrypted piece that existed before may be only with providers, and then
@@ -149,9 +131,8 @@ result<transaction_builder> move_to_encrypted(const records::reader& state, std:
   transaction_builder t;
   encrypted = 0;
   const auto packed = local_placements(built);
-  std::map<cid, bucket_id> needed;
-  std::map<cid, bool> plain_has_deals;
-  std::set<content_id> moved;
+  piece_move move{state, t};
+  std::map<cid, bucket_id> buckets; // of each new piece's first content
   for (const auto& id : ids) {
     WEIR_TRY(const auto found, examine_candidate(state, id));
     const auto parts = packed.find(id);
@@ -165,33 +146,16 @@ result<transaction_builder> move_to_encrypted(const records::reader& state, std:
     t.update(found.record, after);
     if (!moves)
       continue;
-    const auto& before = found.places.parts[0];
-    if (!plain_has_deals.contains(before.piece)) {
-      plain_copies plain;
-      WEIR_CHECK(plain.add_piece(state, before.piece));
-      plain_has_deals[before.piece] = plain.deals != 0;
-    }
-    if (plain_has_deals[before.piece] && !found.places.old) { // an older place still has the deals that count
-      auto previous = before;
-      previous.part = old_part;
-      t.put(previous, static_cast<const placement*>(nullptr));
-    }
     for (const auto& at : parts->second) {
       WEIR_CHECK(check_placement_kind(after, at, built.pieces));
-      t.put(at, at.part == 0 ? &before : nullptr);
-      needed.try_emplace(at.piece, after.bucket);
+      buckets.try_emplace(at.piece, after.bucket);
     }
-    moved.insert(id);
-    t.say(event_kind::content_packed, id.value, after.owner, {records::fact("piece", parts->second[0].piece)});
+    WEIR_CHECK(move.place(after, parts->second));
   }
-  // Events are handled in order, and the new file must serve the blocks before the old one is deleted.
-  for (auto p : built.pieces)
-    if (const auto bucket_of = needed.find(p.cid); bucket_of != needed.end()) {
-      p.bucket = bucket_of->second;
-      WEIR_CHECK(record_piece(state, p, t));
-    }
-  for (const auto& [piece_id, has_deals] : plain_has_deals)
-    WEIR_CHECK(leave_plain_piece(state, piece_id, moved, t));
+  auto pieces = built.pieces;
+  for (auto& p : pieces)
+    p.bucket = buckets[p.cid];
+  WEIR_CHECK(move.finish(pieces));
   return t;
 }
 

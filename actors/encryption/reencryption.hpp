@@ -1,7 +1,7 @@
 #pragma once
 // Moves contents from plain into encrypted pieces. A content stays in its plain piece, whose file serves its blocks,
-// until one transaction records the new piece and moves the placement. The plain deals count for it until the new ones
-// are active (actors/model/contents/old_place.hpp). Pure functions of a reader.
+// until one transaction records the new piece and moves the content with `piece_move`. The plain piece stays
+// maintained until the encrypted one is as safe. Pure functions of a reader.
 #include "actors/model/pieces/plain_copies.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/actors/pieces.hpp"

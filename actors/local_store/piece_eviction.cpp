@@ -182,15 +182,20 @@ result<bool> piece_eviction::delete_file() {
 }
 
 /// Returns false while a read needs the file, or if a local content would lose blocks.
-bool piece_eviction::can_do_without(const records::reader& state) const {
+bool piece_eviction::can_do_without(const records::reader& state) {
   if (is_being_read(d.commits.records, shelf->blocks(), id, on_read_end))
     return false;
   const auto forgotten = forget_released_groups(d, state, id);
   const auto held = forgotten ? hold_local_contents(*shelf, state, id, [this] { return check_running(d); })
                               : result<bool>{forgotten.error()};
-  if (!held.value_or(false) && !d.stopping->load())
+  if (!held && (held.error().code == errc::disk_full || held.error().code == errc::overloaded)) {
+    is_held = true; // so that it is tried again
+    if (d.held)
+      d.held->set({"piece", id.text(), "The disk has no room to copy its remaining contents out of it."});
+  } else if (!held.value_or(false) && !d.stopping->load()) {
     spdlog::warn("piece {}: its file is kept, because its local contents cannot be copied out of it: {}", id.text(),
                  held ? "a block is missing or damaged" : to_string(held.error()));
+  }
   return held.value_or(false);
 }
 

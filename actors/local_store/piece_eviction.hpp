@@ -42,7 +42,7 @@ private:
   result<release_decision> ask_gate(const records::reader& state);
   void unlist();
   result<std::optional<release_permit>> prepare_deletion(const records::reader& state);
-  bool can_do_without(const records::reader& state) const;
+  bool can_do_without(const records::reader& state);
 };
 
 } // namespace weir

@@ -5,14 +5,13 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/pieces/leaving_contents.hpp"
 
 #include <algorithm>
 
 namespace weir {
-
-using records::fact;
 
 namespace {
 
@@ -56,26 +55,21 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
 namespace {
 
 /// These contents are unassigned again; the piece is retired when nobody is left in it.
-result<transaction_builder> let_out(const records::reader& state, const cid& piece_id,
-                                    const std::set<content_id>& contents, epoch now, unix_ms time) {
+result<transaction_builder> let_out(const records::reader& state, const std::set<content_id>& contents, epoch now,
+                                    unix_ms time) {
   transaction_builder t;
+  piece_move move{state, t};
   for (const auto& id : contents) {
-    WEIR_TRY(const auto at, state.get<placement>({id, 0}));
     WEIR_TRY(const auto c, state.get<content>(id));
     auto after = c.value;
-    after.local = true; // it may have been lost with the file
-    after.bucket = {};
     if (was_never_active(after)) { // what was safe once stays where it is
       after.problem = {};
       after.failing_since = no_epoch;
       reach(after, content_state::stored, now, time);
     }
-    t.remove(at);
-    t.update(c, after);
-    t.say(event_kind::content_requeued, id.value, after.owner, {fact("piece", piece_id)});
+    WEIR_CHECK(move.requeue(c, std::move(after)));
   }
-  if (!t.empty())
-    WEIR_CHECK(leave_piece(state, piece_id, contents, t)); // deals that are being made of it are not
+  WEIR_CHECK(move.finish());
   return t;
 }
 
@@ -99,7 +93,7 @@ result<transaction_builder> take_out(const records::reader& state, const cid& pi
     if (can)
       able.insert(id);
   }
-  return let_out(state, piece_id, able, now, time);
+  return let_out(state, able, now, time);
 }
 
 } // namespace weir

@@ -1,7 +1,9 @@
 #pragma once
-// The two steps of contents that leave their piece: they reference their blocks again, and the piece's record follows.
+// The bytes of contents that leave their piece's file without being in another: they reference their blocks again.
+// All of it blocks. The records change with actors/model/lifecycle/piece_move.hpp.
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
-#include "actors/support/committer.hpp"
+#include "actors/support/domain.hpp"
 
 #include <set>
 #include <span>
@@ -9,13 +11,16 @@
 namespace weir {
 
 /// Verifies and references every block of a packed content. Returns false, and changes nothing, if one is unusable.
+/// The blocks are copied out of the file, so it first reserves their room in the disk account.
 result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::function<status()>& go_on);
-/// The same for all of these or none, with one sync.
+/// The same for all of these or none, with one reservation and one sync.
 result<bool> hold_blocks(piece_shelf& shelf, std::span<const stored<content>> contents,
-                         const std::function<status()>& go_on);
+                         const std::function<status()>& go_on, disk_use use = disk_use::repair);
 
-/// Updates the record of a piece that these contents leave, and retires it if no other needs it.
-status leave_piece(const records::reader& state, const cid& piece_id, const std::set<content_id>& leaving,
-                   transaction_builder& t);
+/// `hold_blocks` for contents of any pieces that are to be repacked, which can wait and so leaves room for other work.
+/// Call `piece_shelf::begin_move` for each of the pieces first.
+result<bool> hold_for_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who);
+/// Undoes that for the contents that have stayed in their piece.
+void cancel_repacking(const domain& d, piece_shelf& shelf, const std::set<content_id>& who);
 
 } // namespace weir

@@ -5,6 +5,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 
 #include <algorithm>
 #include <unordered_map>
@@ -47,7 +48,10 @@ result<piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
   if (const auto known = pieces_.find(id); known != pieces_.end())
     return &known->second;
   out_.claims.push_back(shelf_.claim(id));
-  WEIR_TRY(const auto found, state_.get<piece>(id));
+  WEIR_TRY(auto found, state_.get<piece>(id));
+  WEIR_TRY(const auto vacated, find_vacated(state_, id));
+  if (vacated) // a content that joined it would keep it from being retired
+    found.value.state = piece_state::retired;
   const auto& p = found.value;
   WEIR_TRY(auto deals, deals_of_piece(state_, id));
   if (p.state == piece_state::retired) // its warm copies are about to be removed

@@ -1,10 +1,10 @@
 #include "actors/pieces/repacker.hpp"
 
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/contents/piece_records.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/pieces/piece_packer.hpp"
 #include "actors/support/prepare.hpp"
@@ -13,8 +13,6 @@
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {
-
-using records::fact;
 
 namespace {
 
@@ -64,73 +62,53 @@ result<std::vector<content>> movable_contents(const records::reader& state, cons
   return found;
 }
 
-result<bool> piece_replacement::move_from(const piece& old, std::set<cid>& needed) {
-  WEIR_TRY(auto contents, movable_contents(state_, old));
-  std::map<content_id, std::vector<const placement*>> packed;
-  for (const auto& at : built_.placements)
-    packed[at.content].push_back(&at);
-  if (contents.empty() || !std::ranges::all_of(contents, [&](const content& c) { return packed.contains(c.id); }))
-    return false;
-  WEIR_TRY(bool running, has_running_deals(state_, old.cid));
+status place_built(piece_move& move, std::span<const content> contents, const built_pieces& built) {
+  std::map<content_id, std::vector<placement>> packed;
+  for (const auto& c : contents)
+    packed[c.id];
+  for (const auto& at : built.placements)
+    if (const auto found = packed.find(at.content); found != packed.end())
+      found->second.push_back(at);
   for (const auto& c : contents) {
-    for (const auto* at : packed[c.id])
-      WEIR_CHECK(check_placement_kind(c, *at, built_.pieces));
-    WEIR_TRY(auto places, places_of(state_, c.id));
-    const auto& parts = packed[c.id];
-    if (running && parts[0]->piece != old.cid) { // these deals count until those of the new piece are active
-      auto previous = places.parts[0];
-      previous.part = old_part;
-      t_.put(previous, places.old ? &*places.old : nullptr);
-    }
-    for (const auto* at : parts) {
-      t_.put(*at, at->part == 0 ? places.parts.data() : nullptr);
-      needed.insert(at->piece);
-    }
-    t_.say(event_kind::content_packed, c.id.value, c.owner, {fact("piece", parts[0]->piece)});
-  }
-  emptied_.push_back(old.cid);
-  return true;
-}
-
-status piece_replacement::retire(const std::set<cid>& needed) {
-  for (const auto& id : emptied_) {
-    if (needed.contains(id)) // packed into the same piece again
+    auto& parts = packed[c.id];
+    if (parts.empty() || parts.size() != parts[0].parts)
       continue;
-    WEIR_TRY(auto before, state_.get<piece>(id));
-    auto after = before.value;
-    after.state = piece_state::retired;
-    after.awaits_approval = false;
-    after.contents = 0;
-    after.problem = {};
-    t_.update(before, after);
-    t_.say(event_kind::piece_retired, id.text());
+    std::ranges::sort(parts, {}, &placement::part);
+    for (const auto& at : parts)
+      WEIR_CHECK(check_placement_kind(c, at, built.pieces));
+    WEIR_CHECK(move.place(c, parts));
   }
   return {};
 }
 
-namespace {
+result<std::vector<content>> contents_replaced_by(const records::reader& state, const piece& old,
+                                                  const built_pieces& built) {
+  WEIR_TRY(auto contents, movable_contents(state, old));
+  std::set<content_id> packed;
+  for (const auto& at : built.placements)
+    packed.insert(at.content);
+  if (!std::ranges::all_of(contents, [&packed](const content& c) { return packed.contains(c.id); }))
+    contents.clear();
+  return contents;
+}
 
-result<transaction_builder> replace_piece(const records::reader& state, const cid& id, const built_pieces& built) {
+result<transaction_builder> move_to_built(const records::reader& state, const piece& old,
+                                          std::span<const content> contents, const built_pieces& built) {
   transaction_builder t;
-  WEIR_TRY(auto old, state.get<piece>(id));
-  piece_replacement replacement{state, built, t};
-  std::set<cid> needed;
-  WEIR_TRY(bool moved, replacement.move_from(old.value, needed));
-  if (!moved)
+  piece_move move{state, t};
+  WEIR_CHECK(place_built(move, contents, built));
+  WEIR_TRY(const auto vacated, move.finish(built.pieces));
+  WEIR_TRY(const auto source, state.find<bucket>(old.bucket));
+  if (!source || t.empty())
     return t;
-  for (const auto& p : built.pieces)
-    if (needed.contains(p.cid))
-      WEIR_CHECK(record_piece(state, p, t));
-  WEIR_CHECK(replacement.retire(needed));
-  WEIR_TRY(auto source, state.find<bucket>(old.value.bucket));
-  if (source) {
-    auto after = source->value;
-    std::erase_if(after.pieces, [&](const cid& p) { return p == id || needed.contains(p); });
-    after.pieces.insert(after.pieces.end(), needed.begin(), needed.end());
-    t.update(*source, after);
-  }
+  auto after = source->value;
+  std::erase_if(after.pieces, [&](const cid& p) { return vacated.contains(p) || move.targets().contains(p); });
+  after.pieces.insert(after.pieces.end(), move.targets().begin(), move.targets().end());
+  t.update(*source, after);
   return t;
 }
+
+namespace {
 
 struct repacker_state {
   explicit repacker_state(repacker_actor::pointer self) : self{self} {}
@@ -165,14 +143,19 @@ struct repacker_state {
       built ? promise.deliver(false) : promise.deliver(to_caf(built.error()));
       return promise;
     }
-    auto build = [id, made = *built](const records::reader& newest) { return replace_piece(newest, id, made); };
+    auto build = [id, made = *built](const records::reader& newest) -> result<transaction_builder> {
+      WEIR_TRY(const auto old, newest.get<piece>(id));
+      WEIR_TRY(const auto contents, contents_replaced_by(newest, old.value, made));
+      return move_to_built(newest, old.value, contents, made);
+    };
     d.commits.commit(self, build, [this, id, promise, claims = built->claims](const status& s) mutable {
       if (!s) {
         promise.deliver(to_caf(s.error()));
         return;
       }
       auto old = d.look()->get<piece>(id);
-      bool replaced = old && old->value.state == piece_state::retired;
+      const bool replaced =
+          old && (old->value.state == piece_state::retired || find_vacated(*d.look(), id).value_or({}).has_value());
       if (replaced)
         spdlog::info("piece {} was repacked, because too few providers accept its size", id.text());
       promise.deliver(replaced);

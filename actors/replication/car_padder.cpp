@@ -3,11 +3,10 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/holdings/disk_account.hpp"
-#include "actors/model/contents/piece_records.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
-#include "actors/pieces/repacker.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/encrypted/piece_writer.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -56,35 +55,15 @@ result<transaction_builder> move_car(const records::reader& state, const content
     return t;
   if (old.value.local && !padded.local) // the old file goes, and nobody has read the source
     return t;
-  WEIR_TRY(const auto keys, state.keys<records::piece_contents>(old_id));
-  bool shared = false;
-  for (const auto& [in, other, part] : keys) {
-    if (other != id) {
-      WEIR_TRY(const auto neighbour, state.find<content>(other));
-      shared = shared || (neighbour && neighbour->value.state != content_state::removed);
-      continue;
-    }
-    WEIR_TRY(const auto place, state.get<placement>({id, part}));
-    auto moved = place.value;
-    moved.piece = padded.cid;
-    t.update(place, moved);
-  }
+  piece_move move{state, t};
+  WEIR_CHECK(move.place_in_padded(c.value, old_id, padded.cid));
   if (t.empty())
     return t;
-  WEIR_CHECK(record_piece(state, padded, t));
+  WEIR_CHECK(move.finish({&padded, 1}));
   WEIR_CHECK(rename_piece(state, c.value, old_id, padded, t));
   auto closed = c.value;
   closed.terms.open = false; // the replicator opens them again, once the larger file is where providers download it
-  t.update(c, closed).say(event_kind::content_packed, id.value, closed.owner, {records::fact("piece", padded.cid)});
-  auto after = old.value;
-  if (!shared) {
-    after.state = piece_state::retired;
-    after.contents = 0;
-    after.awaits_approval = false;
-    after.problem = {};
-    t.say(event_kind::piece_retired, old_id.text());
-  }
-  t.update(old, after);
+  t.update(c, closed);
   return t;
 }
 

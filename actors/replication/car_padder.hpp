@@ -1,7 +1,7 @@
 #pragma once
 // Moves a CAR of a replication that has no deals yet into a larger piece, which is the same bytes and more zeros.
 //
-// One transaction records the new piece, moves the placement and retires the old piece. A crash before it leaves only a
+// One transaction records the new piece and moves the CAR with `piece_move`. A crash before it leaves only a
 // file without a record. A data set's index keeps naming the old piece, from which the new CID can be computed.
 
 #include "actors/holdings/pieces/shelf.hpp"

@@ -5,24 +5,16 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
-#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/pieces/wanted_part.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "storage/records/content_groups.hpp"
-#include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
 
 namespace weir::warm {
 
 namespace {
-
-/// An upper bound of what a content takes in a CAR, so that a new piece never looks mostly dead.
-template <class Contents>
-std::uint64_t max_packed_size(const Contents& c, std::uint64_t count = 1) {
-  constexpr std::uint64_t per_block = 80, per_content = 256;
-  return c.dag_size + c.blocks * per_block + count * per_content;
-}
 
 bool was_just_removed(const content& c, epoch now) {
   return std::ranges::any_of(c.life, [now](const moment& m) {
@@ -62,48 +54,6 @@ result<std::uint64_t> settled_rented_size(const records::reader& state, const pi
       size = d.warm.size;
   }
   return size;
-}
-
-/// Whether the content's bucket found the same bytes in an existing piece, whose name list does not have the content.
-result<bool> has_joined_twin(const records::reader& state, const content& c, const piece& p) {
-  if (c.bucket == p.bucket)
-    return false;
-  WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
-  return b && std::ranges::find(b->value.pieces, p.cid) != b->value.pieces.end();
-}
-
-struct replacement_facts {
-  piece record;
-  revision placed{}; ///< the newest placement of a moved content
-  bool has_unlisted = false;
-};
-
-result<std::set<cid>> unrecoverable_of(const domain& env, const records::reader& state, const cid& old,
-                                       const std::map<cid, replacement_facts>& replacements) {
-  std::set<cid> found;
-  WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
-  if (!settings.catalog)
-    return found;
-  WEIR_TRY(const auto survey, recovery::survey_catalog(state, *env.archive));
-  WEIR_TRY(const auto before, state.get<piece>(old));
-  // The revision of the first placements is not kept, so any retrievable catalog is taken to have them.
-  WEIR_TRY(const bool was_recoverable, recovery::is_packing_recoverable(state, survey, before.value, revision{1}));
-  for (const auto& [id, facts] : replacements) {
-    WEIR_TRY(const bool is_recoverable, recovery::is_packing_recoverable(
-                                            state, survey, facts.has_unlisted ? piece{} : facts.record, facts.placed));
-    if (was_recoverable && !is_recoverable)
-      found.insert(id);
-  }
-  return found;
-}
-
-void remove_old_placement(const release_permit& /* permit */, const stored<content>& c, const stored<placement>& old,
-                          const cid& replacement, transaction_builder& t) {
-  using records::fact;
-  t.remove(old);
-  t.update(c, c.value);
-  t.say(event_kind::content_active, c.value.id.value, c.value.owner,
-        {fact("piece", replacement), fact("cid", c.value.cid)});
 }
 
 } // namespace
@@ -165,74 +115,6 @@ result<repacking_plan> plan_repacking(const domain& env, const records::reader& 
   if (!is_worth_it())
     plan.contents.clear();
   return plan;
-}
-
-result<moved_contents> find_moved_contents(const domain& env, const records::reader& state, const cid& old) {
-  moved_contents moved{.as_of = state.at()};
-  std::map<cid, replacement_facts> replacements;
-  WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, old));
-  for (const auto& [in, id, part] : keys) {
-    if (part != old_part || moved.contents.size() == contents_per_move)
-      continue;
-    WEIR_TRY(const auto c, state.find<content>(id));
-    if (!c || c->value.state != content_state::active)
-      continue;
-    WEIR_TRY(const auto places, places_of(state, id));
-    bool has_copies = !places.parts.empty();
-    for (const auto& at : places.parts) {
-      auto& facts = replacements[at.piece];
-      if (moved.replacements.insert(at.piece).second) {
-        WEIR_TRY(auto p, state.get<piece>(at.piece));
-        facts.record = std::move(p.value);
-      }
-      WEIR_TRY(const auto written, state.get<placement>({id, at.part}));
-      WEIR_TRY(const bool is_twin, has_joined_twin(state, c->value, facts.record));
-      facts.placed = std::max(facts.placed, written.rev);
-      facts.has_unlisted = facts.has_unlisted || is_twin;
-      has_copies =
-          has_copies && (facts.record.state == weir::piece_state::placed || facts.record.copies > c->value.copies);
-    }
-    if (has_copies)
-      moved.contents.push_back(id);
-  }
-  if (!moved.contents.empty()) {
-    WEIR_TRY(moved.unrecoverable, unrecoverable_of(env, state, old, replacements));
-  }
-  return moved;
-}
-
-result<transaction_builder> finish_moves(const domain& env, const records::reader& state, const cid& old,
-                                         const moved_contents& moved) {
-  transaction_builder t;
-  const release_gate gate{env, state};
-  std::map<std::pair<cid, std::uint32_t>, release_decision> decisions;
-  bool has_moved = false;
-  for (const auto& id : moved.contents) {
-    WEIR_TRY(const auto c, state.get<content>(id));
-    WEIR_TRY(const auto before, state.find<placement>({id, old_part}));
-    WEIR_TRY(const auto places, places_of(state, id));
-    if (!before || before->value.piece != old || c.value.state != content_state::active)
-      continue;
-    std::vector<release_permit> permits;
-    for (const auto& at : places.parts) {
-      const std::pair key{at.piece, c.value.copies};
-      if (!decisions.contains(key)) {
-        WEIR_TRY(auto decision,
-                 gate.repacked_piece(old, at.piece, c.value.copies, !moved.unrecoverable.contains(at.piece), t));
-        decisions.emplace(key, std::move(decision));
-      }
-      WEIR_TRY(const auto written, state.get<placement>({id, at.part}));
-      if (const auto& permit = decisions.at(key).permit; permit && written.rev <= moved.as_of)
-        permits.push_back(*permit);
-    }
-    if (permits.empty() || permits.size() != places.parts.size())
-      continue;
-    remove_old_placement(permits[0], c, *before, places.parts[0].piece, t);
-    has_moved = true;
-  }
-  if (!has_moved)
-    return transaction_builder{};
-  return t;
 }
 
 } // namespace weir::warm

@@ -34,21 +34,7 @@ struct repacking_plan {
 /// A piece is repacked if over half of it is dead, and a year of the saved rent pays the fees.
 result<repacking_plan> plan_repacking(const domain& env, const records::reader& state, const cid& piece_id);
 
-/// The contents that have left a piece, and were packed again.
-struct moved_contents {
-  std::vector<content_id> contents{}; ///< at most `contents_per_move`, whose new pieces have their copies
-  std::set<cid> replacements{};
-  /// The replacements that a recovery would miss, although it would find the old piece.
-  std::set<cid> unrecoverable{};
-  revision as_of{};
-};
-result<moved_contents> find_moved_contents(const domain& env, const records::reader& state, const cid& old);
-
-/// Removes the old placements for which the release gate gives a permit.
-result<transaction_builder> finish_moves(const domain& env, const records::reader& state, const cid& old,
-                                         const moved_contents& moved);
-
-/// Starts the repacking. The retention service finishes it.
+/// Starts the repacking. The service `move_completion` finishes it.
 std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf);
 
 /// Whether groups of contents fill half of the piece. Unlike `plan_repacking`, it counts equal contents several times.

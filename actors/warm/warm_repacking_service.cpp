@@ -1,8 +1,9 @@
 // The service that moves the live contents out of mostly dead warm pieces. An item is a piece.
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/pieces/borrowed.hpp"
-#include "actors/pieces/leftovers.hpp"
+#include "actors/pieces/leaving_contents.hpp"
 #include "actors/warm/repacking.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
@@ -58,7 +59,7 @@ private:
       mark_at(at.piece.text(), due);
   }
 
-  /// The old piece is not repaired once its contents have left, so they stay while new copies may be refused.
+  /// Both pieces are rented until the move ends, so none begins while new copies may be refused.
   bool can_make_copies() const {
     const auto account = newest()->get<account_record>(account_record::key);
     return !is_paused() && env().is_chain_current() && account && !account->value.is_in_debt(current_epoch());
@@ -103,7 +104,7 @@ private:
       WEIR_TRY(const auto current, plan_repacking(env(), state, id));
       if (current.contents != plan.contents)
         return fail(errc::changed, "Its contents have changed meanwhile.");
-      return pack_anew(state, id, plan.contents);
+      return requeue_contents(state, plan.contents);
     };
     WEIR_AWAIT_RESULT(const auto committed, commit(build));
     if (!committed) {

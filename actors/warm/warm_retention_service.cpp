@@ -2,14 +2,13 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/member_copies/release_check.hpp"
 #include "actors/model/catalog/part_chain.hpp"
-#include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/held_releases.hpp"
+#include "actors/warm/current_sets.hpp"
 #include "actors/warm/local_piece.hpp"
-#include "actors/warm/repacking.hpp"
 #include "actors/warm/retention.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "actors/warm/warm_services.hpp"
@@ -25,7 +24,7 @@ public:
       : service_base{{.events = {event_kind::deal_activated, event_kind::deal_active, event_kind::deal_checked,
                                  event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
                                  event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
-                                 event_kind::archive_changed, event_kind::content_packed, event_kind::piece_placed},
+                                 event_kind::archive_changed},
                       .parallel = 4,
                       .contents = content_events::per_set},
                      {}},
@@ -47,26 +46,13 @@ private:
   /// A mark for epoch 0 waits for the first tick.
   void mark_piece(const cid& id) { mark_at(id.text(), epoch{0}); }
 
-  void mark_replaced_by(const cid& id) {
-    for (const auto& [old, pieces] : replacements_)
-      if (pieces.contains(id))
-        mark_piece(old);
-  }
-
   void on_event(const event& e) override {
     const auto state = newest();
     has_sets_ = has_sets_ || has_sets(*state);
     if (!has_sets_)
       return;
     if (to_string(e.kind).starts_with("deal.")) {
-      const auto id = cid_of(fact_of(e, "piece"));
-      mark_piece(id);
-      mark_replaced_by(id);
-    } else if (e.kind == event_kind::piece_placed) {
-      mark_replaced_by(cid_of(e.subject));
-    } else if (e.kind == event_kind::content_packed) {
-      if (const auto old = state->find<placement>({content_id{e.subject}, old_part}); old && *old)
-        mark_piece((*old)->value.piece);
+      mark_piece(cid_of(fact_of(e, "piece")));
     } else if (e.kind == event_kind::piece_retired) {
       mark_piece(cid_of(e.subject));
     } else if (to_string(e.kind).starts_with("content.") && e.kind != event_kind::content_active) {
@@ -101,18 +87,6 @@ private:
             return true;
           return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
         });
-  }
-
-  /// After a start, and above all after a restore, the records may count a copy that the chain no longer has. A pass of
-  /// the set service succeeds only once the set's pieces have been read.
-  task<nothing> await_current_sets(std::vector<deal> deals) const {
-    for (const auto& d : deals) {
-      if (!d.is_warm() || d.state != deal_state::active)
-        continue;
-      const reconcile_key request{d.warm.set};
-      WEIR_AWAIT_CHECK(env().directory->ask(self(), service_ids::warm_sets, {}, request));
-    }
-    co_return nothing{};
   }
 
   /// Reads the piece from this node's file, from the members that hold it, or from its source.
@@ -151,33 +125,11 @@ private:
     co_return read.value_or(local_copy::none);
   }
 
-  /// Ends the claims of repacked contents on their old piece.
-  task<nothing> finish_repacking(cid id) {
-    const auto find = [d = env(), id] { return find_moved_contents(d, *d.look(), id); };
-    WEIR_AWAIT(const auto moved, run_blocking(pool_lane::read, find));
-    replacements_.erase(id);
-    if (!moved.replacements.empty())
-      replacements_[id] = moved.replacements;
-    const auto build = [&](const records::reader& state) { return finish_moves(env(), state, id, moved); };
-    WEIR_CO_TRY(const auto tried, build(*newest()));
-    if (tried.empty())
-      co_return nothing{};
-    for (const auto& replacement : moved.replacements) {
-      WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), replacement));
-      WEIR_AWAIT_CHECK(await_current_sets(deals));
-    }
-    WEIR_AWAIT_CHECK(commit(build));
-    crash_point("repacking.finished");
-    mark_piece(id);
-    co_return nothing{};
-  }
-
   task<nothing> review_piece(cid id) {
     WEIR_CO_TRY(const auto deals, deals_of_piece(*newest(), id));
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
     if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); })) {
       failed_reads_.erase(id);
-      replacements_.erase(id);
       if (env().held)
         env().held->set({"warm-copy", id.text(), {}});
       co_return nothing{};
@@ -194,13 +146,8 @@ private:
         WEIR_AWAIT(evidence.intact, find_intact_copy(p->value));
       }
       if (evidence.intact != local_copy::none || !outcome.permits.empty()) {
-        WEIR_AWAIT_CHECK(await_current_sets(deals));
+        WEIR_AWAIT_CHECK(await_current_sets(*this, deals));
         WEIR_AWAIT_CHECK(commit(build));
-      }
-      if (outcome.is_waiting) {
-        WEIR_AWAIT_CHECK(finish_repacking(id));
-      } else {
-        replacements_.erase(id);
       }
     }
     if (!outcome.permits.empty())
@@ -214,12 +161,21 @@ private:
   std::shared_ptr<piece_shelf> shelf_;
   car_supplier_actor supplier_;
   std::map<cid, epoch> failed_reads_;
-  std::map<cid, std::set<cid>> replacements_; ///< by old piece
   std::set<cid> waiting_pieces_;
   bool has_sets_ = false;
 };
 
 } // namespace
+
+task<nothing> await_current_sets(const service& caller, std::vector<deal> deals) {
+  for (const auto& d : deals) {
+    if (!d.is_warm() || d.state != deal_state::active)
+      continue;
+    const reconcile_key request{d.warm.set};
+    WEIR_AWAIT_CHECK(caller.env().directory->ask(caller.self(), service_ids::warm_sets, {}, request));
+  }
+  co_return nothing{};
+}
 
 std::shared_ptr<service> make_retention_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier) {
   return std::make_shared<warm_retention_service>(std::move(shelf), std::move(supplier));

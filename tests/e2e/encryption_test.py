@@ -238,7 +238,7 @@ def reencrypt_shows_the_cost_and_then_moves_the_data(folder: pathlib.Path) -> No
         store(api, unpacked)
         await_active(api, [neighbour, packed])
         check_nothing_leaks(api, [neighbour, packed, unpacked])
-        check(api.get(f"/api/v1/pieces/{plain['cid']}")["state"] == "retired", "the plain piece is still renewed")
+        eventually(lambda: api.get(f"/api/v1/pieces/{plain['cid']}")["state"] == "retired", "the plain piece to be retired")
         eventually(lambda: not (folder / f"node/pieces/{plain['cid']}.piece").exists(), "the removal of the plain file")
         for content in (*photos, neighbour, packed):
             local = api.request("GET", f"/api/v1/contents/{content['id']}/data/?from=local", raw=True)

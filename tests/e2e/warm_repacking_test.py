@@ -182,6 +182,11 @@ def the_old_piece_stays_until_the_words_recover_the_new_one(folder: pathlib.Path
         hold_for(site, DAY, lambda: len(site.copies(plain)) == 4, "the old copies went before the catalog had the new piece")
         held = {item["subject"]: item["reason"] for item in weir(site.api, "store", "held")}
         check("recoverable" in held.get(plain["pieces"][0], ""), f"{held}")
+        def old_copies() -> set[str]:
+            return {copy["uuid"] for copy in site.copies(plain) if copy["piece"] == plain["pieces"][0]}
+        leaving = plain["deals"][0]
+        site.net.set(site.holder(leaving), terminate="all", refuse="on")
+        site.until(lambda: len(old_copies() - {leaving["uuid"]}) == 2, "the old piece to be repaired", 60)
         site.remove(pairs[1][0])
         node.arguments[node.arguments.index("--catalog-interval") + 1] = "10m"
         site = Site(node.restart().api, site.net)

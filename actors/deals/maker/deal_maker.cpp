@@ -34,7 +34,7 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
 status deal_maker::start(const records::reader& state) {
   if (!leaver) {
     auto& system = self()->system();
-    self()->link_to(leaver = spawn_leaver(system, env(), parts.shelf));
+    self()->link_to(leaver = spawn_leaver(system, env(), parts.shelf, parts.pieces, parts.limits));
     self()->link_to(repacker = spawn_repacker(system, env(), parts.shelf, parts.pieces, parts.limits));
     self()->link_to(splitter = budgets::spawn_piece_splitter(system, env(), parts.shelf, parts.pieces, parts.limits));
     self()->link_to(padder = datasets::spawn_car_padder(system, env(), parts.shelf));

@@ -6,6 +6,7 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/lifecycle/repacking_rules.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {
@@ -50,6 +51,11 @@ void deal_maker::doubt_file(const deal& x) {
 /// for a restore or for other members, so another plan of the target may be running when those fail.
 task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
   const auto& id = p.key.piece;
+  if (p.key.own.value.empty() && !p.plan.renew.empty()) { // every tick plans a piece that is due, so no timer is needed
+    WEIR_CO_TRY(const auto own_policy, renewal_policy_of(*newest(), id, policy));
+    if (own_policy.renew_before != policy.renew_before)
+      p.plan = plan_deals(p.what, deals_for({}, p.present), own_policy, current_epoch());
+  }
   const bool is_ready = p.what.local && parts.shelf->has_whole(p.what) && parts.shelf->known_good(id) == true;
   if (p.replicated) {
     WEIR_AWAIT(auto outcome, prepare_replica(p, is_ready));
@@ -106,8 +112,8 @@ task<bool> deal_maker::repack_sparse_piece(const target_plan& p) {
   const bool has_deals = std::ranges::any_of(p.present, [](const deal& x) { return is_good(x.state); });
   if (!p.key.own.value.empty() || !has_deals || std::ranges::any_of(p.present, awaits_bytes))
     co_return false;
-  WEIR_AWAIT_RESULT(const auto moved,
-                    ask(restore_piece::timeout, leaver, atom::start_v, p.key.piece, !p.plan.renew.empty()));
+  const bool may_repack = !p.plan.renew.empty() && has_time_to_repack(p.plan.renew, policy, current_epoch());
+  WEIR_AWAIT_RESULT(const auto moved, ask(restore_piece::timeout, leaver, atom::start_v, p.key.piece, may_repack));
   if (!moved)
     spdlog::warn("piece {} cannot be repacked, so deals are made for it unchanged: {}", p.key.piece.text(),
                  to_string(moved.error()));

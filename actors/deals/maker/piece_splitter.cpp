@@ -1,9 +1,7 @@
 #include "actors/deals/maker/piece_splitter.hpp"
 
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/contents/piece_records.hpp"
 #include "actors/model/deals/needs.hpp"
-#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/piece_packer.hpp"
@@ -20,89 +18,29 @@ namespace weir::budgets {
 
 namespace splitting {
 
-struct piece_members {
-  std::vector<content> movable;
-  std::size_t live = 0;
-  bool has_deals = false;
-};
-
 /// Nothing is movable while a provider may still download the piece.
-result<piece_members> members_of(const records::reader& state, const piece& p) {
-  piece_members found;
+result<std::vector<content>> splittable_contents(const records::reader& state, const piece& p) {
+  std::vector<content> found;
   WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
   if (p.state == piece_state::retired || !p.local || std::ranges::any_of(deals, awaits_bytes))
     return found;
-  found.has_deals = std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state); });
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(p.cid));
   for (const auto& [in, id, part] : keys) {
     WEIR_TRY(auto c, state.find<content>(id));
     if (part == old_part || !c || c->value.state > content_state::degraded)
       continue;
-    ++found.live;
     WEIR_TRY(const auto place, state.get<placement>({id, part}));
     if (place.value.parts == 1 && !c->value.terms.own)
-      found.movable.push_back(std::move(c->value));
+      found.push_back(std::move(c->value));
   }
   return found;
 }
 
-status update_bucket(const records::reader& state, const piece& old, bool retired, const std::set<cid>& added,
-                     transaction_builder& t) {
-  WEIR_TRY(const auto before, state.find<bucket>(old.bucket));
-  if (!before)
-    return {};
-  auto after = before->value;
-  std::erase_if(after.pieces, [&](const cid& p) { return (retired && p == old.cid) || added.contains(p); });
-  after.pieces.insert(after.pieces.end(), added.begin(), added.end());
-  t.update(*before, after);
-  return {};
-}
-
-result<transaction_builder> move_contents(const records::reader& state, const cid& id, const built_pieces& built) {
-  transaction_builder t;
+result<transaction_builder> move_contents(const records::reader& state, const cid& id, built_pieces built) {
   WEIR_TRY(const auto old, state.get<piece>(id));
-  WEIR_TRY(auto members, members_of(state, old.value));
-  std::map<content_id, std::vector<placement>> packed;
-  for (const auto& at : built.placements)
-    if (at.piece != id)
-      packed[at.content].push_back(at);
-  std::set<cid> needed;
-  for (const auto& c : members.movable) {
-    const auto& parts = packed[c.id];
-    if (parts.empty() || parts.size() != parts[0].parts)
-      continue;
-    for (const auto& at : parts)
-      WEIR_CHECK(check_placement_kind(c, at, built.pieces));
-    WEIR_TRY(const auto places, places_of(state, c.id));
-    if (members.has_deals) { // they count until the deals of the new piece are active
-      auto previous = places.parts[0];
-      previous.part = old_part;
-      t.put(previous, places.old ? &*places.old : nullptr);
-    }
-    for (const auto& at : parts) {
-      t.put(at, at.part == 0 ? places.parts.data() : nullptr);
-      needed.insert(at.piece);
-    }
-    t.say(event_kind::content_packed, c.id.value, c.owner, {records::fact("piece", parts[0].piece)});
-    --members.live;
-  }
-  if (needed.empty())
-    return t;
-  for (const auto& p : built.pieces)
-    if (needed.contains(p.cid))
-      WEIR_CHECK(record_piece(state, p, t));
-  auto after = old.value;
-  after.contents = static_cast<std::uint32_t>(members.live);
-  after.problem = {};
-  if (members.live == 0)
-    after.state = piece_state::retired;
-  t.update(old, after);
-  if (members.live == 0)
-    t.say(event_kind::piece_retired, id.text());
-  else
-    t.say(event_kind::piece_problem, id.text(), {}, {records::fact("code", "none"), records::fact("message", "")});
-  WEIR_CHECK(update_bucket(state, old.value, members.live == 0, needed, t));
-  return t;
+  WEIR_TRY(const auto contents, splittable_contents(state, old.value));
+  std::erase_if(built.placements, [&id](const placement& at) { return at.piece == id; });
+  return move_to_built(state, old.value, contents, built);
 }
 
 struct piece_splitter {
@@ -114,17 +52,17 @@ struct piece_splitter {
   result<built_pieces> pack(const cid& id, const std::set<std::string>& owners) const {
     const auto state = d.look();
     WEIR_TRY(const auto old, state->get<piece>(id));
-    WEIR_TRY(const auto members, members_of(*state, old.value));
+    WEIR_TRY(const auto movable, splittable_contents(*state, old.value));
     std::set<cid> paid_for; // a CID that another owner has costs nothing more
-    for (const auto& c : members.movable)
+    for (const auto& c : movable)
       if (!owners.contains(c.owner.value))
         paid_for.insert(c.cid);
     std::map<bool, std::vector<content>> groups;
-    for (const auto& c : members.movable)
+    for (const auto& c : movable)
       groups[paid_for.contains(c.cid)].push_back(c);
     // Packing the same contents again saves nothing, although it can give another piece.
     WEIR_TRY(const auto placed, state->keys<records::piece_contents>(id));
-    if (groups.size() == 1 && members.movable.size() == placed.size())
+    if (groups.size() == 1 && movable.size() == placed.size())
       return built_pieces{};
 
     WEIR_TRY(const auto sizer, piece_sizer::load(*state, options, limits, d.clock->now()));

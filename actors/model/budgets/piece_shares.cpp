@@ -1,6 +1,5 @@
 #include "actors/model/budgets/piece_shares.hpp"
 
-#include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "storage/records/content_groups.hpp"
 
@@ -17,9 +16,6 @@ result<std::optional<piece_shares>> piece_shares::of_single_owner(const records:
     const auto& c = set.sample;
     const bool live = repair::is_wanted(c);
     if (c.terms.own || (!live && !with_removed))
-      return true;
-    WEIR_TRY(const auto places, places_of(state, c.id));
-    if (std::ranges::find(places.parts, piece_id, &placement::piece) == places.parts.end())
       return true;
     holders.push_back({c.owner, c.copies, live});
     made.max_copies_ = std::max(made.max_copies_, c.copies);
@@ -39,7 +35,7 @@ result<piece_shares> piece_shares::load(const records::reader& state, const cid&
   piece_shares made;
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
   for (const auto& [in, id, part] : keys) {
-    if (part == old_part || (!own.value.empty() && id != own))
+    if (!own.value.empty() && id != own)
       continue;
     WEIR_TRY(const auto found, state.find<content>(id));
     if (!found || (own.value.empty() && found->value.terms.own))

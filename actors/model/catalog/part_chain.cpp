@@ -3,6 +3,7 @@
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "storage/filecoin/keystore.hpp"
 
 #include <algorithm>
@@ -72,6 +73,10 @@ result<known_part> examine_part(const records::reader& state, const piece& p, co
   // Deals that the words cannot find are replaced only once a new piece would do better.
   const bool can_be_found = has_deal_from_seed || !survey.is_payer_from_seed;
   known.is_kept = p.state != piece_state::retired && (has_deals ? can_be_found : can_get_deals);
+  if (known.is_kept && known.is_current) { // no later part may depend on a piece that is about to be retired
+    WEIR_TRY(const auto vacated, find_vacated(state, p.cid));
+    known.is_kept = !vacated;
+  }
   WEIR_TRY(const auto failure, state.find<catalog_check>(p.cid));
   if (failure && !failure->value.is_foreign) {
     known.read_problem = failure->value.problem;

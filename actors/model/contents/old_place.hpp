@@ -1,6 +1,6 @@
 #pragma once
 // What is packed anew although the deals of its piece run: they keep it, and
-// count for its owner, until the deals of its new piece are active. As long its
+// count for its owner, until the release gate ends its claim. As long its
 // place in the old piece is a placement, too, under a part number that no
 // content has. Pure functions of a reader.
 //
@@ -18,7 +18,7 @@ inline constexpr std::uint32_t old_part = 0xffff'ffff;
 
 struct content_places {
   std::vector<placement> parts; ///< where it is packed
-  std::optional<placement> old; ///< where it was until its new deals are active
+  std::optional<placement> old; ///< where it was, until its new piece is as safe
 
   /// Where its bytes can be read: in its parts, or still in the old piece.
   std::vector<placement> readable() const;

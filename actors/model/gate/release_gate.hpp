@@ -11,6 +11,7 @@
 
 namespace weir {
 
+class piece_needs;
 struct replication;
 
 struct release_decision {
@@ -63,6 +64,21 @@ public:
   /// The blocks that this node holds for a content that is removed or offloaded.
   result<release_decision> content_blocks(const content& c) const;
 
+  // The upkeep of pieces: release_gate_pieces.cpp
+
+  /// Retiring a piece whose contents were removed or have failed.
+  result<release_decision> unneeded_piece(const piece& p, const piece_needs& needs) const;
+  /// Retiring a piece in the transaction that moves its last contents. That gives up no copy at a provider, unless
+  /// `for_claims` is the permit with which the contents end their claims on it.
+  static result<std::optional<release_permit>> emptied_piece(const records::reader& state, const piece& p,
+                                                             const piece_needs& needs,
+                                                             const std::optional<release_permit>& for_claims);
+  /// The claim that moved contents with a target of `copies` have on their old piece. `keeps_recovery` says that a
+  /// recovery would find them in `replacement`, or would not find them in `old` either. It adds what it relied on to
+  /// `t`.
+  result<release_decision> repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
+                                          bool keeps_recovery, transaction_builder& t) const;
+
   // Members of a cluster: release_gate_members.cpp
 
   /// This member's replica of a pin, content or piece, once a transaction has shown that other members replace it.
@@ -76,10 +92,6 @@ public:
   /// The warm copies of a piece that no content needs, or for which enough others are verified. It adds what it relied
   /// on to `t`, so that a new need or the loss of another copy conflicts.
   result<surplus_copies> warm_copies(const cid& piece_id, const warm_evidence& evidence, transaction_builder& t) const;
-  /// The claim that repacked contents with a target of `copies` have on the warm copies of their old piece.
-  /// `keeps_recovery` says that a recovery would find them in `replacement`, or would not find them in `old` either.
-  result<release_decision> repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
-                                          bool keeps_recovery, transaction_builder& t) const;
   /// The rented piece of a warm deal that has ended.
   result<release_decision> rented_piece(const deal& ended) const;
   /// A data set of warm storage, with all its deals.

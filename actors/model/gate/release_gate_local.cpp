@@ -6,7 +6,7 @@
 #include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 
 #include <algorithm>
 #include <set>
@@ -34,13 +34,17 @@ struct remote_need {
   bool has_own_terms = false;   ///< it was made for one content, which is still in it
 };
 
-result<remote_need> remote_need_of(const records::reader& state, const cid& piece_id, const deal_policy& policy) {
-  remote_need need{.is_generated = datasets::has_car_source(state, piece_id)};
-  WEIR_CHECK(each_placed_set(state, piece_id, [&](const content_set& set, std::uint32_t part) {
+result<remote_need> remote_need_of(const records::reader& state, const piece& p, const deal_policy& policy) {
+  remote_need need{.is_generated = datasets::has_car_source(state, p.cid)};
+  WEIR_CHECK(each_placed_set(state, p.cid, [&](const content_set& set, std::uint32_t part) {
     const auto& c = set.sample;
     need.has_own_terms = need.has_own_terms || c.terms.own;
-    if (part != old_part && !is_given_up(c)) { // one that has left holds its blocks itself, or is in another piece
-      need.copies = std::max(need.copies, std::clamp(c.copies, 1U, max_verified_copies));
+    // One that has left has its bytes elsewhere, but the piece is repaired and renewed for it until it is retired.
+    const auto copies = part != old_part                  ? std::max(c.copies, 1U)
+                        : p.state == piece_state::retired ? 0
+                                                          : std::min(c.copies, p.copies);
+    if (copies > 0 && !is_given_up(c)) {
+      need.copies = std::max(need.copies, std::min(copies, max_verified_copies));
       need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
     }
     return true;
@@ -88,7 +92,7 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (is_needed_here || std::ranges::any_of(deals, awaits_bytes))
     return keep("piece", name);
   const auto now = env_.clock->now();
-  WEIR_TRY(const auto need, remote_need_of(state_, piece_id, policy));
+  WEIR_TRY(const auto need, remote_need_of(state_, p->value, policy));
   WEIR_TRY(const bool lacks_deals, wants_deals(state_, p->value, policy, now));
   if (need.copies == 0 && !lacks_deals && env_.cluster && p->value.local && !need.has_own_terms) {
     WEIR_TRY(const auto exposed, cluster::find_exposed_successor(*env_.cluster, state_, p->value));

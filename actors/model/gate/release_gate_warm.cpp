@@ -5,7 +5,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -51,7 +51,7 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
     if (value.state == content_state::removed)
       return true;
     auto& need = needs[value.terms.own ? value.id : content_id{}];
-    if (part != old_part) // so that the copies of a piece that all have left are listed as held
+    if (part != old_part) // the piece's own target covers a content that has left
       need.copies = std::max(need.copies, value.copies);
     WEIR_TRY(const auto old, state.find<placement>({value.id, old_part}));
     if (old && old->value.piece == p.cid) // it may have been packed into the same piece again
@@ -179,20 +179,6 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
   if (!found.permits.empty()) // so that a content which joins the piece, or the dropping of its file, conflicts
     t.update(p, p.value);
   return found;
-}
-
-result<release_decision> release_gate::repacked_piece(const cid& old, const cid& replacement, std::uint32_t copies,
-                                                      bool keeps_recovery, transaction_builder& t) const {
-  WEIR_TRY(const auto p, state_.get<piece>(replacement));
-  WEIR_TRY(auto deals, deals_of_piece(state_, replacement));
-  std::erase_if(deals, [](const deal& d) { return d.is_warm() && d.end != open_end; }); // its set was terminated
-  const auto kept = copies_to_keep(deals_for({}, deals), p.value.providers, std::max(copies, 1U), env_.clock->now());
-  if (kept.empty() || p.value.state == piece_state::retired || !env_.is_chain_current()
-      || (!keeps_recovery && old != replacement))
-    return release_decision{}; // `warm_copies` lists the old piece as held
-  t.must_be_unchanged(p);
-  WEIR_CHECK(require_evidence(state_, kept, {}, t));
-  return unless_damaged(env_, release_permit{release_reason::replaced});
 }
 
 result<release_decision> release_gate::rented_piece(const deal& ended) const {

@@ -2,7 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
 
@@ -103,8 +103,8 @@ private:
     if (!is_explained)
       return last_copy(name, "No removal or move of the piece's contents is recorded.");
     if (retires && has_deal) {
-      WEIR_TRY(const bool is_needed,
-               has_content(after.cid, [](const content& c) { return c.state != content_state::failed; }));
+      const auto lives = [](const content& c) { return c.state != content_state::failed; };
+      WEIR_TRY(const bool is_needed, has_content(after.cid, lives, true));
       if (is_needed)
         return last_copy(name, "A content needs the piece, whose deals would not be renewed.");
     }
@@ -294,16 +294,16 @@ private:
 
   /// Whether a content that is not removed and matches is still placed in the piece after the transaction. A content
   /// that joins a piece writes the piece's record, so the contents need no preconditions.
-  result<bool> has_content(const cid& piece_id, bool (*matches)(const content&)) {
+  result<bool> has_content(const cid& piece_id, bool (*matches)(const content&), bool counts_moved = false) {
     const auto has_none = [&](const content_set& set, std::uint32_t part) -> result<bool> {
-      if (part == old_part)
+      if (part == old_part && !counts_moved)
         return true;
       WEIR_TRY(const auto members, members_to_check(set, false));
       for (const auto& id : members) {
         WEIR_TRY(const auto c, content_after(id));
         if (!c || c->state == content_state::removed || !matches(*c))
           continue;
-        WEIR_TRY(const bool stays, stays_in(piece_id, id));
+        WEIR_TRY(const bool stays, stays_in(piece_id, id, counts_moved && c->copies > 0));
         if (stays)
           return false;
       }
@@ -313,11 +313,12 @@ private:
     return !none;
   }
 
-  result<bool> stays_in(const cid& piece_id, const content_id& id) const {
-    WEIR_TRY(const auto places, places_of(state_, id));
+  result<bool> stays_in(const cid& piece_id, const content_id& id, bool counts_old_place) const {
+    WEIR_TRY(auto places, places_of(state_, id));
+    places.parts.emplace_back().part = old_part;
     for (const auto& at : places.parts) {
       WEIR_TRY(const auto after, after_.find<placement>({id, at.part}));
-      if (after && after->value.piece == piece_id)
+      if (after && after->value.piece == piece_id && (at.part != old_part || counts_old_place))
         return true;
     }
     return false;

@@ -14,6 +14,8 @@ public:
   /// The node's options, narrowed to the sizes that `copies` operators take, or as many operators as possible. On a
   /// slow link the maximum falls to what one transfer can send in time, but not below the providers' minimum.
   piece_options for_packing(const deal_terms& terms, std::uint32_t copies) const;
+  /// Whether any provider would take such a piece, of any size.
+  bool has_providers(const deal_terms& terms) const { return best_range(terms, 1, options_.min_piece).operators > 0; }
   /// Options under which more operators take the data than take a piece of `padded_size`, if there are any.
   std::optional<piece_options> for_repacking(const deal_terms& terms, std::uint32_t copies,
                                              std::uint64_t padded_size) const;

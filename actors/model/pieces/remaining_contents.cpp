@@ -6,11 +6,11 @@
 namespace weir {
 
 result<remaining_contents> remaining_in(const records::reader& state, const cid& piece,
-                                        const std::set<content_id>& leaving, bool counts_old_places) {
+                                        const std::set<content_id>& leaving) {
   remaining_contents found;
   WEIR_CHECK(records::each_set_of_piece(state, piece, [&](records::content_set set) -> result<bool> {
     WEIR_TRY(const auto places, places_of(state, set.sample.id));
-    if (!counts_old_places && std::ranges::count(places.parts, piece, &placement::piece) == 0)
+    if (std::ranges::count(places.parts, piece, &placement::piece) == 0)
       return true;
     WEIR_TRY(auto ids, records::member_ids(state, set));
     std::erase_if(ids, [&leaving](const content_id& id) { return leaving.contains(id); });

@@ -11,8 +11,8 @@ struct remaining_contents {
   std::uint32_t count = 0;
 };
 
-/// With `counts_old_places`, this includes the contents that only wait for the deals of their new piece.
+/// Leaves out the contents that have only their old place in the piece.
 result<remaining_contents> remaining_in(const records::reader& state, const cid& piece,
-                                        const std::set<content_id>& leaving, bool counts_old_places = false);
+                                        const std::set<content_id>& leaving);
 
 } // namespace weir

@@ -12,6 +12,13 @@ namespace weir {
 /// anything would be saved: sizes of pieces are powers of two.
 inline constexpr std::uint64_t least_wanted_part = 4;
 
+/// An upper bound of what contents take in a CAR, so that a new piece never looks mostly dead.
+template <class Contents>
+std::uint64_t max_packed_size(const Contents& c, std::uint64_t count = 1) {
+  constexpr std::uint64_t per_block = 80, per_content = 256;
+  return c.dag_size + c.blocks * per_block + count * per_content;
+}
+
 struct wanted_part {
   std::set<content_id> who;
   bool can_leave = true;   ///< all of them, to be packed anew

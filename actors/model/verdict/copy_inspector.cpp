@@ -19,13 +19,6 @@ epoch sooner_epoch(epoch a, epoch b) {
   return a == no_epoch || b == no_epoch ? std::max(a, b) : std::min(a, b);
 }
 
-/// Whether the problem stays until a person acts. The deal maker overcomes the others, or the renewal becomes overdue.
-bool blocks_renewal(const problem& p) {
-  constexpr std::array passing{errc::none,     errc::overloaded,  errc::timeout,     errc::cancelled,    errc::conflict,
-                               errc::internal, errc::chain_error, errc::out_of_sync, errc::shutting_down};
-  return std::ranges::find(passing, p.code) == passing.end();
-}
-
 /// How the deals of a content are renewed.
 struct renewal_terms {
   epoch_delta renew_before = 0; ///< 0: they are not
@@ -105,6 +98,12 @@ struct part_deals {
 
 } // namespace
 
+bool blocks_renewal(const problem& p) {
+  constexpr std::array passing{errc::none,     errc::overloaded,  errc::timeout,     errc::cancelled,    errc::conflict,
+                               errc::internal, errc::chain_error, errc::out_of_sync, errc::shutting_down};
+  return std::ranges::find(passing, p.code) == passing.end();
+}
+
 result<epoch> warm_funds_deadline(const records::reader& state) {
   WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
   if (!account || account->value.top_up_by == no_epoch)
@@ -126,7 +125,10 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
     WEIR_TRY(const auto recorded, state_.find<piece_risk>(endangered));
     part.now = recorded ? recorded->value.at : no_epoch;
   }
-  WEIR_TRY(const auto terms, renewal_terms_of(state_, c, piece_id));
+  WEIR_TRY(auto terms, renewal_terms_of(state_, c, piece_id));
+  if (endangered != piece_id && !lacks_money(terms.obstacle)) { // the old piece is renewed in place of a blocked one
+    WEIR_TRY(terms, renewal_terms_of(state_, c, endangered));
+  }
   for (const auto& d : part.deals) {
     if (!counts_as_copy(d))
       continue;

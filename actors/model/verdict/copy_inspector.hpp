@@ -16,6 +16,13 @@ inline bool counts_as_copy(const deal& d) {
   return (d.state == deal_state::activated || d.state == deal_state::active) && !d.written_off;
 }
 
+/// Whether the problem stays until a person acts. The deal maker overcomes the others, or the renewal becomes overdue.
+bool blocks_renewal(const problem& p);
+
+inline bool lacks_money(const problem& p) {
+  return p.code == errc::insufficient_funds || p.code == errc::over_budget;
+}
+
 struct copy_risk {
   risk_cause cause = risk_cause::renewal;
   weir::problem problem;

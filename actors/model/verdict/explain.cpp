@@ -6,6 +6,7 @@
 #include "actors/model/contents/unpacked_contents.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/pieces/plain_copies.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -240,15 +241,14 @@ status explain_dead_bytes(const records::reader& state, explanation& e, const pi
 /// It left its piece, whose deals keep it until it has new ones.
 status explain_old_place(const records::reader& state, explanation& e, const placement& old, epoch now) {
   WEIR_TRY(auto p, look_at_piece(state, e.content.id, old.piece));
-  auto why = p.piece.state == piece_state::retired
-                 ? "most of piece " + old.piece.text() + " is no longer needed"
-                 : "it requires more copies than the other contents of piece " + old.piece.text();
+  WEIR_TRY(const auto vacated, find_vacated(state, old.piece));
+  auto why = vacated ? "most of piece " + old.piece.text() + " is no longer needed"
+                     : "it requires more copies than the other contents of piece " + old.piece.text();
   if (!is_same_kind(e.content, p.piece))
     why = "piece " + old.piece.text() + " is not encrypted";
   e.sentences.push_back("The content is being repacked, because " + why + "; "
                         + count_of(tally(p.deals).active, "active deal")
-                        + " of that piece will keep it until its new deals are "
-                        + (p.piece.providers.is_warm() ? "as safe and as recoverable." : "active."));
+                        + " of that piece will keep it until its new deals are as safe and as recoverable.");
   const bool packed = !e.pieces.empty();
   e.pieces.push_back(std::move(p));
   if (packed && !has_all_copies(e.content))

@@ -3,7 +3,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/lifecycle/rollup_records.hpp"
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/recovery/rebuild/warm_adoption.hpp"

@@ -11,7 +11,7 @@ namespace weir::schema {
 
 void describe(builder& f, held_release& held) {
   f.named("HeldRelease");
-  f("kind", held.kind, "piece, content, warm-copy, version, index or catalog-part.");
+  f("kind", held.kind, "piece, old-piece, content, warm-copy, version, index or catalog-part.");
   f("subject", held.subject, "The CID, id or path of what is kept.");
   f("reason", held.reason, "What the release waits for.");
 }

@@ -43,7 +43,7 @@ TEST_F(leftovers, are_packed_anew_and_safe_by_their_old_deals_until_the_new_ones
   EXPECT_TRUE(events(event_kind::deal_renewed).empty());
   EXPECT_TRUE(places().parts.empty());
   EXPECT_TRUE(is_safe()) << "in a bucket";
-  EXPECT_EQ(get<piece>(old.piece).state, piece_state::retired);
+  EXPECT_EQ(get<piece>(old.piece).state, piece_state::placed);
   EXPECT_EQ(deal_states()[deal_state::active], 6) << "until the new ones are there";
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);
 
@@ -53,6 +53,8 @@ TEST_F(leftovers, are_packed_anew_and_safe_by_their_old_deals_until_the_new_ones
   EXPECT_TRUE(is_safe()) << "proposed";
   settle();
   EXPECT_FALSE(places().old);
+  EXPECT_EQ(get<piece>(old.piece).state, piece_state::retired);
+  EXPECT_TRUE(events(event_kind::deal_renewed).empty());
   EXPECT_EQ(get<content>(kept.id).state, content_state::active);
   std::uint64_t least = UINT64_MAX;
   for (auto& p : all<piece>())
@@ -105,8 +107,8 @@ TEST_F(leftovers, miss_a_copy_when_an_old_deal_fails_after_they_were_packed_and_
   pass(chain->finality + 1);
   live(1);
   EXPECT_EQ(get<content>(kept.id).state, content_state::degraded);
-  EXPECT_FALSE(places().old) << "nothing keeps it there any more";
   settle();
+  EXPECT_FALSE(places().old);
   EXPECT_TRUE(is_safe());
 }
 

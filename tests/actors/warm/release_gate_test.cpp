@@ -1,7 +1,7 @@
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/invariants/invariants.hpp"
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/lifecycle/rollup_records.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {

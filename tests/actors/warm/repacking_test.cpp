@@ -1,5 +1,4 @@
-#include "actors/warm/repacking.hpp"
-
+#include "actors/maintenance/move_completion.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
@@ -9,7 +8,7 @@ namespace {
 /// A content that has moved from `old` into `held`, which has one of its two copies.
 struct warm_move : warm_fixture {
   piece old = piece_number(2);
-  warm::moved_contents moved;
+  moved_contents moved;
 
   void SetUp() override {
     warm_fixture::SetUp();
@@ -21,7 +20,7 @@ struct warm_move : warm_fixture {
   }
 
   transaction_builder finish() const {
-    auto built = warm::finish_moves(env(), *store->snapshot(), old.cid, moved);
+    auto built = finish_moves(env(), *store->snapshot(), old.cid, moved);
     EXPECT_TRUE(built);
     return built ? *std::move(built) : transaction_builder{};
   }
@@ -42,6 +41,7 @@ TEST_F(warm_move, ends_only_when_every_new_copy_is_verified_and_recoverable) {
   moved.unrecoverable.clear();
   apply(finish());
   EXPECT_FALSE(places_of(*store->snapshot(), moved.contents[0])->old);
+  EXPECT_EQ(load<piece>(old.cid).state, piece_state::retired);
 }
 
 TEST_F(warm_move, conflicts_with_the_loss_of_a_new_copy) {

@@ -1,5 +1,5 @@
 // The transaction that moves a piece and its contents along their life lines.
-#include "actors/model/pieces/rollup_records.hpp"
+#include "actors/model/lifecycle/rollup_records.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
@@ -7,6 +7,8 @@
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {
@@ -31,26 +33,13 @@ bool is_damaged(const content& c) {
   return c.state == content_state::packed && c.problem.code == errc::corrupt;
 }
 
-/// A piece's state depends only on which kinds of contents it has, and a list of all could take over 100 MiB.
-struct distinct_contents {
-  void add(content c, std::uint64_t members) {
-    count += static_cast<std::uint32_t>(members);
-    if (kinds.emplace(c.state, c.copies, c.terms.own, repair::is_wanted(c)).second)
-      one_of_each.push_back(std::move(c));
-  }
-
-  std::uint32_t count = 0;
-  std::set<std::tuple<content_state, std::uint32_t, bool, bool>> kinds;
-  std::vector<content> one_of_each;
-};
-
 struct rolling {
   const records::reader& state;
   epoch now;
   unix_ms time;
   transaction_builder made;
   std::map<std::pair<cid, content_id>, deal_tally> tallies; ///< a content is named where it has terms of its own
-  std::map<cid, bool> with_copy;
+  std::map<cid, bool> with_copy, keeps_moved;
 
   result<deal_tally> tally_of(const cid& piece_id, const content_id& own) {
     auto known = tallies.find({piece_id, own});
@@ -78,40 +67,39 @@ struct rolling {
     return parts;
   }
 
-  /// Its new piece keeps it alone by now, or the old one has nothing left to keep it with.
-  result<bool> has_moved(const content& c, const content_places& places) {
+  /// Whether the old piece has nothing left to keep the content with. Otherwise the release gate ends the claim.
+  result<bool> has_lost_old_place(const content_places& places) {
     if (!places.old || places.parts.empty())
       return false;
-    WEIR_TRY(auto left, tally_of(places.old->piece, {}));
-    WEIR_TRY(auto deals, deals_of_piece(state, places.old->piece));
-    // Warm copies would be removed at once, so the release gate decides: see actors/warm/repacking.hpp.
-    if (std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::active; }))
-      return false;
-    WEIR_TRY(auto parts, tallies_of(c, {places.parts, {}}));
-    return left.activated + left.written_off == 0
-           || station(content_state::packed, std::max(c.copies, 1U), parts) == content_state::active;
+    const auto& id = places.old->piece;
+    if (!keeps_moved.contains(id)) {
+      WEIR_TRY(const auto p, state.get<piece>(id));
+      WEIR_TRY(const auto needs, piece_needs::of(state, p.value));
+      keeps_moved[id] = needs.can_keep_moved();
+    }
+    return !keeps_moved[id];
   }
 
-  void move_piece(const stored<piece>& before, const distinct_contents& all, const deal_tally& t) {
-    const auto& contents = all.one_of_each;
-    auto after = before.value;
-    after.contents = all.count; // the same bytes may have been added again
-    auto copies = promised_copies(contents);
-    if (is_needed(contents))
-      after.copies = copies;
-    after.state = copies != 0 ? station(after.state, copies, t) : station(after.state, contents);
+  status move_piece(const stored<piece>& before, const piece_needs& needs, const release_gate& gate) {
+    auto after = needs.applied_to(before.value);
+    const records::facts details{fact("active", needs.deals().active), fact("copies", after.copies)};
+    if (!needs.is_needed() && after.state != piece_state::retired) {
+      WEIR_TRY(const auto decision, gate.unneeded_piece(before.value, needs));
+      if (!decision.permit)
+        return {};
+      retire_piece(*decision.permit, after, made, details);
+    } else if (after.state == piece_state::built && before.value.state == piece_state::retired) {
+      made.say(event_kind::piece_built, after.cid.text(), {}, {fact("bucket", after.bucket), fact("again", true)});
+    } else if (after.state != before.value.state) {
+      made.say(after.state == piece_state::placed ? event_kind::piece_placed : event_kind::piece_degraded,
+               after.cid.text(), {}, details);
+    }
     bool failing = after.state == piece_state::degraded || is_refused(after.problem);
     after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
-    if (after.state == before.value.state && after.copies == before.value.copies
-        && after.failing_since == before.value.failing_since && after.contents == before.value.contents)
-      return;
-    made.update(before, after);
-    if (after.state == before.value.state)
-      return;
-    auto kind = after.state == piece_state::placed    ? event_kind::piece_placed
-                : after.state == piece_state::retired ? event_kind::piece_retired
-                                                      : event_kind::piece_degraded;
-    made.say(kind, after.cid.text(), {}, {fact("active", t.active), fact("copies", after.copies)});
+    if (after.state != before.value.state || after.copies != before.value.copies
+        || after.failing_since != before.value.failing_since || after.contents != before.value.contents)
+      made.update(before, after);
+    return {};
   }
 
   /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
@@ -196,7 +184,7 @@ struct rolling {
   result<bool> move_set(const content_set& before, const piece& p, content& after) {
     WEIR_TRY(auto places, places_of(state, after.id));
     bool is_old = places.old && places.old->piece == p.cid;
-    WEIR_TRY(bool arrived, has_moved(after, places));
+    WEIR_TRY(bool arrived, has_lost_old_place(places));
     if (arrived) {
       WEIR_TRY(auto old, state.get<placement>({after.id, old_part}));
       made.remove(old);
@@ -237,37 +225,17 @@ struct rolling {
 
 } // namespace
 
-result<bool> are_contents_accounted_for(const records::reader& state, const piece& p) {
-  if (p.state == piece_state::retired || p.contents == 0)
-    return true;
-  std::uint64_t indexed = 0;
-  WEIR_CHECK(each_placed_set(state, p.cid, [&indexed](const content_set& set, std::uint32_t) {
-    indexed += set.count;
-    return true;
-  }));
-  if (indexed == 0 || indexed >= p.contents)
-    return indexed != 0;
-  // The count is too high if a content was removed while the piece was built, or an older version has forgotten one.
-  // That is rare, so all placements are read to confirm the index.
-  std::set<content_id> placed;
-  WEIR_CHECK(state.each<placement>([&](const stored<placement>& at) {
-    if (at.value.piece == p.cid)
-      placed.insert(at.value.content);
-  }));
-  return placed.size() <= indexed;
-}
-
 result<transaction_builder> roll_up(const records::reader& state, const cid& piece_id, epoch now, unix_ms time,
-                                    std::size_t limit, content_id& after) {
+                                    std::size_t limit, content_id& after, const domain& env) {
   // The piece moves only in a call that has read all its sets. That also finds contents that were regrouped meanwhile.
   const content_id from_start{"*"};
   const auto from = std::exchange(after, {});
   const bool reads_all = from.value.empty() || from == from_start;
-  rolling r{state, now, time, {}, {}, {}};
+  rolling r{state, now, time, {}, {}, {}, {}};
   WEIR_TRY(auto p, state.find<piece>(piece_id));
   if (!p)
     return std::move(r.made);
-  distinct_contents staying;
+  WEIR_TRY(auto needs, piece_needs::of(state, p->value));
   std::size_t moved_sets = 0, moved_contents = 0;
   auto last = from_start;
   const auto visit = [&](const content_set& set, std::uint32_t part) -> result<bool> {
@@ -283,18 +251,13 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
     }
     if (!set.is_group())
       last = value.id;
-    if (part != old_part) // its deals keep such a content, but it has no target for it
-      staying.add(std::move(value), set.count);
+    part == old_part ? needs.add_moved(std::move(value)) : needs.add(std::move(value), set.count);
     return true;
   };
   WEIR_TRY(const bool has_ended,
            reads_all ? each_placed_set(state, piece_id, visit) : each_loose_content(state, piece_id, from, visit));
   if (has_ended && reads_all) {
-    WEIR_TRY(const auto deals, r.tally_of(piece_id, {}));
-    WEIR_TRY(const bool may_move,
-             is_needed(staying.one_of_each) ? result<bool>{true} : are_contents_accounted_for(state, p->value));
-    if (may_move)
-      r.move_piece(*p, staying, deals);
+    WEIR_CHECK(r.move_piece(*p, needs, release_gate(env, state)));
   } else {
     after = has_ended ? from_start : last;
   }
