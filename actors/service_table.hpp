@@ -74,6 +74,7 @@
 // The catalog
 #include "actors/recovery/catalog/catalog_service.hpp"
 #include "actors/recovery/catalog/limit_recorder.hpp"
+#include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 
 // Data sets
@@ -186,6 +187,7 @@ WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
 WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
              recovery::make_catalog_settings_service())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
+WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
 WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
              recovery::make_catalog_monitor(parts.chain, actors.warm_fetcher))
 

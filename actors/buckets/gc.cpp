@@ -2,6 +2,7 @@
 
 #include "actors/buckets/tried_time.hpp"
 #include "actors/buckets/twins.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
@@ -139,7 +140,8 @@ result<transaction_builder> forget_contents(const records::reader& state, std::s
   std::map<cid, std::set<content_id>> leaving;
   for (const auto& id : ids) {
     WEIR_TRY(const auto c, state.find<content>(id));
-    if (!c || !can_forget(c->value, now, policy))
+    WEIR_TRY(const bool is_held, collections::has_held_deletion(state, id));
+    if (!c || is_held || !can_forget(c->value, now, policy))
       continue;
     const auto remove = [&](const stored<placement>& at) {
       t.remove(at);

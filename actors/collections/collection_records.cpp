@@ -4,6 +4,7 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/content/upload.hpp"
 #include "actors/model/accounts/limits.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
 
 namespace weir::collections {
@@ -133,7 +134,7 @@ result<transaction_builder> remove_some_of(const records::reader& state, const o
   };
   WEIR_CHECK(state.each<collection_name>(take_first, {records::encode_prefix(owner), {}}));
   if (id.value.empty())
-    return transaction_builder{};
+    return erase_held_deletions_of(state, owner);
   WEIR_TRY(auto t, purge_some(state, id, when, true, false));
   return t.empty() ? remove_collection(state, id) : result<transaction_builder>{std::move(t)};
 }

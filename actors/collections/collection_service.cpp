@@ -65,7 +65,8 @@ result<transaction_builder> unlink_removed(const records::reader& state, const c
 
 collection_service::collection_service(collection_parts given)
     : service{{.events = {event_kind::collection_changed, event_kind::collection_removed, event_kind::fetch_done,
-                          event_kind::fetch_failed, event_kind::fetch_removed, event_kind::content_removed},
+                          event_kind::fetch_failed, event_kind::fetch_removed, event_kind::content_removed,
+                          event_kind::payments_resumed},
                .parallel = 8}},
       parts{std::move(given)} {
   serve_collections(*this);
@@ -101,7 +102,8 @@ void collection_service::on_event(const event& e) {
     const auto state = newest();
     if (const auto managed = datasets::managed_content(*state, content_id{e.subject}); !managed || *managed)
       mark_if_linked(*state, content_id{e.subject});
-  } else if (e.kind == event_kind::collection_changed) { // its lifecycle rules may abort uploads earlier
+  } else if (e.kind == event_kind::collection_changed || e.kind == event_kind::payments_resumed) {
+    // Lifecycle rules may abort uploads earlier now.
     if (parts.multiparts && std::ranges::none_of(e.fields, [](const auto& field) { return field.first == "path"; }))
       mark(expiry_key);
   } else if (e.kind != event_kind::collection_removed) {

@@ -139,7 +139,9 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
       WEIR_CHECK(batch.add(put_entry(batch, moved, {absent}, when)));
     if (std::is_same_v<Request, move_request>) {
       WEIR_CHECK(batch.add(credentials::move_links(batch, owner, entry, moved)));
-      WEIR_CHECK(batch.add(remove_entry(batch, entry.collection, entry.path, false, when)));
+      WEIR_TRY(auto change, path_change::begin(batch, entry.collection, entry.path, when));
+      WEIR_CHECK(change.remove(false, into == entry.collection));
+      WEIR_CHECK(batch.add(std::move(change).finish()));
     }
     return std::move(batch).take();
   };

@@ -5,6 +5,7 @@
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "messages/support/log.hpp"
 #include "storage/records/codec.hpp"
 #include "storage/support/crash_point.hpp"
@@ -75,7 +76,8 @@ result<std::vector<multipart_part>> parts_of(const records::record_store& local,
 unix_ms expiry_of_upload(const records::reader& state, const multipart_upload& upload) {
   const unix_ms idle{upload.touched.value + std::chrono::milliseconds{max_upload_idle}.count()};
   const auto policy = policy_of(state, upload.collection);
-  const auto by_rule = policy ? upload_expiry(*policy, upload.path, upload.created) : std::nullopt;
+  const auto by_rule =
+      policy && !is_node_paused(state) ? upload_expiry(*policy, upload.path, upload.created) : std::nullopt;
   return by_rule ? std::min(idle, by_rule->time) : idle;
 }
 

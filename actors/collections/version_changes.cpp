@@ -3,6 +3,7 @@
 #include "actors/content/changes.hpp"
 #include "actors/credentials/shared_entries.hpp"
 #include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -61,13 +62,18 @@ void path_change::drop(const collection_entry& entry, const release_permit& /* p
     released_.push_back(entry.content);
 }
 
+status path_change::hold(const entry_version& removed) {
+  return hold_deletion(state_, after_, removed, when_, t_);
+}
+
 /// Gives up a version whose place a newer one takes.
 status path_change::overwrite(const entry_version& version, bool is_current, bool keep_content) {
   WEIR_TRY(const auto permit, release_gate::remove_version(version.entry, when_, false));
   drop(version.entry, permit, keep_content);
-  if (!is_current)
-    version_writer{totals_, t_}.erase(version, permit);
-  return {};
+  if (is_current)
+    return {};
+  version_writer{totals_, t_}.erase(version, permit);
+  return hold(version);
 }
 
 /// Makes room for a newer version. The caller overwrites or erases the row of the current entry.
@@ -118,6 +124,11 @@ status path_change::put(collection_entry& entry) {
     record_writing(entry, when_);
   apply_default_lock(policy_, entry);
   WEIR_CHECK(check_content_lockable(state_, entry));
+  const bool keeps_current =
+      has_id
+      || (policy_.versioning == versioning_state::suspended && current_ && version_id_of(*current_) != null_version);
+  if (current_ && !keeps_current && current_->content != entry.content)
+    WEIR_CHECK(hold_deletion(state_, after_, {*current_}, {when_.now, std::max(when_.time, entry.modified)}, t_));
   std::erase(released_, entry.content);
   ++after_.entries;
   after_.size += entry.size;
@@ -127,8 +138,10 @@ status path_change::put(collection_entry& entry) {
   return {};
 }
 
-result<std::optional<entry_version>> path_change::remove(bool keep_content) {
+result<std::optional<entry_version>> path_change::remove(bool keep_content, bool is_renamed) {
   WEIR_CHECK(supersede(keep_content));
+  if (current_ && !is_renamed)
+    WEIR_CHECK(hold({*current_}));
   if (current_) {
     t_.erase(*current_).say(event_kind::entry_removed, after_.id.value, after_.owner,
                             {fact("path", path_), fact("content", current_->content)});
@@ -144,6 +157,7 @@ result<std::optional<entry_version>> path_change::remove(bool keep_content) {
 
 status path_change::erase(const found_version& version, const release_permit& permit, bool keep_content) {
   drop(version.entry, permit, keep_content);
+  WEIR_CHECK(hold(version.is_current() ? entry_version{version.entry} : static_cast<const entry_version&>(version)));
   version_writer versions{totals_, t_};
   if (version.is_current()) {
     uncount(after_, version.entry);

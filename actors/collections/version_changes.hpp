@@ -18,8 +18,9 @@ public:
 
   /// Makes `entry` current, and gives it its version id and the default retention.
   status put(collection_entry& entry);
-  /// Deletes the current entry, if there is one. Returns the delete marker if the collection keeps versions.
-  result<std::optional<entry_version>> remove(bool keep_content);
+  /// Deletes the current entry, if there is one. Returns the delete marker if the collection keeps versions. The old
+  /// path of a renamed file is no deletion that a recovery would have to undo.
+  result<std::optional<entry_version>> remove(bool keep_content, bool is_renamed = false);
   /// Removes a version for good. If it was the newest, the one before it takes its place.
   status erase(const found_version& version, const release_permit& permit, bool keep_content);
   /// Writes new headers of a version, which stays the same version.
@@ -35,6 +36,7 @@ private:
   status supersede(bool keep_content);
   status overwrite(const entry_version& version, bool is_current, bool keep_content);
   void drop(const collection_entry& entry, const release_permit& permit, bool keep_content);
+  status hold(const entry_version& removed);
   void announce(const found_version& version, const char* change);
 
   const records::reader& state_;

@@ -55,7 +55,7 @@ public:
                             event_kind::collection_removed, event_kind::entry_stored, event_kind::entry_removed,
                             event_kind::deal_active, event_kind::deal_checked, event_kind::piece_placed,
                             event_kind::piece_restored, event_kind::content_active, event_kind::content_restored,
-                            event_kind::store_repaired, event_kind::chain_back},
+                            event_kind::store_repaired, event_kind::chain_back, event_kind::payments_resumed},
                  .parallel = 2,
                  .contents = content_events::per_set}} {}
 
@@ -82,7 +82,7 @@ private:
     } else {
       ++copy_events_;
       for (const auto& [key, held] : held_)
-        if (held.copies)
+        if (held.copies || e.kind == event_kind::payments_resumed)
           retry(key, held);
     }
   }
@@ -115,7 +115,7 @@ private:
     note_held(key, outcome, began);
     save_pass(key,
               outcome.held == 0 ? std::optional{records::encode(expiry_pass{changed, outcome.next})} : std::nullopt);
-    if (outcome.waits_for_copies && copy_events_ != events_before)
+    if (outcome.held != 0 && copy_events_ != events_before)
       retry(key, held_[key]);
     else if (outcome.waits_for_copies) // a verdict also changes as time passes
       mark_at(key, full_hour_from(unix_ms{now().value + 1}));

@@ -1,7 +1,9 @@
 // The requests that change, remove and prune versions.
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/due_removals.hpp"
 #include "actors/collections/pruning.hpp"
 #include "actors/content/upload.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -99,9 +101,13 @@ task<nothing> on_remove_version(const request_context& c, const remove_version_r
   return edit<nothing>(c, build);
 }
 
-task<prune_scan> search_due_paths(const request_context& c, collection_policy policy, std::string after) {
-  auto search = [env = c.env(), state = c.newest(), policy = std::move(policy), after = std::move(after)] {
-    return find_due_paths(env, *state, policy, after, change_time{env});
+/// A preview on a paused node shows what happens once it is resumed.
+task<prune_scan> search_due_paths(const request_context& c, collection_policy policy, std::string after,
+                                  bool is_preview) {
+  auto search = [env = c.env(), state = c.newest(), policy = std::move(policy), after = std::move(after), is_preview] {
+    records::transaction_batch resumed{*state};
+    resumed.add(std::move(transaction_builder{}.erase(cluster::payment_pause{})));
+    return find_due_paths(env, is_preview ? resumed : *state, policy, after, change_time{env});
   };
   return c.run_blocking(pool_lane::read, search);
 }
@@ -117,7 +123,7 @@ task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
   };
   do {
     WEIR_CO_TRY(auto policy, policy_of(*c.newest(), parent.id));
-    WEIR_AWAIT(scan, search_due_paths(c, std::move(policy), scan.next));
+    WEIR_AWAIT(scan, search_due_paths(c, std::move(policy), scan.next, q.dry_run));
     if (!q.dry_run)
       scan.due.versions = scan.due.size = scan.due.expired = 0;
     add_outcome(outcome, scan.due);
@@ -129,6 +135,21 @@ task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
     }
   } while (!scan.next.empty());
   co_return outcome;
+}
+
+task<due_removals> on_due_removals(const request_context& c, const due_removals_request& /* q */) {
+  due_removals found;
+  WEIR_CO_TRY(const auto policies, c.newest()->list<collection_policy>());
+  for (const auto& policy : policies) {
+    WEIR_CO_TRY(const auto parent, c.newest()->find<collection>(policy.value.collection));
+    if (!parent || !has_expiry(policy.value))
+      continue;
+    WEIR_AWAIT(const auto due, count_due_versions(c, policy.value));
+    if (due.versions + due.expired > 0)
+      found.items.push_back(
+          {parent->value.id, parent->value.name, parent->value.owner, due.versions, due.size, due.expired});
+  }
+  co_return found;
 }
 
 task<nothing> on_displace(const request_context& c, const displace_request& q) {
@@ -177,7 +198,7 @@ task<prune_outcome> count_due_versions(const request_context& c, collection_poli
   prune_outcome outcome;
   prune_scan scan;
   do {
-    WEIR_AWAIT(scan, search_due_paths(c, policy, scan.next));
+    WEIR_AWAIT(scan, search_due_paths(c, policy, scan.next, true));
     add_outcome(outcome, scan.due);
   } while (!scan.next.empty());
   co_return outcome;
@@ -187,6 +208,7 @@ void serve_versions(service& s) {
   s.serve(on_change_version);
   s.serve(on_remove_version);
   s.serve(on_prune);
+  s.serve(on_due_removals);
   s.serve(on_displace);
   s.serve(on_set_document);
 }

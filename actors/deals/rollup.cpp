@@ -41,7 +41,7 @@ private:
     return {deal_intended,   deal_proposed,   deal_rejected,    deal_published, deal_activated,   deal_active,
             deal_failed,     deal_slashed,    deal_expired,     deal_reverted,  piece_built,      piece_problem,
             content_changed, content_removed, content_failed,   content_wanted, content_requeued, deal_checked,
-            deal_unhealthy,  piece_restored,  content_restored, store_damaged};
+            deal_unhealthy,  piece_restored,  content_restored, store_damaged,  deletion_released};
   }
 
   status start(const records::reader& state) override {

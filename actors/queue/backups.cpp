@@ -2,6 +2,7 @@
 
 #include "actors/holdings/pieces/block_index.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/queue/kept_backups.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/backup.hpp"
@@ -18,7 +19,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t default_kept_backups = 7;
 /// Part of the stored format: it is all that marks such a run in the records of every release, so it must not change.
 constexpr std::string_view restored_run_marker = "The records were restored from the backup of this run.";
 
@@ -57,7 +57,7 @@ void prune_backups(const records::reader& state, const fs::path& folder, const q
       std::erase_if(names, [first = backup_name(job, run.started), last = backup_name(job, run.finished)](
                                const std::string& name) { return name >= first && name < last; });
   std::error_code ignored;
-  for (std::size_t i = job.settings.keep == 0 ? default_kept_backups : job.settings.keep; i < names.size(); ++i)
+  for (std::size_t i = backups_to_keep(job); i < names.size(); ++i)
     fs::remove_all(folder / names[i], ignored);
 }
 

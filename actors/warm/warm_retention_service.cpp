@@ -24,7 +24,7 @@ public:
       : service_base{{.events = {event_kind::deal_activated, event_kind::deal_active, event_kind::deal_checked,
                                  event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
                                  event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
-                                 event_kind::archive_changed},
+                                 event_kind::archive_changed, event_kind::deletion_released},
                       .parallel = 4,
                       .contents = content_events::per_set},
                      {}},
@@ -51,7 +51,7 @@ private:
     has_sets_ = has_sets_ || has_sets(*state);
     if (!has_sets_)
       return;
-    if (to_string(e.kind).starts_with("deal.")) {
+    if (e.kind == event_kind::deletion_released || to_string(e.kind).starts_with("deal.")) {
       mark_piece(cid_of(fact_of(e, "piece")));
     } else if (e.kind == event_kind::piece_retired) {
       mark_piece(cid_of(e.subject));

@@ -6,7 +6,9 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/known_damage.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/model/queue/kept_backups.hpp"
 
 #include <algorithm>
 
@@ -54,6 +56,23 @@ result<bool> is_index_as_safe(const records::reader& state, const std::string& d
   return true;
 }
 
+/// The job of a kept backup that was written while `old` may have been the current index. Empty if there is none.
+result<std::string> backup_that_names(const records::reader& state, const content& old, revision current_since,
+                                      std::span<const content_id> indexes) {
+  unix_ms replaced{INT64_MAX};
+  for (const auto& other : indexes) {
+    WEIR_TRY(const auto newer, state.get<content>(other));
+    WEIR_TRY(const auto mark, state.get<dataset_content>(other));
+    if (mark.rev > current_since && newer.value.created > old.created)
+      replaced = std::min(replaced, newer.value.created);
+  }
+  WEIR_TRY(const auto backups, queue::kept_backups(state));
+  const auto found = std::ranges::find_if(backups, [&](const queue::kept_backup& backup) {
+    return old.created <= backup.until && backup.from <= replaced;
+  });
+  return found == backups.end() ? std::string{} : found->job;
+}
+
 } // namespace
 
 // An index's `dataset_content` is written when it becomes the current one, so its revision orders the indexes and tells
@@ -72,6 +91,13 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
     return allow(kind, id.value, release_reason::replaced);
   if (!env_.is_chain_current())
     return hold(kind, id.value, awaits_current_chain);
+  if (is_node_paused(state_))
+    return hold(kind, id.value, awaits_resume);
+  WEIR_TRY(const auto job, backup_that_names(state_, old.value, old_mark.rev, indexes));
+  if (!job.empty())
+    return hold(kind, id.value,
+                "A backup of the job " + job + " needs this index of " + set->value.name
+                    + ", until newer backups replace it.");
 
   const auto copies = std::min(has.live, std::max(old.value.copies, 1U));
   const bool may_be_in_catalog = catalog.is_on || (catalog.newest.exists() && old.value.created <= catalog.newest.time);
@@ -110,6 +136,8 @@ result<release_decision> release_gate::replaced_marker(const content_id& id, boo
     return allow(kind, id.value, release_reason::unwanted);
   if (!env_.is_chain_current())
     return hold(kind, id.value, awaits_current_chain);
+  if (is_node_paused(state_))
+    return hold(kind, id.value, awaits_resume);
   if (replacements.empty())
     return hold(kind, id.value, "No newer part of the catalog is retrievable.");
   for (const auto& piece_id : replacements) {

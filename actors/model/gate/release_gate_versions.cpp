@@ -4,6 +4,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/known_damage.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "actors/model/verdict/verdict.hpp"
 
@@ -155,6 +156,8 @@ result<version_decision> release_gate::expire_version(const expiring_version& ve
   if (!is_superseded)
     return version_decision{.release = {.held_because = "No newer version is as safe as this one yet."},
                             .waits_for_copies = true};
+  if (is_node_paused(state_))
+    return version_decision{.release = {.held_because = awaits_resume}};
   return version_decision{unless_damaged(env_, release_permit{release_reason::expired})};
 }
 

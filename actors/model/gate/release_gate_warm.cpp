@@ -1,4 +1,5 @@
 // The gate's rules for warm storage. A market deal runs out by itself, but rent runs until its piece is removed.
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
@@ -48,8 +49,12 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
   warm_needs needs;
   const auto add = [&](const content_set& set, std::uint32_t part) -> result<bool> {
     const auto& value = set.sample;
-    if (value.state == content_state::removed)
+    if (value.state == content_state::removed) {
+      WEIR_TRY(const bool is_held, collections::has_held_deletion(state, value.id));
+      if (is_held)
+        needs[value.terms.own ? value.id : content_id{}].keeps_all = "The deletion of a content is held back.";
       return true;
+    }
     auto& need = needs[value.terms.own ? value.id : content_id{}];
     if (part != old_part) // the piece's own target covers a content that has left
       need.copies = std::max(need.copies, value.copies);

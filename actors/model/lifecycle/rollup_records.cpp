@@ -1,5 +1,6 @@
 // The transaction that moves a piece and its contents along their life lines.
 #include "actors/model/lifecycle/rollup_records.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
@@ -249,6 +250,7 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
       moved_sets += changed;
       moved_contents += changed ? set.count : 0;
     }
+    WEIR_CHECK(collections::stand_in_for_held_deletion(state, piece_id, now, value));
     if (!set.is_group())
       last = value.id;
     part == old_part ? needs.add_moved(std::move(value)) : needs.add(std::move(value), set.count);

@@ -24,6 +24,8 @@ public:
 
   /// Whether the collection would have its name, and no entry that was deleted at, above or below `path`.
   result<bool> covers_folder(const collection_id& id, const std::string& path);
+  /// Whether the collection would have its present rules, and the versions below `path` their present holds.
+  result<bool> covers_rules(const collection_id& id, const std::string& path);
   /// An entry of a folder that is covered. With `as_of`, the entry is the version of that time.
   result<bool> covers_entry(const collection_entry& entry, std::optional<unix_ms> as_of);
   /// Whether all entries of a group's members are covered, given upper bounds of the revisions that wrote the entries

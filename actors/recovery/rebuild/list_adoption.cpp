@@ -5,6 +5,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/recovery/rebuild/counted_warning.hpp"
 #include "actors/recovery/rebuild/gap_repair.hpp"
 #include "actors/recovery/rebuild/name_merger.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
@@ -14,27 +15,6 @@
 namespace weir::recovery {
 
 namespace {
-
-/// One warning about any number of things, which names the first few.
-class counted_warning {
-public:
-  void add(const std::string& name) {
-    if (++count_ <= max_named)
-      names_ += (count_ == 1 ? "" : ", ") + name;
-  }
-
-  void report_to(report& found, const char* code, const std::string& subject, const char* advice) const {
-    if (count_ > 0)
-      found.warn(code, subject + ": " + names_
-                           + (count_ > max_named ? " and " + std::to_string(count_ - max_named) + " more. " : ". ")
-                           + advice);
-  }
-
-private:
-  static constexpr std::size_t max_named = 10;
-  std::size_t count_ = 0;
-  std::string names_;
-};
 
 /// The parts of a content that the lists of one packing have named so far.
 struct listed_parts {

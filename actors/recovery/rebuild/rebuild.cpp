@@ -60,6 +60,7 @@ public:
     WEIR_CHECK(adopt_name_lists(c, plan_.pieces));
     WEIR_CHECK(adopt_datasets(c, folder_));
     WEIR_CHECK(adopt_pieces(c));
+    WEIR_CHECK(reverse_uncounted_deletions(c));
     WEIR_CHECK(settle_contents(c));
     WEIR_CHECK(settle_deals(c));
     WEIR_CHECK(settle_indexes(c));

@@ -41,13 +41,13 @@ public:
   }
   status commit_if_full() { return size_ < full_batch_bytes ? status{} : commit(); }
 
-private:
   void add(records::transaction_builder changes) {
     for (const auto& m : changes.look().mutations)
       size_ += batched_size(m);
     batch_->add(std::move(changes));
   }
 
+private:
   batch_writer& writer_;
   std::shared_ptr<const records::reader> base_;
   std::optional<records::transaction_batch> batch_;

@@ -37,6 +37,8 @@ status adopt_name_lists(const step_context& c, std::span<const cid> applied);
 status adopt_datasets(const step_context& c, const std::filesystem::path& folder);
 /// Records the other pieces that the catalog lacks, and places contents in them. No piece is left without a content.
 status adopt_pieces(const step_context& c);
+/// Brings back what was deleted or overwritten after a write that does not come back, if providers still have it.
+status reverse_uncounted_deletions(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
 status settle_contents(const step_context& c);
 /// Brings the catalog's deals up to date, adds those that only the chain has, and derives the states of the contents.

@@ -1,4 +1,5 @@
 // Buckets and their listings.
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
@@ -199,7 +200,9 @@ task<nothing> list_objects(const s3_call& c) {
   const auto r = c.newest();
   WEIR_TRY(const auto parent, c.find_bucket(*r, c.bucket));
   WEIR_TRY(const auto query, list_query_of(c, version));
-  WEIR_TRY(const auto found, collections::list(*r, parent.id, query));
+  WEIR_TRY(auto found, collections::list(*r, parent.id, query));
+  // A backup program stops at a listed object that it cannot read, and a sync tool would not upload it again.
+  std::erase_if(found.entries, [&r](const collection_entry& entry) { return collections::is_unrecovered(*r, entry); });
   auto out = begin_listing(c, "ListBucketResult", query, !found.next.empty());
   write_list_position(c, version, found, out);
   const bool with_owner = version != list_version::v2 || c.parameter("fetch-owner") == "true";

@@ -350,6 +350,7 @@ std::vector<command> store_commands() {
       api_command("store gc", "store.gc", "", collect_or_count, {dry_run_option}),
       api_command("store held", "store.held", "",
                   as_table({{"KIND", "{kind}"}, {"SUBJECT", "{subject}"}, {"REASON", "{reason}"}})),
+      api_command("store release COLLECTION", "store.release", "restic", as_line("deletions released: {deletions}")),
   };
 }
 

@@ -1,5 +1,6 @@
 // The members of a cluster, its leader and its invitations.
 #include "actors/cluster/members/member_service.hpp"
+#include "actors/collections/due_removals.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "node/operations/core/operation.hpp"
@@ -83,6 +84,9 @@ operations table() {
           {.description = "The removed node still has the wallet keys. Drain a member that is up first."}),
       define<cluster::transfer_request>("cluster.transfer", "POST /cluster/leader", allow::admin,
                                         "Make another member the leader."),
+      define<collections::due_removals_request>(
+          "cluster.resumePreview", "GET /cluster/resume", allow::admin,
+          "Show what the rules of the collections remove once the node is resumed."),
       define<cluster::resume_payments_request>("cluster.resume", "POST /cluster/resume", allow::admin,
                                                "Allow deals and payments again after a recovery or an import."),
   };

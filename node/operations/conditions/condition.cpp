@@ -57,6 +57,8 @@ std::span<const condition_kind> condition_kinds() {
        "Start or add members, or free some space. `weir cluster status --state degraded` lists them."},
       {copy_unhealthy, "copy-unhealthy", warning, "A provider's copy has a lasting defect.",
        "`weir deal show UUID` says what the node does about it."},
+      {deletion_held, "deletion-held", notice, "Deleted files keep their copies, because an earlier write is not safe.",
+       "`weir status COLLECTION` shows why. To give up the copies all the same, run `weir store release COLLECTION`."},
       {state_unknown, "state-unknown", notice, "The node cannot tell whether its data is safe.",
        "The heartbeat is withheld meanwhile. Wait a moment, and run `weir doctor` if it stays."},
       {heartbeat_failing, "heartbeat-failing", serious, "The heartbeat does not reach its monitor.",

@@ -36,6 +36,7 @@ enum class condition_code : std::uint8_t {
   member_lagging,
   replicas_missing,
   copy_unhealthy,
+  deletion_held,
   state_unknown,
   heartbeat_failing,
   alerts_failing,

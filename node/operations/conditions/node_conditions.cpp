@@ -132,6 +132,7 @@ std::vector<condition> read_stored_conditions(const services& node, const stored
   if (node.has_network()) {
     add("progress", find_stalled_data(*state, query.stalls));
     add("replications", find_blocked_replications(*state));
+    add("deletions", find_held_deletions(*state, query.now, node.actors.clock->now()));
   }
   if (const auto damage = node.commits.records->known_damage())
     found.push_back(damage_condition(*damage));

@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/accounts/limits.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "messages/types/accounts.hpp"
@@ -206,6 +207,35 @@ result<std::vector<condition>> find_blocked_replications(const records::reader& 
     made.progress = r.active_deals;
     made.is_pending = is_idle; // its problem may pass by itself
     made.ageing = is_paused ? ageing::none : is_idle ? ageing::running_time : ageing::calendar;
+    found.push_back(std::move(made));
+  }
+  return found;
+}
+
+result<std::vector<condition>> find_held_deletions(const records::reader& state, unix_ms now, epoch head) {
+  constexpr epoch_delta warning_age = 14 * epochs_per_day; // a plain file can wait a week for the catalog
+  std::vector<condition> found;
+  WEIR_TRY(const auto all, collections::oldest_held_deletions(state));
+  for (const auto& oldest : all) {
+    const auto age = std::max<epoch_delta>((now.value - oldest.time.value) / 1000 / epoch_seconds,
+                                           oldest.at == no_epoch ? 0 : head - oldest.at);
+    WEIR_TRY(const auto parent, state.find<collection>(oldest.removed.entry.collection));
+    if (age < max_delay || !parent)
+      continue;
+    const auto& c = parent->value;
+    const problem why{errc::precondition, "The deletion of " + oldest.removed.entry.path + " is held back. "
+                                              + collections::hold_reason(oldest)};
+    WEIR_TRY(auto made,
+             failing_runs::owned_condition(state, condition_code::deletion_held,
+                                           {{"collection", c.id.value, c.name, c.owner, why, "weir store held"}, 1}));
+    made.since = oldest.time;
+    made.collection = c.name;
+    if (age >= warning_age)
+      made.severity = severity::warning;
+    if (!accounts::is_operator(c.owner))
+      made.remedy = "`weir status COLLECTION` shows why. To give up the copies all the same, the operator can run "
+                    "`weir store release "
+                    + c.id.value + "`.";
     found.push_back(std::move(made));
   }
   return found;

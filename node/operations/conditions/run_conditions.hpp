@@ -11,4 +11,7 @@ result<std::vector<condition>> find_failing_runs(const records::reader& state, u
 /// Their data can want copies before it has any content, such as behind a preparation that has failed.
 result<std::vector<condition>> find_blocked_replications(const records::reader& state);
 
+/// A deletion usually waits some days for the deals of the writes before it, so it is listed only after `max_delay`.
+result<std::vector<condition>> find_held_deletions(const records::reader& state, unix_ms now, epoch head);
+
 } // namespace weir::api

@@ -110,11 +110,14 @@ result<bool> name_recovery_check::is_rebuilt_from_index() {
 
 result<name_recovery> name_recovery_check::finish() {
   WEIR_TRY(const bool has_name, covers_name());
+  WEIR_TRY(const bool has_rules, has_name&& name_.kind == "collection" && found_.missing + found_.waiting == 0
+                                     ? coverage_.covers_rules(collection_id{name_.id}, name_.path)
+                                     : result<bool>{true});
   const auto* rival = recovery::find_rival(review_.survey, review_.retrievable);
   for (const auto& path : examples_)
     found_.examples.push_back(datasets::escape_name(path));
   const auto files = found_.missing;
-  found_.missing += has_name ? 0 : 1;
+  found_.missing += has_name && has_rules ? 0 : 1;
   found_.recoverable = found_.missing == 0 && found_.waiting == 0;
   if (found_.missing == 0) {
     found_.detail = found_.recoverable ? "The names are recoverable from the seed words."
@@ -135,6 +138,8 @@ result<name_recovery> name_recovery_check::finish() {
     found_.detail += "no readable part of the catalog has this name and its data.";
   else if (files > 0)
     found_.detail += "the providers lack " + std::to_string(files) + " of them.";
+  else if (!has_rules)
+    found_.detail += "the providers do not know of a changed rule or hold.";
   else
     found_.detail += "the providers do not know of a deletion or a rename.";
   if (!c_.who.admin)

@@ -1,6 +1,8 @@
 // The block store: statistics, the check, garbage collection.
 #include "actors/maintenance/car_check.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/encryption/archive_context.hpp"
+#include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/support/held_releases.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
@@ -11,7 +13,7 @@ namespace weir::schema {
 
 void describe(builder& f, held_release& held) {
   f.named("HeldRelease");
-  f("kind", held.kind, "piece, old-piece, content, warm-copy, version, index or catalog-part.");
+  f("kind", held.kind, "piece, old-piece, content, warm-copy, version, deletion, index or catalog-part.");
   f("subject", held.subject, "The CID, id or path of what is kept.");
   f("reason", held.reason, "What the release waits for.");
 }
@@ -138,8 +140,31 @@ struct held_list {
   void describe(schema::builder& f) { f("items", items, "At most 10,000, ordered by kind and subject."); }
 };
 
-result<held_list> list_held(const context& c, const no_request&) {
-  return held_list{c.node->actors.held ? c.node->actors.held->list() : std::vector<held_release>{}};
+/// The subject of a deletion is the name of its collection, a slash and its path.
+status add_held_deletions(const records::reader& state, std::vector<held_release>& items) {
+  WEIR_TRY(const auto all, collections::oldest_held_deletions(state));
+  for (const auto& oldest : all) {
+    const auto& id = oldest.removed.entry.collection;
+    WEIR_TRY(const auto parent, state.find<collection>(id));
+    const auto add = [&, reason = collections::hold_reason(oldest)](const stored<held_deletion>& row) {
+      if (items.size() >= held_releases::max_listed)
+        return false;
+      items.push_back(
+          {"deletion", (parent ? parent->value.name : id.value) + "/" + row.value.removed.entry.path, reason});
+      return true;
+    };
+    WEIR_CHECK(state.each<held_deletion>(add, {records::encode_prefix(id), {}}));
+  }
+  return {};
+}
+
+task<held_list> list_held(const context& c, const no_request&) {
+  return c.run_blocking(pool_lane::read, [state = c.newest(), held = c.node->actors.held]() -> result<held_list> {
+    auto items = held ? held->list() : std::vector<held_release>{};
+    WEIR_CHECK(add_held_deletions(*state, items));
+    std::ranges::sort(items, {}, [](const held_release& item) { return std::tie(item.kind, item.subject); });
+    return held_list{std::move(items)};
+  });
 }
 
 operations table() {
@@ -153,6 +178,10 @@ operations table() {
       define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to.").local(),
       define<list_held>("store.held", "GET /store/held", allow::admin,
                         "List the copies that this node would give up, and why it still keeps them."),
+      define<recovery::release_deletions_request>(
+          "store.release", "DELETE /store/held/{collection}", allow::admin, "Force the held deletions of a collection.",
+          {.description = "Their copies at providers are given up. If the node is then lost before the earlier writes "
+                          "are safe, a recovery has neither the old files nor the new ones."}),
   };
 }
 
