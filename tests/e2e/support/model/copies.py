@@ -4,15 +4,20 @@ import contextlib
 import dataclasses
 import math
 import pathlib
+import subprocess
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from support.disks.faults import PAGE, read_varint
+from support.harness import check
+from support.ipfs.ipld import RAW
 from support.model.site import Site
 from support.model.timeline import DAY
 from support.model.ways import Item
 from support.warm.devnet import WarmDevnet
 
 LOCKED_RENT = 30 * DAY
+AGE_HEADER = b"age-encryption.org/v1\n"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,6 +43,16 @@ def commitment_of(piece: str) -> bytes:
     return base64.b32decode(piece[1:].upper() + "=" * (-len(piece[1:]) % 8))[-32:]
 
 
+def raw_blocks(car: bytes) -> Iterator[bytes]:
+    """For the outer CAR of an encrypted piece, where every CID has 36 bytes."""
+    at = sum(read_varint(car, 0))
+    while at < len(car) and car[at]:
+        size, at = read_varint(car, at)
+        if car[at + 1:at + 2] == bytes([RAW]):
+            yield car[at + 36:at + size]
+        at += size
+
+
 class Copies:
     """The nodes must run with `--small-block 0`, because a pack keeps the bytes of deleted blocks."""
 
@@ -46,20 +61,36 @@ class Copies:
         self.devnet_folder = site.cluster.devnet.folder / "devnet"
         self.folders = {provider["id"]: provider["name"] for provider in site.devnet.get("/devnet/providers")}
         self.marks: dict[str, tuple[bytes, bytes]] = {}
-        self.cache: dict[tuple[pathlib.Path, int], frozenset[str]] = {}
+        self.cache: dict[tuple[pathlib.Path, int, int | None], frozenset[str]] = {}
         self.deals: dict[int, dict[str, Any]] = {}
         self.deals_at = -1
         self.failing: dict[str, dict[str, str]] = {}  # the providers that serve nothing, with the settings that heal them
+        self.identities: pathlib.Path | None = None  # the file with the age identities, if pieces are encrypted
+        self.bad_sectors: dict[tuple[int, int], int] = {}  # the offset of each, by its file's device and inode
 
     def track(self, item: Item) -> None:
+        if any(data == item.data for _, data in self.marks.values()):
+            self.cache.clear()
         self.marks[item.name] = (item.data[:64], item.data)
+
+    def decrypt(self, content: bytes) -> bytes:
+        """The plain CAR of an encrypted piece. Any other file stays as it is."""
+        if not self.identities or AGE_HEADER not in content[:256]:
+            return content
+        done = subprocess.run(["age", "-d", "-i", self.identities], input=b"".join(raw_blocks(content)), capture_output=True, check=False)
+        check(done.returncode == 0 or b"no identity matched" not in done.stderr, "a piece is encrypted for another key")
+        return done.stdout
 
     def names_in(self, path: pathlib.Path) -> frozenset[str]:
         """The tracked files whose intact bytes are in this file."""
         with contextlib.suppress(FileNotFoundError):
-            key = (path, path.stat().st_mtime_ns)
+            status = path.stat()
+            bad = self.bad_sectors.get((status.st_dev, status.st_ino))
+            key = (path, status.st_mtime_ns, bad)
             if key not in self.cache:
-                content = path.read_bytes()
+                content = self.decrypt(path.read_bytes())
+                if bad is not None:
+                    content = content[:bad] + bytes(PAGE) + content[bad + PAGE:]
                 self.cache[key] = frozenset(name for name, (head, data) in self.marks.items() if head in content and data in content)
             return self.cache[key]
         return frozenset()

@@ -39,6 +39,7 @@ class LastingItem(Item):
     clock_lag: int = 0  # when it was written; its lock can last that much longer than its date says
     is_misdated: bool = False
     has_expired: bool = False  # a retention rule has allowed its removal
+    is_bulk: bool = False  # one of the large files that fill a small disk
 
     def newer_versions(self) -> list["LastingItem"]:
         return [self.successor, *self.successor.newer_versions()] if self.successor else []
@@ -134,7 +135,8 @@ class ScannedFile(DatasetFile):
         self.await_scan(site, data_set)
 
     def replicate(self, site: Site, data_set: DataSet) -> None:
-        site.api.post("/api/v1/replications", {"datasetId": data_set.name, "minReplicas": COPIES, "storage": data_set.storage})
+        site.api.post("/api/v1/replications", {"datasetId": data_set.name, "minReplicas": COPIES, "storage": data_set.storage,
+                                               "allowPadding": True})
         data_set.is_replicated = True
 
     def read(self, site: Site, item: LastingItem, query: str = "") -> bytes:

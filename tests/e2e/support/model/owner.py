@@ -1,6 +1,7 @@
 """The owner's steps in the model test with time: storing, versions, data sets and money."""
 import contextlib
 import math
+import os
 import urllib.error
 from collections.abc import Callable, Iterator
 
@@ -14,6 +15,8 @@ from support.model.timeline import DAY, OLD_RELEASE, Timeline
 from support.model.ways import WAYS, Way
 
 MAX_ITEMS = 6
+STORAGES = (["market"], ["warm"], ["market", "warm"], ["market", "warm"])
+KEEPS_GOING = bool(OLD_RELEASE or os.environ.get("WEIR_MODEL_KEEP_GOING"))
 # The fewest and the most days for which each rule keeps a version. A user who writes `6m` means months.
 RETENTION = {"30d": (30, 30), "200d": (200, 200), "2y": (730, 732), "6m": (6 * 28, 6 * 31)}
 
@@ -33,12 +36,13 @@ def may_be_refused(history: list[str]) -> Iterator[None]:
 
 class OwnerRun(Run):
     """No step waits for deals, because a seed may have taken away what they need."""
+    ways = LASTING_WAYS
 
-    def __init__(self, site: Site, seed: int) -> None:
+    def __init__(self, site: Site, seed: int, storages: list[str] | None = None) -> None:
         super().__init__(site, seed)
         self.time, self.truth = Timeline(site), Copies(site)
-        self.properties = Properties(self.time, self.truth, self.items, {} if OLD_RELEASE else None)
-        self.storages = self.random.choice((["market"], ["warm"], ["market", "warm"], ["market", "warm"]))
+        self.properties = Properties(self.time, self.truth, self.items, {} if KEEPS_GOING else None)
+        self.storages = storages or self.random.choice(STORAGES)
         self.retention: dict[Way, tuple[float, float]] = {HISTORY: (math.inf, math.inf), VAULT: (math.inf, math.inf)}
         self.is_short_of_money = False
         self.thrift = self.random.choice((0.2, 0.5, 0.9))  # how often the owner frees space right after storing
@@ -71,9 +75,12 @@ class OwnerRun(Run):
     def new_bytes(self) -> bytes:
         return self.random.randbytes(self.random.randrange(2000, 6000))
 
-    def add(self, way: Way, **fields: object) -> LastingItem:
-        name, storage = next(self.names), self.random.choice(self.storages)
-        item = LastingItem(way, name, self.new_bytes(), terms={"storage": storage}, **{"path": name, **fields})
+    def item_count(self) -> int:
+        return sum(not item.is_bulk for item in self.items.values())
+
+    def add(self, way: Way, data: bytes = b"", storage: str = "", **fields: object) -> LastingItem:
+        name, storage = next(self.names), storage or self.random.choice(self.storages)
+        item = LastingItem(way, name, data or self.new_bytes(), terms={"storage": storage}, **{"path": name, **fields})
         self.note(f"{name} ({type(way).__name__}, {item.data_set or storage})")
         if way is WAYS["add"]:
             item.terms["copies"] = COPIES
@@ -91,9 +98,9 @@ class OwnerRun(Run):
         return item
 
     def store(self) -> None:
-        if len(self.items) >= MAX_ITEMS:
+        if self.item_count() >= MAX_ITEMS:
             self.remove()
-        way = self.random.choices(list(LASTING_WAYS), list(LASTING_WAYS.values()))[0]
+        way = self.random.choices(list(self.ways), list(self.ways.values()))[0]
         data_set = DataSet(f"set-{next(self.names)}", self.random.choice(self.storages), self.random.random() < 0.7)
         self.add(way, data_set=data_set if way is SCANNED else None)
         if way not in (FFS, WAYS["kubo"]) and self.random.random() < self.thrift:
@@ -103,7 +110,7 @@ class OwnerRun(Run):
                 (self.delete_source if way is SCANNED else self.offload)()
 
     def overwrite(self) -> None:
-        old = self.pick(lambda item: isinstance(item.way, Version) and item.replaced_at == math.inf and len(self.items) < 2 * MAX_ITEMS)
+        old = self.pick(lambda item: isinstance(item.way, Version) and item.replaced_at == math.inf and self.item_count() < 2 * MAX_ITEMS)
         self.time.catch_up_clock()
         if self.random.random() < 0.2:
             old.way.delete_path(self.site, old)
@@ -147,7 +154,7 @@ class OwnerRun(Run):
 
     def rescan(self) -> None:
         data_set = self.pick(lambda item: item.data_set).data_set
-        if len(self.items) < MAX_ITEMS and self.random.random() < 0.7:
+        if self.item_count() < MAX_ITEMS and self.random.random() < 0.7:
             self.add(SCANNED, data_set=data_set)
         else:
             SCANNED.scan_again(self.site, data_set)
@@ -178,8 +185,11 @@ class OwnerRun(Run):
         self.time.until(lambda: int(self.site.api.get("/api/v1/warm", refresh="true")["tokens"]) <= int(account["tokens"]), "the deposit")
 
     def exhaust_funds(self) -> None:
+        self.empty_account(self.choose(*self.storages))
+
+    def empty_account(self, storage: str) -> None:
         self.is_short_of_money = True
-        if self.choose(*self.storages) == "warm":
+        if storage == "warm":
             with may_be_refused(self.history):
                 self.site.api.post("/api/v1/warm/withdraw", {"amount": "all"})
         else:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from support.harness import Failure, check
 from support.model.copies import Copies, Copy
 from support.model.lasting_ways import COPIES, LastingItem, Version
-from support.model.timeline import DAY, HOUR, OLD_RELEASE, PROVING_PERIOD, Timeline
+from support.model.timeline import DAY, HOUR, OLD_RELEASE, Timeline
 
 NOTICE = 14 * DAY
 FIRST_WARNING = 61 * DAY  # `warm.problem` comes 60 days before the rent ends
@@ -45,7 +45,9 @@ class Properties:
             message = f"{rule}: {subject} on day {self.time.now / DAY:.1f}: {failure}; {self.detail}"
             if self.violations is None:
                 raise Failure(message) from failure
-            self.violations.setdefault(rule, message)
+            if rule not in self.violations:
+                self.violations[rule] = message
+                print(f"     {message}", flush=True)
 
     def expect(self, rule: str, item: LastingItem | None, probe: Callable[[], object], what: str, within: int = HOUR) -> None:
         self.detail = ""
@@ -143,7 +145,7 @@ class Properties:
 
         rule, what = (("unreadable", "a read") if self.readable(item) else ("safe but unreadable", "another verdict") if item.copies
                       else ("not lost", "the verdict `lost`"))
-        within = HOUR if item.copies else 3 * PROVING_PERIOD  # the node reads a warm set once a period, and needs its final state
+        within = HOUR if item.copies else 3 * self.time.proving_period  # the node reads a warm set once a period, when it is final
         self.expect(rule, item, is_as_it_should, f"{what}, with the copies {item.copies}", within)
         item.checked = self.readable(item)
 

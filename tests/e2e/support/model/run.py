@@ -229,7 +229,7 @@ class Run:
             self.check_invariants()
         except (Failure, OSError, KeyError) as failure:
             body = failure.read().decode(errors="replace") if isinstance(failure, urllib.error.HTTPError) else ""
-            raise Failure(f"{failure!r} {body} after: {'; '.join(self.history)}") from failure
+            raise Failure(f"{failure!r} {body} after: {'; '.join(self.history)}").with_traceback(failure.__traceback__) from failure
 
     def weights(self) -> dict[Callable[[], None], int]:
         return {self.store: 4, self.overwrite: 3, self.move: 1, self.remove: 3, self.settle: 1, self.offload: 2,

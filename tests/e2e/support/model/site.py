@@ -59,7 +59,7 @@ class Site:
     def live_deals(self) -> dict[int, dict[str, Any]]:
         """The proposals of the deals that are on the chain and not slashed, by deal id."""
         request = {"jsonrpc": "2.0", "id": 1, "method": "Filecoin.StateMarketDeals", "params": [[]]}
-        deals = Api(self.cluster.devnet.addresses["rpc"]).post("", request)["result"]
+        deals = self.devnet.post("/providers/rpc/v1", request)["result"]  # this endpoint never has a gateway's limits
         return {int(number): deal["Proposal"] for number, deal in deals.items() if deal["State"]["SlashEpoch"] < 0}
 
     def data_files(self, member: Member | None = None) -> list[pathlib.Path]:

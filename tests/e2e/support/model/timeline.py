@@ -9,7 +9,8 @@ from support.model.site import Site
 from support.polling import eventually
 
 EPOCH_SECONDS, HOUR, DAY = 30, 120, 2880
-PROVING_PERIOD = 240
+# The most that the node counts for the time between two heads, when it measures how long a provider has failed
+MAX_STEP = 3 * DAY
 PENDING_DEAL = ("deal.intended", "deal.proposed", "deal.published", "deal.activated")
 UNCHANGED_DEAL = ("deal.checked", "deal.unhealthy", "deal.unresolved", "deal.renewed")
 # In release 44e12484 the offset moves the wall clock alone.
@@ -49,6 +50,8 @@ class Timeline:
         self.genesis_time = site.api.get("/api/v1/node")["genesisTime"]
         self.clock_error = 0  # in epochs
         self.is_running = self.has_chain = True
+        self.proving_period = site.devnet.get("/devnet/warm")["provingPeriod"]
+        self.worked = 0  # the epochs in which the nodes could act; a skip counts as one step
         self.revision = 0
         self.pending: dict[str, bool] = {}  # the deals in progress, and whether each is a warm copy
 
@@ -57,6 +60,7 @@ class Timeline:
 
     def advance(self, epochs: int) -> None:
         self.now = self.site.devnet.post("/devnet/advance", {"epochs": epochs, "skip": True})["head"]
+        self.worked += min(epochs, MAX_STEP) if self.is_running and self.has_chain else 0
 
     def stop(self, kill: bool = False) -> None:
         for member in self.cluster.members:
@@ -67,6 +71,10 @@ class Timeline:
         self.is_running = False
 
     def start(self, has_chain: bool = True, clock_error: int = 0) -> None:
+        self.launch(has_chain, clock_error)
+        self.rest()
+
+    def launch(self, has_chain: bool, clock_error: int) -> None:
         self.set_chain(has_chain)
         self.clock_set_at, self.clock_error = self.now, max(clock_error, -self.now)
         offset = (self.now + self.clock_error) * EPOCH_SECONDS
@@ -75,7 +83,6 @@ class Timeline:
         for member in self.cluster.members:
             check(member.await_start(), f"{member.name} ended: {member.tail()}")
         self.is_running = True
-        self.rest()
 
     def set_chain(self, has_chain: bool) -> None:
         if has_chain != self.has_chain:
@@ -86,7 +93,8 @@ class Timeline:
         """A running node's clock does not follow a skip of the chain, so this restarts the node if its clock fell behind."""
         if self.now - self.clock_set_at > DAY // 2:
             self.stop()
-            self.start(self.has_chain, self.clock_error)
+            self.launch(self.has_chain, self.clock_error)
+            self.await_idle()
 
     def await_idle(self) -> None:
         members = self.cluster.members
@@ -125,9 +133,9 @@ class Timeline:
             if not self.has_chain or (is_quiet and not self.pending and not self.site.devnet.get("/devnet/status")["pool"]):
                 return
             awaits_proofs = is_quiet and self.pending and all(self.pending.values())
-            step = PROVING_PERIOD if awaits_proofs else max(stuck_for, 8 if self.pending else 1)
+            step = self.proving_period if awaits_proofs else max(stuck_for, 8 if self.pending else 1)
             self.advance(step)
-            stuck_for += step
+            stuck_for += 2 * HOUR if awaits_proofs else step
 
     def until(self, probe: Callable[[], Any], what: str, within: int = HOUR) -> Any:
         """Waits for a condition while the chain moves in growing steps, and after `within` epochs only one at a time."""

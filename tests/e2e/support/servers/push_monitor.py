@@ -19,8 +19,8 @@ class Monitor:
         self.requests.append((method, path, query))
         return self.answer
 
-    def options(self, name: str = "node") -> tuple[str, ...]:
-        return "--heartbeat", f"{self.url}/{name}/{SECRET}?status=up&ping=", "--heartbeat-interval", "100ms"
+    def options(self, name: str = "node", interval: str = "100ms") -> tuple[str, ...]:
+        return "--heartbeat", f"{self.url}/{name}/{SECRET}?status=up&ping=", "--heartbeat-interval", interval
 
     def count(self, name: str = "node") -> int:
         return sum(path.startswith(f"/{name}/") for _, path, _ in self.requests)

@@ -1,0 +1,94 @@
+"""A site as an operator sets it up: the settings of `weir init`, a heartbeat, the devnet's profile `real`, and a small disk."""
+import contextlib
+import dataclasses
+import json
+import os
+import pathlib
+import random
+import shutil
+import subprocess
+import tomllib
+
+from support.cluster.fixture import Cluster, Member
+from support.harness import DEADLINE, WEIR, Skipped, check, weir
+from support.model.owner import STORAGES
+from support.node.faults import small_disk
+from support.servers.push_monitor import Monitor
+
+DISK_MIB, KEEP_FREE_MIB = 8, 3
+SMALL_PARTS = ("blocks", "pieces", "uploads")
+BULK_FILES, BULK_SIZE = 9, 1_000_000
+
+
+@dataclasses.dataclass(frozen=True)
+class Setup:
+    storages: list[str]  # the first is the node's default
+    has_small_disk: bool
+    funds_end: float  # the share of the run after which no more money comes
+
+    @staticmethod
+    def of(seed: int) -> "Setup":
+        source = random.Random(f"setup {seed}")
+        storages = source.choice(STORAGES)
+        return Setup(source.sample(storages, len(storages)), source.random() < 0.6, source.choice((0.3, 0.6, 2, 2)))
+
+
+def settings_of_init(folder: pathlib.Path, chain: str, *options: str) -> list[str]:
+    """What `weir init` writes, as options, because all members need the settings and each has a data folder of its own."""
+    command = [WEIR, "init", "--network", chain, "--budget", "none", "--data", folder / "data", "--json", *options]
+    done = subprocess.run(command, env={**os.environ, "XDG_CONFIG_HOME": str(folder)}, stdin=subprocess.DEVNULL, capture_output=True,
+                          timeout=DEADLINE, check=False)
+    check(done.returncode == 0, f"weir init failed: {done.stderr!r}")
+    settings = tomllib.loads(pathlib.Path(json.loads(done.stdout)["config"]).read_text())
+    shutil.rmtree(folder)
+    return [word for name, value in settings.items() if name not in ("data", "chain")
+            for word in ([f"--{name}"] if value is True else [f"--{name}", str(value)])]
+
+
+class OperatedCluster(Cluster):
+    """Only the users' bytes are on the small disk, because the records cannot be scaled down with them."""
+
+    def __init__(self, folder: pathlib.Path, setup: Setup, monitor: Monitor) -> None:
+        if not shutil.which("age"):
+            raise Skipped("age is not installed")
+        super().__init__(folder, 0, "--small-block", "0", "--bucket-size", "1MiB", "--max-piece", "2MiB")
+        self.setup, self.monitor, self.disks = setup, monitor, contextlib.ExitStack()
+        self.has_keep_free = setup.has_small_disk and "--keep-free" in weir(None, "init", "--help", json_lines=False)
+        self.devnet.arguments += ["--profile", "real"]
+
+    def __enter__(self) -> "OperatedCluster":
+        super().__enter__()
+        try:
+            # Pieces of 16 GiB are too much work, and the node would wait out a rate limit in real time.
+            self.control.post("/devnet/gateway", {"callsPerMinute": 0})
+            for provider in self.control.get("/devnet/providers"):
+                self.control.post(f"/devnet/providers/{provider['id']}", {"min-piece": 256})
+            keep_free = ("--keep-free", f"{KEEP_FREE_MIB}MiB") if self.has_keep_free else ()
+            self.options += settings_of_init(self.folder / "init", self.devnet.addresses["rpc"], "--storage", self.setup.storages[0],
+                                             *keep_free)
+        except BaseException:
+            super().__exit__()
+            raise
+        return self
+
+    def __exit__(self, *failure: object) -> None:
+        super().__exit__()
+        self.disks.__exit__(*failure)
+
+    @staticmethod
+    def keep(member: Member, disk: pathlib.Path) -> None:
+        """The folder of a failed test is kept, and the small disk is not."""
+        for part in SMALL_PARTS:
+            (member.folder / part).unlink()
+            shutil.copytree(disk / part, member.folder / part)
+
+    def node(self, name: str, *options: object, **settings: object) -> Member:
+        member = super().node(name, *options, *self.monitor.options(name, "300ms"), **settings)
+        if self.setup.has_small_disk:
+            (place := self.folder / f"{name}-small").mkdir()
+            disk = self.disks.enter_context(small_disk(place, DISK_MIB))
+            self.disks.push(lambda failure, *_: failure and self.keep(member, disk))
+            for part in SMALL_PARTS:
+                (disk / part).mkdir()
+                (member.folder / part).symlink_to(disk / part)
+        return member
