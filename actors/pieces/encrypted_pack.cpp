@@ -32,6 +32,20 @@ result<segment_source> measured_source(std::function<status(const byte_sink&)> p
 /// This much of a part of the catalog may take the room that is set aside for the records.
 constexpr std::uint64_t unreserved_part_size = 256 << 10;
 
+
+segment_source followed_by(const segment_source& first, std::string text) {
+  const auto size = first.size + text.size();
+  return {size, [produce = first.produce, text = std::move(text)](const byte_sink& out) -> status {
+            WEIR_CHECK(produce(out));
+            return text.empty() ? status{} : out(as_bytes(text));
+          }};
+}
+
+/// The largest attachment that a plain CAR can gain without outgrowing the piece.
+std::uint64_t attachment_room(std::uint64_t plain_size, std::uint64_t padded_size) {
+  return encrypted::max_attachment_size(std::max(encrypted::max_plain_size(padded_size), plain_size) - plain_size);
+}
+
 /// Asks for a part of the catalog for a plain CAR that has `plain_size` without it. It takes the placements.
 /// A piece of other data takes no part above `max_optional_size`.
 result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, encrypted_pack_order& order,
@@ -40,12 +54,9 @@ result<std::optional<supplied_part>> catalog_part_for(const archive_context& arc
   if (!archive.catalog)
     return std::optional<supplied_part>{};
   WEIR_TRY(const auto padded_size, encrypted::planned_size(plain_size, limits));
-  const auto room_in_piece = [plain_size](std::uint64_t padded) {
-    return encrypted::max_attachment_size(std::max(encrypted::max_plain_size(padded), plain_size) - plain_size);
-  };
-  auto part =
-      archive.catalog->part_for({order.bucket, std::move(order.placements),
-                                 std::min(room_in_piece(padded_size), max_optional_size), room_in_piece(limits.most)});
+  auto part = archive.catalog->part_for({order.bucket, std::move(order.placements),
+                                         std::min(attachment_room(plain_size, padded_size), max_optional_size),
+                                         attachment_room(plain_size, limits.most)});
   // The packer reads these two codes as damage to a content.
   if (!part && (part.error().code == errc::not_found || part.error().code == errc::corrupt))
     return fail(errc::internal, "The catalog could not be added to the piece. " + part.error().message);
@@ -63,7 +74,7 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
   WEIR_TRY(auto names, measured_source(order.write_names));
   std::vector<encrypted::attachment> attachments{
       encrypted::attachment_of(encrypted::attachment_kind::block_offsets, std::move(offsets)),
-      {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(std::move(names), keys.catalog)}};
+      {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(names, keys.catalog)}};
   WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
   auto& disk = shelf.ledger().disk();
   const auto max_part_size = unreserved_part_size + disk.available() / 2; // it is written to a temporary file first
@@ -74,6 +85,11 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
     made.record.catalog = part->part;
     attachments.push_back({encrypted::attachment_kind::catalog, std::move(part->contents)});
   }
+  WEIR_TRY(const auto so_far, encrypted::with_attachments(order.car, attachments));
+  WEIR_TRY(const auto padded_size, encrypted::planned_size(so_far.size, limits));
+  const auto list_room = encrypted::max_name_list_size - encrypted::name_list_trailer_size - names.size;
+  auto more = order.more_names(std::min(attachment_room(so_far.size, padded_size), list_room));
+  attachments[1].content = encrypted::authenticated_name_list(followed_by(names, std::move(more)), keys.catalog);
   WEIR_TRY(const auto plain, encrypted::with_attachments(order.car, std::move(attachments)));
 
   const auto pack = shelf.unfinished(order.bucket);

@@ -17,6 +17,8 @@ struct encrypted_pack_order {
   planned_placements placements;
   /// Streams the name list without its HMAC. It is called twice.
   std::function<status(const byte_sink&)> write_names;
+  /// Returns further lines for the list, of at most the given size, which is what the piece has left.
+  std::function<std::string(std::uint64_t)> more_names{};
 };
 
 struct encrypted_pack {

@@ -1,13 +1,10 @@
 #include "actors/pieces/name_lister.hpp"
 
 #include "actors/model/catalog/catalog_hooks.hpp"
-#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/tables.hpp"
-#include "storage/records/prefix_scan.hpp"
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 
 namespace weir {
@@ -22,84 +19,11 @@ constexpr std::uint64_t listed_part_size = 256;
 /// What a content's line gains if some of its names are left out.
 constexpr std::uint64_t truncation_flag_size = std::string_view{R"("allNames":false,)"}.size();
 
-/// The delete marker that hides the path of an old version, if there is one.
-result<std::optional<entry_version>> marker_over(const records::reader& state, const collection_entry& old) {
-  std::optional<entry_version> marker;
-  WEIR_TRY(const auto current, state.find<collection_entry>({old.collection, old.path}));
-  const auto take_newest = [&marker](stored<entry_version> newest) {
-    if (newest.value.delete_marker)
-      marker = std::move(newest.value);
-    return false;
-  };
-  if (!current)
-    WEIR_CHECK(state.each<entry_version>(take_newest, {records::encode_prefix(old.collection, old.path), {}}));
-  return marker;
-}
-
-/// Visits the current entries of a content and then its old versions, until `visit` returns false.
-status each_name_of(const records::reader& state, const content_id& id, const indexed_names& names,
-                    const std::function<result<bool>(const listed_name&)>& visit) {
-  if (names.first.empty())
-    return {};
-  using entry_key = records::table_of<collection_entry>::key_type;
-  if (const auto key = names.is_one_entry ? records::decode_key<entry_key>(names.first) : std::nullopt) {
-    WEIR_TRY(auto entry, state.get<collection_entry>(*key));
-    WEIR_CHECK(visit({std::move(entry.value)}));
-    return {};
-  }
-  WEIR_TRY(const auto entries, state.keys<records::content_entries>(id));
-  for (const auto& [of, parent, path] : entries) {
-    WEIR_TRY(auto entry, state.get<collection_entry>({parent, path}));
-    WEIR_TRY(const bool goes_on, visit({std::move(entry.value)}));
-    if (!goes_on)
-      return {};
-  }
-  WEIR_TRY(const auto versions, state.keys<records::content_versions>(id));
-  for (const auto& [of, parent, path, number] : versions) {
-    WEIR_TRY(const auto old, state.get<entry_version>({parent, path, number}));
-    WEIR_TRY(const auto marker, marker_over(state, old.value.entry));
-    WEIR_TRY(bool goes_on, visit(old.value));
-    if (goes_on && marker) {
-      WEIR_TRY(goes_on, visit(*marker));
-    }
-    if (!goes_on)
-      return {};
-  }
-  return {};
-}
-
-result<std::string> listed_collection_line(const records::reader& state, const collection_id& id) {
-  WEIR_TRY(auto found, state.get<collection>(id));
-  WEIR_TRY(auto policy, collections::policy_of(state, id));
-  return name_list_line(encrypted::listed_collection{std::move(found.value), std::move(policy)});
-}
-
 status write_list_line(const result<std::string>& line, const byte_sink& out) {
   return line ? out(as_bytes(*line)) : status{line.error()};
 }
 
 } // namespace
-
-result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content_id> ids) {
-  std::vector<std::size_t> order(ids.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::sort(order, {}, [&](std::size_t i) { return std::string_view{ids[i].value}; });
-  const auto prefix = [&](std::size_t i) { return records::encode_prefix(ids[order[i]]); };
-  std::vector<indexed_names> found(ids.size());
-  for (const auto table : {records::content_entries::id, records::content_versions::id}) {
-    const auto scan = [&](const records::scan_range& range, const auto& visit) {
-      return state.scan_raw(table, range, [&](std::string_view key, std::string_view, revision) { return visit(key); });
-    };
-    WEIR_CHECK(records::scan_prefixes(scan, {order.size(), prefix}, [&](std::size_t i, std::string_view key) {
-      auto& names = found[order[i]];
-      names.is_one_entry = names.first.empty() && table == records::content_entries::id;
-      if (names.first.empty())
-        names.first = key.substr(prefix(i).size());
-      return names.is_one_entry ? records::scan_step::next_key : records::scan_step::next_prefix;
-    }));
-  }
-  return found;
-}
 
 result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket, std::filesystem::path spool) {
   // The mark is read first, because it is cleared after the new generation is committed.
@@ -118,6 +42,9 @@ result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket
   if (settings.catalog)
     made.header_.generation = history ? history->value.generation : 1;
   WEIR_TRY(made.may_record_, recovery::has_history_fields(state, *d.archive));
+  made.carrier_ = std::make_unique<name_carrier>(
+      *d.commits.records, state, made.header_.lineage,
+      [added = made.added_](const content_id& id) { return std::ranges::binary_search(*added, id); });
   return made;
 }
 
@@ -127,6 +54,7 @@ result<std::string> name_lister::add(content_blocks& planned, const content* c, 
   std::string first_path;
   if (c == nullptr || c->state == content_state::removed || planned.blocks.empty())
     return first_path;
+  added_->push_back(c->id);
   WEIR_TRY(const auto own_line, name_list_line(encrypted::listed_content{.record = *c, .root = planned.blocks[0].id}));
   WEIR_CHECK(spool_.append(own_line));
   planned.names = own_line.size() + truncation_flag_size + (planned.blocks.size() == 1 ? 0 : listed_part_size);
@@ -178,6 +106,19 @@ status name_lister::write(const planned_segment& car, const byte_sink& out) cons
       return written.insert(&parent->second).second ? out(as_bytes(parent->second)) : status{};
     }));
   }
+  return {};
+}
+
+carried_names name_lister::carry(const planned_segment& car, std::uint64_t room) {
+  if (!carrier_ || !origin_of(car).exists()) // its record could not say what it has carried
+    return {};
+  std::ranges::sort(*added_);
+  auto taken = carrier_->take(room);
+  if (taken)
+    return *std::move(taken);
+  // An unreadable record of another content must not keep this piece from its providers. The next packing tries again.
+  spdlog::warn("The names of contents in earlier pieces could not be read: {}", to_string(taken.error()));
+  carrier_.reset();
   return {};
 }
 

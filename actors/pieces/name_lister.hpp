@@ -2,7 +2,9 @@
 // Produces the name lists of one packing from one snapshot. It reads and encodes the names of each content once, and
 // keeps the lines in a spool. Every call blocks.
 #include "actors/model/pieces/plan.hpp"
+#include "actors/pieces/content_names.hpp"
 #include "actors/pieces/line_spool.hpp"
+#include "actors/pieces/name_carrier.hpp"
 #include "actors/support/domain.hpp"
 #include "storage/encrypted/name_list.hpp"
 
@@ -10,15 +12,6 @@
 #include <set>
 
 namespace weir {
-
-/// What the indexes say about the names of a content.
-struct indexed_names {
-  std::string first;         ///< the key of its first entry, or else of its first old version; empty if it has neither
-  bool is_one_entry = false; ///< it has no other name than that entry
-};
-
-/// One for each of the contents, which must be distinct.
-result<std::vector<indexed_names>> find_names(const records::reader& state, std::span<const content_id> ids);
 
 class name_lister {
 public:
@@ -31,6 +24,8 @@ public:
   result<std::string> add(content_blocks& planned, const content* c, const indexed_names& names, std::uint64_t room);
   /// Streams the list of a piece, without its HMAC. Each content must have been added.
   status write(const planned_segment& car, const byte_sink& out) const;
+  /// Lines of at most `room` bytes with the names that contents of other pieces have got. Call it after all `add`.
+  carried_names carry(const planned_segment& car, std::uint64_t room);
   /// For the piece's record. It is empty if the list lacks a name, or if older members could not read the record.
   listed_names origin_of(const planned_segment& car) const;
 
@@ -42,6 +37,8 @@ private:
   snapshot state_;
   encrypted::name_list_header header_;
   bool may_record_ = false;
+  std::shared_ptr<std::vector<content_id>> added_ = std::make_shared<std::vector<content_id>>();
+  std::unique_ptr<name_carrier> carrier_;
   /// For each content its line, and then those of its names. A reference precedes its first name in each collection.
   line_spool spool_;
   std::vector<std::uint64_t> starts_;                                ///< in `spool_`, by the content's number

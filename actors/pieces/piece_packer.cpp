@@ -296,6 +296,11 @@ status piece_packer::pack_encrypted(planned_piece plan, job& work) {
                          const auto& part = car.contents[i];
                          return placement{part.content, part.part, part.parts, {}, 0, 0, car.car_size, part.root};
                        }};
+  carried_names carried;
+  wanted.more_names = [&work, &car, &carried](std::uint64_t room) {
+    carried = work.names->carry(car, room);
+    return std::move(carried.lines);
+  };
   WEIR_TRY(auto pack, write_encrypted_pack(shelf_, index_, *domain_.archive, std::move(wanted), work.options));
   work.end_phase();
   work.out.claims.push_back(std::move(pack.claim));
@@ -306,6 +311,7 @@ status piece_packer::pack_encrypted(planned_piece plan, job& work) {
   set_envelope(made, envelope_of(pack.record), pack.record.cipher.seed);
   made.catalog = pack.record.catalog;
   made.names = work.names->origin_of(car);
+  made.names.carried = std::move(carried.ranges);
   work.out.pieces.push_back(std::move(made));
   add_placements(std::move(plan), written, work.out.placements);
   return {};

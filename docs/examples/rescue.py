@@ -22,6 +22,7 @@ from typing import Any, BinaryIO
 
 RAW, DAG_PB, FOLDER, SYMLINK, SHARD = 0x55, 0x70, 1, 4, 5  # two codecs, and three types of UnixFS nodes
 failures: list[str] = []
+folders: list[tuple[Path, int, dict[str, str]]] = []  # their attributes are set last, because they may forbid writing
 
 @contextmanager
 def attempt(path: Path) -> Iterator[None]:
@@ -115,20 +116,23 @@ def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -
     return text.splitlines()
 
 def index_names(db: sqlite3.Connection, lines: list[bytes]) -> None:
-    items = (json.loads(line, object_hook=lambda o: os.fsdecode(bytes.fromhex(o["hex"])) if "hex" in o else o) for line in lines)
-    header, collections = next(items)["list"], {}
+    parsed = (json.loads(line, object_hook=lambda o: os.fsdecode(bytes.fromhex(o["hex"])) if "hex" in o else o) for line in lines)
+    items = (line.get("carried", line) for line in parsed)
+    header = next(items)["list"]
+    age = [-header.get("epoch", -1), -header["revision"]]  # the newest list sorts first
     content: dict[str, Any] = {}
-    for line, following in itertools.pairwise(items):
+    for line in items:
         content, name = line.get("content", content), line.get("name", {})
-        if "collection" in line:
-            collections[line["collection"]["id"]] = line["collection"]
-        elif name or "content" in line and not {"name", "collection"} & set(following) and content.get("owner") != "weir/catalog":
-            top = collections[name["collection"]] if name else content
-            path = [top.get("owner", ""), "collections" if name else "contents", top.get("name") or top["id"]]
+        if item := line.get("collection") or line.get("content"):
+            top = [item.get("owner", ""), "collections" if "collection" in line else "contents", item.get("name") or item["id"]]
+            db.execute("""INSERT INTO newest VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET (top, epoch, revision) = (?2, ?3, ?4)
+                          WHERE (?3, ?4) < (epoch, revision)""",  # a list that lacks names counts as the oldest
+                       [item["id"], json.dumps(top), *(age if item.get("allNames", True) else [2, 0])])
+        if name or "content" in line and content.get("owner") != "weir/catalog":
             version = ["" if name.get("deleteMarker") else name.get("cid", content["cid"]), name.get("modified", content.get("created", 0))]
-            db.execute("INSERT OR IGNORE INTO names VALUES (?, ?, ?, ?, ?, ?, ?)",
-                       [json.dumps(path + (name["path"].split("/") if name else [])), "sequence" in name and bool(version[0]),
-                        -header.get("epoch", -1), -header["revision"], *version, json.dumps(name.get("headers", []))])
+            db.execute("INSERT INTO listed VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                       [content["id"], name.get("collection", content["id"]), json.dumps(name["path"].split("/") if name else []),
+                        "sequence" in name and bool(version[0]), *age, *version, json.dumps(name.get("headers", []))])
 
 def free_path(path: Path, names: list[str]) -> Path:  # an unused path below `path`; makes its folders, and follows no link
     for left, name in enumerate(names, 1 - len(names)):
@@ -143,12 +147,21 @@ def chunks(db: sqlite3.Connection, cid: bytes) -> Iterator[bytes]:
     node, links = load(db, cid)
     return itertools.chain(node[2], (chunk for link in links for chunk in chunks(db, link[1][0])))
 
+def mode_in(headers: dict[str, str], default: int) -> int:
+    return int(text, 8) if re.fullmatch("[0-7]+", text := headers.get("x-amz-meta-mode", "")) else default
+
+def set_attributes(path: Path, mode: int, headers: dict[str, str]) -> None:
+    path.chmod(mode & 0o777)
+    with suppress(KeyError, ValueError, OverflowError):
+        os.utime(path, (mtime := float(headers["x-amz-meta-mtime"]), mtime))
+
 def write(db: sqlite3.Connection, cid: bytes, path: Path, headers: dict[str, str], partial: Path) -> None:
     with attempt(path):
         node, links = load(db, cid)
-        mode = int(text, 8) if re.fullmatch("[0-7]+", text := headers.get("x-amz-meta-mode", "")) else (node[7] or [0o644])[0]
+        mode = mode_in(headers, (node[7] or [0o644])[0])
         if node[1][0] in (FOLDER, SHARD):
             path.mkdir(exist_ok=True)
+            folders.extend((path, own, {}) for own in node[7])
             for link in links:  # in a shard, a name follows the number of its slot, and a slot without one is another shard
                 name = os.fsdecode(link[2][0][len(f"{node[6][0] - 1:X}") if node[1][0] == SHARD else 0:])
                 write(db, link[1][0], free_path(path, [name]) if name or node[1][0] == FOLDER else path, {}, partial)
@@ -159,29 +172,42 @@ def write(db: sqlite3.Connection, cid: bytes, path: Path, headers: dict[str, str
         else:
             with partial.open("wb") as file:
                 file.writelines(chunks(db, cid))
-            partial.rename(path).chmod(mode & 0o777)
-            with suppress(KeyError, ValueError, OverflowError):
-                os.utime(path, (mtime := float(headers["x-amz-meta-mtime"]), mtime))
+            set_attributes(partial.rename(path), mode, headers)
 
 def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
     out.mkdir(0o700, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=out) as work, closing(sqlite3.connect(Path(work, "index"))) as db:
         db.executescript("""PRAGMA temp_store = MEMORY; CREATE TABLE blocks (digest PRIMARY KEY, car, start, size);
-            CREATE TABLE names (path, old, epoch, revision, cid, time, headers,
-                                PRIMARY KEY (path, old, epoch, revision, time DESC, cid))""")
+            CREATE TABLE newest (id PRIMARY KEY, top, epoch, revision);
+            CREATE TABLE listed (content, parent, path, old, epoch, revision, cid, time, headers);
+            CREATE INDEX with_path ON listed (content) WHERE path != '[]';
+            CREATE TABLE names (top, path, old, epoch, revision, cid, time, headers,
+                                PRIMARY KEY (top, path, old, epoch, revision, time DESC, cid))""")
         for number, piece in enumerate(pieces):
             with attempt(piece):
                 index_names(db, index_piece(db, piece, Path(work, str(number)), seed))
-        rows = db.execute("SELECT path, cid, time, old, headers FROM names ORDER BY path, old, epoch, revision, time DESC")  # newest first
-        for path, group in itertools.groupby(rows, lambda row: json.loads(row[0])):
+        # A list with all names of a content replaces those of older lists. A content with a path needs no name of its own.
+        db.execute("""INSERT OR IGNORE INTO names SELECT top, path, old, l.epoch, l.revision, cid, time, headers
+            FROM listed l JOIN newest ON id = parent
+            WHERE NOT EXISTS (SELECT 1 FROM newest n WHERE n.id = l.content AND (n.epoch, n.revision) < (l.epoch, l.revision))
+            AND (path != '[]' OR NOT EXISTS (SELECT 1 FROM listed o WHERE o.content = l.content AND o.path != '[]'
+                                             AND (o.epoch, o.revision) = (l.epoch, l.revision)))""")
+        rows = db.execute("SELECT top, path, cid, time, old, headers FROM names ORDER BY top, path, old, epoch, revision, time DESC")
+        for path, group in itertools.groupby(rows, lambda row: json.loads(row[0]) + json.loads(row[1])):  # newest first
             seen: set[tuple[str, int]] = set()
-            for _, cid, time, old, headers in group:
+            for _, _, cid, time, old, headers in group:
                 with attempt(Path(*path)):
                     if cid and (cid, time) not in seen:
                         target = free_path(out, [path[0], "versions", *path[2:-1], f"{path[-1]}@{time}"] if old or seen else path)
+                        attributes = dict(json.loads(headers))
                         if path[-1] or any(chunks(db, parse_cid(cid))):  # an empty entry that ends with "/" only marks a folder
-                            write(db, parse_cid(cid), target, dict(json.loads(headers)), Path(work, "partial"))
+                            write(db, parse_cid(cid), target, attributes, Path(work, "partial"))
+                        elif not seen:
+                            folders.append((target.parent, mode_in(attributes, 0o755), attributes))
                 seen.add((cid, time))
+    for folder, mode, attributes in sorted(folders, key=lambda found: -len(found[0].parts)):
+        with attempt(folder):
+            set_attributes(folder, mode, attributes)
 
 if __name__ == "__main__":
     found = sorted(path for path in Path(sys.argv[1]).rglob("*") if path.is_file()) if len(sys.argv) == 3 else []

@@ -1,38 +1,19 @@
 #!/usr/bin/env python3
 """A member's disk, clock and connections fail."""
 import contextlib
-import json
 import os
-import pathlib
-import subprocess
-import urllib.error
 
 from support.checks import problem_of
 from support.cluster.fixture import Cluster
 from support.cluster.records import written
 from support.harness import check, run_tests, weir
 from support.node.faults import small_disk
+from support.node.journal import is_compacted, shifted_clock
 from support.polling import eventually
-
-
-def shifted_clock(folder, seconds):
-    """The environment of a process whose wall clock is off by what the file `offset` says."""
-    (folder / "offset").write_text(str(seconds))
-    source = pathlib.Path(__file__).with_name("shim.c")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", folder / "shim.so", source, "-ldl"], check=True)
-    return {"LD_PRELOAD": str(folder / "shim.so"), "SHIM_CLOCK": str(folder / "offset")}
 
 
 def write(member, name):
     return member.api.post("/api/v1/collections", {"name": name})
-
-
-def is_compacted(member):
-    try:
-        member.api.get("/api/v1/contents", at=1)
-    except urllib.error.HTTPError as refusal:
-        return json.loads(refusal.read())["code"] == "compacted"
-    return False
 
 
 def a_leader_with_a_full_disk_is_replaced_and_catches_up(folder):
@@ -94,7 +75,7 @@ def a_member_behind_the_compacted_journal_copies_the_records(folder):
         c.kill()
         # A member compacts at its start. Without a leader, the late member can only ask for the journal.
         a.restart()
-        eventually(lambda: is_compacted(a), "the compaction")
+        eventually(lambda: is_compacted(a.api), "the compaction")
         late.start()
         check(late.wait_exit() == 1 and "Start it again" in late.tail(), late.tail())
         b.restart()

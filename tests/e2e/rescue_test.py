@@ -12,9 +12,11 @@ import urllib.parse
 
 from support.accounts.users import create
 from support.cluster.fixture import Cluster
-from support.contents.encryption import (OTHER_WORDS, add, await_active, decrypt_with_age, download, export_identities, replace_seed,
-                                         secret, store)
+from support.contents.encryption import (OTHER_WORDS, add, await_active, decrypt_with_age, download, export_identities, piece_of,
+                                         replace_seed, secret, store)
 from support.harness import DEADLINE, ROOT, Api, Skipped, check, devnet_node, run_tests, weir, write_tree
+from support.node.journal import is_compacted, shifted_clock
+from support.polling import eventually
 from support.recovery.steps import seed_words
 from support.warm.site import WARM, Site
 
@@ -85,6 +87,68 @@ def versions_and_a_split_file_come_back_under_their_names(folder: pathlib.Path) 
     found = rescue(folder, words, "film.mp4': A piece with some of its blocks is missing")
     check(found["local/collections/photos/notes"] == b"the third" and not any("film" in path for path in found), f"{list(found)}")
     check(not rescue(folder, OTHER_WORDS, "Are the words right"), "other words gave files")
+
+
+def add_with_room(api: Api, name: str) -> dict:
+    """Its piece of 128 KiB is nearly half empty."""
+    return add(api, name, secret(name, 70_000))
+
+
+def duplicates_renames_and_folder_modes_come_back(folder: pathlib.Path) -> None:
+    source, files = folder / "home", {"a/__init__.py": b"", "a/photo": secret("photo"), "draft": secret("draft")}
+    write_tree(source, files)
+    with devnet_node(folder, "--encrypt") as (_, api, _):
+        weir(api, "collection", "create", "house", "--copies", 1)
+        weir(api, "sync", source, "house")
+        store(api, letter := add(api, "letter"), note := add(api, "note"))
+        store_new(api)
+        # This bucket has only duplicates, so it gets no piece and no list.
+        files |= {"private/__init__.py": b"", "private/photo": secret("photo")}
+        write_tree(source, files)
+        (source / "private").chmod(0o700)
+        weir(api, "sync", source, "house")
+        store_new(api)
+        api.post("/api/v1/collections/house/move", {"from": "draft", "to": "final"})
+        api.request("PATCH", "/api/v1/collections/house", {"name": "home"})
+        api.request("PATCH", f"/api/v1/contents/{note['id']}", {"name": "renamed"})
+        files["final"] = files.pop("draft")
+        twin = add(api, "same letter", secret("letter"))
+        store(api, twin, carrier := add_with_room(api, "new"))
+        expected = below("local/collections/home", files) | below("local/contents", {
+            letter["name"]: secret("letter"), "same letter": secret("letter"), "renamed": secret("note")})
+        words = seed_words(api)
+        download_pieces(api, folder)
+        check_files(rescue(folder, words), expected | {"local/contents/new": secret("new", 70_000)})
+        check((folder / "out/local/collections/home/private").stat().st_mode & 0o777 == 0o700, "a private folder is open to all")
+
+        # A list carries a name once, and again when the piece that carried it is retired.
+        def carried_by(content: dict) -> bytes:
+            store(api, content)
+            plain = decrypt_with_age(folder, download(api, piece_of(api, content)), export_identities(api)).read_bytes()
+            return b"".join(re.findall(rb'^{"carried":.*', plain, re.M))
+
+        check(b"final" not in carried_by(add_with_room(api, "second")), "a rename was carried twice")
+        retired = piece_of(api, carrier)["cid"]
+        api.request("DELETE", f"/api/v1/contents/{carrier['id']}")
+        eventually(lambda: api.get(f"/api/v1/pieces/{retired}")["state"] == "retired", "the retired piece")
+        check(b"final" in carried_by(add_with_room(api, "third")), "the rename went with the retired piece")
+
+
+def a_rename_that_the_journal_has_lost_comes_back(folder: pathlib.Path) -> None:
+    clock = shifted_clock(folder, 0)
+    with devnet_node(folder, "--encrypt", **clock) as (_, api, _):
+        weir(api, "collection", "create", "files", "--copies", 1)
+        put(api, "before", b"text")
+        store_new(api)
+        api.post("/api/v1/collections/files/move", {"from": "before", "to": "after"})
+        (folder / "offset").write_text("7200")
+        weir(api, "collection", "create", "later")
+    with devnet_node(folder, "--journal", "1h", **clock) as (_, api, _):
+        eventually(lambda: is_compacted(api), "the compaction")
+        store(api, add_with_room(api, "new"))
+        download_pieces(api, folder)
+        words = seed_words(api)
+    check_files(rescue(folder, words), {"local/collections/files/after": b"text", "local/contents/new": secret("new", 70_000)})
 
 
 def folders_and_other_owners_come_back(folder: pathlib.Path) -> None:
@@ -187,7 +251,8 @@ def a_piece_that_a_cluster_encrypts_later_has_the_names_of_that_time(folder: pat
 
 
 if __name__ == "__main__":
-    run_tests([versions_and_a_split_file_come_back_under_their_names, folders_and_other_owners_come_back,
+    run_tests([versions_and_a_split_file_come_back_under_their_names, duplicates_renames_and_folder_modes_come_back,
+               a_rename_that_the_journal_has_lost_comes_back, folders_and_other_owners_come_back,
                no_name_leads_out_of_the_folder_or_replaces_a_file, names_take_room_and_files_lie_in_path_order,
                a_content_with_too_many_names_is_packed_with_the_first, the_exported_identity_cannot_change_a_list,
                a_warm_piece_has_a_list, a_piece_that_a_cluster_encrypts_later_has_the_names_of_that_time])
