@@ -30,6 +30,11 @@ struct blocking_client::impl {
     }
     int left = 0;
     auto* message = curl_multi_info_read(multi, &left);
+    if (transfer.continues_through_proxy()) {
+      curl_multi_remove_handle(multi, transfer.easy());
+      curl_multi_add_handle(multi, transfer.easy());
+      return drive(transfer, refused);
+    }
     return transfer.outcome(message != nullptr ? message->data.result : CURLE_RECV_ERROR);
   }
 };

@@ -203,6 +203,10 @@ void client::core::completed(CURL* easy, CURLcode code) {
   for (const auto& each : calls)
     if (each->transfer.easy() == easy) {
       auto ended = each;
+      if (ended->transfer.continues_through_proxy()) {
+        curl_multi_remove_handle(multi, easy);
+        return start(*ended);
+      }
       return end(ended, ended->transfer.outcome(code));
     }
 }

@@ -1,13 +1,16 @@
 #include "adapters/http/curl_call.hpp"
 
+#include "adapters/http/outbound.hpp"
 #include "adapters/http/public_address.hpp"
 #include "adapters/http/ranges.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstring>
 #include <mutex>
 
+#include <netdb.h>
 #include <sys/socket.h>
 
 namespace weir::http {
@@ -39,20 +42,25 @@ curl_call::curl_call(client_request what, call_events events, const client_optio
 curl_call::~curl_call() {
   curl_easy_cleanup(easy_);
   curl_slist_free_all(fields_);
+  curl_slist_free_all(connect_to_);
 }
 
 void apply_common(CURL* easy, const client_request& request, const client_options& options, char* message) {
   auto set = [easy](CURLoption option, auto value) { curl_easy_setopt(easy, option, value); };
   set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   set(CURLOPT_PROTOCOLS_STR, "http,https");
-  set(CURLOPT_PROXY, "");
+  set(CURLOPT_PROXY, proxy_for(request.url).c_str());
+  set(CURLOPT_NOPROXY, "");
+  set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_QUICK_EXIT, 1L);
   set(CURLOPT_HTTP09_ALLOWED, 0L);
   set(CURLOPT_TCP_KEEPALIVE, 1L);
   set(CURLOPT_ERRORBUFFER, message);
-  if (!options.ca_file.empty())
-    set(CURLOPT_CAINFO, options.ca_file.c_str());
+  if (const auto ca_file = options.ca_file.empty() ? outbound_ca_file() : options.ca_file; !ca_file.empty()) {
+    set(CURLOPT_CAINFO, ca_file.c_str());
+    set(CURLOPT_PROXY_CAINFO, ca_file.c_str());
+  }
   set(CURLOPT_CONNECTTIMEOUT_MS, in_ms(request.connect_timeout));
 }
 
@@ -73,12 +81,32 @@ void curl_call::apply_options(const client_options& options) {
   if (options.public_only && options.public_only()) {
     set(CURLOPT_OPENSOCKETFUNCTION, &curl_call::on_socket);
     set(CURLOPT_OPENSOCKETDATA, this);
+    proxy_ = proxy_for(request_.url);
+    is_lookup_ = !proxy_.empty();
+  }
+  if (is_lookup_) {
+    set(CURLOPT_PROXY, "");
+    set(CURLOPT_FRESH_CONNECT, 1L);
   }
   if (request_.range) {
     auto last = request_.range->offset + request_.range->length - 1;
     auto text = std::to_string(request_.range->offset) + "-" + std::to_string(last);
     set(CURLOPT_RANGE, text.c_str());
   }
+}
+
+/// The proxy is told the address and not the name, which could lead it to a private one.
+bool curl_call::continues_through_proxy() {
+  if (!is_lookup_ || public_host_.empty())
+    return false;
+  is_lookup_ = barred_ = false;
+  connect_to_ = curl_slist_append(nullptr, ("::" + public_host_ + ":").c_str());
+  curl_easy_setopt(easy_, CURLOPT_CONNECT_TO, connect_to_);
+  curl_easy_setopt(easy_, CURLOPT_PROXY, proxy_.c_str());
+  curl_easy_setopt(easy_, CURLOPT_HTTPPROXYTUNNEL, 1L);
+  curl_easy_setopt(easy_, CURLOPT_FRESH_CONNECT, 0L);
+  curl_easy_setopt(easy_, CURLOPT_OPENSOCKETFUNCTION, static_cast<curl_opensocket_callback>(nullptr));
+  return true;
 }
 
 void curl_call::apply_fields() {
@@ -104,6 +132,8 @@ void curl_call::apply_body() {
   auto set = [this](CURLoption option, auto value) { curl_easy_setopt(easy_, option, value); };
   set(CURLOPT_READFUNCTION, &curl_call::on_read);
   set(CURLOPT_READDATA, this);
+  set(CURLOPT_SEEKFUNCTION, &curl_call::on_seek);
+  set(CURLOPT_SEEKDATA, this);
   bool has_body = request_.source || !request_.body.view.empty();
   if (request_.verb == "HEAD") {
     set(CURLOPT_NOBODY, 1L);
@@ -122,10 +152,34 @@ void curl_call::apply_body() {
 
 /// Here, not when the URL is read: the name may lead elsewhere by then.
 curl_socket_t curl_call::on_socket(void* self, curlsocktype, curl_sockaddr* where) {
-  if (is_public(where->addr))
+  auto& call = *static_cast<curl_call*>(self);
+  if (!is_public(where->addr)) {
+    call.barred_ = true;
+    return CURL_SOCKET_BAD;
+  }
+  if (!call.is_lookup_)
     return ::socket(where->family, where->socktype | SOCK_CLOEXEC, where->protocol);
-  static_cast<curl_call*>(self)->barred_ = true;
+  const bool is_ip4 = where->family == AF_INET; // which every proxy can reach
+  if (std::array<char, NI_MAXHOST> host{};
+      (call.public_host_.empty() || (is_ip4 && call.public_host_.starts_with('[')))
+      && ::getnameinfo(&where->addr, where->addrlen, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+    call.public_host_ = is_ip4 ? std::string{host.data()} : "[" + std::string{host.data()} + "]";
   return CURL_SOCKET_BAD;
+}
+
+int curl_call::on_seek(void* self, curl_off_t offset, int origin) {
+  const bool is_done = origin == SEEK_SET && static_cast<curl_call*>(self)->rewind(static_cast<std::uint64_t>(offset));
+  return is_done ? CURL_SEEKFUNC_OK : CURL_SEEKFUNC_CANTSEEK;
+}
+
+/// libcurl sends a request again if a connection that it has reused ends without a response. A large source needs no
+/// copy for that, because it is read only after the server's 100 Continue.
+bool curl_call::rewind(std::uint64_t offset) {
+  if (offset > sent_ || (request_.source && replay_.size() < sent_))
+    return false;
+  sent_ = offset;
+  rewound_ = true;
+  return true;
 }
 
 std::size_t curl_call::on_header(char* data, std::size_t one, std::size_t size, void* self) {
@@ -224,8 +278,8 @@ std::size_t curl_call::body_arrived(bytes_view data) {
 }
 
 std::size_t curl_call::body_wanted(std::span<std::uint8_t> into) {
-  if (!request_.source) {
-    auto rest = request_.body.view.subspan(sent_);
+  if (!request_.source || sent_ < replay_.size()) {
+    auto rest = (request_.source ? bytes_view{replay_} : request_.body.view).subspan(sent_);
     auto step = std::min(rest.size(), into.size());
     std::memcpy(into.data(), rest.data(), step);
     sent_ += step;
@@ -234,6 +288,9 @@ std::size_t curl_call::body_wanted(std::span<std::uint8_t> into) {
   auto step = request_.source->read(into);
   switch (step.what) {
   case upload_step::kind::bytes:
+    sent_ += step.size;
+    if (request_.source->length.value_or(UINT64_MAX) < small_body && sent_ < small_body)
+      replay_.insert(replay_.end(), into.data(), into.data() + step.size);
     return step.size;
   case upload_step::kind::end:
     return 0;
@@ -251,9 +308,14 @@ status curl_call::outcome(CURLcode code) {
   if (barred_ && code != CURLE_OK)
     return fail(errc::unreachable, "The request was blocked, because the host is not a public internet address.",
                 request_.url);
-  if (code == CURLE_COULDNT_CONNECT && events_.connect_failed)
+  if (is_lookup_ && code == CURLE_COULDNT_RESOLVE_HOST)
+    return fail(errc::unreachable,
+                "The host name cannot be resolved on this machine, so it is not known to be public and is not passed "
+                "to the proxy. Check the DNS settings.",
+                request_.url);
+  if (code == CURLE_COULDNT_CONNECT && !rewound_ && events_.connect_failed)
     events_.connect_failed();
-  return refusal_ ? status{*refusal_} : curl_outcome(code, message_, request_.url, head_told_);
+  return refusal_ ? status{*refusal_} : transfer_outcome(easy_, code, message_, request_.url, head_told_);
 }
 
 void curl_call::finish(const status& how) {

@@ -2,6 +2,7 @@
 // called, what happened, what to do. libcurl's own words only where they say
 // more, as of certificates.
 #include "adapters/http/curl_call.hpp"
+#include "adapters/http/outbound.hpp"
 #include "adapters/http/url.hpp"
 
 namespace weir::http {
@@ -19,7 +20,9 @@ std::string peer_of(const std::string& text) {
 error untrusted(const std::string& peer, const char* message, CURLcode code) {
   std::string why = message[0] != '\0' ? message : curl_easy_strerror(code);
   return fail(errc::unreachable,
-              "The TLS connection to " + peer + " failed. Check its certificate and that the port serves TLS.", why);
+              "The TLS connection to " + peer + " failed. Check its certificate and that the port serves TLS."
+                  + (code == CURLE_PEER_FAILED_VERIFICATION ? " Name a private authority with --ca-file." : ""),
+              why);
 }
 
 /// Not the time that libcurl names: it counts from the start of a transfer that may have paused.
@@ -61,15 +64,35 @@ status curl_outcome(CURLcode code, const char* message, const std::string& url, 
                 peer + " does not accept connections. Check that it is running and that the port is correct.");
   case CURLE_OPERATION_TIMEDOUT:
     return too_late(peer, answering);
+  case CURLE_SSL_CACERT_BADFILE:
+    return fail(errc::unreachable, "The file of --ca-file or SSL_CERT_FILE has no readable certificates in PEM form.",
+                outbound_ca_file());
   case CURLE_SSL_CONNECT_ERROR:
   case CURLE_PEER_FAILED_VERIFICATION:
-  case CURLE_SSL_CACERT_BADFILE:
   case CURLE_SSL_ISSUER_ERROR:
   case CURLE_SSL_INVALIDCERTSTATUS:
     return untrusted(peer, message, code);
   default: // got nothing, sent or read in vain, "select/poll returned error"
     return broken(peer, answering);
   }
+}
+
+status transfer_outcome(CURL* easy, CURLcode code, const char* message, const std::string& url, bool answering) {
+  if (code == CURLE_OK)
+    return {};
+  long tunnel_status = 0;
+  curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+  if (tunnel_status >= 300)
+    return fail(errc::unreachable, "The proxy refused to connect to " + peer_of(url) + ", with status "
+                                       + std::to_string(tunnel_status) + ". Check its rules and its password.");
+  const bool is_unconnected = code == CURLE_COULDNT_RESOLVE_PROXY || code == CURLE_COULDNT_CONNECT;
+  if (is_unconnected && !proxy_for(url).empty())
+    return fail(errc::unreachable, "The proxy cannot be reached. Check the URL of --proxy.");
+  auto failure = curl_outcome(code, message, url, answering).error();
+  const bool may_need_proxy = is_unconnected || code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_OPERATION_TIMEDOUT;
+  if (const auto note = unused_proxy_note(url); may_need_proxy && !answering && !note.empty())
+    failure.message += " " + note;
+  return failure;
 }
 
 } // namespace weir::http

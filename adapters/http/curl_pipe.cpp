@@ -34,8 +34,9 @@ void curl_pipe::start(client_request what, std::function<void(error)> failed) {
   apply_common(easy_, what, core_->options, message_);
   curl_easy_setopt(easy_, CURLOPT_URL, what.url.c_str());
   curl_easy_setopt(easy_, CURLOPT_CONNECT_ONLY, 1L);
+  curl_easy_setopt(easy_, CURLOPT_HTTPPROXYTUNNEL, 1L);
   auto told = [self = shared_from_this(), url = what.url, failed](CURLcode code) {
-    auto how = curl_outcome(code, self->message_, url);
+    auto how = transfer_outcome(self->easy_, code, self->message_, url);
     if (how)
       return self->connected();
     self->protocol_.reset();

@@ -3,6 +3,7 @@
 #include "actors/model/providers/select.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
+#include "node/config/access_settings.hpp"
 #include "node/config/archive_settings.hpp"
 #include "node/config/auth_settings.hpp"
 #include "node/config/cluster_settings.hpp"
@@ -288,7 +289,8 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  static const auto all = with_heartbeat_settings(with_reachability_settings(with_serving_settings(all_settings)));
+  static const auto all =
+      with_access_settings(with_heartbeat_settings(with_reachability_settings(with_serving_settings(all_settings))));
   return all;
 }
 
@@ -332,6 +334,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
   out.merge(heartbeat_settings_in_force(o));
+  out.merge(access_settings_in_force(o));
   out.merge(routing_settings_in_force(o));
   out.merge(serving_settings_in_force(o));
   out.merge(version_settings_in_force(o));

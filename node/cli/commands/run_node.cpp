@@ -1,5 +1,6 @@
 // node and devnet: the commands that are processes of their own.
 #include "adapters/devnet/devnet.hpp"
+#include "adapters/http/outbound.hpp"
 #include "adapters/json/writer.hpp"
 #include "adapters/loop/stall_watchdog.hpp"
 #include "messages/support/log.hpp"
@@ -167,6 +168,9 @@ result<int> run_auth_server(context& c) {
 result<int> run_node(context& c) {
   WEIR_TRY(auto options, options_of(c));
   WEIR_CHECK(check_options(options));
+  WEIR_CHECK(http::configure_outbound(options.ca_file, options.proxy));
+  if (const auto note = http::unused_proxy_note(); !note.empty())
+    c.note("note: " + note);
   hold_signals();
   allow_open_files();
   log_to_stderr(options.log_level);

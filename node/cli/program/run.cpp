@@ -1,5 +1,6 @@
 #include "node/cli/program/run.hpp"
 
+#include "adapters/http/outbound.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
 #include "node/cli/commands/api_command.hpp"
@@ -55,7 +56,7 @@ std::vector<std::string> take_leading_options(std::vector<std::string>& words) {
   auto end = words.begin();
   while (end != words.end()) {
     const auto name = end->substr(0, end->find('='));
-    const bool takes_value = name == "--api" || name == "--token";
+    const bool takes_value = name == "--api" || name == "--token" || name == "--ca-file" || name == "--proxy";
     if (!takes_value && name != "--json" && name != "--help" && name != "-h")
       break;
     end += takes_value && name == *end && end + 1 != words.end() ? 2 : 1;
@@ -115,6 +116,8 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
     return 0;
   }
   context c{*which->which, *std::move(p), out, err};
+  if (const auto set = http::configure_outbound(c.given().get("ca-file"), c.given().get("proxy")); !set)
+    return c.fail(set.error());
   const auto outcome = run_with_names(c);
   return outcome ? *outcome : c.fail(outcome.error());
 }

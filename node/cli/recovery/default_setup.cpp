@@ -1,5 +1,6 @@
 #include "node/cli/recovery/default_setup.hpp"
 
+#include "adapters/http/outbound.hpp"
 #include "node/config/default_file.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
@@ -41,6 +42,8 @@ result<default_setup> prepare_default_setup(context& c, recovery::recovery_reque
     WEIR_TRY(text, read_user_file(file.string()));
   }
   WEIR_TRY(const auto options, options_in(text));
+  WEIR_CHECK(
+      http::configure_outbound(c.given().get("ca-file", options.ca_file), c.given().get("proxy", options.proxy)));
   request.node.data = options.data;
   request.node.wallet_key_file = options.wallet_key_file;
   if (setup.settings.empty())

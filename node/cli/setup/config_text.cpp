@@ -13,6 +13,10 @@ status try_setting(std::string_view name, const std::string& value) {
 }
 
 status add_overrides(context& c, setting_list& chosen) {
+  if (c.given().has("proxy"))
+    chosen.emplace_back("proxy", c.given().get("proxy"));
+  if (std::error_code ignored; c.given().has("ca-file"))
+    chosen.emplace_back("ca-file", std::filesystem::absolute(c.given().get("ca-file"), ignored).string());
   for (const auto& text : c.given().all("set")) {
     const auto equals = text.find('=');
     if (equals == std::string::npos)

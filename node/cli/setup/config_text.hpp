@@ -9,7 +9,7 @@ namespace weir::cli {
 using setting_list = std::vector<std::pair<std::string, std::string>>;
 
 status try_setting(std::string_view name, const std::string& value);
-/// Adds or replaces the settings of `--set NAME=VALUE`.
+/// Adds `--proxy` and `--ca-file`, and adds or replaces the settings of `--set NAME=VALUE`.
 status add_overrides(context& c, setting_list& chosen);
 std::string toml_text(const setting_list& chosen);
 /// Reads the text as `weir node` will.

@@ -2,6 +2,7 @@
 
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/providers/select.hpp"
+#include "adapters/http/outbound.hpp"
 #include "adapters/json/value.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
@@ -242,6 +243,9 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("providers", check_providers);
   add("backup", check_backup);
   add("services", check_services);
+  if (const auto note = http::unused_proxy_note(facts.options.chain); !note.empty())
+    checks.push_back({"proxy", check_status::warning, note,
+                      "Set `proxy` in the configuration to env or to the proxy's URL, or to none if none is needed."});
   return checks;
 }
 
