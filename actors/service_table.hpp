@@ -90,6 +90,7 @@
 #include "actors/risks/risk_service.hpp"
 
 // Warm Storage
+#include "actors/warm/funds_service.hpp"
 #include "actors/warm/repacking.hpp"
 #include "actors/warm/warm_services.hpp"
 
@@ -217,6 +218,7 @@ WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
                                 || options.archive.warm_wait > 0,
              warm::make_settings_service())
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain}, options.limits))
+WEIR_SERVICE(warm_funds,    makes_deals(), warm::make_funds_service())
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
 WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf))

@@ -2,6 +2,8 @@
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/account_rules.hpp"
+#include "actors/model/warm/funds_moves.hpp"
+#include "actors/model/warm/leaving.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/warm/copy_planner.hpp"
 #include "actors/warm/warm_service_base.hpp"
@@ -260,25 +262,15 @@ private:
     co_return ethereum::deposit_call(*key, at, terms, amount, permit_deadline, approval);
   }
 
-  /// While rent runs, a day of it stays, because the available funds fall until the message is executed.
-  result<token_amount> withdrawable(const account& seen, const std::optional<token_amount>& wanted) const {
-    const auto kept = seen.rent_per_epoch * token_amount{epochs_per_day} + held_for_removals(funds_);
-    const auto most = std::max(seen.available - kept, token_amount{});
-    auto amount = wanted.value_or(most);
-    if (amount.zero() || amount > most)
-      return fail(errc::insufficient_funds,
-                  usdfc_text(most) + " can be withdrawn. The rest is locked until its data sets have ended.",
-                  most.decimal(), amount.decimal());
-    return amount;
-  }
-
   task<ethereum::contract_call> make_funds_call(account_reading reading, move_funds q) const {
     WEIR_AWAIT(const auto at, call(get_contracts{}));
     ethereum::contract_call what;
     if (q.is_deposit) {
       WEIR_AWAIT(what, make_deposit(reading, at, q.amount.value_or(token_amount{})));
+    } else if (!q.recipient.empty()) {
+      WEIR_CO_TRY(what, transfer_of(at, reading.seen, q));
     } else {
-      WEIR_CO_TRY(const auto amount, withdrawable(reading.seen, q.amount));
+      WEIR_CO_TRY(const auto amount, withdrawable(funds_, reading.seen, q.amount));
       WEIR_CO_TRY(what, ethereum::withdrawal_call(at, amount));
     }
     if (reading.seen.fil.zero())
@@ -294,7 +286,7 @@ private:
     WEIR_CO_TRY(const auto earlier, sent_for(q.id));
     if (!earlier.empty())
       co_return earlier;
-    const std::string purpose = q.is_deposit ? "warm-deposit" : "warm-withdraw";
+    const std::string purpose = purpose_of(q);
     bytes refused_call;
     auto refusal = fail(errc::chain_error);
     for (int attempt = 0; attempt < max_funds_attempts; ++attempt) {
@@ -303,6 +295,9 @@ private:
       if (what.data == refused_call)
         break;
       WEIR_AWAIT_RESULT(const auto sent, send(q.id, purpose, reading.payer, what));
+      if (sent && q.is_deposit && !q.is_automatic) { // else the node would withdraw it again
+        WEIR_AWAIT_CHECK(commit([](const records::reader& state) { return set_rent_ended(state, false); }));
+      }
       if (sent || sent.error().code != errc::chain_error)
         co_return sent;
       refused_call = what.data;

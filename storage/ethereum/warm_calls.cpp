@@ -53,6 +53,11 @@ result<contract_call> withdrawal_call(const warm::contracts& at, const token_amo
   return contract_call{at.payments, abi_call("withdraw(address,uint256)", {at.token, value})};
 }
 
+result<contract_call> transfer_call(const warm::contracts& at, const eth_address& to, const token_amount& amount) {
+  WEIR_TRY(const auto value, uint256::from_amount(amount));
+  return contract_call{at.token, abi_call("transfer(address,uint256)", {to, value})};
+}
+
 contract_call termination_call(const warm::contracts& at, std::uint64_t set) {
   return {at.service, abi_call("terminateService(uint256,bytes)", {set, abi_value::blob({})})};
 }

@@ -23,6 +23,9 @@ result<contract_call> approval_call(const warm::contracts& at, const warm::allow
 /// Moves available funds back to the payer's wallet.
 result<contract_call> withdrawal_call(const warm::contracts& at, const token_amount& amount);
 
+/// Moves tokens from the payer's wallet to another account.
+result<contract_call> transfer_call(const warm::contracts& at, const eth_address& to, const token_amount& amount);
+
 /// Ends a set without its provider. The set is still proven and paid for the lock-up period.
 contract_call termination_call(const warm::contracts& at, std::uint64_t set);
 

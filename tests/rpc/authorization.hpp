@@ -134,6 +134,8 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/warm", "o"},
     {"POST /api/v1/warm/deposit", "o"},
     {"POST /api/v1/warm/withdraw", "o"},
+    {"POST /api/v1/warm/send", "o"},
+    {"POST /api/v1/warm/end", "o"},
     {"PUT /api/v1/warm/budget", "o"},
     {"POST /api/v1/wallets/{addr}/default", "o"},
     {"POST /api/v1/wallets/{addr}/send", "o"},

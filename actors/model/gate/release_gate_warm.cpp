@@ -4,9 +4,11 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/model/warm/leaving.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -202,6 +204,17 @@ result<release_decision> release_gate::rented_piece(const deal& ended) const {
     return hold("warm-copy", name,
                 "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
   return allow("warm-copy", name, release_reason::unwanted);
+}
+
+result<release_decision> release_gate::ended_catalog() const {
+  WEIR_TRY(const auto settings, effective_archive_settings(state_, nullptr));
+  if (!settings.is_rent_ended)
+    return keep("catalog-part", "all");
+  const auto checked = warm::check_rent_can_end(state_);
+  if (!checked && checked.error().code != errc::precondition)
+    return checked.error();
+  return checked ? allow("catalog-part", "all", release_reason::unwanted)
+                 : hold("catalog-part", "all", checked.error().message);
 }
 
 result<release_decision> release_gate::warm_set(const warm::set_record& set, const std::vector<deal>& deals) const {

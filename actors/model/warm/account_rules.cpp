@@ -119,7 +119,8 @@ result<transaction_builder> record_account(const records::reader& state, const a
   known ? t.update(*known, after) : t.create(after);
   const auto summary = [](const account_record& a) {
     return std::tuple{a.payer,          a.tokens,           a.funds,     a.rent,      a.top_up_by,
-                      a.rent_allowance, a.lockup_allowance, a.tib_price, a.set_price, a.problem.message};
+                      a.rent_allowance, a.lockup_allowance, a.tib_price, a.set_price, a.problem.message,
+                      a.fil.zero(),     a.available.zero()};
   };
   if (summary(after) != summary(before))
     t.say(event_kind::warm_account_changed, "account", {}, {fact("funds", after.funds), fact("rent", after.rent)});

@@ -92,7 +92,7 @@ status review_markers(const records::reader& state, catalog_review& review) {
     if (marker.value.state == content_state::removed)
       continue;
     WEIR_TRY(const bool is_needed, review_marker(state, marker.value, review));
-    if (!is_needed)
+    if (!is_needed || review.settings.is_rent_ended)
       review.obsolete_markers.push_back(marker.value.id);
   }
   return {};

@@ -202,8 +202,11 @@ private:
     candidates.insert(obsolete.begin(), obsolete.end());
     for (const auto& id : candidates) {
       const auto build = [&](const records::reader& state) -> result<transaction_builder> {
-        WEIR_TRY(const auto decision,
-                 release_gate(env(), state).replaced_marker(id, obsolete.contains(id), replacements));
+        const release_gate gate{env(), state};
+        const bool is_ended = review->settings.is_rent_ended; // both are asked, so that neither stays listed as held
+        WEIR_TRY(const auto replaced, gate.replaced_marker(id, !is_ended && obsolete.contains(id), replacements));
+        WEIR_TRY(const auto ended, gate.ended_catalog());
+        const auto& decision = is_ended ? ended : replaced;
         held_markers_.erase(id);
         if (!decision.held_because.empty())
           held_markers_.insert(id);

@@ -2,6 +2,7 @@
 
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/commands/await_event.hpp"
 
 namespace weir::cli {
 
@@ -26,6 +27,10 @@ void print_warm_account(context& c, const json::value& a) {
   c.line(fill("account     {ethAddress} ({address})", a));
   print_warm_funds(c, a);
   c.line("rent        " + usdfc_of(a["rent"]) + " a month");
+  if (a["onlyCatalog"].boolean())
+    c.line("            No data is left, so only the catalog stays rented. `weir warm end` ends that.");
+  if (a["ended"].boolean() && a["funds"].text != "0")
+    c.line("            The rent is being ended. The node withdraws the funds as they become free.");
   if (has_forecast(a)) {
     c.line("fees        " + usdfc_of(a["recentFees"]) + " in the last 30 days");
     c.line("forecast    " + usdfc_of(a["monthlyCost"]) + " a month, of which " + usdfc_of(a["monthlyFees"])
@@ -68,6 +73,44 @@ result<int> deposit_funds(context& c, const api_request& request) {
   return as_line("{message}")(c, request);
 }
 
+result<json::value> await_withdrawal(context& c) {
+  while (true) {
+    WEIR_TRY(const auto node, c.node().get("/node"));
+    WEIR_TRY(auto account, c.node().get("/warm"));
+    if (account["funds"].text == "0")
+      return account;
+    if (!account["ended"].boolean())
+      return fail(errc::cancelled, "The node has new data or a new deposit, so the rent goes on.");
+    if (account["fil"].text == "0")
+      return fail(errc::insufficient_funds,
+                  fill("The withdrawal needs gas. Send a little FIL to {ethAddress}.", account));
+    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].text}}, max_event_wait, [](const json::value& e) {
+      return e["kind"].text.starts_with("warm.") || e["kind"].text == "archive.changed";
+    }));
+  }
+}
+
+result<int> end_warm_rent(context& c, const api_request& request) {
+  WEIR_TRY(auto account, request.send(c));
+  if (c.given().has("dry-run"))
+    return c.print(account, "It would remove the catalog, end " + counted(account["sets"].items.size(), "data set")
+                                + ", and withdraw what is left of " + usdfc_of(account["funds"]) + ".");
+  if (c.given().has("wait")) {
+    WEIR_TRY(account, await_withdrawal(c));
+  }
+  if (account["funds"].text != "0")
+    return c.print(account, "The rent ends. Keep the node running until `weir warm` shows no deposit: it ends "
+                                + counted(account["sets"].items.size(), "data set") + ", and withdraws what is left of "
+                                + usdfc_of(account["funds"]) + ".");
+  return c.print(account, "The rent has ended. The wallet has " + usdfc_of(account["tokens"])
+                              + ", which `weir wallet send ADDRESS allUSDFC` sends on.");
+}
+
+/// The amount for the API, which has `all` without a unit.
+json::value usdfc_member(const std::string& amount) {
+  return json_string(ascii_lower(amount) == "allusdfc" ? "all" : amount);
+}
+
 result<int> set_warm_budget(context& c, const api_request& request) {
   if (const auto& amount = c.argument(0); amount != "none" && amount != "0" && !is_usdfc_amount(amount))
     return fail(errc::usage, "Write the monthly budget as in 5USDFC, or `none`.", amount);
@@ -103,7 +146,18 @@ result<int> withdraw_funds(context& c, const api_request& request) {
   if (!is_usdfc_amount(amount))
     return as_line("{message}")(c, request);
   api_request of_warm{"POST", "/warm/withdraw", {}, {}};
-  member_at(of_warm.body, "amount") = json_string(ascii_lower(amount) == "allusdfc" ? "all" : amount);
+  member_at(of_warm.body, "amount") = usdfc_member(amount);
+  return as_line("{message}")(c, of_warm);
+}
+
+result<int> send_funds(context& c, const api_request& request) {
+  if (!is_usdfc_amount(c.argument(1)))
+    return as_line("{message}")(c, request);
+  if (c.given().has("wallet"))
+    return fail(errc::usage, "USDFC is sent from the account of warm storage, so --wallet does not apply.");
+  api_request of_warm{"POST", "/warm/send", {}, {}};
+  member_at(of_warm.body, "to") = json_string(c.argument(0));
+  member_at(of_warm.body, "amount") = usdfc_member(c.argument(1));
   return as_line("{message}")(c, of_warm);
 }
 
@@ -111,6 +165,8 @@ std::vector<command> warm_commands() {
   return {
       api_command("warm", "warm.get refresh", "", show_warm_account),
       api_command("warm budget AMOUNT", "warm.budget", "5USDFC --owner ann", set_warm_budget),
+      api_command("warm end", "warm.end", "--wait", end_warm_rent,
+                  {{"wait", "", "wait until the funds are in the wallet", false, {}, not_sent}}),
       api_command("wallet deposit AMOUNT", "warm.deposit", "10USDFC", deposit_funds),
   };
 }

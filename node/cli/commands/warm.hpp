@@ -1,5 +1,5 @@
 #pragma once
-// `weir warm`, `weir warm budget` and `weir wallet deposit`, and what other commands show of warm storage.
+// `weir warm`, its subcommands and `weir wallet deposit`, and what other commands show of warm storage.
 #include "node/cli/commands/api_command.hpp"
 
 namespace weir::cli {
@@ -15,6 +15,9 @@ void print_warm_forecast(context& c);
 
 /// `weir wallet withdraw`: an amount in USDFC comes out of warm storage, any other out of the market's escrow.
 result<int> withdraw_funds(context& c, const api_request& request);
+
+/// `weir wallet send`: an amount in USDFC goes from the account of warm storage.
+result<int> send_funds(context& c, const api_request& request);
 
 std::vector<command> warm_commands();
 

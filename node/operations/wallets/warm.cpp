@@ -1,10 +1,13 @@
 // Warm Storage: the account, its data sets, deposits, withdrawals and the budgets for rent.
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/ffs/instances.hpp"
+#include "actors/model/warm/leaving.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/warm/funds_service.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/ethereum/text.hpp"
 
@@ -43,6 +46,7 @@ struct account_view : warm::account_record {
   std::vector<set_view> sets;
   std::vector<rent_budget_view> budgets;
   token_amount monthly_cost;
+  bool is_only_catalog = false, is_ended = false;
   void describe(schema::builder& f) {
     f.named("WarmAccount");
     f("storage", storage, "The node's default kind of copies.").since(2);
@@ -73,6 +77,8 @@ struct account_view : warm::account_record {
     f("reserves", costs.reserves, "The locked funds from which the data sets pay fees.").since(4);
     f("nextRefill", costs.next_refill, "The available funds that the next refill of reserves takes.").since(4);
     f("messageGas", costs.message_gas, "The most attoFIL that the account's last message could cost.").since(4);
+    f("onlyCatalog", is_only_catalog, "No data is left, and the rent goes on for the catalog.").since(6);
+    f("ended", is_ended, "The rent was ended, and the funds are withdrawn as they become free.").since(6);
   }
 };
 
@@ -100,6 +106,12 @@ result<account_view> view_of(const records::reader& state, const archive_context
     if (!s.value.settled)
       view.sets.push_back({s.value});
   }));
+  WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
+  view.is_ended = settings.is_rent_ended;
+  if (settings.catalog && !account.rent.zero()) {
+    WEIR_TRY(const bool has_data, warm::has_data(state));
+    view.is_only_catalog = !has_data;
+  }
   WEIR_TRY(const auto budgets, state.list<warm::rent_budget>());
   if (budgets.empty())
     return view;
@@ -140,6 +152,42 @@ task<message_view> move_funds(const context& c, const funds_request& q) {
   return c.ask(std::move(request)).map([](const cid& sent) { return message_view{sent}; });
 }
 
+struct send_request {
+  schema::typed_address to;
+  std::string amount, order;
+  void describe(schema::builder& f) {
+    f("to", to, "The recipient's 0x or f410 address.").required();
+    f("amount", amount, "In attoUSDFC, with the unit as in 10USDFC, or `all`.").required();
+    f("order", order).rpc_only();
+  }
+};
+
+task<message_view> send(const context& c, const send_request& q) {
+  if (q.to.value.kind() != address::protocol::delegated)
+    return fail(errc::invalid_argument, "USDFC can be sent only to a 0x or f410 address.", q.to.text);
+  warm::move_funds request{c.request_id, false, {}, q.to.value};
+  if (q.amount != "all") {
+    WEIR_TRY(request.amount, warm::parse_usdfc(q.amount));
+    WEIR_CHECK(check_amount(*request.amount));
+  }
+  if (!q.order.empty())
+    request.id = payment_id(q.order, "warm send " + q.to.text + " " + q.amount);
+  return pay(c, std::move(request));
+}
+
+struct end_request {
+  bool is_dry_run = false;
+  void describe(schema::builder& f) { f("dryRun", is_dry_run, "Only check that the rent can end."); }
+};
+
+task<account_view> end(const context& c, const end_request& q) {
+  const warm::end_rent request{q.is_dry_run};
+  WEIR_AWAIT_CHECK(c.ask(request));
+  const get_request current{};
+  WEIR_AWAIT(auto view, get(c, current));
+  co_return view;
+}
+
 struct budget_request {
   std::string amount;
   owner_id owner;
@@ -172,6 +220,17 @@ operations table() {
           .owned_by(service_ids::warm_accounts),
       define<move_funds<false>>("warm.withdraw", "POST /warm/withdraw", allow::admin,
                                 "Withdraw USDFC that is not locked.", {.status = 202})
+          .owned_by(service_ids::warm_accounts),
+      define<warm_ops::send>("warm.send", "POST /warm/send", allow::admin,
+                             "Send USDFC from the wallet of warm storage.", {.status = 202})
+          .owned_by(service_ids::warm_accounts),
+      define<warm_ops::end>(
+          "warm.end", "POST /warm/end", allow::admin,
+          "End the rent of a node that has no data left, and withdraw the funds.",
+          {.status = 202,
+           .description = "It gives up the catalog, so the seed words no longer recover users, keys or settings. "
+                          "The node ends its data sets, and withdraws the funds as they become free. New data or a "
+                          "deposit reverts that."})
           .owned_by(service_ids::warm_accounts),
       define<set_budget>("warm.budget", "PUT /warm/budget", allow::admin,
                          "Limit the monthly rent and fees of the node, a user or an FFS instance.")

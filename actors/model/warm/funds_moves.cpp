@@ -1,0 +1,80 @@
+#include "actors/model/warm/funds_moves.hpp"
+
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/warm/payer.hpp"
+
+#include <algorithm>
+
+namespace weir::warm {
+
+namespace {
+
+constexpr epoch_delta wait_after_failed_move = epochs_per_day / 4;
+
+/// In the order of their nonces.
+result<std::vector<chain_message>> messages_of_account(const records::reader& state, const address& payer) {
+  std::vector<chain_message> found;
+  WEIR_CHECK(state.each<chain_message>([&](const records::stored<chain_message>& m) {
+    if (m.value.from == payer)
+      found.push_back(m.value);
+  }));
+  std::ranges::sort(found, {}, [](const chain_message& m) { return std::pair{m.nonce, m.created_at}; });
+  return found;
+}
+
+} // namespace
+
+std::string purpose_of(const move_funds& q) {
+  if (q.is_deposit)
+    return q.is_automatic ? "warm-auto-deposit" : "warm-deposit";
+  return q.recipient.empty() ? "warm-withdraw" : "warm-send";
+}
+
+result<token_amount> withdrawable(const funds_snapshot& funds, const account& seen,
+                                  const std::optional<token_amount>& wanted) {
+  const auto kept = seen.rent_per_epoch * token_amount{epochs_per_day} + held_for_removals(funds);
+  const auto most = std::max(seen.available - kept, token_amount{});
+  auto amount = wanted.value_or(most);
+  if (amount.zero() || amount > most)
+    return fail(errc::insufficient_funds,
+                usdfc_text(most) + " can be withdrawn. The rest is locked until its data sets have ended.",
+                most.decimal(), amount.decimal());
+  return amount;
+}
+
+result<ethereum::contract_call> transfer_of(const contracts& at, const account& seen, const move_funds& q) {
+  WEIR_TRY(const auto to, eth_address::from_filecoin(q.recipient));
+  const std::array dead_ends{eth_address{}, at.token, at.payments, at.service, at.view, at.verifier, at.registry};
+  if (std::ranges::count(dead_ends, to) > 0)
+    return fail(errc::invalid_argument, "The recipient is the zero address or a contract of warm storage, where the "
+                                        "USDFC would be lost. To pay rent, use `weir wallet deposit`.");
+  const auto amount = q.amount.value_or(seen.tokens);
+  if (amount.zero() || amount > seen.tokens)
+    return fail(errc::insufficient_funds,
+                "The wallet has " + usdfc_text(seen.tokens)
+                    + ". Deposited funds come back to it with `weir wallet withdraw allUSDFC`.",
+                seen.tokens.decimal(), amount.decimal());
+  return ethereum::transfer_call(at, to, amount);
+}
+
+result<automatic_move> next_automatic_move(const records::reader& state, const archive_context* archive) {
+  automatic_move next;
+  WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
+  WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
+  WEIR_TRY(const auto pause, state.find<cluster::payment_pause>(cluster::payment_pause::key));
+  if (!known || pause || known->value.fil.zero())
+    return next;
+  const auto& account = known->value;
+  const bool withdraws = settings.is_rent_ended && account.rent.zero() && !account.available.zero();
+  if (!withdraws)
+    return next;
+  WEIR_TRY(const auto messages, messages_of_account(state, account.payer));
+  if (std::ranges::any_of(messages, [](const chain_message& m) { return m.state < message_state::landed; }))
+    return next;
+  if (!messages.empty() && messages.back().state == message_state::failed)
+    next.not_before = messages.back().created_at + wait_after_failed_move;
+  next.request = move_funds{.is_deposit = false, .is_automatic = true};
+  return next;
+}
+
+} // namespace weir::warm
