@@ -79,7 +79,8 @@ private:
     }
     WEIR_AWAIT_CHECK(refresh_account());
     has_sent_ = false;
-    mark_at(key, current_epoch() + one_hour);
+    const bool awaits_first_funds = env().archive->options.auto_deposit && funds_.account.funds.zero();
+    mark_at(key, current_epoch() + (awaits_first_funds ? fresh_reading : one_hour));
     co_return nothing{};
   }
 

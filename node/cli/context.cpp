@@ -38,7 +38,10 @@ client& context::node() {
       note("warning: the default configuration file cannot be used: " + configured.error().message);
     api = configured.value_or(node_options{}.api);
   }
-  client_ = std::make_unique<client>(api, parsed_.get("token", from_environment("WEIR_TOKEN", "")));
+  auto token = parsed_.get("token", from_environment("WEIR_TOKEN", ""));
+  if (token.empty() && !parsed_.has("token"))
+    token = default_token(api);
+  client_ = std::make_unique<client>(api, std::move(token));
   return *client_;
 }
 

@@ -6,6 +6,7 @@
 
 #include <iostream>
 
+#include <sys/stat.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -36,6 +37,12 @@ result<std::string> read_secret_text(const std::string& path, std::string_view w
   if (!is_utf8(text))
     return fail(errc::malformed, "The " + std::string{what} + " is not text. Save it as UTF-8.");
   return std::string{trim_spaces(text)};
+}
+
+void restrict_output_file() {
+  struct stat file {};
+  if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode))
+    ::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU); // some file systems have no modes
 }
 
 } // namespace weir::cli

@@ -14,4 +14,7 @@ result<std::string> read_secret_input(const std::string& path, std::string_view 
 /// Returns the file as decoded, trimmed text. errc::invalid_argument when it is empty.
 result<std::string> read_secret_text(const std::string& path, std::string_view what);
 
+/// If standard output is a file, makes it private to its owner. Call it before a secret is printed.
+void restrict_output_file();
+
 } // namespace weir::cli

@@ -22,6 +22,8 @@ constexpr auto access_table = std::to_array<setting>({
      "no proxy", into_proxy},
     {"ca-file", "FILE", "PEM file with the certificates of further authorities for outgoing HTTPS", "SSL_CERT_FILE",
      [](node_options& o, const std::string& text) { return into_path(o.ca_file, text); }},
+    {"require-token", "", "require a token on loopback too; the commands of the data folder's owner find it", "off",
+     [](node_options& o, const std::string& text) { return into_switch(o.require_token, text); }},
 });
 
 } // namespace
@@ -35,7 +37,8 @@ std::vector<setting> with_access_settings(std::span<const setting> others) {
 
 std::map<std::string, std::string> access_settings_in_force(const node_options& options) {
   return {{"proxy", options.proxy.find('@') == std::string::npos ? options.proxy : "(hidden)"},
-          {"ca-file", options.ca_file}};
+          {"ca-file", options.ca_file},
+          {"require-token", options.require_token ? "true" : "false"}};
 }
 
 } // namespace weir

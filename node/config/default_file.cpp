@@ -1,6 +1,7 @@
 #include "node/config/default_file.hpp"
 
 #include "adapters/json/value.hpp"
+#include "messages/types/text.hpp"
 #include "node/config/options.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
@@ -21,6 +22,36 @@ result<std::filesystem::path> xdg_folder(const char* variable, const char* below
   return std::filesystem::path{home} / below_home / "weir";
 }
 
+/// Reads only what leads to the node: an error in another setting must not send a command to another node.
+result<node_options> read_default_access() {
+  node_options options;
+  const auto file = default_config_file();
+  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
+    return options;
+  WEIR_TRY(const auto text, read_user_file(file->string()));
+  WEIR_TRY(const auto values, parse_config(text));
+  for (const auto& [name, value] : values) {
+    if (name == "api" || name == "data")
+      WEIR_CHECK(apply_setting(options, name, value));
+    else if (name == "require-token" || name == "tls-in-front")
+      options.require_token = options.require_token || value == "true";
+  }
+  return options;
+}
+
+/// The node lists its addresses while it runs.
+std::string listed_api(const node_options& options) {
+  const auto listed = read_small_file(std::filesystem::path{options.data} / "addresses.json");
+  return json::parse(listed.value_or("")).value_or({})["api"].text;
+}
+
+std::string host_and_port(std::string_view api) {
+  constexpr std::string_view scheme = "http://", local_name = "localhost:";
+  api.remove_prefix(api.starts_with(scheme) ? scheme.size() : 0);
+  api = api.substr(0, api.find_last_not_of('/') + 1);
+  return api.starts_with(local_name) ? "127.0.0.1:" + std::string{api.substr(local_name.size())} : std::string{api};
+}
+
 } // namespace
 
 result<std::filesystem::path> default_config_file() {
@@ -33,21 +64,19 @@ result<std::filesystem::path> default_data_folder() {
 }
 
 result<std::string> default_api_address() {
-  node_options options;
-  const auto file = default_config_file();
-  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
-    return options.api;
-  WEIR_TRY(const auto text, read_user_file(file->string()));
-  WEIR_TRY(const auto values, parse_config(text));
-  for (const auto& [name, value] : values)
-    if (name == "api" || name == "data") // an error in another setting must not send a command to another node
-      WEIR_CHECK(apply_setting(options, name, value));
-  if (!options.api.ends_with(":0"))
-    return options.api;
-  // The node chose a free port, and lists it while it runs.
-  const auto listed = read_small_file(std::filesystem::path{options.data} / "addresses.json");
-  const auto addresses = json::parse(listed.value_or("")).value_or({});
-  return addresses.has("api") ? addresses["api"].text : options.api;
+  WEIR_TRY(const auto options, read_default_access());
+  const auto listed = options.api.ends_with(":0") ? listed_api(options) : ""; // the node chose a free port
+  return listed.empty() ? options.api : listed;
+}
+
+std::string default_token(std::string_view api) {
+  const auto options = read_default_access().value_or({});
+  if (options.data.empty() || !needs_token(options, options.api))
+    return {};
+  if (const auto listed = listed_api(options); listed.empty() || host_and_port(listed) != host_and_port(api))
+    return {};
+  const auto text = read_small_file(std::filesystem::path{options.data} / admin_token_name).value_or("");
+  return std::string{trim_spaces(text)};
 }
 
 } // namespace weir

@@ -18,7 +18,13 @@ result<std::filesystem::path> default_config_file();
 /// $XDG_DATA_HOME/weir, by default in ~/.local/share. errc::usage if the user has no home folder.
 result<std::filesystem::path> default_data_folder();
 
+/// The file in the data folder that has the operator's token.
+inline constexpr const char* admin_token_name = "admin-token";
+
 /// The API address of the node that the default file configures, or the default address if there is no such file.
 result<std::string> default_api_address();
+/// The operator's token for that node, if it requires one and runs at `api`. Otherwise empty, so that the token goes to
+/// no other server.
+std::string default_token(std::string_view api);
 
 } // namespace weir

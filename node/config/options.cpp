@@ -20,7 +20,7 @@ bool is_loopback(std::string_view address) {
 }
 
 bool needs_token(const node_options& options, std::string_view address) {
-  return options.tls_in_front || !is_loopback(address);
+  return options.require_token || options.tls_in_front || !is_loopback(address);
 }
 
 std::string_view to_string(node_role role) {

@@ -193,7 +193,7 @@ tree_parts runtime::impl::parts_of_tree() const {
 status runtime::impl::make_first_token() {
   if (!needs_token(options, options.api) && (options.auth_server || !needs_token(options, options.gateway)))
     return {};
-  WEIR_TRY(admin_token, make_admin_token(*system, store, *records, folder.root()));
+  WEIR_TRY(admin_token, make_admin_token(*system, store, *records, folder.root(), options.require_token));
   return {};
 }
 

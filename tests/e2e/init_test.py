@@ -11,21 +11,16 @@ import tomllib
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import event, refused, run_weir
+from support.node.set_up import FREE_PORTS, home_in, with_fake_systemd
 from support.polling import eventually
 from support.warm.devnet import WarmDevnet
 from support.warm.site import Site
-
-FREE_PORTS = [word for name in ("api", "gateway", "pieces") for word in ("--set", f"{name}=127.0.0.1:0")]
-
-
-def home_in(folder: pathlib.Path) -> dict[str, str]:
-    return dict(os.environ, HOME=str(folder), XDG_CONFIG_HOME="", XDG_DATA_HOME="", WEIR_API="", WEIR_TOKEN="")
 
 
 def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
     home, config = home_in(folder), folder / ".config/weir/config.toml"
     check("weir init" in run_weir("node", env=home).stderr, "`weir node` gives no hint")
-    for wrong in ([], ["--network", "mainnet"], ["--network", "devnet", "--budget", "much"],
+    for wrong in ([], ["--network", "moon"], ["--network", "devnet", "--budget", "much"],
                   ["--network", "http://chain.invalid"], ["--network", "none", "--set", "colour=red"],
                   ["--network", "devnet", "--storage", "warm", "--budget", "10FIL/30d"]):
         done = run_weir("init", *wrong, env=home)
@@ -62,15 +57,17 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
 
 def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> None:
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"mainnet\nhttp://chain.invalid/rpc/v1\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\nmuch\n20GiB\n")
-    done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True, env=home_in(folder),
-                          timeout=DEADLINE, check=False)
+    with Cluster(folder, 0) as network:
+        chain = network.devnet.addresses["rpc"]
+        os.write(keyboard, f"moon\n{chain}\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\nmuch\n20GiB\n".encode())
+        done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True,
+                              env=with_fake_systemd(folder, "exit 1"), timeout=DEADLINE, check=False)
     os.close(keyboard)
     os.close(terminal)
     check(done.returncode == 0 and done.stderr.count("Which network?") == done.stderr.count("How much") == 2, f"{done}")
     made = json.loads(done.stdout)
     written = tomllib.loads(pathlib.Path(made["config"]).read_text())
-    check((written["chain"], written["budget"], written.get("storage")) == ("http://chain.invalid/rpc/v1", "2FIL/30d", None), f"{written}")
+    check((written["chain"], written["budget"], written.get("storage")) == (chain, "2FIL/30d", None), f"{written}")
     check(written["heartbeat"] == "https://monitor.invalid/ping" and done.stderr.count("heartbeat?") == 2, f"{done}")
     check(written["keep-free"] == "20GiB" and done.stderr.count("larger than the disk?") == 2, f"{done}")
     check(f"Send FIL to {made['address']}" in done.stderr, done.stderr)

@@ -1,5 +1,6 @@
 #include "actors/model/warm/funds_moves.hpp"
 
+#include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/warm/payer.hpp"
 
@@ -10,6 +11,8 @@ namespace weir::warm {
 namespace {
 
 constexpr epoch_delta wait_after_failed_move = epochs_per_day / 4;
+/// 0.01 USDFC. Anyone can send less in order to waste the account's gas.
+constexpr std::uint64_t min_automatic_deposit = 10'000'000'000'000'000;
 
 /// In the order of their nonces.
 result<std::vector<chain_message>> messages_of_account(const records::reader& state, const address& payer) {
@@ -20,6 +23,30 @@ result<std::vector<chain_message>> messages_of_account(const records::reader& st
   }));
   std::ranges::sort(found, {}, [](const chain_message& m) { return std::pair{m.nonce, m.created_at}; });
   return found;
+}
+
+/// An argument of the message's contract call. The words follow a CBOR header and a selector, which fill no word.
+token_amount amount_argument(const chain_message& m, std::size_t index) {
+  constexpr std::size_t word = 32;
+  const auto offset = m.params.size() % word + index * word;
+  if (offset + word > m.params.size())
+    return {};
+  return uint256::from_bytes(bytes_view{m.params}.subspan(offset, word)).value_or({}).amount();
+}
+
+/// The tokens that were withdrawn, and neither sent on nor deposited by a command since. They have not arrived, so the
+/// node leaves them in the wallet.
+token_amount withdrawn_tokens(const std::vector<chain_message>& messages) {
+  token_amount left;
+  for (const auto& m : messages) {
+    if (m.state != message_state::landed)
+      continue;
+    if (m.purpose == "warm-withdraw")
+      left = left + amount_argument(m, 1);
+    else if (m.purpose == "warm-send" || m.purpose == "warm-deposit")
+      left = std::max(left - amount_argument(m, m.purpose == "warm-send" ? 1 : 2), token_amount{});
+  }
+  return left;
 }
 
 } // namespace
@@ -66,14 +93,20 @@ result<automatic_move> next_automatic_move(const records::reader& state, const a
     return next;
   const auto& account = known->value;
   const bool withdraws = settings.is_rent_ended && account.rent.zero() && !account.available.zero();
-  if (!withdraws)
+  WEIR_TRY(const auto budget, state.find<rent_budget>(node_budget_key));
+  const bool deposits = archive != nullptr && archive->options.auto_deposit && budget && !settings.is_rent_ended;
+  if (!withdraws && (!deposits || account.tokens.zero()))
     return next;
   WEIR_TRY(const auto messages, messages_of_account(state, account.payer));
   if (std::ranges::any_of(messages, [](const chain_message& m) { return m.state < message_state::landed; }))
     return next;
   if (!messages.empty() && messages.back().state == message_state::failed)
     next.not_before = messages.back().created_at + wait_after_failed_move;
-  next.request = move_funds{.is_deposit = false, .is_automatic = true};
+  if (withdraws)
+    next.request = move_funds{.is_deposit = false, .is_automatic = true};
+  else if (const auto arrived = account.tokens - withdrawn_tokens(messages);
+           arrived >= token_amount{min_automatic_deposit})
+    next.request = move_funds{.amount = arrived, .is_automatic = true};
   return next;
 }
 

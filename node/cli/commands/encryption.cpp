@@ -1,6 +1,7 @@
 #include "node/cli/commands/encryption.hpp"
 
 #include "node/cli/commands/placement.hpp"
+#include "node/cli/secret_input.hpp"
 
 namespace weir::cli {
 
@@ -74,6 +75,7 @@ result<int> run_reencrypt(context& c) {
 result<int> print_identities(context& c, const api_request& request) {
   if (!c.given().has("yes"))
     return fail(errc::usage, "Anyone who sees this secret can read all encrypted data. Pass --yes to print it.");
+  restrict_output_file();
   return with_printer([](context& out, const json::value& answer) {
     for (const auto& each : answer["identities"].items) {
       out.line("# seed " + each["seed"].text);

@@ -1,7 +1,9 @@
-// pin add, ls, rm; token ls, new, rm.
+// pin add, ls, rm; token ls, new, rm; dashboard.
 #include "actors/support/service/access.hpp"
+#include "adapters/json/build.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/ipfs.hpp"
+#include "node/cli/secret_input.hpp"
 
 #include <algorithm>
 #include <set>
@@ -94,6 +96,21 @@ result<int> remove_token(context& c, const api_request& request) {
   return code;
 }
 
+/// The link has a token of its own, in the fragment, which a browser sends to no server.
+result<int> print_dashboard_link(context& c) {
+  WEIR_TRY(const auto session, c.node().get("/session"));
+  auto url = c.node().base() + "/";
+  if (session["signedIn"].boolean() && session["admin"].boolean()) {
+    const auto request =
+        json::object({{"name", "dashboard-" + make_uuid().substr(0, 8)}, {"admin", true}, {"expires", "1d"}});
+    WEIR_TRY(const auto made, c.node().send("POST", "/tokens", request.dump()));
+    url += "#/signin?token=" + made["token"].text;
+    restrict_output_file();
+    c.note("For one day, this link signs in anyone who has it as the operator.");
+  }
+  return c.print(json::object({{"url", url}}), url);
+}
+
 column scope_column(const char* heading, std::uint32_t scopes) {
   return {heading, [scopes](const json::value& token) { return token["scopes"].u64() == scopes ? "yes" : ""; }};
 }
@@ -112,6 +129,8 @@ std::vector<command> pin_and_token_commands() {
       api_command("pin ls", "pins.list", "", list_pins_and_fetches)
           .with_summary("List your pins, and the fetches that are queued, running or failed. The operator sees all."),
       api_command("pin rm CID", "pins.remove", "photos", remove_pin, {dry_run_option}),
+      {"dashboard", "Print the dashboard's URL. If the operator needs a token, it is a sign-in link that lasts a day.",
+       "", print_dashboard_link},
       api_command("token ls", "tokens.list", "",
                   as_table({{"NAME", "{name}"},
                             {"OWNER", "{owner}"},

@@ -177,12 +177,15 @@ result<int> run_node(context& c) {
   const auto watchdog = log_stalls();
   bool lonely = !options.devnet && options.chain.empty();
   const auto data = options.data;
+  const bool requires_token = options.require_token;
   WEIR_TRY(auto node, runtime::start(std::move(options)));
   tell(c, node->addresses(), node->swarm_addresses());
   if (lonely)
     c.note("This node has neither --devnet nor --chain, so it stores data but makes no deals.");
   if (auto file = node->admin_token_file(); !file.empty())
     c.note("The admin token is in " + file + ".");
+  if (requires_token)
+    c.note("`weir dashboard` prints a link that signs you in.");
   (c.json() ? c.err() : c.out()) << "dashboard " + node->addresses().at("api") + "\nready\n" << std::flush;
   wait_for_signal();
   spdlog::info("stopping");
@@ -222,6 +225,7 @@ result<int> run_devnet(context& c) {
   std::map<std::string, std::string> addresses{{"rpc", net->rpc_url()}, {"control", net->control_url()}};
   write_addresses(folder.root(), addresses);
   tell(c, addresses);
+  (c.json() ? c.err() : c.out()) << "ready\n" << std::flush;
   wait_for_signal();
   remove_addresses(folder.root());
   net->stop();

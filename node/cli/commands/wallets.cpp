@@ -67,6 +67,7 @@ api_output as_secret(const char* pattern) {
   return [pattern](context& c, const api_request& request) -> result<int> {
     if (!c.given().has("yes"))
       return fail(errc::usage, "Anyone who sees this secret can spend the funds. Pass --yes to print it.");
+    restrict_output_file();
     return as_line(pattern)(c, request);
   };
 }

@@ -155,6 +155,9 @@ task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
     co_return step{};
   if (payer == wallets.end())
     co_return step{{"wallet", "Create the node's wallet.", "weir wallet new"}};
+  if (is_warm && c.node->options.archive.auto_deposit)
+    co_return step{
+        {"funds", "Send USDFC and a little FIL to the node's account. The node deposits the USDFC.", "weir warm"}};
   if (is_warm)
     co_return step{{"funds",
                     "Send USDFC and a little FIL to the account that `weir warm` shows, and deposit the USDFC.",

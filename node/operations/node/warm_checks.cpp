@@ -1,5 +1,6 @@
 #include "node/operations/node/warm_checks.hpp"
 
+#include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
@@ -102,6 +103,11 @@ task<warm_findings> check_warm_storage(context c) {
   found.checks.push_back(check_warm_gas(account, payer));
   found.checks.push_back(check_warm_funds(account, payer));
   found.checks.push_back(check_warm_allowance(account));
+  WEIR_CO_TRY(const auto budget, c.newest()->find<warm::rent_budget>(warm::node_budget_key));
+  if (c.node->options.archive.auto_deposit && !budget)
+    found.checks.push_back({"warm-deposit", check_status::warning,
+                            "The node has no budget, so `auto-deposit` deposits nothing.",
+                            "Run `weir warm budget AMOUNT`."});
   WEIR_CO_TRY(auto providers, check_warm_providers(*c.newest()));
   found.checks.push_back(std::move(providers));
   co_return found;

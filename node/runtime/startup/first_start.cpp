@@ -3,6 +3,8 @@
 #include "actors/model/credentials/tokens.hpp"
 #include "actors/support/service/directory.hpp"
 #include "actors/wallet/requests.hpp"
+#include "messages/types/text.hpp"
+#include "node/config/default_file.hpp"
 #include "node/runtime/startup/ask.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -28,20 +30,28 @@ result<bool> has_admin(const records::record_store& records) {
   return found;
 }
 
+bool has_valid_token_file(const records::record_store& records, const std::filesystem::path& file) {
+  const auto text = read_small_file(file).value_or("");
+  const auto who = caller_of(trim_spaces(text), *records.snapshot(), wall_clock());
+  return who && who->admin;
+}
+
 } // namespace
 
 result<std::string> make_admin_token(caf::actor_system& system, const record_store_actor& store,
-                                     const records::record_store& records, const std::filesystem::path& data) {
+                                     const records::record_store& records, const std::filesystem::path& data,
+                                     bool needs_file) {
+  const auto file = data / admin_token_name;
   WEIR_TRY(auto there, has_admin(records));
-  if (there)
+  if (needs_file ? has_valid_token_file(records, file) : there)
     return std::string{};
   auto token = weir::make_token();
-  auto file = data / "admin-token";
+  const auto name = there ? "admin-" + weir::token_hash(token).substr(0, 8) : std::string{"admin"};
   // The file first: a token that nobody was told of would lock everybody out.
   WEIR_CHECK(write_file_durably(file, as_bytes(token + "\n"), 0600));
   records::transaction_builder t;
-  t.create(access_token{weir::token_hash(token), "admin", weir::operator_owner, true, wall_clock(), unix_ms{0}, false});
-  t.say(event_kind::token_created, "admin", {}, {records::fact("admin", true)});
+  t.create(access_token{weir::token_hash(token), name, weir::operator_owner, true, wall_clock(), unix_ms{0}, false});
+  t.say(event_kind::token_created, name, {}, {records::fact("admin", true)});
   WEIR_TRY(auto done, ask_and_wait<committed_ptr>(system, answer_time, store, atom::commit_v, std::move(t).take()));
   return file.string();
 }

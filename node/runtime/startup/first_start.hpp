@@ -18,8 +18,10 @@ class service_directory;
 
 /// Where no admin token is valid: makes one, writes it to DATA/admin-token
 /// (mode 0600), keeps only its hash. The file's path, or "" when there is one.
+/// With `needs_file`, only the token in that file counts, which a recovery does not bring back.
 result<std::string> make_admin_token(caf::actor_system& system, const record_store_actor& store,
-                                     const records::record_store& records, const std::filesystem::path& data);
+                                     const records::record_store& records, const std::filesystem::path& data,
+                                     bool needs_file);
 
 /// The default address; the first one is made.
 result<address> default_wallet(caf::actor_system& system, const service_directory& services);

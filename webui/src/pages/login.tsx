@@ -20,6 +20,19 @@ async function logIn(token: string): Promise<void> {
   if (route.peek().parts[0] === 'signin') history.replaceState(null, '', '#/')
 }
 
+/**
+ * Uses the token of a link from `weir dashboard`, and takes it out of the address first. It must be the operator's,
+ * so that no user can send others a link into the sender's own account.
+ */
+async function followLink(token: string): Promise<void> {
+  go(link('signin'), true)
+  const response = await fetch(`${base}/session`, { headers: { Authorization: `Bearer ${token}` } })
+  if (!response.ok || !(await response.json()).admin) throw new Error('This link has expired. `weir dashboard` prints a new one.')
+  await logIn(token)
+  await begin()
+  go(link(), true)
+}
+
 /** Exchanges a user's name and password for a token. */
 async function tokenOf(name: string, password: string): Promise<string> {
   const response = await fetch(`${base}/login`, { method: 'POST', body: JSON.stringify({ name, password }) })
@@ -40,9 +53,13 @@ export function LoginPage() {
   const [busy, setBusy] = useState(locked.value)
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => field.current?.focus(), [byName])
+  const linked = route.value.parts[0] === 'signin' ? route.value.query.get('token') : null
   useEffect(() => {
-    if (locked.peek()) void forgetSession().then(() => setBusy(false))
+    if (!linked && locked.peek()) void forgetSession().then(() => setBusy(false))
   }, [])
+  useEffect(() => {
+    if (linked) void followLink(linked).catch((problem: Error) => (setError(problem.message), setBusy(false)))
+  }, [linked])
   const submit = async (e: SubmitEvent) => {
     e.preventDefault()
     const form = new FormData(e.currentTarget as HTMLFormElement)
@@ -77,7 +94,7 @@ export function LoginPage() {
         {!locked.value && <a href={link()}>Cancel</a>}
       </p>
       <p class="quiet">
-        {byName ? 'Operators and FFS tenants without an account sign in with a token.' : (
+        {byName ? <>Operators get a sign-in link from <code>weir dashboard</code>. FFS tenants sign in with a token.</> : (
           <>Enter an API key, a token of an FFS instance or an admin token. A node that requires tokens writes the first one to the file <code>admin-token</code> in its data folder.</>
         )}
       </p>

@@ -71,7 +71,6 @@ function Page() {
     case 'providers': return id ? <ProviderPage key={id} id={id} /> : <ProvidersPage />
     case 'ffs': return !id ? <InstancesPage /> : id === 'default' ? <NodeDefaultPage /> : id === 'schedulers' ? <SchedulersPage /> : <InstancePage key={id} id={id} tab={rest[0] ?? ''} rest={rest.slice(1)} />
     case 'events': return <EventsPage />
-    case 'signin': return <LoginPage />
     case 'node': return <NodePage />
     default:
       return (
@@ -83,7 +82,8 @@ function Page() {
 }
 
 function Body() {
-  if (locked.value) return <LoginPage />
+  // One place in the tree, so that the page keeps its state when the node turns out to require a token.
+  if (locked.value || route.value.parts[0] === 'signin') return <LoginPage />
   if (!node.value)
     return startError.value ? (
       <Trouble error={startError.value} command="weir node --data DIR" retry={() => void begin()} />

@@ -21,7 +21,8 @@ from typing import Any, Self
 from support.harness import DEADLINE, ROOT, WEIR, Api, Failure, Process, check
 
 PROGRAMS = {"weir", "age", "cat", "cd", "curl", "cut", "date", "diff", "echo", "export", "grep", "head", "jq", "mkdir", "mv", "rm", "tar"}
-OUTSIDE = re.compile(r"https?://(?!127\.0\.0\.1)|--bootstrap public|\bexample\.(org|com)|0\.0\.0\.0|/ip4/(?!127\.)|\b10\.0\.0\.")
+OUTSIDE = re.compile(r"https?://(?!127\.0\.0\.1)|--bootstrap public|\bexample\.(org|com)|0\.0\.0\.0|/ip4/(?!127\.)|\b10\.0\.0\."
+                     r"|--network[ =](mainnet|calibration)(?!.*--chain http://127\.)")
 SERVER = re.compile(r"weir (node|auth-server|devnet)( --|$)")
 LOOPBACK = re.compile(r"127\.0\.0\.1:\d+")
 DEFAULT_LISTENERS = {"node": {"api": 3004, "gateway": 3005, "pieces": 3006}, "auth-server": {"api": 3007}, "devnet": {}}

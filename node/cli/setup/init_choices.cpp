@@ -1,0 +1,178 @@
+#include "node/cli/setup/init_choices.hpp"
+
+#include "actors/model/warm/payer.hpp"
+#include "messages/types/text.hpp"
+#include "node/cli/setup/questions.hpp"
+
+namespace weir::cli {
+
+namespace init_questions {
+
+constexpr const char* default_storage = "market";
+constexpr const char* named_keep_free = "20GiB";
+
+status check_network(const std::string& answer) {
+  if (answer == "devnet" || answer == "none" || find_network(answer) != nullptr
+      || (!answer.empty() && try_setting("chain", answer)))
+    return {};
+  return fail(errc::usage, "The network must be mainnet, calibration, devnet, none, or an http or https URL.");
+}
+
+status check_rent_budget(const std::string& answer) {
+  if (answer == "none" || (ascii_lower(answer).ends_with("usdfc") && warm::parse_usdfc(answer)))
+    return {};
+  return fail(errc::usage,
+              "Warm storage is paid in USDFC. Give the most rent and fees for a month, such as 5USDFC, or none.");
+}
+
+/// The options as they would be without any further answer.
+result<node_options> options_so_far(context& c, setting_list chosen) {
+  WEIR_CHECK(add_overrides(c, chosen));
+  return options_in(toml_text(chosen));
+}
+
+status add_network(context& c, const std::string& network, init_choices& all) {
+  all.network = find_network(network);
+  if (all.network == nullptr) {
+    if (c.given().has("chain"))
+      return fail(errc::usage, "--chain goes with --network mainnet or calibration. Give any other URL to --network.");
+    if (network != "none")
+      all.settings.emplace_back(network == "devnet" ? "devnet" : "chain", network == "devnet" ? "true" : network);
+    return {};
+  }
+  all.settings.emplace_back("chain", c.given().get("chain", std::string{all.network->endpoint}));
+  WEIR_TRY(const auto options, options_so_far(c, all.settings));
+  if (options.chain == all.network->endpoint)
+    all.settings.emplace_back("chain-rate", public_gateway_rate);
+  all.settings.emplace_back("require-token", "true");
+  return {};
+}
+
+result<std::string> add_storage(context& c, const std::string& network, init_choices& all) {
+  std::string kind = all.network != nullptr ? "warm" : default_storage;
+  if (!c.given().has("storage") && network == "none")
+    return kind;
+  if (c.given().has("storage") || all.network == nullptr) {
+    const auto check_kind = [](const std::string& answer) { return try_setting("storage", answer); };
+    const question which{"storage", "Which storage? market is sealed for a fixed term; warm is rented by the day.",
+                         kind, false, check_kind};
+    WEIR_TRY(kind, answer_to(c, which));
+  }
+  if (kind != default_storage || c.given().has("force")) // a data folder that is kept may have another kind
+    all.settings.emplace_back("storage", kind);
+  if (kind == "warm")
+    all.settings.emplace_back("warm-wait", "1d");
+  return kind;
+}
+
+status add_market_budget(context& c, const std::string& network, init_choices& all) {
+  const bool is_real = network != "devnet";
+  const question budget{"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
+                        is_real ? "" : "none", is_real,
+                        [](const std::string& answer) { return try_setting("budget", answer); }};
+  WEIR_TRY(const auto answer, answer_to(c, budget));
+  all.settings.emplace_back("budget", answer);
+  return {};
+}
+
+/// A person sees the prices before the question, and a script has its option checked before the chain is asked.
+status add_rent_budget(context& c, const std::string& network, init_choices& all) {
+  const bool is_real = network != "devnet";
+  const question budget{"budget", "How much may rent and fees cost a month? Give an amount, such as 5USDFC, or none.",
+                        is_real ? "" : "none", is_real, check_rent_budget};
+  if (c.given().has("budget") || !is_interactive(c)) {
+    WEIR_TRY(all.rent_budget, answer_to(c, budget));
+  }
+  WEIR_TRY(const auto options, options_so_far(c, all.settings));
+  if (!options.chain.empty())
+    WEIR_CHECK(show_warm_prices(c, options, all.network));
+  if (all.rent_budget.empty()) {
+    WEIR_TRY(all.rent_budget, answer_to(c, budget));
+  }
+  return {};
+}
+
+status add_auto_deposit(context& c, init_choices& all) {
+  WEIR_TRY(const auto options, options_so_far(c, all.settings));
+  const bool is_possible = !all.rent_budget.empty() && all.rent_budget != "none";
+  const bool is_requested = c.given().has("auto-deposit") || options.archive.auto_deposit;
+  if (is_requested && !is_possible)
+    return fail(errc::usage, "--auto-deposit needs warm storage and a finite budget, such as --budget 5USDFC.");
+  if (is_requested
+      || (is_possible && all.makes_offers
+          && is_confirmed(c, "Should the node deposit the USDFC that arrives at its address? It spends at most the "
+                             "budget on new data.")))
+    all.settings.emplace_back("auto-deposit", "true");
+  return {};
+}
+
+/// A command whose options have answered the main questions gets no optional ones.
+bool has_asked(context& c) {
+  const auto& given = c.given();
+  const bool has_storage = given.has("storage") || find_network(given.get("network")) != nullptr;
+  return !given.has("network") || (given.get("network") != "none" && !(has_storage && given.has("budget")));
+}
+
+status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
+  if (!c.given().has("keep-free") && find_network(network) != nullptr) {
+    chosen.emplace_back("keep-free", named_keep_free);
+    return {};
+  }
+  if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
+    return {};
+  const question size{"keep-free",
+                      "Is the data larger than the disk? Give the space to keep free, such as 20GiB, and the node "
+                      "deletes its own copies of data that is safe with providers. With none it keeps them all.",
+                      "none", false, [](const std::string& answer) {
+                        return answer == "none" ? status{} : try_setting("keep-free", answer);
+                      }};
+  WEIR_TRY(const auto answer, answer_to(c, size));
+  if (answer != "none")
+    chosen.emplace_back("keep-free", answer);
+  return {};
+}
+
+status add_heartbeat(context& c, setting_list& chosen) {
+  if (!c.given().has("heartbeat") && !has_asked(c))
+    return {};
+  const question url{"heartbeat",
+                     "A node that is down sends no alert. Which URL should get its heartbeat? Give that of a push "
+                     "monitor, such as Healthchecks or Uptime Kuma, or none.",
+                     "none", false, [](const std::string& answer) { return try_setting("heartbeat", answer); }};
+  WEIR_TRY(const auto answer, answer_to(c, url));
+  if (answer != "none")
+    chosen.emplace_back("heartbeat", answer);
+  return {};
+}
+
+} // namespace init_questions
+
+result<init_choices> choose_settings(context& c, const std::filesystem::path& data) {
+  using namespace init_questions;
+  init_choices all;
+  auto& chosen = all.settings;
+  chosen.emplace_back("data", data.string());
+  WEIR_TRY(const auto network,
+           answer_to(c, {"network",
+                         "Which network? Give mainnet, calibration for the test network, the URL of a Lotus node or "
+                         "gateway, devnet for a simulation that protects nothing, or none.",
+                         "", true, check_network}));
+  WEIR_CHECK(add_network(c, network, all));
+  all.makes_offers = is_interactive(c) && (all.network != nullptr || has_asked(c));
+  WEIR_TRY(const auto kind, add_storage(c, network, all));
+  if (c.given().has("budget") || network != "none")
+    WEIR_CHECK(kind == "warm" ? add_rent_budget(c, network, all) : add_market_budget(c, network, all));
+  WEIR_CHECK(add_auto_deposit(c, all));
+  WEIR_CHECK(add_heartbeat(c, chosen));
+  WEIR_CHECK(add_keep_free(c, network, chosen));
+  chosen.insert(chosen.end(), {{"encrypt", "true"},
+                               {"catalog", "true"},
+                               {"versions", "true"},
+                               {"keep-within", "30d"},
+                               {"keep-monthly", "12"},
+                               {"keep-yearly", "10"}});
+  WEIR_CHECK(add_overrides(c, chosen));
+  return all;
+}
+
+} // namespace weir::cli

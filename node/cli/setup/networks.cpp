@@ -1,0 +1,79 @@
+#include "node/cli/setup/networks.hpp"
+
+#include "actors/model/warm/payer.hpp"
+#include "adapters/http/outbound.hpp"
+#include "messages/types/safe_text.hpp"
+#include "node/runtime/recovery/remote_sources.hpp"
+#include "storage/support/file.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+
+namespace weir::cli {
+
+namespace {
+
+constexpr std::array named_networks{named_network{"mainnet", "mainnet", "https://api.node.glif.io/rpc/v1", ""},
+                                    named_network{"calibration", "calibrationnet",
+                                                  "https://api.calibration.node.glif.io/rpc/v1",
+                                                  " Calibration's faucets give both for free."}};
+
+struct endpoint_facts {
+  std::string chain_name;
+  result<warm::price_list> prices;
+};
+
+result<endpoint_facts> ask_endpoint(const node_options& options, const std::filesystem::path& scratch) {
+  WEIR_TRY(const auto outside,
+           recovery::remote_sources::open(options, {.is_enabled = false}, scratch, [](const std::string&) {}));
+  return endpoint_facts{outside->get().network, outside->get().get_warm_prices()};
+}
+
+/// The chain client's file goes into a temporary folder, so that a wrong endpoint does not bind the data folder.
+result<endpoint_facts> read_endpoint(const node_options& options) {
+  WEIR_CHECK(http::configure_outbound(options.ca_file, options.proxy));
+  std::error_code code;
+  auto scratch = (std::filesystem::temp_directory_path(code) / "weir-init-XXXXXX").string();
+  if (code || ::mkdtemp(scratch.data()) == nullptr)
+    return os_error(code ? code.value() : errno, "No temporary folder can be created (check TMPDIR).", scratch);
+  auto facts = ask_endpoint(options, scratch);
+  std::filesystem::remove_all(scratch, code);
+  return facts;
+}
+
+std::string price_text(const warm::price_list& prices) {
+  const auto of_copies = [](const token_amount& each) {
+    return warm::rounded_usdfc_text(each * token_amount{default_warm_copies});
+  };
+  return "The price of two copies is " + of_copies(prices.per_tib_month) + " a month for each TiB, plus "
+         + of_copies(prices.per_set_month) + " a month and a fee of "
+         + of_copies(prices.add_fee + prices.add_fee_per_piece)
+         + " for each upload. The deposit must exceed a month's rent and " + of_copies(prices.reserve)
+         + ". One USDFC is about one US dollar on mainnet.";
+}
+
+} // namespace
+
+const named_network* find_network(std::string_view name) {
+  const auto* found = std::ranges::find(named_networks, name, &named_network::name);
+  return found == named_networks.end() ? nullptr : found;
+}
+
+status show_warm_prices(context& c, const node_options& options, const named_network* expected) {
+  c.note("Asking the chain for its prices.");
+  const auto facts = read_endpoint(options);
+  for (const auto& other : named_networks)
+    if (facts && expected != nullptr && expected != &other && facts->chain_name == other.chain_name)
+      return fail(errc::wrong_network, "The endpoint belongs to " + std::string{other.name} + ", not to "
+                                           + std::string{expected->name} + ". Correct --chain or --network.");
+  if (facts && facts->prices)
+    c.note(price_text(*facts->prices));
+  else
+    c.note("warning: the prices cannot be read. "
+           + redact_secrets((facts ? facts->prices.error() : facts.error()).message)
+           + " Once the node runs, `weir doctor` checks the endpoint and `weir warm` shows the prices.");
+  return {};
+}
+
+} // namespace weir::cli
