@@ -26,9 +26,12 @@ result<std::filesystem::path> xdg_folder(const char* variable, const char* below
 result<node_options> read_default_access() {
   node_options options;
   const auto file = default_config_file();
-  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
+  std::error_code ignored;
+  const bool is_of_user = file && std::filesystem::exists(*file, ignored);
+  const auto read = read_user_file(is_of_user ? file->string() : system_config_file);
+  if (!is_of_user && (!read || read->find(generated_config_mark) == std::string::npos))
     return options;
-  WEIR_TRY(const auto text, read_user_file(file->string()));
+  WEIR_TRY(const auto text, read);
   WEIR_TRY(const auto values, parse_config(text));
   for (const auto& [name, value] : values) {
     if (name == "api" || name == "data")

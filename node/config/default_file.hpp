@@ -18,6 +18,9 @@ result<std::filesystem::path> default_config_file();
 /// $XDG_DATA_HOME/weir, by default in ~/.local/share. errc::usage if the user has no home folder.
 result<std::filesystem::path> default_data_folder();
 
+/// The configuration of the packaged service. Without a default file, commands use it if `weir init --system` wrote it.
+inline constexpr const char* system_config_file = "/etc/weir.toml";
+
 /// The file in the data folder that has the operator's token.
 inline constexpr const char* admin_token_name = "admin-token";
 

@@ -18,4 +18,17 @@ void warn_of_missing_providers(context& c) {
              "found or it wants fewer copies.");
 }
 
+void warn_of_plain_data(context& c, const std::string& choice) {
+  if (choice == "on")
+    return;
+  if (choice != "off")
+    if (const auto settings = c.node().get("/encryption"); !settings || (*settings)["encrypt"].boolean())
+      return;
+  if (c.node().get("/node").value_or({})["chain"]["problem"]["code"].text == to_string(errc::no_network))
+    return;
+  c.note(std::string{"warning: new files of this collection go to providers unencrypted, where anyone can download "
+                     "them. `weir sync --encrypt` changes that."}
+         + (choice == "off" ? "" : " If you ran `weir init`, this may be another node than that one."));
+}
+
 } // namespace weir::cli

@@ -17,6 +17,7 @@
 #include "node/runtime/open_files.hpp"
 #include "node/runtime/runtime.hpp"
 #include "node/runtime/signals.hpp"
+#include "node/runtime/startup/readiness.hpp"
 #include "node/runtime/startup/recovery_folder.hpp"
 #include "node/support/folder/folder_parts.hpp"
 #include "storage/support/data_folder.hpp"
@@ -187,6 +188,7 @@ result<int> run_node(context& c) {
   if (requires_token)
     c.note("`weir dashboard` prints a link that signs you in.");
   (c.json() ? c.err() : c.out()) << "dashboard " + node->addresses().at("api") + "\nready\n" << std::flush;
+  notify_ready();
   wait_for_signal();
   spdlog::info("stopping");
   node->stop();

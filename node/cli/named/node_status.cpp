@@ -35,7 +35,17 @@ std::string bill_text(context& c, const json::value& status) {
   return parts.empty() ? "nothing yet" : join_with(parts, "; ");
 }
 
-void print_facts(context& c, const json::value& status) {
+std::string encryption_text(const json::value& status, const std::vector<json::value>& collections) {
+  if (!status["encrypted"].boolean())
+    return "off: providers can read new data";
+  std::vector<std::string> plain;
+  for (const auto& each : collections)
+    if (each["encryption"].text == "off")
+      plain.push_back(each["name"].text);
+  return "on for new data" + (plain.empty() ? "" : ", but providers can read that of " + join_with(plain, ", "));
+}
+
+void print_facts(context& c, const json::value& status, const std::vector<json::value>& collections) {
   const bool is_empty = status["contents"]["count"].u64() == 0U;
   c.line("verdict     "
          + (is_empty ? "no data yet"
@@ -47,8 +57,7 @@ void print_facts(context& c, const json::value& status) {
   if (const auto& sending = status["transfers"]["text"].text; !sending.empty())
     c.line("sending     " + sending);
   c.line("bill        " + bill_text(c, status));
-  c.line(status["encrypted"].boolean() ? "encryption  on for new data"
-                                       : "encryption  off: providers can read new data");
+  c.line("encryption  " + encryption_text(status, collections));
 }
 
 /// "photo.jpg and 3 more: ", or nothing for a condition of the node.
@@ -164,7 +173,7 @@ result<int> show_node_status(context& c) {
   if (c.json()) {
     c.object(status_object(catalog.value_or(json::object()), *status, std::move(collections)));
   } else {
-    print_facts(c, *status);
+    print_facts(c, *status, collections);
     print_recovery_state(c, catalog.value_or({}), "recovery    ");
     print_conditions(c, *status);
     print_collections(c, std::move(collections), has_more);

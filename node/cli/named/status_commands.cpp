@@ -2,6 +2,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/contents.hpp"
+#include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/resolved_name.hpp"
 #include "node/cli/commands/wait.hpp"
 #include "node/cli/commands/warm.hpp"
@@ -100,6 +101,9 @@ int print_summary(context& c, const resolved_name& name) {
            + " more for old versions");
   print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
+  if (name.kind == "collection")
+    if (const auto settings = c.node().get("/collections/" + name.id + "/settings"))
+      warn_of_plain_data(c, (*settings)["encryption"].text);
   return 0;
 }
 

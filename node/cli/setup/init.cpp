@@ -8,13 +8,17 @@
 #include "node/cli/secret_input.hpp"
 #include "node/cli/setup/init_choices.hpp"
 #include "node/cli/setup/questions.hpp"
+#include "node/cli/setup/systemd_service.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/runtime.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/folder_checks.hpp"
+#include "storage/support/text_file.hpp"
 
+#include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <ostream>
 
 #include <unistd.h>
@@ -106,20 +110,51 @@ status show_words(context& c, const fs::path& file, const node_options& options,
 }
 
 result<fs::path> chosen_data_folder(context& c) {
-  WEIR_TRY(const auto data, c.given().has("data") ? result<fs::path>{c.given().get("data")} : default_data_folder());
+  const auto& given = c.given();
+  WEIR_TRY(const auto data, given.has("data") || given.has("system")
+                                ? result<fs::path>{given.get("data", system_data_folder)}
+                                : default_data_folder());
   node_options expanded;
   WEIR_CHECK(apply_setting(expanded, "data", data.string()));
   std::error_code ignored;
   return fs::absolute(expanded.data, ignored);
 }
 
-result<int> run(context& c) {
-  WEIR_TRY(const auto file, default_config_file());
+/// A service does not get this command's environment.
+status check_service_can_run(const node_options& options) {
+  if (std::getenv("WEIR_WALLET_PASSPHRASE") != nullptr)
+    return fail(errc::usage, "A service does not get WEIR_WALLET_PASSPHRASE. Put the passphrase into a file, and pass "
+                             "--set wallet-key-file=FILE.");
+  if (options.proxy == "env")
+    return fail(errc::usage, "A service does not get the proxy variables. Give the proxy's URL to --proxy.");
+  return {};
+}
+
+result<bool> wants_service(context& c, const init_choices& chosen, const node_options& options) {
+  if (c.given().has("service") || c.given().has("system")) {
+    WEIR_CHECK(check_service_can_run(options));
+    return true;
+  }
+  return chosen.makes_offers && check_service_can_run(options) && has_user_manager()
+         && is_confirmed(c, "Should the node run as a systemd service of your user, also while you are logged out?");
+}
+
+result<new_wallet> create_node(const node_options& options, const init_choices& chosen,
+                               const std::optional<service_account>& account) {
+  std::error_code ignored; // the node reports what is wrong with its folder
+  fs::create_directories(fs::path{options.data}.parent_path(), ignored);
+  new_wallet wallet;
+  const auto create = [&]() -> status {
+    WEIR_TRY(wallet, create_wallet(options, chosen.rent_budget));
+    return {};
+  };
+  WEIR_CHECK(account ? run_as(*account, options.data, create) : create());
+  return wallet;
+}
+
+/// With `account`, the node is that of the packaged unit.
+status set_up_node(context& c, const fs::path& file, const std::optional<service_account>& account) {
   const bool force = c.given().has("force");
-  std::error_code code;
-  if (!force && fs::exists(file, code))
-    return fail(errc::already_exists, "The configuration file exists. Edit it, or pass --force to replace it.",
-                file.string());
   std::signal(SIGPIPE, SIG_IGN);
   log_to_stderr("error");
   WEIR_TRY(const auto data, chosen_data_folder(c));
@@ -131,16 +166,58 @@ result<int> run(context& c) {
                 "The data folder is not empty. Pass another with --data, or pass --force to keep its data and show "
                 "its seed words.",
                 options.data);
+  WEIR_TRY(const bool has_service, wants_service(c, chosen, options));
+  std::error_code code;
   if (fs::create_directories(file.parent_path(), code); code)
     return os_error(code.value(), "The folder of the configuration cannot be created.", file.parent_path());
-  fs::create_directories(fs::path{options.data}.parent_path(), code); // the node reports what is wrong with it
-  WEIR_TRY(const auto wallet, create_wallet(options, chosen.rent_budget));
+  WEIR_TRY(const auto wallet, create_node(options, chosen, account));
   WEIR_CHECK(show_words(c, file, options, wallet));
-  WEIR_CHECK(write_file_durably(file, as_bytes(text), 0600)); // its URLs may contain tokens
+  // Others may not read it, because its URLs may contain tokens.
+  WEIR_CHECK(account ? write_system_config(*account, text) : write_file_durably(file, as_bytes(text), 0600));
   c.note("Wrote " + file.string() + ". The node keeps its data in " + options.data + ".");
   note_choices(c, options);
   note_funding(c, options, chosen, wallet);
-  c.note("Next, start the node with `weir node`, and back up a folder with `weir backup DIR`.");
+  if (has_service)
+    WEIR_CHECK(account ? start_system_service(c) : start_user_service(c, file, force));
+  c.note(account ? "Next, store a folder with `sudo weir sync DIR NAME`. Commands find this node when root runs them."
+         : has_service ? "Next, back up a folder with `weir backup DIR`."
+                       : "Next, start the node with `weir node` or `weir init --service`, and back up a folder with "
+                         "`weir backup DIR`.");
+  return {};
+}
+
+status add_service_to_node(context& c, const fs::path& file) {
+  WEIR_TRY(const auto text, read_user_file(file.string()));
+  WEIR_TRY(const auto options, options_in(text));
+  WEIR_CHECK(check_service_can_run(options));
+  return start_user_service(c, file, false);
+}
+
+status initialize(context& c) {
+  const auto& given = c.given();
+  const auto exists = [](const fs::path& file) {
+    return fail(errc::already_exists, "The configuration file exists. Edit it, or pass --force to replace it.",
+                file.string());
+  };
+  if (given.has("system")) {
+    if (given.has("service"))
+      return fail(errc::usage, "Give only one of --service and --system.");
+    WEIR_TRY(const auto account, find_service_account());
+    if (!given.has("force") && !is_system_config_unused())
+      return exists(system_config_file);
+    return set_up_node(c, system_config_file, account);
+  }
+  WEIR_TRY(const auto file, default_config_file());
+  if (std::error_code ignored; given.has("force") || !fs::exists(file, ignored))
+    return set_up_node(c, file, {});
+  const bool is_only_service = given.has("service") && std::ranges::all_of(given.options, [](const auto& option) {
+                                 return option.first == "service" || option.first == "yes" || option.first == "json";
+                               });
+  return is_only_service ? add_service_to_node(c, file) : status{exists(file)};
+}
+
+result<int> run(context& c) {
+  WEIR_CHECK(initialize(c));
   return 0;
 }
 
@@ -167,6 +244,8 @@ std::vector<command> init_commands() {
          "offload safe data to keep this much of the disk free (default: none; 20GiB on a named network)"},
         {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
         {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
+        {"service", "", "run the node as a systemd service of this user; alone, it does so for a node that is set up"},
+        {"system", "", "as root: set up and start the packaged service, with /etc/weir.toml and /var/lib/weir"},
         {"yes", "", "ask nothing; a real network then needs --budget"},
         {"force", "", "replace the configuration file, and use a data folder that is not empty"}}}};
 }

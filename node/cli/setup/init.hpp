@@ -1,5 +1,5 @@
 #pragma once
-// `weir init`: asks a few questions, creates the seed, and writes the default configuration file.
+// `weir init`: asks a few questions, creates the seed, writes the configuration file, and starts the service.
 #include "node/cli/options.hpp"
 
 namespace weir::cli {

@@ -3,6 +3,7 @@
 #include "messages/types/units.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/collections.hpp"
+#include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/run_recorder.hpp"
@@ -64,6 +65,8 @@ result<sync_target> prepare_target(context& c) {
   const auto choice = encryption.empty() && found ? (*found)["encryption"].text : encryption;
   target.is_encrypted =
       choice == "on" || (choice != "off" && c.node().get("/encryption").value_or({})["encrypt"].boolean());
+  if (!target.is_encrypted)
+    warn_of_plain_data(c, choice);
   if (is_missing() && dry_run)
     return target;
   if (is_missing()) {

@@ -1,6 +1,8 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
 #include "actors/model/cluster/context.hpp"
+#include "actors/model/collections/tables.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/wallet/requests.hpp"
 #include "adapters/chain/rpc_client.hpp"
@@ -40,6 +42,30 @@ struct doctor_report {
     f("checks", checks);
   }
 };
+
+result<setup_check> check_encryption(const services& node) {
+  constexpr std::string_view name = "encryption";
+  const auto state = node.newest();
+  WEIR_TRY(const auto settings, effective_archive_settings(*state, node.actors.archive.get()));
+  if (!settings.encrypt && !node.has_network())
+    return setup_check{name, check_status::skipped, "Encryption is off, and no data goes to providers."};
+  if (!settings.encrypt)
+    return setup_check{
+        name, check_status::warning, "New data goes to providers unencrypted, where anyone can download it.",
+        "Unless the data is public, start the node once with --encrypt. If you ran `weir init`, this may "
+        "be another node than that one."};
+  std::string plain;
+  WEIR_CHECK(state->each<collection>([&plain](const stored<collection>& c) {
+    if (c.value.encryption == encryption_choice::off)
+      plain = c.value.name;
+    return plain.empty();
+  }));
+  if (plain.empty())
+    return setup_check{name, check_status::ok, "New data is encrypted before it goes to providers."};
+  return setup_check{name, check_status::warning,
+                     "The collection " + plain + " goes to providers unencrypted. `weir status` names any others.",
+                     "Unless it is public, pass --encrypt to its next `weir sync`."};
+}
 
 class setup_probes : public std::enable_shared_from_this<setup_probes> {
 public:
@@ -169,6 +195,8 @@ private:
     if (warm_.is_default)
       skip_market_problems(checks);
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
+    if (auto encryption = check_encryption(*call_.node))
+      checks.push_back(*std::move(encryption));
     if (reachability_)
       checks.push_back(*reachability_);
     const auto add = [](doctor_report& to, const std::vector<setup_check>& more) {

@@ -1,0 +1,157 @@
+#include "node/cli/setup/systemd_service.hpp"
+
+#include "node/config/default_file.hpp"
+#include "node/config/options.hpp"
+#include "storage/support/file.hpp"
+#include "storage/support/folder_checks.hpp"
+#include "storage/support/text_file.hpp"
+
+#include <algorithm>
+#include <cerrno>
+
+#include <fcntl.h>
+#include <pwd.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace weir::cli {
+
+namespace systemd {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view unit_mark = "# Written by `weir init`.";
+
+enum class output : std::uint8_t { shown, hidden };
+
+/// Standard output is kept for the seed words, so the program's goes to standard error.
+bool succeeds(std::vector<std::string> words, output text = output::shown) {
+  std::vector<char*> argv(words.size() + 1);
+  std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  if (text == output::hidden)
+    ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  ::posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
+  pid_t child = 0;
+  const int refusal = ::posix_spawnp(&child, argv[0], &actions, nullptr, argv.data(), environ);
+  ::posix_spawn_file_actions_destroy(&actions);
+  int outcome = -1;
+  while (refusal == 0 && ::waitpid(child, &outcome, 0) < 0 && errno == EINTR) {
+  }
+  return outcome == 0;
+}
+
+/// One word of `ExecStart`. systemd expands variables in the arguments, but not in the program's path.
+std::string quoted_word(const fs::path& path, bool is_argument) {
+  std::string text = "\"";
+  for (const char letter : path.string()) {
+    if (letter == '"' || letter == '\\' || letter == '\n')
+      text += '\\';
+    else if (letter == '%' || (letter == '$' && is_argument))
+      text += letter;
+    text += letter == '\n' ? 'n' : letter;
+  }
+  return text + '"';
+}
+
+std::string user_unit(const fs::path& program, const fs::path& config) {
+  return std::string{unit_mark} + "\n[Unit]\nDescription=Weir storage node\n\n[Service]\nType=notify\nExecStart="
+         + quoted_word(program, false) + " node --config " + quoted_word(config, true) + R"(
+TimeoutStartSec=infinity
+Restart=on-failure
+RestartSec=5
+
+[Install]
+WantedBy=default.target
+)";
+}
+
+/// `scope` is --user or --system.
+status enable_and_start(context& c, const std::string& scope, const std::string& unit) {
+  const std::string option = scope == "--user" ? " --user" : "";
+  if (!succeeds({"systemctl", scope, "daemon-reload"}) || !succeeds({"systemctl", scope, "enable", "--quiet", unit}))
+    return fail(errc::precondition, "The node is set up, but systemd did not enable its service. Run `systemctl"
+                                        + option + " enable --now " + unit + "`, or start the node with `weir node`.");
+  if (!succeeds({"systemctl", scope, "restart", "weir.service"}))
+    return fail(errc::precondition,
+                "The node is set up, but its service did not start. `journalctl" + option + " -u weir` says why.");
+  c.note("The node runs as a service. `journalctl" + option + " -u weir` shows its log.");
+  return {};
+}
+
+} // namespace systemd
+
+bool has_user_manager() {
+  return systemd::succeeds({"systemctl", "--user", "show-environment"}, systemd::output::hidden);
+}
+
+status start_user_service(context& c, const std::filesystem::path& config, bool force) {
+  const auto unit = config.parent_path().parent_path() / "systemd/user/weir.service";
+  if (const auto earlier = read_small_file(unit); earlier && !earlier->starts_with(systemd::unit_mark) && !force)
+    return fail(errc::already_exists, "Another unit has this name. Remove it, and run `weir init --service`.",
+                unit.string());
+  std::error_code code;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", code);
+  if (code)
+    return os_error(code.value(), "The program's own path cannot be read.", "/proc/self/exe");
+  if (std::filesystem::create_directories(unit.parent_path(), code); code)
+    return os_error(code.value(), "The folder of the unit cannot be created.", unit.parent_path());
+  WEIR_CHECK(write_file_durably(unit, as_bytes(systemd::user_unit(program, config))));
+  WEIR_CHECK(systemd::enable_and_start(c, "--user", unit.string()));
+  if (!systemd::succeeds({"loginctl", "--no-ask-password", "enable-linger"}, systemd::output::hidden))
+    c.note("warning: the service stops when you log out. To keep it running, run `sudo loginctl enable-linger $USER`.");
+  return {};
+}
+
+result<service_account> find_service_account() {
+  if (::geteuid() != 0)
+    return fail(errc::usage,
+                "--system needs root. Run it with sudo, or pass --service for a service of your own user.");
+  if (::getpwnam("weir") == nullptr)
+    systemd::succeeds({"systemd-sysusers", "weir.conf"}, systemd::output::hidden);
+  const auto* found = ::getpwnam("weir");
+  if (found == nullptr)
+    return fail(errc::precondition, "The user weir does not exist. Install the package, or run `./dev install`.");
+  return service_account{found->pw_uid, found->pw_gid};
+}
+
+bool is_system_config_unused() {
+  if (std::error_code ignored; !std::filesystem::exists(system_config_file, ignored))
+    return true;
+  const auto text = read_user_file(system_config_file);
+  const auto values = text ? parse_config(*text) : text.error();
+  return values && std::ranges::all_of(*values, [](const auto& setting) {
+           return setting.first == "data" && setting.second == system_data_folder;
+         });
+}
+
+status run_as(const service_account& account, const std::filesystem::path& data, const std::function<status()>& work) {
+  if (is_blank_folder(data)) {
+    WEIR_CHECK(make_folder(data, 0700));
+    if (::chown(data.c_str(), account.user, account.group) != 0)
+      return os_error(errno, "The data folder cannot be given to the user weir.", data);
+  }
+  const auto group = ::getegid();
+  const bool has_changed = ::setegid(account.group) == 0 && ::seteuid(account.user) == 0;
+  auto done = has_changed ? work() : status{os_error(errno, "The command cannot act as the user weir.", data)};
+  if (::seteuid(0) != 0 || ::setegid(group) != 0)
+    return os_error(errno, "The command cannot act as root again.", data);
+  return done;
+}
+
+status write_system_config(const service_account& account, const std::string& text) {
+  WEIR_CHECK(write_file_durably(system_config_file, as_bytes(text), 0600));
+  if (::chown(system_config_file, 0, account.group) != 0 || ::chmod(system_config_file, 0640) != 0)
+    return os_error(errno, "The configuration cannot be given to the group weir.", system_config_file);
+  return {};
+}
+
+status start_system_service(context& c) {
+  return systemd::enable_and_start(c, "--system", "weir.service");
+}
+
+} // namespace weir::cli
