@@ -23,6 +23,7 @@ PREPARE_SURVEY = ["weir prep start --name survey --path ~/data/survey --deal-siz
 DEVNET = "weir devnet --data ~/devnet --port 3010"
 CHAIN = "http://127.0.0.1:3010/rpc/v1"
 FUND = "weir devnet fund $(weir wallet new --json | jq -r .addr) 100FIL --control http://127.0.0.1:3010"
+FUND_DEFAULT = FUND.replace("wallet new", "wallet ls")
 SAVE_WORDS = "weir wallet seed show --yes --json | jq -r .words > words"
 SWARM = "--swarm /ip4/127.0.0.1/tcp/0"
 PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09012": "f01002", "f09999": "f01002"}
@@ -73,7 +74,7 @@ GUIDES = {
         node=None, setup=[DEVNET],
         values={"URL": CHAIN, "ID": "$(weir status $CID --json | jq -r .id)",
                 "/backup/backup.20260101T000000.000Z": "~/backups/backup.*"},
-        before={"weir wallet seed show": steps(FUND, SAVE_WORDS),
+        before={"weir sync": steps(FUND_DEFAULT, SAVE_WORDS),
                 "weir recover --dry-run": steps(*STORE_PHOTOS), "weir recover --data": stop_node,
                 "weir store restore": steps("weir queue set backup --every 1d --target ~/backups", "weir queue run backup",
                                             await_backup, stop_node)}),
@@ -101,7 +102,7 @@ GUIDES = {
     "devnet.md": Guide(node=None, values={"0x…": "$(weir warm --json | jq -r .ethAddress)"}),
     "encryption.md": Guide(
         node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": "$CID", "-o data": "-o plain"},
-        before={"weir wallet seed show": FUND, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
+        before={"weir sync": FUND_DEFAULT, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
         node="--devnet --private-webhooks --config ~/schedulers.toml",
@@ -131,7 +132,7 @@ GUIDES = {
         before={"weir get CID/2024/a.jpg -o -": steps(*STORE_PHOTOS[1:])}),
     "troubleshooting.md": Guide(
         node=None, values={"…": f"--chain {CHAIN}", **PROVIDERS},
-        setup=[DEVNET, f"weir node --data ~/weir --chain {CHAIN} --encrypt --catalog", FUND, SAVE_WORDS, *STORE_PHOTOS, copy_piece],
+        setup=[DEVNET, f"weir init --network {CHAIN} --budget none > words", "weir node", FUND_DEFAULT, *STORE_PHOTOS, copy_piece],
         before={"weir token rm": "weir token new admin --admin", "mv ": stop_node},
         not_run={"weir car extract cars/": "needs the CARs of a data set"}),
     "versions.md": Guide(
@@ -145,7 +146,7 @@ GUIDES = {
         before={"weir wallet passphrase": stop_node},
         not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
     "warm-storage.md": Guide(
-        node=None, setup=[DEVNET], values={"URL": CHAIN},
+        node=None, setup=[DEVNET], values={"calibration": f"calibration --chain {CHAIN}"},
         before={"weir wallet deposit": steps("ACCOUNT=$(weir warm --json | jq -r .ethAddress)", *(
             f"weir devnet fund $ACCOUNT {amount} --control http://127.0.0.1:3010" for amount in ("1FIL", "100USDFC"))),
                 "weir add": "weir devnet clock fast --control http://127.0.0.1:3010"}),

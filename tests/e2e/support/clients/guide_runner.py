@@ -72,6 +72,7 @@ class Reader:
         self.addresses: dict[str, str] = {}  # the actual listener for each printed one
         self.node: Process | None = None  # the one that was started last
         self.outputs: list[str] = []
+        self.initialized: pathlib.Path | None = None  # the data folder that `weir init` has named
 
     def __enter__(self) -> Self:
         return self
@@ -104,6 +105,8 @@ class Reader:
         check(bash.returncode == 0, f"`{command}` ended with {bash.returncode}:\n{output[-1000:]}{errors[-2000:]}")
         self.environment = dict(pair.split("=", 1) for pair in saved.read_text().split("\0") if pair)
         self.outputs.append(output + errors)
+        if found := re.search(r"The node keeps its data in (.*)\.$", errors, re.MULTILINE):
+            self.initialized = pathlib.Path(found[1])
         return output.strip()
 
     def serve(self, command: str) -> Process:
@@ -119,6 +122,8 @@ class Reader:
             listeners["control"] = "127.0.0.1:" + listeners.pop("port")
         options = [LOOPBACK.sub(self.actual, option) for option in options]
         data = pathlib.Path(self.environment.get("XDG_DATA_HOME", self.home / ".local/share"), "weir")
+        if "--data" not in options and self.initialized:
+            data = self.initialized
         if "--data" in options:
             at = options.index("--data") + 1
             data = options[at] = pathlib.Path(self.environment["PWD"], options[at])
