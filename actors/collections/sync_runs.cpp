@@ -49,6 +49,17 @@ sync_outcome stored_outcome(sync_outcome given) {
   return given;
 }
 
+std::vector<std::string> stored_mount_points(const std::vector<std::string>& given) {
+  std::size_t size = 0;
+  for (const auto& name : given)
+    size += name.size() + 1;
+  return size <= max_mount_point_bytes ? given : std::vector<std::string>(1);
+}
+
+bool is_same_origin(const sync_origin& a, const sync_origin& b) {
+  return a.host == b.host && a.source == b.source && a.folder == b.folder;
+}
+
 bool is_complete_run(const sync_run& run) {
   return state_of_run(run) == "complete";
 }
@@ -103,9 +114,9 @@ task<run_view> on_begin_run(const request_context& c, const begin_run_request& q
           return t;
         }
         const auto number = runs.empty() ? 1 : runs.front().number + 1;
-        const sync_run run{
-            parent.id, number, key,         stored_origin(q.origin), q.deletes, is_append_only(c.who), c.now(),
-            {},        {},     q.attributes};
+        sync_run run{parent.id, number, key,         stored_origin(q.origin), q.deletes, is_append_only(c.who), c.now(),
+                     {},        {},     q.attributes};
+        run.mount_points = stored_mount_points(q.mount_points);
         out = run_view::of(run);
         thin_runs(runs, t);
         announce_run(parent, out, t.create(run));
@@ -134,6 +145,8 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         const auto now = c.now(), written = latest_time_of(totals);
         run.ended = written.value <= now.value + clock_reading::tolerance_ms ? std::max(now, written) : now;
         run.outcome = stored_outcome(q.outcome);
+        run.has_all_mount_points = q.mount_points.has_value();
+        run.mount_points = stored_mount_points(q.mount_points.value_or(run.mount_points));
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
         if (runs.front().number - run.number >= recent_runs)
           run.outcome.failures.clear();
@@ -197,12 +210,14 @@ void begin_run_request::describe(schema::builder& f) {
   f("deletes", deletes, "Whether it deletes the files that its source lacks.");
   f("attributes", attributes, "The mode, owner and extended attributes of the source folder itself.");
   f("key", key, "A random text. A repeated request with the same key returns the same run.");
+  f("mountPoints", mount_points, "The mount points below the source, as relative paths that end with a slash.");
 }
 
 void end_run_request::describe(schema::builder& f) {
   collection_request::describe(f);
   f("run", run, "The number of the run.").required();
   describe_outcome(f, outcome);
+  f("mountPoints", mount_points, "After a whole walk: all folders below the source that are or may be mount points.");
 }
 
 void serve_runs(service& s) {
@@ -246,7 +261,7 @@ status check_deletion(const records::reader& state, const collection_id& id, con
     if (!writes_to_folder(run, own.folder))
       continue;
     const auto& other = run.origin;
-    if (other.host != own.host || other.source != own.source || other.folder != own.folder)
+    if (!is_same_origin(other, own))
       return fail(errc::precondition,
                   "This would delete " + std::to_string(deleting) + " of " + std::to_string(existing)
                       + " files, and an earlier run had another source or destination. Check both, or run `weir sync` "
@@ -256,6 +271,29 @@ status check_deletion(const records::reader& state, const collection_id& id, con
       break;
   }
   return {};
+}
+
+/// What another source has written since can be from a disk that this one has never seen.
+result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
+                                                                const sync_origin& origin) {
+  const auto own = stored_origin(origin);
+  std::set<std::string> found;
+  bool is_complete = false;
+  const auto take = [&](const stored<sync_run>& each) {
+    const auto& run = each.value;
+    if (is_same_origin(run.origin, own)) {
+      found.insert(run.mount_points.begin(), run.mount_points.end());
+      is_complete = run.has_all_mount_points;
+    } else if (writes_to_folder(run, own.folder)) {
+      found.insert(run.origin.folder.substr(std::min(own.folder.size(), run.origin.folder.size())));
+    }
+    return !is_complete;
+  };
+  WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(id), {}}));
+  std::optional<std::vector<std::string>> known;
+  if (is_complete && !found.contains(""))
+    known.emplace(found.begin(), found.end());
+  return known;
 }
 
 status remove_runs(const records::reader& state, const collection_id& id, transaction_builder& t) {

@@ -12,7 +12,7 @@ namespace weir::collections {
 
 /// A collection keeps this many runs. The newest `recent_runs` are all kept, with their failed paths.
 inline constexpr std::size_t max_runs = 1000, recent_runs = 100;
-inline constexpr std::size_t max_run_failures = 10, max_run_attributes = 6144;
+inline constexpr std::size_t max_run_failures = 10, max_run_attributes = 6144, max_mount_point_bytes = 4096;
 
 /// "unfinished", "failed" (it stopped early), "partial" (some paths failed) or "complete".
 std::string_view state_of_run(const sync_run& run);
@@ -35,6 +35,7 @@ struct begin_run_request : collection_request {
   sync_origin origin{};
   bool deletes = false;
   std::string key{}, attributes{};
+  std::vector<std::string> mount_points{};
   void describe(schema::builder& f);
 };
 
@@ -43,6 +44,7 @@ struct end_run_request : collection_request {
   using response = run_view;
   std::uint64_t run = 0;
   sync_outcome outcome{};
+  std::optional<std::vector<std::string>> mount_points{};
   void describe(schema::builder& f);
 };
 
@@ -57,6 +59,9 @@ result<last_runs> last_runs_of(const records::reader& state, const collection_id
 /// folder since this one last mirrored it.
 status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
                       std::uint64_t deleting, std::uint64_t existing);
+/// The folders below the source that may be mount points, by its earlier runs. Unset if any folder may be one.
+result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
+                                                                const sync_origin& origin);
 status remove_runs(const records::reader& state, const collection_id& id, records::transaction_builder& t);
 
 } // namespace weir::collections

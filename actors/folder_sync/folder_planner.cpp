@@ -43,6 +43,10 @@ std::uint64_t sync_plan::extra_files() const {
   return static_cast<std::uint64_t>(std::ranges::count_if(extra_paths, is_file_path));
 }
 
+folder_planner::folder_planner(const plan_options& options, planner_host& host, sync_plan& plan)
+    : options_{options}, host_{host}, plan_{plan}, mounts_{options.source, options.limits},
+      history_{options.mount_points, mounts_, std::bind_front(&folder_planner::has_stored_files, this)} {}
+
 std::string folder_planner::disk_path(std::string_view inside) const {
   inside.remove_suffix(inside.ends_with('/') ? 1 : 0);
   return (options_.source + (options_.source.ends_with('/') ? "" : "/")).append(inside);
@@ -70,7 +74,12 @@ result<bool> folder_planner::step() {
     WEIR_CHECK(enter({}, about));
   } else if (auto& folder = stack_.back(); folder.next < folder.names.size()) {
     const auto inside = folder.inside + folder.names[folder.next++];
-    record(inside, visit(inside));
+    const auto place = place_in(options_.source, folder.about);
+    const auto outcome = visit(inside);
+    if (outcome || !has_vanished(disk_path(inside), place, outcome.error()))
+      record(inside, outcome);
+    if (!outcome)
+      WEIR_CHECK(history_.note_unseen(inside + "/"));
   } else {
     WEIR_CHECK(leave());
   }
@@ -86,6 +95,7 @@ status folder_planner::enter(const std::string& inside, const struct stat& about
 }
 
 /// A folder that has lost all its files looks like the mount point of a disk that is not mounted, so they stay.
+/// They are deleted if versions keep them, and an earlier run has recorded that no disk belongs there.
 status folder_planner::leave() {
   const auto folder = std::move(stack_.back());
   stack_.pop_back();
@@ -99,10 +109,17 @@ status folder_planner::leave() {
                   "The folder has no files, so --delete would delete everything. Check that its disk is mounted, or "
                   "pass --allow-empty.",
                   datasets::printable_path(options_.source));
-    plan_.extra_paths.resize(folder.first_extra);
-    emptied_.resize(folder.first_emptied);
-    emptied_.push_back(folder.inside);
+    WEIR_TRY(const bool stays, options_.keeps_versions ? history_.may_lack_disk(folder.inside) : true);
+    if (stays) {
+      plan_.extra_paths.resize(folder.first_extra);
+      emptied_.resize(folder.first_emptied);
+      emptied_.push_back(folder.inside);
+    }
   }
+  if (!folder.has_files && !stack_.empty())
+    WEIR_CHECK(history_.note_unseen(folder.inside));
+  else if (options_.deletes && emptied_.size() == folder.first_emptied)
+    history_.note_mirrored(folder.inside);
   record(folder.inside, plan_folder(folder));
   if (!stack_.empty()) {
     stack_.back().has_files |= folder.has_files;
@@ -111,38 +128,57 @@ status folder_planner::leave() {
   for (const auto& inside : emptied_)
     record(inside, fail(errc::precondition, "The folder has none of its files left. Check that its disk is mounted. If "
                                             "they were deleted, remove the folder too, or pass --allow-empty."));
+  if (folder.has_files) { // else the disk of the source itself may be missing, with the mount points on it
+    WEIR_TRY(plan_.mount_points, history_.to_record());
+  }
   return {};
 }
 
 status folder_planner::visit(const std::string& inside) {
   const auto disk = disk_path(inside);
   struct stat about {};
-  const int failure = ::lstat(disk.c_str(), &about) == 0 ? 0 : errno;
-  if (failure == ENOENT && ::access(disk_path(stack_.back().inside).c_str(), F_OK) == 0) // it was deleted just now
-    return {};
-  const bool is_folder = failure != 0 || S_ISDIR(about.st_mode); // such as a mount point that refuses this user
+  const auto skipped_mount = mounts_.left_out(inside + "/"); // even its status may never come
+  const int failure = skipped_mount || ::lstat(disk.c_str(), &about) == 0 ? 0 : errno;
+  const bool is_folder = failure != 0 || skipped_mount || S_ISDIR(about.st_mode); // a mount point may refuse this user
   host_.visit(inside, is_folder);
   if (!options_.excluded.empty() && options_.excluded.excludes(inside, is_folder))
-    return {};
+    return is_folder ? history_.note_unseen(inside + "/") : status{};
+  if (skipped_mount)
+    return leave_out(*skipped_mount, inside);
   if (failure != 0)
     return os_error(failure, "The path cannot be read", disk);
   if (!options_.has_attributes && !is_utf8(inside))
     return fail(errc::invalid_path, "The name is not UTF-8, and the node is too old to store it.");
-  if (is_folder && is_data_folder(disk)) {
-    host_.note(remark::data_folder, inside);
-    return {};
-  }
-  if (is_folder && disk.ends_with("/lost+found") && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
-    return {};
-  if (!is_folder && !S_ISREG(about.st_mode) && !S_ISLNK(about.st_mode)) {
+  if (is_folder)
+    return visit_folder(inside, about);
+  if (!S_ISREG(about.st_mode) && !S_ISLNK(about.st_mode)) {
     host_.note(remark::special_file, inside);
     return options_.deletes ? add_extra_paths(stored_path(inside)) : status{};
   }
   stack_.back().has_entries = true;
-  if (is_folder)
-    return enter(inside + "/", about);
   stack_.back().has_files = true;
   return S_ISLNK(about.st_mode) ? visit_link(inside, about) : add(describe(file_kind::file, inside, about));
+}
+
+status folder_planner::visit_folder(const std::string& inside, const struct stat& about) {
+  const auto disk = disk_path(inside);
+  if (about.st_dev != stack_.back().about.st_dev)
+    mounts_.note_device_change(inside + "/");
+  if (const auto why = mounts_.left_out(inside + "/"))
+    return leave_out(*why, inside);
+  if (is_data_folder(disk))
+    return leave_out(remark::data_folder, inside);
+  if (options_.limits.exclude_caches && is_cache_folder(disk))
+    return leave_out(remark::cache, inside);
+  if (disk.ends_with("/lost+found") && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
+    return {};
+  stack_.back().has_entries = true;
+  return enter(inside + "/", about);
+}
+
+status folder_planner::leave_out(remark why, const std::string& inside) {
+  host_.note(why, inside);
+  return history_.note_unseen(inside + "/");
 }
 
 /// A link replaces a file or a folder that is then gone only if that was asked for.
@@ -210,10 +246,20 @@ status folder_planner::add_extra_paths(const std::string& path) {
   }
 }
 
+result<bool> folder_planner::has_stored_files(const std::string& inside) const {
+  const auto prefix = stored_path(inside);
+  for (auto below = prefix;;) {
+    WEIR_TRY(below, host_.next_path(prefix, below));
+    if (below.empty() || is_file_path(below))
+      return !below.empty();
+  }
+}
+
 planned_file folder_planner::describe(file_kind kind, const std::string& inside, const struct stat& about) {
   planned_file f{kind, disk_path(inside), stored_path(inside)};
   f.size = kind == file_kind::file ? static_cast<std::uint64_t>(about.st_size) : 0;
   f.mtime = mtime_of(about);
+  f.place = place_in(options_.source, stack_.empty() ? about : stack_.back().about);
   if (options_.has_modes)
     f.mode = about.st_mode & ALLPERMS;
   if (!options_.has_attributes)

@@ -1,6 +1,7 @@
 #pragma once
 // Walks a folder, compares it with a collection, and decides what `weir sync` or a folder job sends, copies and
 // deletes. Besides the plan, it keeps only the names of the folders on its current path.
+#include "actors/folder_sync/mount_history.hpp"
 #include "actors/folder_sync/planned_file.hpp"
 #include "storage/import/ignore_rules.hpp"
 
@@ -12,9 +13,6 @@ struct stored_file {
   std::optional<std::uint64_t> mode;
   bool is_link = false, is_lost = false;
 };
-
-/// Why a path is worth a note, although it is no failure.
-enum class remark : std::uint8_t { data_folder, special_file, skipped_link, dropped_attributes };
 
 /// The collection, and the caller's part in a walk. `inside` is a path relative to the folder, as the disk spells it.
 class planner_host {
@@ -42,6 +40,8 @@ struct plan_options {
   bool replaces_folders = false; ///< a file replaces a folder, even without versions or `deletes`
   bool checksum = false, ignore_ctime = false;
   std::uint32_t default_folder_mode = 0755;
+  folder_limits limits{};
+  std::optional<std::vector<std::string>> mount_points{}; ///< as earlier runs have recorded them
 };
 
 struct sync_plan {
@@ -49,7 +49,8 @@ struct sync_plan {
   std::vector<planned_file> copies;     ///< their bytes are in the collection already
   std::vector<std::string> extra_paths; ///< to delete; final only when the walk has ended
   std::uint64_t unchanged = 0, skipped_links = 0;
-  std::vector<error> failures; ///< the value of each is the path that cannot be stored
+  std::vector<error> failures;                          ///< the value of each is the path that cannot be stored
+  std::optional<std::vector<std::string>> mount_points; ///< for the record of the run; set when the walk has ended
 
   std::uint64_t extra_files() const;
 };
@@ -57,8 +58,7 @@ struct sync_plan {
 class folder_planner {
 public:
   /// The arguments outlive it. The caller may take `files` and `copies` out of the plan between two steps.
-  folder_planner(const plan_options& options, planner_host& host, sync_plan& plan)
-      : options_{options}, host_{host}, plan_{plan} {}
+  folder_planner(const plan_options& options, planner_host& host, sync_plan& plan);
 
   /// Plans one path. Returns false after the last. An error concerns the whole folder or the collection;
   /// errc::precondition if everything would be deleted.
@@ -79,10 +79,13 @@ private:
   status enter(const std::string& inside, const struct stat& about);
   status leave();
   status visit(const std::string& inside);
+  status visit_folder(const std::string& inside, const struct stat& about);
+  status leave_out(remark why, const std::string& inside);
   status visit_link(const std::string& inside, const struct stat& about);
   status plan_folder(const open_folder& folder);
   status find_extra_paths(const open_folder& folder);
   status add_extra_paths(const std::string& path);
+  result<bool> has_stored_files(const std::string& inside) const;
   planned_file describe(file_kind kind, const std::string& inside, const struct stat& about);
   status add(planned_file f);
   result<bool> has_same_bytes(const planned_file& f, const stored_file& stored) const;
@@ -93,6 +96,8 @@ private:
   const plan_options& options_;
   planner_host& host_;
   sync_plan& plan_;
+  mount_table mounts_;
+  mount_history history_;
   std::vector<open_folder> stack_;
   std::vector<std::string> emptied_; ///< folders that have lost all their files
 };

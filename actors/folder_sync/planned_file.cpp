@@ -41,6 +41,27 @@ error failure_of(const std::string& disk_path, const error& why) {
               datasets::printable_path(disk_path));
 }
 
+listed_place place_in(const std::string& source, const struct stat& folder) {
+  return {source.find_last_not_of('/') + 1, folder.st_dev};
+}
+
+bool has_vanished(const std::string& disk_path, const listed_place& place, const error& why) {
+  struct stat about {};
+  const auto is_missing = [] { return errno == ENOENT || errno == ENOTDIR; };
+  const bool was_missing = why.code == errc::not_found && why.value == disk_path; // its name may be in use again
+  const bool is_of_file = why.code == errc::io || why.code == errc::changed;
+  if (!was_missing && (!is_of_file || ::lstat(disk_path.c_str(), &about) == 0 || !is_missing()))
+    return false;
+  for (auto slash = disk_path.rfind('/'); slash != std::string::npos && slash >= place.source_size;
+       slash = slash == 0 ? std::string::npos : disk_path.rfind('/', slash - 1)) {
+    if (::stat(disk_path.substr(0, slash + 1).c_str(), &about) == 0)
+      return about.st_dev == place.device;
+    if (!is_missing())
+      break;
+  }
+  return false;
+}
+
 result<live_reader> live_reader::open(planned_file& f) {
   live_reader reader;
   reader.disk_path_ = f.disk_path;
@@ -50,7 +71,7 @@ result<live_reader> live_reader::open(planned_file& f) {
     reader.fd_ = file_descriptor{::open(f.disk_path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
     if (!reader.fd_ || ::fstat(reader.fd_.get(), &about) != 0) {
       const auto why = os_error(errno, "The file cannot be read", f.disk_path);
-      return fail(why.code == errc::not_found ? why.code : errc::io, why.message); // unlike a refusal by the node
+      return fail(why.code == errc::not_found ? why.code : errc::io, why.message, f.disk_path); // not the node's
     }
     if (!S_ISREG(about.st_mode))
       return changed_while_read();
@@ -87,6 +108,9 @@ result<bytes> live_reader::read(std::uint64_t max) {
 result<bool> live_reader::finish() const {
   struct stat now {};
   if (!fd_ || (::fstat(fd_.get(), &now) == 0 && is_unchanged(opened_, now)))
+    return false;
+  // Deleting or replacing a file changes only its change time, and the bytes that were read are whole.
+  if (now.st_nlink == 0 && now.st_size == opened_.st_size && mtime_of(now) == mtime_of(opened_))
     return false;
   // An append sets the times before the size, so the size may still be the old one.
   if (now.st_size < opened_.st_size)

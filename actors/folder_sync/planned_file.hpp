@@ -14,6 +14,12 @@ inline constexpr std::string_view change_stamp_header = "x-amz-meta-weir-change"
 
 enum class file_kind : std::uint8_t { file, link, folder };
 
+/// Where a path was listed.
+struct listed_place {
+  std::size_t source_size = 0; ///< the length of the source's path, with which the path on the disk starts
+  dev_t device = 0;            ///< of its folder
+};
+
 struct planned_file {
   file_kind kind = file_kind::file;
   std::string disk_path;
@@ -29,7 +35,13 @@ struct planned_file {
   bool is_restamped = false; ///< only its change stamp is new
   // An entry that has the same bytes, if there is one. It is at `path` if only the metadata has changed.
   std::string source{}, source_etag{}, content_type{};
+  listed_place place{};
 };
+
+listed_place place_in(const std::string& source, const struct stat& folder);
+/// Whether reading a path has failed because it was deleted or moved after it was listed, which is no failure. It is
+/// false if the source itself is gone, or the disk that had the path.
+bool has_vanished(const std::string& disk_path, const listed_place& place, const error& why);
 
 std::string mtime_of(const struct stat& about);
 std::string change_stamp_of(const struct stat& about);

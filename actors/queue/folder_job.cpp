@@ -7,18 +7,17 @@
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/queue/disk_waiter.hpp"
+#include "actors/queue/folder_notes.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/directory.hpp"
-#include "storage/datasets/source_folder.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/import/extra_attributes.hpp"
 #include "storage/records/content_groups.hpp"
-#include "storage/support/data_folder_guard.hpp"
 
+#include <fcntl.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
 namespace weir::queue {
 
@@ -88,38 +87,12 @@ private:
     options_.excluded.mark_matches(inside, is_folder, matched_);
   }
 
-  void note(remark what, const std::string& inside) override {
-    constexpr std::size_t max_note_bytes = 800;
-    if (what == remark::data_folder && data_folders_.size() < max_note_bytes)
-      data_folders_ += " " + data_folder_note(datasets::printable_path(settings_.source + "/" + inside));
-    else if (what == remark::special_file)
-      count("sockets, pipes or devices were skipped", inside);
-    else if (what == remark::skipped_link)
-      count("symbolic links were skipped", inside);
-    else if (what == remark::dropped_attributes)
-      count("have extended attributes that are not stored", inside);
-  }
-
+  void note(remark what, const std::string& inside) override { notes_.add(what, settings_.source, inside); }
   bool is_cancelled() const override { return run_.is_stopping(); }
 
-  void count(const std::string& what, const std::string& example) {
-    auto& noted = notes_[what];
-    noted = {noted.first + 1, datasets::printable_path(example)};
-  }
-
   std::string summary() const {
-    auto text = "Stored " + std::to_string(outcome_.files) + " files.";
-    if (settings_.deletes)
-      text += " Deleted " + std::to_string(outcome_.deleted) + ".";
-    for (const auto& [what, noted] : notes_)
-      text.append(" ")
-          .append(std::to_string(noted.first))
-          .append(" ")
-          .append(what)
-          .append(", such as ")
-          .append(noted.second)
-          .append(".");
-    return text + data_folders_;
+    return "Stored " + std::to_string(outcome_.files) + " files."
+           + (settings_.deletes ? " Deleted " + std::to_string(outcome_.deleted) + "." : "") + notes_.text();
   }
 
   template <class Request>
@@ -138,7 +111,9 @@ private:
                 .folders = settings_.folders,
                 .deletes = settings_.deletes,
                 .allow_empty = settings_.allow_empty,
-                .replaces_folders = true};
+                .replaces_folders = true,
+                .limits = {settings_.exclude_caches, settings_.one_file_system}};
+    WEIR_TRY(options_.mount_points, collections::mount_points_of(*state, into_.id, origin_of_folder(settings_.source)));
     WEIR_TRY(options_.has_attributes, records::groups_available(*state)); // both came with the same feature level
     for (const auto& pattern : settings_.exclude)
       WEIR_CHECK(options_.excluded.add_typed(pattern, settings_.source));
@@ -156,7 +131,7 @@ private:
         WEIR_AWAIT_CHECK(store_planned());
     }
     for (const auto& pattern : options_.excluded.unmatched(matched_))
-      count("exclude patterns matched nothing", pattern);
+      notes_.count("exclude patterns matched nothing", pattern);
     if (!plan_.extra_paths.empty())
       WEIR_AWAIT_CHECK(remove_extra_paths());
     co_return nothing{};
@@ -166,11 +141,13 @@ private:
   task<nothing> begin_run() {
     if (number_ != 0 || !options_.has_attributes)
       return nothing{};
-    const collections::begin_run_request request{{into_.id.value},
-                                                 origin_of_folder(settings_.source),
-                                                 settings_.deletes,
-                                                 {},
-                                                 read_top_attributes(settings_.source).text};
+    const collections::begin_run_request request{
+        {into_.id.value},
+        origin_of_folder(settings_.source),
+        settings_.deletes,
+        {},
+        read_top_attributes(settings_.source).text,
+        folder_sync::entered_mount_points({settings_.source, options_.limits})};
     return ask(request).map([this](const collections::run_view& begun) {
       number_ = begun.number;
       return nothing{};
@@ -183,7 +160,11 @@ private:
     WEIR_CO_TRY(const auto last, collections::last_runs_of(*run_.d.look(), into_.id));
     const bool has_failed = !problem.empty() || !plan_.failures.empty();
     const bool had_failed = last.incomplete && last.incomplete->origin.folder.empty();
-    if (has_failed != had_failed || own.empty() || own[0].trigger == "schedule" || own[0].trigger == "request")
+    const auto trigger = own.empty() ? std::string{"request"} : own[0].trigger;
+    const bool has_new_mounts = options_.keeps_versions && options_.deletes && plan_.mount_points
+                                && plan_.mount_points != options_.mount_points;
+    if (has_failed != had_failed || trigger == "schedule" || trigger == "request"
+        || (trigger == "folder" && has_new_mounts))
       WEIR_AWAIT_CHECK(begin_run());
     outcome_.unchanged = plan_.unchanged;
     outcome_.failed = plan_.failures.size();
@@ -191,12 +172,12 @@ private:
     for (std::size_t i = 0; i < std::min(plan_.failures.size(), collections::max_run_failures); ++i)
       outcome_.failures.push_back({plan_.failures[i].value, plan_.failures[i].message});
     if (number_ != 0)
-      WEIR_AWAIT_CHECK(ask(collections::end_run_request{{into_.id.value}, number_, outcome_}));
+      WEIR_AWAIT_CHECK(ask(collections::end_run_request{{into_.id.value}, number_, outcome_, plan_.mount_points}));
     co_return nothing{};
   }
 
   void postpone(const planned_file& f) {
-    count("are still being written", f.path);
+    notes_.count("are still being written", f.path);
     unstored_.emplace(f.size, f.mtime);
   }
 
@@ -208,7 +189,7 @@ private:
 
   void skip(const planned_file& f, const error& why) {
     unstored_.emplace(f.size, f.mtime);
-    if (why.code != errc::not_found || ::access(settings_.source.c_str(), F_OK) != 0) // else it was deleted just now
+    if (!folder_sync::has_vanished(f.disk_path, f.place, why))
       plan_.failures.push_back(folder_sync::failure_of(f.disk_path, why));
   }
 
@@ -261,7 +242,7 @@ private:
       return nullptr;
     }
     if (*has_grown)
-      count("grew, and are stored up to their earlier length", f.path);
+      notes_.count("grew, and are stored up to their earlier length", f.path);
     return std::make_shared<const bytes>(*std::move(data));
   }
 
@@ -370,8 +351,7 @@ private:
   sync_outcome outcome_;
   std::vector<bool> matched_;
   std::set<std::pair<std::uint64_t, std::string>> unstored_; ///< the sizes and times of files that failed or wait
-  std::map<std::string, std::pair<std::uint64_t, std::string>> notes_; ///< the count and an example of each
-  std::string data_folders_;
+  folder_notes notes_;
   disk_waiter disk_{run_};
 
   // The small files that have been read and not sent.

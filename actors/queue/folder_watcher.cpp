@@ -43,8 +43,9 @@ std::chrono::milliseconds time_to_settle(const std::filesystem::path& file) {
   return left.count() <= 0 || is_closed_by_writers(file) ? milliseconds{} : left;
 }
 
-folder_watcher::folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions)
-    : root_{std::move(root)}, changed_{std::move(changed)},
+folder_watcher::folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions,
+                               folder_sync::folder_limits limits)
+    : root_{std::move(root)}, changed_{std::move(changed)}, limits_{limits},
       change_events_{appeared_events | IN_CLOSE_WRITE | (reports_deletions ? IN_DELETE | IN_MOVED_FROM : 0U)},
       notifications_{::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)}, stop_{::eventfd(0, EFD_CLOEXEC)} {
   if (notifications_ && stop_)
@@ -94,11 +95,16 @@ std::optional<folder_watcher::clock::time_point> folder_watcher::watch_tree() {
     watch_folder(root_);
     at = {root_, std::filesystem::directory_options::skip_permission_denied, failure};
   }
+  const folder_sync::mount_table mounts{root_.string(), limits_};
+  const auto top_size = (root_ / "").native().size();
   for (; !failure && at != end(at); at.increment(failure)) {
-    if (at->is_symlink(ignored) || !at->is_directory(ignored)) {
+    if (mounts.left_out(at->path().native().substr(top_size) + "/")) {
+      at.disable_recursion_pending();
+    } else if (at->is_symlink(ignored) || !at->is_directory(ignored)) {
       if (const auto left = time_to_settle(at->path()); left.count() > 0)
         settled = std::min(settled.value_or(clock::time_point::max()), clock::now() + left);
-    } else if (is_data_folder(at->path().string())) {
+    } else if (is_data_folder(at->path().string())
+               || (limits_.exclude_caches && folder_sync::is_cache_folder(at->path().string()))) {
       at.disable_recursion_pending();
     } else {
       watch_folder(at->path());

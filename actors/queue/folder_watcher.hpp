@@ -1,5 +1,6 @@
 #pragma once
 // Reports changes below a folder, through inotify on a thread of its own.
+#include "actors/folder_sync/mount_table.hpp"
 #include "storage/support/file.hpp"
 
 #include <chrono>
@@ -22,8 +23,9 @@ class folder_watcher {
 public:
   /// Calls `changed` on its thread: once when it watches the whole tree, whenever changes have been followed by half a
   /// second of quiet or have gone on for a minute, and when a file that stays open has settled. The folder may be
-  /// missing or be replaced. The data folder of a node is not watched.
-  folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions = false);
+  /// missing or be replaced. Data folders, and what `limits` leaves out, are not watched.
+  folder_watcher(std::filesystem::path root, std::function<void()> changed, bool reports_deletions = false,
+                 folder_sync::folder_limits limits = {});
   folder_watcher(const folder_watcher&) = delete;
   folder_watcher& operator=(const folder_watcher&) = delete;
   ~folder_watcher();
@@ -45,6 +47,7 @@ private:
 
   std::filesystem::path root_;
   std::function<void()> changed_;
+  folder_sync::folder_limits limits_;
   std::uint32_t change_events_; ///< an inotify mask
   file_descriptor notifications_, stop_;
   std::set<int> folders_;                          ///< the watches of the tree

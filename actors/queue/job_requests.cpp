@@ -99,6 +99,8 @@ void describe_folder_settings(schema::builder& f, job_settings& s) {
   f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
   f("delete", s.deletes, "For folder, delete the entries that the folder no longer has.");
   f("allowEmpty", s.allow_empty, "For folder, let `delete` mirror a folder that has no files left.");
+  f("excludeCaches", s.exclude_caches, "For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.");
+  f("oneFileSystem", s.one_file_system, "For folder, leave out the other file systems that are mounted below it.");
 }
 
 } // namespace job_rules

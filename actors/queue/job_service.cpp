@@ -241,8 +241,9 @@ private:
     if (!job.settings.on.empty())
       tracked.events =
           caf::actor_cast<caf::actor>(self()->system().spawn(event_watcher, env(), job, trigger(job.settings.on)));
-    if (job.settings.kind == "folder")
-      tracked.folder = std::make_unique<folder_watcher>(job.settings.source, trigger("folder"), job.settings.deletes);
+    if (const auto& s = job.settings; s.kind == "folder")
+      tracked.folder = std::make_unique<folder_watcher>(
+          s.source, trigger("folder"), s.deletes, folder_sync::folder_limits{s.exclude_caches, s.one_file_system});
   }
 
   task<nothing> on_trigger(const request_context& /* c */, const job_trigger& q) {

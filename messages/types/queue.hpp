@@ -21,6 +21,9 @@ struct job_settings {
   // Of a folder job. `fields` leaves them out, because the job's record has them at its end.
   std::vector<std::string> exclude{};
   bool links = false, folders = false, deletes = false, allow_empty = false;
+  bool exclude_caches = false, one_file_system = false;
+  bool no_watch = false; ///< changes of the folder start no run
+  std::string at{};      ///< of any job: the time of its daily run as HH:MM, in the node's time zone; may be empty
 
   friend bool operator==(const job_settings&, const job_settings&) = default;
   template <class Self, class V>
@@ -40,7 +43,7 @@ struct job_settings {
 
 /// Key: owner, name.
 struct queue_job {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   owner_id owner;
   std::string name;
   std::string origin; ///< built-in, config or api
@@ -75,6 +78,10 @@ struct queue_job {
     v("folders", s.settings.folders, 2);
     v("delete", s.settings.deletes, 2);
     v("allowEmpty", s.settings.allow_empty, 2);
+    v("excludeCaches", s.settings.exclude_caches, 3);
+    v("oneFileSystem", s.settings.one_file_system, 3);
+    v("noWatch", s.settings.no_watch, 3);
+    v("at", s.settings.at, 3);
   }
 };
 

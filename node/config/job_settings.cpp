@@ -29,7 +29,9 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
                                    {"links", &s.links},
                                    {"folders", &s.folders},
                                    {"delete", &s.deletes},
-                                   {"allow-empty", &s.allow_empty}})
+                                   {"allow-empty", &s.allow_empty},
+                                   {"exclude-caches", &s.exclude_caches},
+                                   {"one-file-system", &s.one_file_system}})
     if (key == name)
       return into_switch(*flag, value);
   if (key == "exclude") {
@@ -38,9 +40,9 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
         s.exclude.emplace_back(pattern);
     return {};
   }
-  constexpr auto keys =
-      std::to_array<std::string_view>({"kind", "every", "on", "retries", "source", "target", "keep", "older-than",
-                                       "min-size", "repair", "exclude", "links", "folders", "delete", "allow-empty"});
+  constexpr auto keys = std::to_array<std::string_view>(
+      {"kind", "every", "on", "retries", "source", "target", "keep", "older-than", "min-size", "repair", "exclude",
+       "links", "folders", "delete", "allow-empty", "exclude-caches", "one-file-system"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

@@ -3,9 +3,12 @@
 #include "messages/types/text.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
 #include <fnmatch.h>
+#include <pwd.h>
+#include <unistd.h>
 
 namespace weir {
 
@@ -32,13 +35,40 @@ bool segments_match(const std::vector<std::string>& pattern, const std::vector<s
   return matched.back();
 }
 
+/// Empty if it is not set. A service may have no HOME.
+std::string variable_value(const std::string& name) {
+  if (const char* value = std::getenv(name.c_str()); value != nullptr && *value != '\0')
+    return value;
+  passwd user{}, *found = nullptr;
+  std::array<char, 4096> texts{};
+  if (name == "HOME" || name == "USER")
+    ::getpwuid_r(::geteuid(), &user, texts.data(), texts.size(), &found);
+  return found == nullptr ? "" : name == "HOME" ? user.pw_dir : user.pw_name;
+}
+
+/// What is left of an absolute pattern whose wildcards match the path of `root` itself. Each starts with a slash.
+std::vector<std::string> patterns_below(const std::string& pattern, const std::string& root) {
+  std::error_code ignored;
+  const auto names = slash_separated(std::filesystem::absolute(root, ignored).lexically_normal().string());
+  const auto all = slash_separated(pattern);
+  std::vector<std::string> found, head;
+  for (std::size_t i = 0; i + 1 < all.size(); ++i) {
+    head.push_back(all[i]);
+    if (!segments_match(head, names))
+      continue;
+    auto& rest = found.emplace_back();
+    for (auto next = all[i] == "**" ? i : i + 1; next < all.size(); ++next)
+      rest.append("/").append(all[next]);
+    rest.append(pattern.ends_with('/') ? "/" : "");
+  }
+  return found;
+}
+
 /// The paths below `root` that the pattern names as a shell would. Each starts with a slash.
-std::vector<std::string> paths_below(std::string pattern, const std::string& root) {
+std::vector<std::string> paths_below(const std::string& pattern, const std::string& root) {
   namespace fs = std::filesystem;
   std::error_code ignored;
   std::vector<std::string> found;
-  if (const char* home = std::getenv("HOME"); home != nullptr && pattern.starts_with("~/"))
-    pattern.replace(0, 1, home);
   if (pattern.starts_with("./"))
     found.push_back(pattern.substr(1));
   const auto as_folder = [](const fs::path& path) { return (path / "").lexically_normal().string(); };
@@ -66,6 +96,25 @@ std::string with_literal_brackets(std::string_view path) {
 }
 
 } // namespace
+
+std::string expand_pattern(std::string_view line) {
+  constexpr std::string_view name_characters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+  std::string text{line};
+  const std::size_t start = line.starts_with('!') ? 1 : line.starts_with("- ") ? 2 : 0;
+  if (line.substr(start).starts_with("~/") && !variable_value("HOME").empty())
+    text.replace(start, 1, "$HOME");
+  for (auto at = text.find('$'); at != std::string::npos; at = text.find('$', at + 1)) {
+    const std::size_t braces = text.compare(at, 2, "${") == 0 ? 1 : 0;
+    const auto first = at + 1 + braces;
+    const auto end = std::min(text.find_first_not_of(name_characters, first), text.size());
+    const auto value = variable_value(text.substr(first, end - first));
+    if (value.empty() || (at > 0 && text[at - 1] == '\\') || (braces != 0 && text[end] != '}'))
+      continue;
+    text.replace(at, end + braces - at, value);
+    at += value.size() - 1;
+  }
+  return text;
+}
 
 void ignore_rules::add(std::string_view line) {
   while (line.ends_with(' ') && !line.ends_with("\\ "))
@@ -100,7 +149,13 @@ status ignore_rules::add_typed(std::string_view line, const std::string& root) {
   for (const auto& spelling : spellings) {
     if (is_rclone && spelling.find_first_not_of(' ') != std::string::npos) // only a slash at its start anchors it
       add((spelling.starts_with('/') ? "" : "**/") + spelling);
-    for (const auto& path : paths_below(spelling, root)) {
+    const auto expanded = expand_pattern(spelling);
+    auto paths = paths_below(expanded, root);
+    if (expanded != spelling && (spelling.starts_with('/') || !expanded.starts_with('/')))
+      add(negation + expanded);
+    if (expanded != spelling && expanded.starts_with('/') && paths.empty())
+      paths = patterns_below(expanded, root);
+    for (const auto& path : paths) {
       std::error_code ignored;
       const bool exists = std::filesystem::exists(root + path, ignored);
       add(negation + (exists ? with_literal_brackets(path) : path));

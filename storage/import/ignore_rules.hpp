@@ -13,7 +13,8 @@ public:
   /// Adds one line of an ignore file. Blank lines and comments add nothing.
   void add(std::string_view line);
   /// Adds a pattern as people type it for the folder `root`. It can also be a path that starts with the folder's own,
-  /// with `./` or with `~/`, one of rclone's `- ` lines, or Latin-1. errc::invalid_argument for rclone's `+ ` lines.
+  /// with `./` or with `~/`, one of rclone's `- ` lines, or Latin-1, and it can have variables such as `$HOME`.
+  /// errc::invalid_argument for rclone's `+ ` lines.
   status add_typed(std::string_view line, const std::string& root);
   bool empty() const { return rules_.empty(); }
 
@@ -37,5 +38,9 @@ private:
   std::vector<rule> rules_;
   std::vector<std::string> typed_;
 };
+
+/// Replaces a leading `~/`, and each `$NAME` and `${NAME}` that is set in the environment. Other dollar signs stay, as
+/// in `$RECYCLE.BIN`. The mark of a negation or of rclone's lines is kept.
+std::string expand_pattern(std::string_view line);
 
 } // namespace weir

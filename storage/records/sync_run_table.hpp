@@ -27,7 +27,7 @@ struct sync_outcome {
 };
 
 struct sync_run {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   collection_id collection;
   std::uint64_t number = 0; ///< counts from 1 in each collection
   std::string key;          ///< identifies the request that began it
@@ -37,6 +37,10 @@ struct sync_run {
   unix_ms started, ended;   ///< `ended` is 0 until then
   sync_outcome outcome;
   std::string attributes; ///< of the source folder itself, because the top of a collection has no entry
+  /// The folders below the source that are or may be mount points. An empty name stands for any folder.
+  std::vector<std::string> mount_points{};
+  bool has_all_mount_points = false; ///< else those of earlier runs count too
+  bool thinned = false;              ///< a rule has removed a version that it left
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -58,6 +62,9 @@ struct sync_run {
     v("failures", s.outcome.failures);
     v("problem", s.outcome.problem);
     v("attributes", s.attributes);
+    v("mountPoints", s.mount_points, 2);
+    v("hasAllMountPoints", s.has_all_mount_points, 2);
+    v("thinned", s.thinned, 2);
   }
 };
 

@@ -227,6 +227,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/collections/{id}/runs", "ruo"},
     {"GET /api/v1/collections/{id}/last-runs", "ruo"},
     {"GET /api/v1/collections/{id}/check-deletion", "ruo"},
+    {"GET /api/v1/collections/{id}/mount-points", "ruo"},
     {"POST /api/v1/collections/{id}/runs", "suno"},
     {"POST /api/v1/collections/{id}/end-run", "suno"},
     {"PUT /api/v1/collections/{id}/data", "suno"},

@@ -119,6 +119,11 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   // The next name list then carries these names again.
   if constexpr (std::same_as<R, piece>)
     record->names.carried.clear();
+  // Without its mount points, the next run keeps the files of an emptied folder.
+  if constexpr (std::same_as<R, sync_run>) {
+    record->mount_points.clear();
+    record->has_all_mount_points = record->thinned = false;
+  }
   // An older member would describe an append-only key as a full one.
   if constexpr (std::same_as<R, access_token>)
     if (level < 5 && record->scopes == append_scopes)

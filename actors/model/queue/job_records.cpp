@@ -61,6 +61,8 @@ status check_kind_settings(const job_settings& s) {
                                              {"links", s.links, s.kind == "folder"},
                                              {"folders", s.folders, s.kind == "folder"},
                                              {"delete", s.deletes, s.kind == "folder"},
+                                             {"excludeCaches", s.exclude_caches, s.kind == "folder"},
+                                             {"oneFileSystem", s.one_file_system, s.kind == "folder"},
                                              {"allowEmpty", s.allow_empty, s.kind == "folder"}})
     if (given && !allowed)
       return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");

@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/commands/api_command.hpp"
 #include "storage/datasets/name_escape.hpp"
 
 #include <filesystem>
@@ -22,6 +23,12 @@ status ignore_earlier_release(const result<json::value>& answer) {
   return answer.error();
 }
 
+void add_mount_points(json::value& body, const std::vector<std::string>& paths) {
+  auto& listed = member_at(body, "mountPoints") = json::array();
+  for (const auto& path : paths)
+    listed.items.push_back(json_string(path));
+}
+
 } // namespace
 
 run_recorder::run_recorder(client& node, std::string route, const std::string& source, std::string folder)
@@ -33,13 +40,31 @@ run_recorder::run_recorder(client& node, std::string route, const std::string& s
   source_ = as_utf8_text(failed ? source : resolved.string());
 }
 
-status run_recorder::begin(bool deletes, const std::string& attributes) {
-  const auto body = json::object({{"host", host_},
-                                  {"source", source_},
-                                  {"folder", folder_},
-                                  {"deletes", deletes},
-                                  {"key", key_},
-                                  {"attributes", attributes}});
+result<std::optional<run_recorder::path_list>> run_recorder::read_mount_points() {
+  std::optional<path_list> paths;
+  if (route_.empty())
+    return paths;
+  const query asked{{"host", host_}, {"source", source_}, {"folder", folder_}};
+  const auto found = node_.get(route_ + "/mount-points" + query_text(asked));
+  WEIR_CHECK(ignore_earlier_release(found));
+  takes_mount_points_ = found.ok();
+  if (found && (*found)["known"].boolean()) {
+    paths.emplace();
+    for (const auto& path : (*found)["mountPoints"].items)
+      paths->push_back(path.text);
+  }
+  return paths;
+}
+
+status run_recorder::begin(bool deletes, const std::string& attributes, const path_list& mount_points) {
+  auto body = json::object({{"host", host_},
+                            {"source", source_},
+                            {"folder", folder_},
+                            {"deletes", deletes},
+                            {"key", key_},
+                            {"attributes", attributes}});
+  if (takes_mount_points_)
+    add_mount_points(body, mount_points);
   const auto run = node_.send("POST", route_ + "/runs", body.dump());
   if (run)
     number_ = (*run)["number"].u64().value_or(0);
@@ -57,21 +82,24 @@ status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existi
   return ignore_earlier_release(node_.get(route_ + "/check-deletion" + query_text(asked)));
 }
 
-status run_recorder::end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem) {
+status run_recorder::end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem,
+                         const std::optional<path_list>& mount_points) {
   constexpr std::size_t max_sent_failures = 10;
   if (number_ == 0)
     return {};
   auto listed = json::array();
   for (const auto& e : std::span{failures}.first(std::min(failures.size(), max_sent_failures)))
     listed.items.push_back(json::object({{"path", as_utf8_text(e.value)}, {"message", as_utf8_text(e.message)}}));
-  const auto body = json::object({{"run", number_},
-                                  {"files", counts.files},
-                                  {"bytes", counts.bytes},
-                                  {"unchanged", counts.unchanged},
-                                  {"deleted", counts.deleted},
-                                  {"failed", failures.size()},
-                                  {"failures", listed},
-                                  {"problem", as_utf8_text(problem)}});
+  auto body = json::object({{"run", number_},
+                            {"files", counts.files},
+                            {"bytes", counts.bytes},
+                            {"unchanged", counts.unchanged},
+                            {"deleted", counts.deleted},
+                            {"failed", failures.size()},
+                            {"failures", listed},
+                            {"problem", as_utf8_text(problem)}});
+  if (takes_mount_points_ && mount_points)
+    add_mount_points(body, *mount_points);
   WEIR_CHECK(node_.send("POST", route_ + "/end-run", body.dump()));
   return {};
 }

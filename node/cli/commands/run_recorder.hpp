@@ -14,18 +14,24 @@ public:
   /// `route` is that of the collection, or empty if a dry run has not created it.
   run_recorder(client& node, std::string route, const std::string& source, std::string folder);
 
+  using path_list = std::vector<std::string>;
+
+  /// The mount points that earlier runs of this source have recorded, if any has. Call it before `begin`.
+  result<std::optional<path_list>> read_mount_points();
   /// `attributes` are those of the source folder itself.
-  status begin(bool deletes, const std::string& attributes = {});
+  status begin(bool deletes, const std::string& attributes = {}, const path_list& mount_points = {});
   /// errc::precondition if that is most of the folder's files, and another source has stored them.
   status check_deletion(std::uint64_t deleting, std::uint64_t existing);
   /// The value of each failure is its path. `problem` tells why the run stopped early. Does nothing without `begin`.
-  status end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem = {});
+  status end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem = {},
+             const std::optional<path_list>& mount_points = {});
   bool is_recorded() const { return number_ != 0; }
 
 private:
   client& node_;
   std::string route_, host_, source_, folder_, key_;
   std::uint64_t number_ = 0;
+  bool takes_mount_points_ = false;
 };
 
 } // namespace weir::cli

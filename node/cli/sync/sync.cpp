@@ -188,6 +188,10 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
 
 /// Runs and attributes came with the same release, and a cluster records a run only if all its members have that.
 status begin_run(context& c, sync_target& target, run_recorder& recorder) {
+  WEIR_CHECK(target.with_retries([&]() -> status {
+    WEIR_TRY(target.mount_points, recorder.read_mount_points());
+    return {};
+  }));
   if (c.given().has("dry-run")) {
     target.has_attributes = target.route.empty() || c.node().get(target.route + "/runs?limit=1").ok();
     return {};
@@ -195,7 +199,8 @@ status begin_run(context& c, sync_target& target, run_recorder& recorder) {
   const auto top = read_top_attributes(c.argument(0));
   if (!top.dropped.empty())
     c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
-  WEIR_CHECK(target.with_retries([&] { return recorder.begin(c.given().has("delete"), top.text); }));
+  const auto mounted = weir::folder_sync::entered_mount_points({c.argument(0), limits_of(c)});
+  WEIR_CHECK(target.with_retries([&] { return recorder.begin(c.given().has("delete"), top.text, mounted); }));
   target.has_attributes = recorder.is_recorded();
   return {};
 }
@@ -240,7 +245,8 @@ result<int> run(context& c) {
   }
   const auto& totals = *done;
   WEIR_CHECK(target.with_retries([&] {
-    return recorder.end({totals.files, totals.bytes, plan.unchanged, totals.deleted}, plan.failures);
+    return recorder.end({totals.files, totals.bytes, plan.unchanged, totals.deleted}, plan.failures, {},
+                        plan.mount_points);
   }));
   return report(c, plan, totals);
 }
@@ -269,6 +275,8 @@ command sync_command() {
            {"storage", "KIND", "the kind of the copies of what is uploaded from now on", false, {"market", "warm"}},
            exclude_option,
            ignore_file_option,
+           {"exclude-caches", "", "leave out folders that are named .cache or have a CACHEDIR.TAG"},
+           {"one-file-system", "", "leave out the other file systems that are mounted below DIR, and name each"},
            {"dry-run", "", "list what would be sent and deleted, and change nothing"}}};
 }
 

@@ -35,6 +35,8 @@ public:
 
   void report() const {
     filter_.report(c_, target_.is_encrypted);
+    if (caches_.count > 0)
+      c_.note("Left out " + counted(caches_.count, "cache") + ": " + caches_.text());
     if (special_.count > 0)
       c_.note("Skipped sockets, pipes and devices: " + special_.text());
     if (dropped_.count > 0)
@@ -90,6 +92,10 @@ private:
       const auto prefix = target_.folder + datasets::escape_name(inside) + "/";
       for (auto at = remote_.lower_bound(prefix); at != remote_.end() && at->first.starts_with(prefix); ++at)
         of_nodes_.add(at->first);
+    } else if (what == remark::own_mount || what == remark::other_file_system) {
+      c_.note(weir::folder_sync::left_out_note(what, printable(inside + "/")));
+    } else if (what == remark::cache) {
+      caches_.add(printable(inside + "/"));
     } else if (what == remark::skipped_link) {
       c_.note("skipped " + printable(c_.argument(0) + "/" + inside)
               + (target_.has_modes ? ": a symbolic link replaces stored data only with --delete or --versions"
@@ -104,7 +110,7 @@ private:
   path_filter filter_;
   std::map<std::string, remote_file> remote_;
   std::map<std::pair<std::uint64_t, std::string>, std::string> by_size_and_time_;
-  noted_paths special_, dropped_, of_nodes_;
+  noted_paths caches_, special_, dropped_, of_nodes_;
 };
 
 } // namespace
@@ -133,6 +139,10 @@ status sync_target::with_retries(const std::function<status()>& attempt) const {
   }
 }
 
+weir::folder_sync::folder_limits limits_of(const context& c) {
+  return {c.given().has("exclude-caches"), c.given().has("one-file-system")};
+}
+
 result<sync_plan> make_plan(context& c, const sync_target& target, const ignore_rules& excluded) {
   listed_collection listed{c, target, excluded};
   if (!target.route.empty())
@@ -150,7 +160,9 @@ result<sync_plan> make_plan(context& c, const sync_target& target, const ignore_
                                                 .allow_empty = c.given().has("allow-empty"),
                                                 .checksum = c.given().has("checksum"),
                                                 .ignore_ctime = c.given().has("ignore-ctime"),
-                                                .default_folder_mode = 0777 & ~mask};
+                                                .default_folder_mode = 0777 & ~mask,
+                                                .limits = limits_of(c),
+                                                .mount_points = target.mount_points};
   sync_plan plan;
   plan.existing = listed.count_files();
   weir::folder_sync::folder_planner planner{options, listed, plan};

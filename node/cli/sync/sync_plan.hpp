@@ -16,6 +16,7 @@ struct sync_target {
   bool has_attributes = true;
   bool keeps_versions = false, is_encrypted = false;
   std::chrono::seconds retry_for{};
+  std::optional<std::vector<std::string>> mount_points{}; ///< as earlier runs have recorded them
 
   /// Repeats a step while the node restarts or its cluster fails over, until the pauses add up to `retry_for`.
   status with_retries(const std::function<status()>& attempt) const;
@@ -28,6 +29,7 @@ struct sync_plan : weir::folder_sync::sync_plan {
 /// Whether the error says that the node cannot serve any request just now.
 bool is_outage(const error& e);
 
+weir::folder_sync::folder_limits limits_of(const context& c);
 result<sync_plan> make_plan(context& c, const sync_target& target, const ignore_rules& excluded);
 
 } // namespace weir::cli::folder_sync

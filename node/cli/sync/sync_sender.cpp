@@ -357,6 +357,8 @@ void sync_sender::record(const planned_file& f, const status& s) {
   sent_files_ += s && !f.is_parent ? 1 : 0;
   if (!s && !f.source.empty())
     spared_.insert(f.source);
+  if (!s && weir::folder_sync::has_vanished(f.disk_path, f.place, s.error()))
+    return;
   if (!s && !ends_sync(s.error()))
     failures_.push_back(failure_of(f.disk_path, s.error()));
   else if (outcome_)

@@ -1,6 +1,7 @@
 // The recorded runs of `weir sync` and of folder jobs.
 #include "actors/collections/sync_runs.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/collections/collections.hpp"
 
@@ -63,6 +64,34 @@ result<nothing> check_deletion(const context& c, const deletion_request& q) {
   return nothing{};
 }
 
+struct mounts_request : collection_request {
+  sync_origin origin;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    collections::describe_origin(f, origin);
+  }
+};
+
+struct mounts_view {
+  bool known = false;
+  std::vector<std::string> mount_points;
+  void describe(schema::builder& f) {
+    f.named("RecordedMountPoints");
+    f("known", known, "A run of this source has recorded them. Otherwise any folder may be a mount point.");
+    f("mountPoints", mount_points, "The folders below the source that are or may be mount points.");
+  }
+};
+
+result<mounts_view> mount_points(const context& c, const mounts_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
+  WEIR_TRY(const auto level, c.node->cluster ? cluster::feature_level_in(*state) : result<std::uint64_t>{6});
+  if (level < 6) // the caller's next request may reach a member that refuses `mountPoints`
+    return fail(errc::unsupported, "Mount points are recorded once all members of the cluster are upgraded.");
+  WEIR_TRY(const auto found, collections::mount_points_of(*state, parent.id, q.origin));
+  return mounts_view{found.has_value(), found.value_or(std::vector<std::string>{})};
+}
+
 operations table() {
   return {
       define<list>("collections.runs", "GET /collections/{id}/runs", allow::reader,
@@ -71,6 +100,8 @@ operations table() {
                    "Show the last complete run, and a later one that is not complete."),
       define<check_deletion>("collections.checkDeletion", "GET /collections/{id}/check-deletion", allow::reader,
                              "Fail if a run would delete most of the files that another source has stored."),
+      define<mount_points>("collections.mountPoints", "GET /collections/{id}/mount-points", allow::reader,
+                           "List the mount points that the runs of a source have recorded."),
       define<collections::begin_run_request>("collections.beginRun", "POST /collections/{id}/runs", allow::appender,
                                              "Record the start of a run.", {.status = 201}),
       define<collections::end_run_request>("collections.endRun", "POST /collections/{id}/end-run", allow::appender,

@@ -27,6 +27,8 @@ const folderFlags = [
   ['folders', 'Store empty folders and the attributes of folders'],
   ['delete', 'Delete what the folder no longer has'],
   ['allowEmpty', 'Also delete if the folder has no files left'],
+  ['excludeCaches', 'Leave out caches'],
+  ['oneFileSystem', 'Leave out other file systems'],
 ] as const
 
 function FolderFields({ job }: { job?: QueueJob }) {
