@@ -194,9 +194,9 @@ private:
   }
 
   /// A file that is being written waits for the watcher's next run. One that never pauses, such as a log, is stored
-  /// once in each interval of the schedule, or once a day.
+  /// once in each interval of the schedule, or once a day. Without a watcher, no run would follow.
   bool must_wait(const planned_file& f) const {
-    if (f.kind != folder_sync::file_kind::file || time_to_settle(f.disk_path).count() == 0)
+    if (settings_.no_watch || f.kind != folder_sync::file_kind::file || time_to_settle(f.disk_path).count() == 0)
       return false;
     struct statx about {};
     ::statx(AT_FDCWD, f.disk_path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME | STATX_ATIME, &about);

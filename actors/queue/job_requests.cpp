@@ -101,6 +101,7 @@ void describe_folder_settings(schema::builder& f, job_settings& s) {
   f("allowEmpty", s.allow_empty, "For folder, let `delete` mirror a folder that has no files left.");
   f("excludeCaches", s.exclude_caches, "For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.");
   f("oneFileSystem", s.one_file_system, "For folder, leave out the other file systems that are mounted below it.");
+  f("noWatch", s.no_watch, "For folder, start no run when its files change.");
 }
 
 } // namespace job_rules
@@ -139,6 +140,7 @@ void job_view::describe(schema::builder& f) {
   f("owner", owner);
   f("origin", origin).one_of("built-in config api");
   job_settings::fields(settings, f);
+  f("at", settings.at, "The time of the daily run, in the node's time zone; empty if there is none.");
   job_rules::describe_folder_settings(f, settings);
   f("paused", paused);
   f("running", running);
@@ -152,6 +154,7 @@ void put_job_request::describe(schema::builder& f) {
   job_request::describe(f);
   f("kind", settings.kind, "What the job does. The default is its name.").one_of("gc check backup offload pin folder");
   f("every", settings.every, "The time from the end of one run to the next.").in(schema::unit::seconds);
+  f("at", settings.at, "Run daily at this time, as HH:MM in the node's time zone.");
   f("on", settings.on, "Run after each event of this name, such as piece.placed.");
   f("retries", settings.retries, "How often a failed run is repeated. The default is 3.").range(0, 10);
   f("source", settings.source, "For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node.");

@@ -4,6 +4,7 @@
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/queue/cluster_jobs.hpp"
+#include "actors/queue/folder_backups.hpp"
 #include "actors/queue/folder_watcher.hpp"
 #include "actors/queue/job_requests.hpp"
 #include "actors/queue/job_run.hpp"
@@ -94,6 +95,7 @@ public:
       : service{{.events = {event_kind::queue_changed, event_kind::queue_cancelled}}}, scope_{scope},
         services_{std::move(services)}, declared_{std::move(declared)} {
     serve_job_requests(*this);
+    serve_backup_requests(*this);
     serve(&job_queue::on_trigger);
   }
 
@@ -170,12 +172,20 @@ private:
     else if (job->paused || job->due.value == 0)
       return nothing{};
     else if (job->due > now())
-      mark_at(item, job->due);
+      mark_at(item, wakeup_time(*job));
     else if (has_room_for(*job))
       return begin_run(item);
     else
       waiting_[item] = job->due;
     return nothing{};
+  }
+
+  /// Timers stand still while the machine sleeps, and no event tells that it woke. So a job whose run must not wait
+  /// for that long compares its due time with the clock every minute.
+  unix_ms wakeup_time(const queue_job& job) const {
+    constexpr std::int64_t max_wait_ms = 60'000;
+    const bool is_nightly = job.settings.no_watch || !job.settings.at.empty();
+    return is_nightly ? std::min(job.due, unix_ms{now().value + max_wait_ms}) : job.due;
   }
 
   task<nothing> finish_orphan(queue_job job) {
@@ -241,7 +251,7 @@ private:
     if (!job.settings.on.empty())
       tracked.events =
           caf::actor_cast<caf::actor>(self()->system().spawn(event_watcher, env(), job, trigger(job.settings.on)));
-    if (const auto& s = job.settings; s.kind == "folder")
+    if (const auto& s = job.settings; s.kind == "folder" && !s.no_watch)
       tracked.folder = std::make_unique<folder_watcher>(
           s.source, trigger("folder"), s.deletes, folder_sync::folder_limits{s.exclude_caches, s.one_file_system});
   }

@@ -16,7 +16,7 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
     return {};
   };
   for (const auto& [name, text] :
-       {std::pair{"kind", &s.kind}, {"on", &s.on}, {"source", &s.source}, {"target", &s.target}})
+       {std::pair{"kind", &s.kind}, {"at", &s.at}, {"on", &s.on}, {"source", &s.source}, {"target", &s.target}})
     if (key == name)
       return *text = value, status{};
   if (key == "every" || key == "older-than")
@@ -31,7 +31,8 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
                                    {"delete", &s.deletes},
                                    {"allow-empty", &s.allow_empty},
                                    {"exclude-caches", &s.exclude_caches},
-                                   {"one-file-system", &s.one_file_system}})
+                                   {"one-file-system", &s.one_file_system},
+                                   {"no-watch", &s.no_watch}})
     if (key == name)
       return into_switch(*flag, value);
   if (key == "exclude") {
@@ -42,7 +43,7 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
   }
   constexpr auto keys = std::to_array<std::string_view>(
       {"kind", "every", "on", "retries", "source", "target", "keep", "older-than", "min-size", "repair", "exclude",
-       "links", "folders", "delete", "allow-empty", "exclude-caches", "one-file-system"});
+       "links", "folders", "delete", "allow-empty", "exclude-caches", "one-file-system", "no-watch", "at"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

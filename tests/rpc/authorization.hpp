@@ -96,6 +96,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/providers/{addr}/claim", "uo"},
     {"PUT /api/v1/deal-making", "o"},
     {"POST /api/v1/contents/{id}/copies", "o"},
+    {"POST /api/v1/queue/backups", "o"},
     {"GET /api/v1/queue/jobs", "uo"},
     {"PUT /api/v1/queue/jobs/{name}", "uo"},
     {"GET /api/v1/queue/jobs/{name}", "uo"},

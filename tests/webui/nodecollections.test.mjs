@@ -88,6 +88,23 @@ test('files are uploaded, moved, renamed, found, previewed, shared and deleted',
   await context.close()
 })
 
+test('the operator creates a backup', { timeout: 3 * deadline }, async () => {
+  const { page, context, faults, press } = await visit('files')
+  const folder = join(node.folder, 'papers')
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'draft.txt'), 'First.')
+  await press('New backup')
+  await page.getByLabel('Folder on the node').fill(folder)
+  await page.screenshot({ path: shotPath('backup') })
+  await press('Start backup')
+  await page.waitForSelector('dialog:has-text("every day at 02:00")')
+  await press('Done')
+  await page.goto(`${node.url}/#/jobs`)
+  await page.waitForSelector('tr:has-text("Daily at 02:00"):has-text("Stored 1 files")')
+  assert.deepEqual(faults, [])
+  await context.close()
+})
+
 test('the operator runs a job and creates a user, who signs in and manages keys', { timeout: 3 * deadline }, async () => {
   const { page, context, faults, press, choose } = await visit('jobs')
   await press('New job')

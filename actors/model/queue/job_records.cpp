@@ -1,5 +1,6 @@
 #include "actors/model/queue/job_records.hpp"
 
+#include "actors/model/queue/daily_time.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -44,8 +45,11 @@ void make_due(queue_job& job, std::int64_t at_ms, const std::string& trigger) {
   }
 }
 
-void schedule_next(queue_job& job, unix_ms now) {
-  if (job.settings.every != 0)
+/// A time of day that has passed since `since` is due at once.
+void schedule_next(queue_job& job, unix_ms now, unix_ms since) {
+  if (const auto minutes = parse_time_of_day(job.settings.at))
+    make_due(job, next_time_of_day(*minutes, since).value, "schedule");
+  else if (job.settings.every != 0)
     make_due(job, now.value + static_cast<std::int64_t>(job.settings.every) * 1000, "schedule");
 }
 
@@ -63,6 +67,7 @@ status check_kind_settings(const job_settings& s) {
                                              {"delete", s.deletes, s.kind == "folder"},
                                              {"excludeCaches", s.exclude_caches, s.kind == "folder"},
                                              {"oneFileSystem", s.one_file_system, s.kind == "folder"},
+                                             {"noWatch", s.no_watch, s.kind == "folder"},
                                              {"allowEmpty", s.allow_empty, s.kind == "folder"}})
     if (given && !allowed)
       return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");
@@ -116,6 +121,10 @@ status check_job(const queue_job& job) {
                 "The limits are 10 years for durations, 10 for `retries`, 1000 for `keep` and 1024 bytes for texts.");
   if (!job.by_operator && s.every != 0 && s.every < min_user_interval)
     return fail(errc::invalid_argument, "`every` must be at least one minute.");
+  if (!s.at.empty() && !parse_time_of_day(s.at))
+    return fail(errc::invalid_argument, "`at` must be a time of day as HH:MM, such as 02:00.", s.at.substr(0, 100));
+  if (!s.at.empty() && s.every != 0 && s.every != seconds_per_day)
+    return fail(errc::invalid_argument, "A job with `at` runs daily. Leave `every` out.");
   if (!s.on.empty() && (!event_kind_from_name(s.on) || s.on.starts_with("queue.")))
     return fail(errc::invalid_argument, "`on` must be the name of an event, other than those of the queue itself.",
                 s.on.substr(0, 100));
@@ -187,7 +196,7 @@ result<transaction_builder> put_job(const records::reader& state, const queue_jo
     job.due = {};
   if (new_source && !job.settings.source.empty())
     make_due(job, now.value, "request");
-  schedule_next(job, now);
+  schedule_next(job, now, now);
   return changed_job(state, job);
 }
 
@@ -239,7 +248,7 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
   job.failures = outcome == "failed" && run.value.trigger == "retry" ? job.failures + 1 : outcome == "failed" ? 1 : 0;
   if (job.failures > 0 && job.failures <= job.settings.retries) // every second delay: 1 s, 4 s, 16 s and so on
     make_due(job, now.value + run_retries.delay_after(2 * job.failures - 1).count(), "retry");
-  schedule_next(job, now);
+  schedule_next(job, now, outcome == "cancelled" ? now : run.value.started); // the machine may have slept meanwhile
   t.update(*before, job).put(run.value);
   t.say(outcome == "done"     ? event_kind::queue_done
         : outcome == "failed" ? event_kind::queue_failed

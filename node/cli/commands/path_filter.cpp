@@ -33,13 +33,17 @@ std::string noted_paths::text() const {
          + (count > first.size() ? " and " + std::to_string(count - first.size()) + " more" : "");
 }
 
+status each_exclude_pattern(const context& c, const std::function<status(std::string_view)>& take) {
+  for (const auto& file : c.given().all("ignore-file"))
+    WEIR_CHECK(each_text_line(file, 4096, [&take](std::string_view line, std::size_t) { return take(line); }));
+  for (const auto& pattern : c.given().all("exclude"))
+    WEIR_CHECK(take(pattern));
+  return {};
+}
+
 result<ignore_rules> exclude_rules(const context& c, const std::string& root) {
   ignore_rules rules;
-  for (const auto& file : c.given().all("ignore-file"))
-    WEIR_CHECK(
-        each_text_line(file, 4096, [&](std::string_view line, std::size_t) { return rules.add_typed(line, root); }));
-  for (const auto& pattern : c.given().all("exclude"))
-    WEIR_CHECK(rules.add_typed(pattern, root));
+  WEIR_CHECK(each_exclude_pattern(c, [&](std::string_view line) { return rules.add_typed(line, root); }));
   return rules;
 }
 

@@ -14,7 +14,8 @@ struct noted_paths {
   std::string text() const;
 };
 
-/// The patterns of --ignore-file, followed by those of --exclude.
+/// Visits the lines of --ignore-file, and then the patterns of --exclude.
+status each_exclude_pattern(const context& c, const std::function<status(std::string_view)>& take);
 result<ignore_rules> exclude_rules(const context& c, const std::string& root);
 
 /// Filters the paths of one walk, and remembers those that the user must be told about.

@@ -20,6 +20,15 @@ std::string last_run_cell(const json::value& job) {
   return job.has("lastRun") ? fill("{state}: {message}", job["lastRun"]) : "";
 }
 
+result<int> save_job(context& c, const api_request& request) {
+  WEIR_TRY(const auto job, request.send(c));
+  c.print(job, fill("{name}  {kind} job saved", job));
+  if (job["kind"].text == "folder" && !job["noWatch"].boolean())
+    c.note("The job also runs on every change of the folder, and stores each changed file whole. Pass --no-watch for "
+           "scheduled runs only, or use `weir backup`.");
+  return 0;
+}
+
 } // namespace
 
 std::vector<command> queue_commands() {
@@ -31,9 +40,9 @@ std::vector<command> queue_commands() {
                             {"STATE", job_state_cell},
                             {"NEXT RUN", job_due_cell},
                             {"LAST RUN", last_run_cell}})),
-      api_command("queue set NAME", "queue.set", "site --kind pin --source example.org --every 1h",
-                  as_line("{name}  {kind} job saved"),
+      api_command("queue set NAME", "queue.set", "site --kind pin --source example.org --every 1h", save_job,
                   {{"every", "DURATION", "the time from the end of one run to the next"},
+                   {"at", "HH:MM", "run daily at this time, in the node's time zone"},
                    {"exclude", "PATTERN", "for folder, leave out the paths that match", true},
                    {"older-than", "DURATION", "offload only contents of at least this age", false, {}, "olderThan"}}),
       api_command("queue show NAME", "queue.get", "backup"),

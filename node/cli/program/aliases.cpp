@@ -36,7 +36,6 @@ constexpr std::pair<std::string_view, std::string_view> command_aliases[] = {
 
 constexpr std::pair<std::string_view, std::string_view> command_hints[] = {
     {"job jobs cron schedule", "`weir queue` has the node's jobs, and `weir ffs jobs` those of an FFS instance."},
-    {"backup", "`weir sync DIR NAME` backs up a folder, and `weir store export` the node itself."},
     {"put upload push import", "`weir add PATH` stores a file or folder, and `weir sync DIR NAME` only its changes."},
     {"daemon serve server start run", "`weir node` runs a node."},
     {"download pull fetch", "`weir get NAME -o OUT` downloads a file or folder."},

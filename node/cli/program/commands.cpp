@@ -16,6 +16,7 @@
 #include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/cli/setup/init.hpp"
+#include "node/cli/sync/backup.hpp"
 #include "node/cli/tools/tools.hpp"
 
 #include <algorithm>
@@ -28,6 +29,7 @@ constexpr std::array command_groups{
     init_commands,
     process_commands,
     add_commands,
+    backup_commands,
     list_commands,
     status_commands,
     verify_commands,

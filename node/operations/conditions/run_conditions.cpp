@@ -5,6 +5,7 @@
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/queue/daily_time.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "messages/types/accounts.hpp"
 #include "messages/types/times.hpp"
@@ -166,7 +167,8 @@ result<unix_ms> last_success(const records::reader& state, const queue::queue_jo
 status add_overdue_job(const records::reader& state, const queue::queue_job& job, unix_ms now,
                        std::vector<condition>& found) {
   WEIR_TRY(const auto last, last_success(state, job));
-  const auto late = now.value - last.value - static_cast<std::int64_t>(job.settings.every) * 1000;
+  const auto interval = job.settings.at.empty() ? job.settings.every : queue::seconds_per_day;
+  const auto late = now.value - last.value - static_cast<std::int64_t>(interval) * 1000;
   if (last.value == 0 || late <= (job.paused ? max_delay_ms : 0))
     return {};
   const problem why{errc::timeout, "The collection " + job.settings.target + " has had no complete run since "
@@ -252,7 +254,7 @@ result<std::vector<condition>> find_failing_runs(const records::reader& state, u
     if (run) {
       WEIR_TRY(found.emplace_back(), job_condition(state, condition_code::job_failing, job,
                                                    {errc::io, "The job keeps failing. " + run->message}));
-    } else if (is_folder && job.settings.every != 0) {
+    } else if (is_folder && (job.settings.every != 0 || !job.settings.at.empty())) {
       WEIR_CHECK(add_overdue_job(state, job, now, found));
     }
     if (is_folder && (run || job.paused))

@@ -31,6 +31,7 @@ namespace weir::api {
   X(provider_profile)                                                                                                  \
   X(store)                                                                                                             \
   X(queue)                                                                                                             \
+  X(backup)                                                                                                            \
   X(dag)                                                                                                               \
   X(pin)                                                                                                               \
   X(fetch)                                                                                                             \

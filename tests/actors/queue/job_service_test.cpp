@@ -56,6 +56,13 @@ TEST_F(job_service, runs_a_job_on_its_schedule_unless_it_is_paused) {
   EXPECT_EQ(history("often").size(), 2U);
 }
 
+TEST_F(job_service, makes_up_a_daily_run_that_the_machine_has_slept_through) {
+  ASSERT_TRUE(put("nightly", {.kind = "gc", .at = "02:00"}));
+  wall += std::chrono::milliseconds{72h}.count(); // no timer advances
+  elapse(1min);
+  EXPECT_EQ(history("nightly"), std::vector<std::string>{"schedule done"});
+}
+
 TEST_F(job_service, retries_after_one_and_after_four_seconds) {
   ASSERT_TRUE(put("site", {.kind = "pin", .retries = 2, .source = "example.org"})); // this node has no router
   elapse(1s);

@@ -23,6 +23,7 @@ import { AddButtons } from '../upload/drop'
 import { bytes } from '../words/amounts'
 import { contentStates } from '../words/names'
 import { shown } from '../words/shown'
+import { askNewBackup } from './collections/backup'
 import { askNewCollection, collectionChoices, folderLink } from './collections/manage'
 import { nameForCommand } from './collections/names'
 import { choicesFor } from './contentactions'
@@ -105,6 +106,7 @@ export function FilesPage() {
       <Answer big={all ? bytes(all.contents.bytes) : '…'} sentence="of files" more={!!all?.contents.count && all.verdict && <>Overall: <VerdictWord of={all} /></>}>
         <AddButtons />
         {at.value === null && !tenant.value && <button type="button" onClick={askNewCollection}>New collection</button>}
+        {at.value === null && admin && <button type="button" onClick={askNewBackup}>New backup</button>}
         {at.value === null && <a class="button" href={link('pins')} title="Pinned blocks stay on this node when their content is deleted or offloaded">Pins</a>}
       </Answer>
       {error && <Trouble error={error} />}

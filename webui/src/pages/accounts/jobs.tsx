@@ -15,6 +15,7 @@ import { Empty } from '../../parts/trouble'
 import { count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { duration } from '../../words/time'
+import { askNewBackup } from '../collections/backup'
 
 const kinds: Record<string, string> = {
   pin: 'Pin a name', offload: 'Offload contents', folder: 'Watch a folder', backup: 'Back up the records', check: 'Check the store', gc: 'Collect garbage',
@@ -29,6 +30,7 @@ const folderFlags = [
   ['allowEmpty', 'Also delete if the folder has no files left'],
   ['excludeCaches', 'Leave out caches'],
   ['oneFileSystem', 'Leave out other file systems'],
+  ['noWatch', 'Do not run when files change'],
 ] as const
 
 function FolderFields({ job }: { job?: QueueJob }) {
@@ -61,7 +63,8 @@ function JobForm({ job }: { job?: QueueJob }) {
       {kind === 'backup' && <Field label="Folder on the node" name="target" value={job?.target} hint="backups in the data folder" />}
       {(kind === 'pin' || kind === 'backup') && <Field label="Versions to keep" name="keep" value={job?.keep ? String(job.keep) : ''} hint={kind === 'pin' ? '1' : '7'} />}
       {kind === 'offload' && <Field label="Only contents older than" name="olderThan" value={seconds(job?.olderThan)} hint="For example 30d" />}
-      <Field label="Run every" name="every" value={seconds(job?.every)} hint="For example 6h" />
+      <Field label="Run every" name="every" value={job?.at ? '' : seconds(job?.every)} hint="For example 6h" />
+      <Field label="Run daily at" name="at" value={job?.at} hint="For example 02:00" />
       <Field label="Run after the event" name="on" value={job?.on} hint="For example piece.placed" />
     </FormDialog>
   )
@@ -95,13 +98,13 @@ function Actions({ job }: { job: QueueJob }) {
 }
 
 function triggers(job: QueueJob): string {
-  const all = [job.every > 0 && `Every ${duration(job.every)}`, job.on && `After ${job.on}`, job.kind === 'folder' && 'When files change']
+  const all = [job.at ? `Daily at ${job.at}` : job.every > 0 && `Every ${duration(job.every)}`, job.on && `After ${job.on}`, job.kind === 'folder' && !job.noWatch && 'When files change']
   return job.paused ? 'Paused' : all.filter(Boolean).join(', ') || 'On request'
 }
 
 const columns: ListingColumn<QueueJob>[] = [
   ['Name', (j) => <><b>{j.name}</b> {j.owner !== 'local' && <span class="quiet">{j.owner}</span>}</>, 'name'],
-  ['Kind', (j) => <span title={j.source || j.target}>{kinds[j.kind]}</span>, 'narrow wide'],
+  ['Kind', (j) => <span title={j.source || j.target}>{j.noWatch ? 'Back up a folder' : kinds[j.kind]}</span>, 'narrow wide'],
   ['Runs', triggers, 'narrow wide'],
   ['Next run', (j) => <When ms={j.paused ? 0 : j.due} />, 'narrow wide'],
   ['Last run', (j) => (j.lastRun ? <Outcome run={j.lastRun} /> : <span class="quiet">Never</span>), 'name'],
@@ -116,6 +119,7 @@ export function JobsPage() {
     <>
       <Answer big={loaded.value ? count(jobs.length) : '…'} sentence={jobs.length === 1 ? 'job' : 'jobs'} more={failed > 0 && `The last run of ${plural(failed, 'job')} failed.`}>
         <button type="button" class="primary" onClick={() => ask(<JobForm />)}>New job</button>
+        {session.value?.admin && <button type="button" onClick={askNewBackup}>New backup</button>}
       </Answer>
       <Listing label="Jobs" loaded={loaded} columns={columns} keyOf={(j) => `${j.owner}/${j.name}`} empty={
         <Empty title="No jobs yet." command="weir queue set site --kind pin --source example.org --every 1h">A job pins what a name points to, or offloads contents that providers hold.</Empty>

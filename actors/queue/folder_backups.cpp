@@ -1,0 +1,126 @@
+#include "actors/queue/folder_backups.hpp"
+
+#include "actors/collections/policy_changes.hpp"
+#include "actors/collections/sync_runs.hpp"
+#include "actors/model/queue/daily_time.hpp"
+#include "actors/queue/cluster_jobs.hpp"
+#include "messages/types/text.hpp"
+#include "storage/import/ignore_rules.hpp"
+#include "storage/records/transaction_batch.hpp"
+
+#include <algorithm>
+
+namespace weir::queue {
+
+namespace backup_rules {
+
+/// The collection's name, as far as the name of a job allows it.
+std::string free_job_name(const std::vector<queue_job>& jobs, const std::string& target) {
+  constexpr std::size_t max_stem = 56;
+  std::string stem;
+  for (const char c : ascii_lower(target.substr(0, max_stem)))
+    stem += (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : '-';
+  stem.erase(0, stem.find_first_not_of('-'));
+  stem.erase(stem.find_last_not_of('-') + 1);
+  stem = stem.empty() ? "folder" : stem;
+  auto name = stem;
+  for (int number = 2; std::ranges::count(jobs, name, &queue_job::name) > 0; ++number)
+    name = stem + "-" + std::to_string(number);
+  return name;
+}
+
+/// The job that the request changes, or a new one.
+result<queue_job> find_backup(const records::reader& state, const put_backup_request& q, const std::string& member) {
+  WEIR_TRY(const auto jobs, list_jobs(state, node_owner));
+  const auto has_source = [&](const queue_job& job) {
+    return job.settings.kind == "folder" && job.settings.source == q.source && member_of(job) == member;
+  };
+  const auto earlier =
+      std::ranges::find_if(jobs, [&](const auto& job) { return has_source(job) && job.settings.no_watch; });
+  const auto target = !q.name.empty() ? q.name : earlier != jobs.end() ? earlier->settings.target : q.default_name;
+  for (const auto& job : jobs) {
+    if (job.settings.kind != "folder" || job.settings.target != target)
+      continue;
+    if (plain_origin(job) == "config")
+      return fail(errc::precondition, "The job is declared in the configuration. Change it there.", job.name);
+    if (!has_source(job))
+      return fail(errc::already_exists,
+                  "The job " + job.name + " stores " + job.settings.source
+                      + " in this collection. Give another name, or remove that job with `weir queue rm " + job.name
+                      + "`.",
+                  target);
+    return job;
+  }
+  return queue_job{node_owner, free_job_name(jobs, target), {}, {.target = target}};
+}
+
+/// A backup deletes what its folder lacks, so it takes over other files only if the caller has named their collection.
+status check_default_name(const records::reader& state, const collection& target, const std::string& source) {
+  WEIR_TRY(const auto runs, collections::runs_of(state, target.id));
+  if (target.entries == 0
+      || (!runs.empty() && runs.front().origin.source == source && runs.front().origin.folder.empty()))
+    return {};
+  return fail(errc::already_exists,
+              "A collection of this name has files from another source. Give another name, or give this one to make it "
+              "a mirror of the folder.",
+              target.name);
+}
+
+status add_collection(records::transaction_batch& batch, const caller& who, const collection& made,
+                      const std::optional<collection>& known) {
+  const auto& target = known ? *known : made;
+  WEIR_CHECK(batch.add(known ? collections::change_collection(batch, target.id, [](collection&) {})
+                             : collections::create_collection(batch, made, false)));
+  collections::policy_change versioned;
+  versioned.versions = true;
+  return batch.add(collections::change_policy(batch, who, target, versioned, !known));
+}
+
+task<job_view> put(const request_context& c, const put_backup_request& q) {
+  ignore_rules scratch;
+  for (const auto& pattern : q.exclude.value_or(std::vector<std::string>{}))
+    WEIR_CHECK(scratch.add_typed(pattern, q.source));
+  const auto build = [&c, &q, id = collection_id{c.env().world.uuid()}](const records::reader& state,
+                                                                        job_view& out) -> result<transaction_builder> {
+    const auto member = c.env().cluster ? c.env().cluster->self : std::string{};
+    WEIR_TRY(auto job, find_backup(state, q, member));
+    auto& s = job.settings;
+    WEIR_TRY(const auto known, collections::find_by_name(state, node_owner, s.target));
+    if (known && q.name.empty() && s.source.empty())
+      WEIR_CHECK(check_default_name(state, *known, q.source));
+    job.origin = member.empty() ? "api" : "api@" + member;
+    job.by_operator = true;
+    s.kind = "folder";
+    s.source = q.source;
+    s.every = seconds_per_day;
+    s.at = q.at.empty() ? s.at : q.at;
+    s.on.clear();
+    s.exclude = q.exclude.value_or(s.exclude);
+    s.links = s.folders = s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
+    const job_key key{job.owner, job.name};
+    records::transaction_batch batch{state};
+    WEIR_CHECK(add_collection(batch, c.who, {id, node_owner, s.target, {}, c.now()}, known));
+    WEIR_CHECK(batch.add(put_job(batch, job, c.now())));
+    WEIR_CHECK(batch.add(set_paused(batch, key, false)));
+    WEIR_CHECK(batch.add(request_run(batch, key, "request", c.now())));
+    WEIR_TRY(auto saved, find_job(batch, key));
+    WEIR_TRY(out, job_view::of(batch, std::move(saved)));
+    return std::move(batch).take();
+  };
+  return c.commit<job_view>(build, {.patient = false});
+}
+
+} // namespace backup_rules
+
+void backup_settings::describe(schema::builder& f) {
+  f("source", source, "The folder of the node's machine: an absolute path, or one that starts with ~.").required();
+  f("name", name, "The collection. The default is the folder's name, or `home` for a home folder.");
+  f("at", at, "The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.");
+  f("exclude", exclude, "The patterns of paths to leave out, as for `weir sync`.");
+}
+
+void serve_backup_requests(service& jobs) {
+  jobs.serve(&backup_rules::put);
+}
+
+} // namespace weir::queue

@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""`weir backup`: its settings, its schedule and its names."""
+import datetime
+import os
+import pathlib
+import zoneinfo
+
+from support.checks import same
+from support.disks.mounts import enter_mount_namespace, mounted
+from support.harness import check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import run_weir
+from support.node.jobs import ended
+
+ZONE = "Asia/Kathmandu"
+
+
+def a_backup_mirrors_into_versions_once_a_day(folder: pathlib.Path) -> None:
+    home = folder / "ann"
+    write_tree(home, {"notes": b"1", "Downloads/setup": b"s", ".cache/x": b"x", "VMs/disk": b"d"})
+    (home / "link").symlink_to("notes")
+    os.environ.update(HOME=str(home), TZ=ZONE)
+    with devnet_node(folder) as (_, api, watch), mounted(home / "nas"), open(home / "open.log", "wb", buffering=0) as log:
+        log.write(b"in use")
+        done = run_weir("backup", home, "--at", "02:00", "--exclude", "$HOME/VMs", "--api", api.base)
+        check(done.returncode == 0 and f"{home}/nas is another file system" in done.stderr, done)
+        ended(watch, "home", 1)
+        entries = "/api/v1/collections/home/entries"
+        same([e["path"] for e in api.everything(entries, recursive=1)], ["Downloads/", "Downloads/setup", "link", "notes", "open.log"])
+        (home / "Downloads/setup").unlink()
+        weir(api, "queue", "set", "watching", "--kind", "folder", "--source", home, "--target", "other", "--exclude", "*.log")
+        ended(watch, "watching", 1)
+        job = api.get("/api/v1/queue/jobs/home")
+        due = datetime.datetime.fromtimestamp(job["due"] / 1000, zoneinfo.ZoneInfo(ZONE))
+        same((job["noWatch"], due.hour, due.minute), (True, 2, 0))
+        [again] = weir(api, "backup", home)
+        same((again["name"], again["at"], again["exclude"]), ("home", "02:00", [f"{home}/VMs"]))
+        check("Deleted 1" in ended(watch, "home", 2), "the emptied folder is not mirrored")
+        first = weir(api, "snapshots", "home")[0]["time"]
+        same(weir(api, "cat", f"home@{first}/Downloads/setup", json_lines=False), "s")
+
+
+def a_backup_takes_over_nothing_by_accident(folder: pathlib.Path) -> None:
+    write_tree(folder, {"a/docs/x": b"x", "b/docs/y": b"y", "backup/z": b"z"})
+    with devnet_node(folder) as (_, api, _):
+        weir(api, "sync", folder / "a/docs", "docs")
+        for words, text in (((folder / "b/docs",), "another source"), ((folder / "missing",), "cannot read"),
+                            ((folder / "a/docs/x",), "cannot read"), ((folder / "a/docs", "--at", "24:00"), "HH:MM")):
+            done = run_weir("backup", *words, "--api", api.base)
+            check(done.returncode != 0 and text in done.stderr, done)
+        same(weir(api, "backup", folder / "a/docs")[0]["target"], "docs")
+        same(api.get("/api/v1/collections/docs")["versioning"], "on")
+        check("queue rm docs" in run_weir("backup", folder / "b/docs", "docs", "--api", api.base).stderr, "two folders share it")
+        same(weir(api, "backup", folder / "backup")[0]["name"], "backup-2")
+
+
+def queue_set_says_that_a_folder_is_watched(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        words = ("queue", "set", "night", "--kind", "folder", "--source", folder / "in", "--target", "in", "--every", "1d")
+        same(["every change" in run_weir(*words, *more, "--api", api.base).stderr for more in ((), ("--no-watch",))], [True, False])
+
+
+if __name__ == "__main__":
+    enter_mount_namespace()
+    run_tests([a_backup_mirrors_into_versions_once_a_day, a_backup_takes_over_nothing_by_accident, queue_set_says_that_a_folder_is_watched])
