@@ -1,5 +1,6 @@
 #include "actors/collections/pruning.hpp"
 
+#include "actors/collections/sync_runs.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -287,6 +288,7 @@ result<transaction_builder> prune_paths(const domain& env, const records::reader
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
   records::transaction_batch batch{state};
+  std::vector<entry_version> gone;
   // The oldest range goes first, so that the delete markers of the next one are then at the end of the history.
   while (!paths.empty() && removed.versions + removed.expired < max_pruned_at_once) {
     prune_plan plan{env, batch, policy, when};
@@ -294,12 +296,14 @@ result<transaction_builder> prune_paths(const domain& env, const records::reader
     for (const auto& [version, permit] : plan.removals) {
       WEIR_CHECK(batch.add(remove_version(batch, version, permit, when)));
       add_outcome(removed, {1, version.entry.size});
+      gone.push_back(version);
     }
     if (plan.expiry)
       WEIR_CHECK(batch.add(expire_entry(batch, id, paths.back().path, *plan.expiry, when)));
     removed.expired += plan.due.expired;
     paths.pop_back();
   }
+  WEIR_CHECK(batch.add(mark_thinned_runs(batch, id, gone)));
   return std::move(batch).take();
 }
 

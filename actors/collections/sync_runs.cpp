@@ -181,6 +181,10 @@ std::string_view state_of_run(const sync_run& run) {
   return run.outcome.failed > 0 ? "partial" : "complete";
 }
 
+run_view run_view::of(const sync_run& run) {
+  return {run, std::string{run.thinned && is_complete_run(run) ? "thinned" : state_of_run(run)}};
+}
+
 void describe_origin(schema::builder& f, sync_origin& origin) {
   f("host", origin.host, "The name of the machine that has the source.");
   f("source", origin.source, "The absolute path of the folder that is read.");
@@ -190,7 +194,8 @@ void describe_origin(schema::builder& f, sync_origin& origin) {
 void run_view::describe(schema::builder& f) {
   f.named("SyncRun");
   f("number", number);
-  f("state", state, "complete, partial (some paths failed), failed (it stopped early) or unfinished.");
+  f("state", state, "complete, thinned, partial (some paths failed), failed (it stopped early) or unfinished.");
+  f("thinned", thinned, "The collection's rules have removed files that the run left, so it cannot be restored whole.");
   describe_origin(f, origin);
   f("deletes", deletes, "Whether it deletes the files that its source lacks.");
   f("attributes", attributes, "The mode, owner and extended attributes of the source folder itself.");
@@ -294,6 +299,23 @@ result<std::optional<std::vector<std::string>>> mount_points_of(const records::r
   if (is_complete && !found.contains(""))
     known.emplace(found.begin(), found.end());
   return known;
+}
+
+result<transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
+                                              const std::vector<entry_version>& removed) {
+  transaction_builder t;
+  const auto mark = [&](const stored<sync_run>& before) {
+    auto run = before.value;
+    const auto was_left = [&run](const entry_version& v) {
+      return !v.delete_marker && !v.entry.path.ends_with('/') && v.entry.path.starts_with(run.origin.folder)
+             && v.entry.modified <= run.ended && run.ended < v.replaced;
+    };
+    if (!std::exchange(run.thinned, true) && std::ranges::any_of(removed, was_left))
+      t.update(before, run);
+  };
+  if (!removed.empty())
+    WEIR_CHECK(state.each<sync_run>(mark, {records::encode_prefix(id), {}}));
+  return t;
 }
 
 status remove_runs(const records::reader& state, const collection_id& id, transaction_builder& t) {

@@ -1,6 +1,7 @@
 #pragma once
 // The runs of `weir sync` and of folder jobs: their requests to the collections service, and their rules.
 #include "actors/collections/requests.hpp"
+#include "messages/types/entry_versions.hpp"
 #include "storage/records/sync_run_table.hpp"
 #include "storage/records/transaction_builder.hpp"
 
@@ -20,7 +21,8 @@ std::string_view state_of_run(const sync_run& run);
 struct run_view : sync_run {
   std::string state;
 
-  static run_view of(const sync_run& run) { return {run, std::string{state_of_run(run)}}; }
+  /// Its state is "thinned" for a complete run that can no longer be restored whole.
+  static run_view of(const sync_run& run);
   void describe(schema::builder& f);
 };
 
@@ -62,6 +64,9 @@ status check_deletion(const records::reader& state, const collection_id& id, con
 /// The folders below the source that may be mount points, by its earlier runs. Unset if any folder may be one.
 result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
                                                                 const sync_origin& origin);
+/// Marks the runs that have left one of these versions, for the transaction in which a rule removes them.
+result<transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
+                                              const std::vector<entry_version>& removed);
 status remove_runs(const records::reader& state, const collection_id& id, records::transaction_builder& t);
 
 } // namespace weir::collections

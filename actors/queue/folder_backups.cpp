@@ -97,6 +97,7 @@ task<job_view> put(const request_context& c, const put_backup_request& q) {
     s.on.clear();
     s.exclude = q.exclude.value_or(s.exclude);
     s.links = s.folders = s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
+    WEIR_CHECK(check_folder_target(state, job));
     const job_key key{job.owner, job.name};
     records::transaction_batch batch{state};
     WEIR_CHECK(add_collection(batch, c.who, {id, node_owner, s.target, {}, c.now()}, known));

@@ -9,6 +9,7 @@
 #include "actors/queue/disk_waiter.hpp"
 #include "actors/queue/folder_notes.hpp"
 #include "actors/queue/folder_watcher.hpp"
+#include "actors/queue/job_requests.hpp"
 #include "actors/queue/job_run.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/directory.hpp"
@@ -365,7 +366,8 @@ private:
 status run_folder(job_run& run) {
   collection made{collection_id{run.d.world.uuid()}, run.job.owner, run.job.settings.target};
   made.created = run.d.world.wall();
-  auto create = [made](const records::reader& newest) -> result<transaction_builder> {
+  auto create = [made, job = run.job](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_CHECK(check_folder_target(newest, job));
     WEIR_TRY(const auto known, collections::find_by_name(newest, made.owner, made.name));
     return known ? transaction_builder{} : collections::create_collection(newest, made, false);
   };

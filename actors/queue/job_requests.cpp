@@ -1,5 +1,7 @@
 #include "actors/queue/job_requests.hpp"
 
+#include "actors/collections/entries.hpp"
+#include "actors/folder_sync/target_name.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 
@@ -49,6 +51,7 @@ task<job_view> put(const request_context& c, const put_job_request& q) {
     if (known.by_operator && !wanted.by_operator)
       return fail(errc::forbidden, "Only the operator may change this job.");
     WEIR_CHECK(check_not_configured(c, plain_origin(known), member_of(known), known));
+    WEIR_CHECK(check_folder_target(newest, wanted));
     auto placed = wanted;
     if (has_member) {
       WEIR_TRY(const auto member, folder_member(c, newest, q, known));
@@ -105,6 +108,15 @@ void describe_folder_settings(schema::builder& f, job_settings& s) {
 }
 
 } // namespace job_rules
+
+status check_folder_target(const records::reader& state, const queue_job& job) {
+  const auto has_collection = [&](const std::string& name) -> result<bool> {
+    WEIR_TRY(const auto found, collections::find_by_name(state, job.owner, name));
+    return found.has_value();
+  };
+  WEIR_TRY(const bool creates_none, job.settings.kind == "folder" ? has_collection(job.settings.target) : true);
+  return creates_none ? status{} : folder_sync::check_new_target(job.settings.target, has_collection);
+}
 
 void serve_job_requests(service& jobs) {
   jobs.serve(&job_rules::put);

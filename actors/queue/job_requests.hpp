@@ -71,6 +71,9 @@ struct remove_job_request : job_request {
   using response = nothing;
 };
 
+/// Refuses the `target` of a folder job if the collection that it creates would hide a part of another.
+status check_folder_target(const records::reader& state, const queue_job& job);
+
 void serve_job_requests(service& jobs);
 
 } // namespace weir::queue

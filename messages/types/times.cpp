@@ -14,7 +14,7 @@ namespace weir {
 namespace {
 
 constexpr const char* time_forms = "A time is a date (2026-11-21), RFC 3339 (2026-11-21T10:00:00+01:00), seconds or "
-                                   "milliseconds since 1970, or how long ago (2h).";
+                                   "milliseconds since 1970, how long ago (2h), yesterday or latest.";
 
 /// Reads the fields of a lower-case date and time from left to right.
 struct time_scanner {
@@ -99,6 +99,11 @@ result<std::int64_t> numeric_time(std::string_view digits) {
 
 result<std::int64_t> typed_time(std::string_view text, std::int64_t now_ms) {
   const auto lower = ascii_lower(text);
+  constexpr std::int64_t day_ms = 86'400'000;
+  if (lower == "latest")
+    return now_ms;
+  if (lower == "yesterday") // as its date
+    return std::max<std::int64_t>(0, now_ms / day_ms - 1) * day_ms;
   if (is_decimal(text))
     return numeric_time(text);
   if (auto ago = parse_duration(text.substr(0, text.size() - (lower.ends_with(" ago") ? 4 : 0))))

@@ -35,6 +35,7 @@ def a_backup_mirrors_into_versions_once_a_day(folder: pathlib.Path) -> None:
         [again] = weir(api, "backup", home)
         same((again["name"], again["at"], again["exclude"]), ("home", "02:00", [f"{home}/VMs"]))
         check("Deleted 1" in ended(watch, "home", 2), "the emptied folder is not mirrored")
+        same([run["trigger"] for run in weir(api, "queue", "log", "home")], ["request", "request"])
         first = weir(api, "snapshots", "home")[0]["time"]
         same(weir(api, "cat", f"home@{first}/Downloads/setup", json_lines=False), "s")
 

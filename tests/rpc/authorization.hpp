@@ -216,6 +216,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/collections/{id}/link-many", "suno"},
     {"POST /api/v1/collections/{id}/copy-one", "suno"},
     {"POST /api/v1/collections/{id}/remove-many", "suno"},
+    {"GET /api/v1/collections/{id}/find", "ruo"},
     {"GET /api/v1/collections/{id}/versions", "ruo"},
     {"DELETE /api/v1/collections/{id}/versions", "suo"},
     {"GET /api/v1/collections/{id}/summary", "ruo"},

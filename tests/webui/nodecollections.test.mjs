@@ -1,6 +1,6 @@
 // The file manager and the pages of users, keys and jobs, in Chromium against a real node. WEIR names the binary.
 import assert from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before } from 'node:test'
 import { test } from './cases.mjs'
@@ -88,11 +88,11 @@ test('files are uploaded, moved, renamed, found, previewed, shared and deleted',
   await context.close()
 })
 
-test('the operator creates a backup', { timeout: 3 * deadline }, async () => {
+test('the operator creates a backup, and finds its renamed and deleted files', { timeout: 3 * deadline }, async () => {
   const { page, context, faults, press } = await visit('files')
   const folder = join(node.folder, 'papers')
   mkdirSync(folder)
-  writeFileSync(join(folder, 'draft.txt'), 'First.')
+  for (const name of ['draft.txt', 'draft-2.txt', 'draft-3.txt']) writeFileSync(join(folder, name), name)
   await press('New backup')
   await page.getByLabel('Folder on the node').fill(folder)
   await page.screenshot({ path: shotPath('backup') })
@@ -100,7 +100,17 @@ test('the operator creates a backup', { timeout: 3 * deadline }, async () => {
   await page.waitForSelector('dialog:has-text("every day at 02:00")')
   await press('Done')
   await page.goto(`${node.url}/#/jobs`)
-  await page.waitForSelector('tr:has-text("Daily at 02:00"):has-text("Stored 1 files")')
+  await page.waitForSelector('tr:has-text("Daily at 02:00"):has-text("Stored 3 files")')
+  await page.screenshot({ path: shotPath('backup-job') })
+  renameSync(join(folder, 'draft.txt'), join(folder, 'thesis.txt'))
+  rmSync(join(folder, 'draft-2.txt'))
+  node.cli('sync', folder, 'papers', '--delete')
+  await page.goto(`${node.url}/#/files?q=draft`)
+  await page.waitForSelector('tr:has-text("draft.txt"):has-text("Renamed to thesis.txt")')
+  await page.screenshot({ path: shotPath('find') })
+  await press('draft-2.txt')
+  await press('Restore')
+  await page.waitForSelector('tr:has-text("draft-2.txt"):has-text("Present")')
   assert.deepEqual(faults, [])
   await context.close()
 })

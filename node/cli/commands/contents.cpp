@@ -219,7 +219,12 @@ result<int> list_own_contents(context& c, bool standalone) {
                         {"standalone", standalone || g.has("standalone") ? "1" : ""}}});
   WEIR_TRY(auto me, c.json() ? std::string{} : owner_of_caller(c.node()));
   auto name = [&](const json::value& item) {
-    return fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
+    auto text = fill(item["owner"].text == me ? "{name}" : "{name} (of {owner})", item);
+    for (const auto& at : item["paths"].items)
+      if (g.has("search") && at["path"].text != item["name"].text
+          && ascii_lower(at["path"].text).find(ascii_lower(g.get("search"))) != std::string::npos)
+        return text.append(fill(" (at {name}/{path})", at));
+    return text;
   };
   return list_all(c, sources,
                   {{"CID", "{cid}"},

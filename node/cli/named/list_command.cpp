@@ -178,7 +178,7 @@ std::vector<command> list_commands() {
            {{"state", "STATE",
              "filter by state: stored, in_bucket, packed, proposed, published, active, degraded, failed or removed"},
             {"bucket", "BUCKET", "filter by bucket"},
-            {"search", "TEXT", "filter by a part of the name or a CID prefix"},
+            {"search", "TEXT", "filter by a part of the name or of a path in a collection, or a CID prefix"},
             {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}},
             {"standalone", "", "leave out the contents that are part of a collection or a data set"},
             {"all", "", "list every content on a terminal too, where a collection or data set is otherwise one row"},

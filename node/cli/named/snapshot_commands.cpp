@@ -47,10 +47,13 @@ result<int> list_runs(context& c) {
     return 0;
   }
   const auto time = [](const json::value& run) { return run["time"].is_null() ? "-" : run["time"].text; };
+  const auto state = [](const json::value& run) {
+    return run["state"].text + (run["thinned"].boolean() && run["state"].text != "thinned" ? ", thinned" : "");
+  };
   print_table(c,
               {{"TIME", time},
                {"STARTED", "{started:minute}"},
-               {"STATE", "{state}"},
+               {"STATE", state},
                {"SENT", "{files}"},
                {"SIZE", "{bytes:size}"},
                {"UNCHANGED", "{unchanged}"},
@@ -58,6 +61,8 @@ result<int> list_runs(context& c) {
                {"FAILED", "{failed}"},
                {"SOURCE", source_text}},
               runs);
+  if (std::ranges::any_of(runs, [](const json::value& run) { return run["thinned"].boolean(); }))
+    c.note("A thinned run cannot be restored whole: the retention rules have removed some of its files.");
   WEIR_TRY(const auto settings, c.node().get(name.route() + "/settings"));
   if (runs.size() > 1 && settings["versioning"].text != "on")
     c.note("The collection keeps no versions, so files that were replaced or deleted cannot be restored. Pass "

@@ -12,6 +12,7 @@
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/kubo/import_kubo.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/find_command.hpp"
 #include "node/cli/named/node_status.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/recovery/recover.hpp"
@@ -31,6 +32,7 @@ constexpr std::array command_groups{
     add_commands,
     backup_commands,
     list_commands,
+    find_commands,
     status_commands,
     verify_commands,
     snapshot_commands,

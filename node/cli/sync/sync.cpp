@@ -1,4 +1,5 @@
 // sync: makes a collection match a folder.
+#include "actors/folder_sync/target_name.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/add_tree.hpp"
@@ -60,6 +61,12 @@ result<sync_target> prepare_target(context& c) {
   if (!target.folder.empty() && !is_safe_path(target.folder.substr(0, target.folder.size() - 1)))
     c.note("warning: '" + target.folder + "' is not a plain relative path, so `weir get " + name + "` leaves it out.");
   target.keeps_versions = given.has("versions");
+  const auto has_collection = [&c](const std::string& other) -> result<bool> {
+    const auto settings = read_settings(c, other);
+    return settings || !is_outage(settings.error()) ? result<bool>{settings.ok()} : settings.error();
+  };
+  if (is_missing())
+    WEIR_CHECK(weir::folder_sync::check_new_target(name, has_collection));
   if (is_missing() && name.find('/') != std::string::npos)
     c.note("note: the name of the new collection is '" + name + "'. For a folder of a collection, pass --to PATH.");
   const auto choice = encryption.empty() && found ? (*found)["encryption"].text : encryption;

@@ -35,6 +35,20 @@ std::array<timespec, 2> times_for(const unixfs::timestamp& mtime) {
   return {{{0, UTIME_OMIT}, {mtime.seconds, static_cast<long>(mtime.nanoseconds)}}};
 }
 
+bool has_attributes(const std::string& path, const struct stat& local, const tree_entry& file, bool with_owner) {
+  const auto& mode = file.attributes.mode;
+  const auto& mtime = file.attributes.mtime;
+  const auto extra = extra_of(file);
+  if ((mode && *mode != (local.st_mode & ALLPERMS))
+      || (mtime && (mtime->seconds != local.st_mtim.tv_sec || mtime->nanoseconds != local.st_mtim.tv_nsec))
+      || (with_owner && extra.uid && (extra.uid != local.st_uid || extra.gid != local.st_gid)))
+    return false;
+  if (extra.xattrs.empty())
+    return true;
+  const auto present = extra_attributes::parse(read_extra_attributes(path, local).text).value_or({});
+  return std::ranges::includes(present.xattrs, extra.xattrs);
+}
+
 } // namespace
 
 /// An open file or folder, or else a symbolic link.
@@ -133,6 +147,19 @@ void attribute_restorer::apply(int descriptor, const tree_entry& entry) {
   }
   if (const auto& mtime = entry.attributes.mtime; mtime && ::futimens(descriptor, times_for(*mtime).data()) != 0)
     note_dropped("times", entry);
+}
+
+void attribute_restorer::repair(const std::filesystem::path& path, const tree_entry& file) {
+  struct stat local {};
+  if (::lstat(path.c_str(), &local) != 0 || !S_ISREG(local.st_mode) || has_attributes(path, local, file, restores_all_))
+    return;
+  if (file.attributes.mode && (local.st_mode & S_IRUSR) == 0)
+    ::fchmodat(AT_FDCWD, path.c_str(), S_IRUSR, AT_SYMLINK_NOFOLLOW);
+  const auto opened = open_descriptor(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  if (!opened)
+    return note_dropped("attributes of files that cannot be opened", file);
+  protect(opened->get(), file);
+  apply(opened->get(), file);
 }
 
 void attribute_restorer::apply_to_link(const std::filesystem::path& path, const tree_entry& link) {

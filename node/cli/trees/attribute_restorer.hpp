@@ -21,6 +21,8 @@ public:
   static void protect(int descriptor, const tree_entry& entry);
   /// Call it after the last write, which would clear set-id bits and capabilities.
   void apply(int descriptor, const tree_entry& entry);
+  /// Applies them to a file that has the right bytes already, unless it has them: that would set its change time.
+  void repair(const std::filesystem::path& path, const tree_entry& file);
   /// Does not follow the link.
   void apply_to_link(const std::filesystem::path& path, const tree_entry& link);
 

@@ -105,7 +105,10 @@ byte_sink tree_download::with_progress(const byte_sink& sink) {
 
 status tree_download::save(client& node, const tree_entry& file, const fs::path& out, bool is_named, byte_range range) {
   WEIR_TRY(const bool present, continues_ ? is_present(node, file, out, is_named) : false);
+  const bool is_whole = range.offset == 0 && range.max_length >= file.size.value_or(0);
   if (present) {
+    if (std::error_code missing; is_whole)
+      writer_.attributes().repair(is_named ? fs::canonical(out, missing) : out, file);
     if (is_named || file.path.empty()) // the folders of a tree are noted when they are made
       writer_.keep_file(out);
     note_written(file, out);
@@ -117,7 +120,6 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
     const auto replay = [&](const byte_sink& verify) { return kept ? kept(with_progress(verify)) : status{}; };
     return reader_.read(node, file, with_progress(write), range, replay);
   };
-  const bool is_whole = range.offset == 0 && range.max_length >= file.size.value_or(0);
   const bool may_resume =
       is_whole && file.is_unixfs && file.size >= partial_download::min_file_size && writer_.has_continue_option();
   const auto version = may_resume ? tree_.version_of(file) : std::string{};
@@ -146,6 +148,7 @@ bool tree_download::save_prefetched(client& node, const tree_entry& file, const 
 status tree_download::write_link(const tree_entry& link, const fs::path& out) {
   WEIR_TRY(const auto target, reader_.link_target(c_.node(), link));
   if (std::error_code missing; continues_ && fs::read_symlink(out, missing).native() == target && !missing) {
+    writer_.attributes().apply_to_link(out, link);
     ++skipped_;
     return {};
   }

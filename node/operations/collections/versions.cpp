@@ -1,4 +1,5 @@
 // The versions of a collection's entries: list, change, remove and prune.
+#include "actors/collections/path_search.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
 
@@ -43,6 +44,50 @@ task<page<collection_entry_view>> list(const context& c, const list_request& q) 
   return read_page(c, q, !q.search.empty(), read_versions);
 }
 
+struct find_request : collection_request, page_request {
+  std::string path, pattern;
+  void describe(schema::builder& f) {
+    collection_request::describe(f);
+    f("q", pattern, "A text that the path contains, or a pattern such as *.jpg or 2024/*. Case is ignored.").required();
+    f("path", path, "The folder to search. The default is the whole collection.");
+    page_request::describe(f, false);
+  }
+};
+
+struct found_path : collection_entry_view {
+  std::string collection_name{}, state{}, renamed_to{};
+  unix_ms removed{};
+  void describe(schema::builder& f) {
+    collection_entry_view::describe(f);
+    f.named("FoundPath");
+    f("collectionName", collection_name);
+    f("state", state, "Unless it is present, the other fields describe the path's last file.")
+        .one_of("present renamed deleted");
+    f("renamedTo", renamed_to, "The present path of a renamed file.").omit_empty();
+    f("removed", removed, "When the path was renamed or deleted; 0 if that is not recorded.");
+  }
+};
+
+result<page<found_path>> read_matches(const context& c, const find_request& q) {
+  const auto r = c.newest();
+  WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
+  const collections::list_query query{collections::as_folder(q.path), {}, q.after, q.limit, q.pattern};
+  WEIR_TRY(const auto matches, collections::find_paths(*r, parent.id, query));
+  assessor judge{*r, evidence_for(c)};
+  page<found_path> out{{}, matches.next, r->at()};
+  for (const auto& match : matches.found) {
+    WEIR_TRY(auto file, assessed_version(*r, judge, match.file));
+    file.path = match.path;
+    const char* state = match.is_present ? "present" : match.renamed_to.empty() ? "deleted" : "renamed";
+    out.items.push_back({std::move(file), parent.name, state, match.renamed_to, match.removed});
+  }
+  return out;
+}
+
+task<page<found_path>> find(const context& c, const find_request& q) {
+  return read_page(c, q, true, read_matches);
+}
+
 struct summary_request : collection_request {
   std::string path;
   std::optional<unix_ms> as_of;
@@ -66,6 +111,9 @@ operations table() {
   return {
       define<list>("entries.versions", "GET /collections/{id}/versions", allow::reader,
                    "List the versions and delete markers of a folder or a file, newest first."),
+      define<find>("entries.find", "GET /collections/{id}/find", allow::reader,
+                   "Search the present, renamed and deleted paths of a collection.",
+                   {.description = "A page can be short or empty and still have a next one."}),
       define<summary>("entries.summary", "GET /collections/{id}/summary", allow::reader,
                       "Show the totals and the verdict of a folder of a collection."),
       define<collections::change_version_request>("entries.change", "PATCH /collections/{id}/entry", allow::writer,

@@ -74,7 +74,10 @@ private:
   }
 
   status take(content& c) {
-    if (!is_in_wanted_state(q_, c) || !who_.sees(c.owner) || !matches(c))
+    if (!is_in_wanted_state(q_, c) || !who_.sees(c.owner))
+      return {};
+    WEIR_TRY(const bool is_match, matches(c));
+    if (!is_match)
       return {};
     WEIR_TRY(const bool shown, q_.standalone ? is_standalone(records_, c.id) : true);
     if (!shown)
@@ -90,11 +93,15 @@ private:
     return {};
   }
 
-  bool matches(const content& c) const {
+  result<bool> matches(const content& c) const {
     if (search_.empty() || ascii_lower(c.name).find(search_) != std::string::npos)
       return true;
     const auto text = c.cid.text();
-    return text.starts_with(search_) || text.starts_with(q_.search); // version 0 is case-sensitive
+    if (text.starts_with(search_) || text.starts_with(q_.search)) // version 0 is case-sensitive
+      return true;
+    WEIR_TRY(const auto entries, records_.keys<records::content_entries>(c.id)); // a rename leaves the content's name
+    return std::ranges::any_of(
+        entries, [this](const auto& key) { return ascii_lower(std::get<2>(key)).find(search_) != std::string::npos; });
   }
 
   status take(const content_id& id) {
@@ -236,7 +243,7 @@ void content_list_request::describe(schema::builder& f) {
   f("bucket", bucket, "Only contents of the bucket with this id.");
   f("cid", cid, "Only contents with this root CID.");
   f("id", ids, "Only the contents with these ids.").at_most(max_named_contents);
-  f("q", search, "Only contents whose name contains this text or whose CID starts with it.");
+  f("q", search, "Only contents whose name or path in a collection contains this text, or whose CID starts with it.");
   f("removed", removed, "Include removed contents.");
   f("standalone", standalone, "Leave out the contents that are part of a collection or a data set.");
   f("sort", sort, "Newest first, largest first, or by name. The default is by id.").one_of("created size name");

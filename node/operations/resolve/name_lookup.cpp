@@ -76,12 +76,30 @@ private:
     std::vector<name_reading> all{{parts_.head, parts_.path}};
     if (!parts_.dated_name.empty())
       all.push_back({parts_.dated_name, parts_.path, parts_.time});
+    add_longer_names(all);
     if (parts_.whole != parts_.head)
       all.insert(q_.whole_name && !parts_.is_collection ? all.begin() : all.end(), name_reading{parts_.whole, {}});
     if (parts_.is_collection) // a name may itself begin with s3://
       all.insert(all.begin(), name_reading{q_.name, {}});
     std::erase_if(all, [](const name_reading& reading) { return reading.name.empty(); });
     return all;
+  }
+
+  /// A collection with a slash in its name is what `weir sync` writes to, so it comes before any shorter name.
+  void add_longer_names(std::vector<name_reading>& all) const {
+    const auto& text = parts_.whole;
+    const auto add_if_collection = [&](name_reading reading) {
+      if (c_.who.sees(owner_) && collections::find_by_name(state_, owner_, reading.name).value_or({}))
+        all.insert(all.begin(), std::move(reading));
+    };
+    for (auto end = parts_.head.size(); end < std::min(text.size(), collections::max_name);) {
+      const auto start = end + 1;
+      end = std::min(text.find('/', start), text.size());
+      const auto last = split_name("_" + text.substr(start)); // the mark keeps it from being read as a prefix
+      if (!last.dated_name.empty())
+        add_if_collection({text.substr(0, start) + last.dated_name.substr(1), last.path, last.time});
+      add_if_collection({text.substr(0, end), last.path});
+    }
   }
 
   /// Removes what s3:// cannot name. Returns whether a candidate is left.
@@ -180,7 +198,8 @@ private:
     WEIR_TRY(auto resolved, single(chosen, reading, true, others));
     others.resize(std::min(others.size(), max_shown_candidates));
     resolved.others = std::move(others);
-    resolved.time = time;
+    if (kind != "collection" || !is_latest_time(reading.time.value_or(""))) // that is its present state
+      resolved.time = time;
     if (time && kind == "dataset")
       WEIR_CHECK(select_index(resolved));
     return resolved;

@@ -1,6 +1,7 @@
 #include "node/operations/resolve/name_syntax.hpp"
 
 #include "messages/types/cid_text.hpp"
+#include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
 
 namespace weir::api {
@@ -30,8 +31,12 @@ result<unix_ms> parse_name_time(std::string_view text, unix_ms now) {
   if (!time)
     return fail(errc::invalid_argument, time.error().message, time.error().value);
   const auto midnight = parse_time(std::string{text} + "T00:00Z", now.value);
-  const bool is_date = midnight && *midnight == *time;
+  const bool is_date = (midnight && *midnight == *time) || ascii_lower(trim_spaces(text)) == "yesterday";
   return unix_ms{is_date ? *time + day_ms - 1 : *time};
+}
+
+bool is_latest_time(std::string_view text) {
+  return ascii_lower(trim_spaces(text)) == "latest";
 }
 
 } // namespace weir::api

@@ -19,8 +19,10 @@ struct name_parts {
 
 name_parts split_name(std::string_view text);
 
-/// Reads the TIME of a name as `parse_time` does, except that a date alone is the end of that day in UTC.
-/// errc::invalid_argument.
+/// Reads the TIME of a name as `parse_time` does, except that a date alone, or "yesterday", is the end of that day in
+/// UTC. errc::invalid_argument.
 result<unix_ms> parse_name_time(std::string_view text, unix_ms now);
+
+bool is_latest_time(std::string_view text);
 
 } // namespace weir::api

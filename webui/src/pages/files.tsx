@@ -65,7 +65,7 @@ function NothingHere({ searched }: { searched: boolean }) {
   if (searched)
     return (
       <Empty title="No matching names." command="weir ls">
-        Search matches these names, CID prefixes and the paths in collections. To search inside a folder, open it first.
+        Search matches these names, CID prefixes and the present and former paths in collections. To search inside a folder, open it first.
       </Empty>
     )
   if (tenant.value) return <FirstStaged />

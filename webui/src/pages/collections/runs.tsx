@@ -14,7 +14,7 @@ const maxShown = 200
 function outcomeOf(run: SyncRun): string {
   if (run.state === 'unfinished') return 'It is still running, or was interrupted.'
   if (run.state === 'failed') return `It failed: ${shown(run.problem)}`
-  return `It stored ${plural(run.files, 'file')} (${bytes(run.bytes)}) and deleted ${count(run.deleted)}.${run.failed ? ` ${plural(run.failed, 'path')} failed.` : ''}`
+  return `It stored ${plural(run.files, 'file')} (${bytes(run.bytes)}) and deleted ${count(run.deleted)}.${run.failed ? ` ${plural(run.failed, 'path')} failed.` : ''}${run.thinned ? ' Thinned: retention has since removed some of its files.' : ''}`
 }
 
 function Outcome({ run }: { run: SyncRun }) {

@@ -1,19 +1,22 @@
-// Searches the paths of all collections. The node examines a limited number for each request.
+// Searches the present, renamed and deleted paths of all collections. The node examines a limited number for each request.
 import { useEffect, useState } from 'preact/hooks'
-import type { Collection, CollectionEntry } from '../../api/generated'
+import type { Collection, FoundPath } from '../../api/generated'
 import { asError, getNow } from '../../api/http'
 import { onTransaction } from '../../live/feed'
 import type { Loaded } from '../../live/record'
 import type { Items } from '../../live/resource'
 import { throttle } from '../../live/throttle'
-import { ask } from '../../parts/dialog'
+import { ask, Dialog } from '../../parts/dialog'
 import { Listing, type ListingColumn } from '../../parts/listing'
-import { Bytes } from '../../parts/text'
+import { Bytes, When } from '../../parts/text'
 import { VerdictWord } from '../../parts/verdict'
 import { shown } from '../../words/shown'
 import { Preview } from '../preview'
-import { entryItem, type Located } from './entries'
+import { entryItem } from './entries'
 import { folderLink } from './manage'
+import { Versions } from './versions'
+
+interface Located extends FoundPath { parent: Collection }
 
 const maxResults = 200
 
@@ -21,21 +24,34 @@ async function search(collections: Collection[], q: string, signal: AbortSignal)
   const found: Located[] = []
   for (const parent of collections)
     for (let after: string | null | undefined = ''; after != null && found.length < maxResults; ) {
-      const page: Items<CollectionEntry> = await getNow(`/collections/${parent.id}/entries`, { q, after, recursive: true, limit: maxResults }, signal)
-      found.push(...page.items.filter((e) => !e.path.endsWith('/')).map((e) => ({ ...e, parent })))
+      const page: Items<FoundPath> = await getNow(`/collections/${parent.id}/find`, { q, after, limit: maxResults }, signal)
+      found.push(...page.items.map((e) => ({ ...e, parent })))
       after = page.next
     }
   return found.slice(0, maxResults)
 }
 
-const folderOf = (e: Located) => e.path.replace(/[^/]*$/, '')
+const folderOf = (path: string) => path.replace(/[^/]*$/, '')
+
+/** A deleted file opens its versions, from which it can be downloaded or restored. */
+function open(e: Located): void {
+  const path = e.renamedTo ?? e.path
+  if (e.state === 'deleted') ask(<Dialog title={shown(path)} wide><Versions parent={e.parent} path={path} /></Dialog>)
+  else ask(<Preview files={[entryItem({ ...e, path }, folderOf(path))]} />)
+}
+
+function Status({ e }: { e: Located }) {
+  if (e.state === 'present') return <span class="quiet">Present</span>
+  return e.renamedTo ? <>Renamed to <bdi>{shown(e.renamedTo)}</bdi></> : <>Deleted <When ms={e.removed} /></>
+}
 
 const columns: ListingColumn<Located>[] = [
-  ['Name', (e) => {
-    const item = entryItem(e, folderOf(e))
-    return <button type="button" class="as-link" onClick={() => ask(<Preview files={[item]} />)}><bdi>{shown(item.name)}</bdi></button>
-  }, 'name'],
-  ['Folder', (e) => <a href={folderLink(e.parent.id, folderOf(e))}><bdi>{shown(`${e.parent.name}/${folderOf(e)}`)}</bdi></a>, 'value'],
+  ['Name', (e) => <button type="button" class="as-link" onClick={() => open(e)}><bdi>{shown(e.path.slice(folderOf(e.path).length))}</bdi></button>, 'name'],
+  ['Folder', (e) => {
+    const asOf = e.state !== 'present' && e.removed ? e.modified : 0
+    return <a href={folderLink(e.parent.id, folderOf(e.path), asOf)}><bdi>{shown(`${e.parent.name}/${folderOf(e.path)}`)}</bdi></a>
+  }, 'value wide'],
+  ['Status', (e) => <Status e={e} />, 'value'],
   ['Safety', (e) => <VerdictWord of={e} />, 'narrow'],
   ['Size', (e) => <Bytes n={e.size} />, 'right narrow wide'],
 ]
@@ -56,7 +72,7 @@ export function MatchesInCollections({ collections, q }: { collections: Collecti
   return (
     <section class="below" aria-label="Matches in collections">
       <h2>Matches in collections</h2>
-      <Listing label="Matching files" loaded={loaded} columns={columns} keyOf={(e) => `${e.parent.id}/${e.path}`} empty={<p class="quiet">No path contains this text.</p>} />
+      <Listing label="Matching files" loaded={loaded} columns={columns} keyOf={(e) => `${e.parent.id}/${e.path}/${e.renamedTo}`} empty={<p class="quiet">No present or former path matches.</p>} />
       {loaded.value?.items.length === maxResults && <p class="quiet pager">Only the first {maxResults} matches are shown.</p>}
     </section>
   )
