@@ -196,6 +196,9 @@ interface ClusterApi @0xd7523751a13e703d {
   digest @17 (request :ClusterDigestRequest) -> ClusterDigestResult;
   # Hash this member's shared records, to compare them with another member's.
   # `cluster.digest`. For the operator.
+  resumePreview @18 () -> DueRemovals;
+  # Show what the rules of the collections remove once the node is resumed.
+  # `cluster.resumePreview`. For the operator.
 }
 
 interface CollectionsApi @0xf3757a9723f89f9c {
@@ -247,6 +250,9 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   endRun @15 (request :CollectionsEndRunRequest) -> SyncRun;
   # Record the outcome of a run. A run that has ended stays as it is.
   # `collections.endRun`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+  mountPoints @16 (request :CollectionsMountPointsRequest) -> RecordedMountPoints;
+  # List the mount points that the runs of a source have recorded.
+  # `collections.mountPoints`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface ConditionsApi @0xdbe95220501e1705 {
@@ -448,6 +454,9 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   revert @17 (request :EntriesRevertRequest) -> EntriesRevertResult;
   # Restore a folder as of a time, or its deleted files. The restored files become new versions, 500 at a time. After an error, repeat the request.
   # `entries.revert`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
+  find @18 (request :EntriesFindRequest) -> EntriesFindResult;
+  # Search the present, renamed and deleted paths of a collection. A page can be short or empty and still have a next one.
+  # `entries.find`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface EventsApi @0x8562e0fb0b2cd8ba {
@@ -776,7 +785,7 @@ interface PeeringApi @0xa6e3f1d91cff59ed {
 
 interface PiecesApi @0xdb04b3cb4a796c93 {
   approve @0 (request :PiecesApproveRequest) -> PieceWithContents;
-  # Approve deals for a piece that is mostly padding.
+  # Approve deals for a piece that is mostly padding, or whose replacements have stopped.
   # `pieces.approve`. For the operator.
   list @1 (request :PiecesListRequest) -> PiecesListResult;
   # List pieces with their deals. A user sees the pieces that hold one of their contents.
@@ -886,6 +895,9 @@ interface QueueApi @0x9b6955828a6c22b4 {
   candidates @9 (request :QueueCandidatesRequest) -> QueueCandidatesResult;
   # List the local contents whose deals are all active.
   # `queue.candidates`. For a user and the operator.
+  backup @10 (request :QueueBackupRequest) -> Backup;
+  # Back up a folder daily, starting now. It saves a folder job that mirrors the folder into a collection with versions, and leaves out caches and other file systems. For a folder that has a backup, it changes the given settings.
+  # `queue.backup`. For the operator.
 }
 
 interface ReplicationsApi @0xcb26de27bdd24bc1 {
@@ -967,6 +979,9 @@ interface StoreApi @0xb4cdc35940782e0f {
   gc @4 () -> StoreGcResult;
   # Delete blocks that nothing refers to.
   # `store.gc`. For the operator.
+  release @5 (request :StoreReleaseRequest) -> ReleasedDeletions;
+  # Force the held deletions of a collection. Their copies at providers are given up. If the node is then lost before the earlier writes are safe, a recovery has neither the old files nor the new ones.
+  # `store.release`. For the operator.
 }
 
 interface SwarmApi @0xb5630377a9a57841 {
@@ -1114,6 +1129,12 @@ interface WarmApi @0xfbed2fb42eb92be2 {
   budget @3 (request :WarmBudgetRequest) -> WarmBudgetResult;
   # Limit the monthly rent and fees of the node, a user or an FFS instance.
   # `warm.budget`. For the operator.
+  send @4 (request :WarmSendRequest) -> Message;
+  # Send USDFC from the wallet of warm storage.
+  # `warm.send`. For the operator.
+  end @5 (request :WarmEndRequest) -> WarmAccount;
+  # End the rent of a node that has no data left, and withdraw the funds. It gives up the catalog, so the seed words no longer recover users, keys or settings. The node ends its data sets, and withdraws the funds as they become free. New data or a deposit reverts that.
+  # `warm.end`. For the operator.
 }
 
 struct Address @0x8d81480d4ea55832 {
@@ -1151,6 +1172,38 @@ struct Attention @0x8304cab33d25d73d {
   muted @13 :Bool; # It does not stop the heartbeat, and sends no alert.
   mutedUntil @14 :Int64; # 0 unless it is muted for a time.
   contentName @15 :Text; # The name of one affected content, if the node knows one.
+}
+
+struct Backup @0xff6147362a610cf6 {
+  name @0 :Text;
+  owner @1 :Text;
+  origin @2 :Text; # One of: built-in, config, api.
+  kind @3 :Text;
+  every @4 :UInt64;
+  on @5 :Text;
+  retries @6 :UInt64 = 3;
+  source @7 :Text;
+  target @8 :Text;
+  keep @9 :UInt64;
+  olderThan @10 :UInt64;
+  minSize @11 :UInt64;
+  repair @12 :Bool;
+  at @13 :Text; # The time of the daily run, in the node's time zone; empty if there is none.
+  exclude @14 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  links @15 :Bool; # For folder, store symbolic links.
+  folders @16 :Bool; # For folder, store empty folders and the attributes of folders.
+  delete @17 :Bool; # For folder, delete the entries that the folder no longer has.
+  allowEmpty @18 :Bool; # For folder, let `delete` mirror a folder that has no files left.
+  excludeCaches @19 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
+  oneFileSystem @20 :Bool; # For folder, leave out the other file systems that are mounted below it.
+  noWatch @21 :Bool; # For folder, start no run when its files change.
+  paused @22 :Bool;
+  running @23 :Bool;
+  due @24 :Int64; # When the next run starts; 0 if none is planned.
+  lastRun @25 :QueueRun;
+  runsOn @26 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
+  member @27 :Text; # The id of the member whose configuration or folder it is.
+  leftOut @28 :List(Text); # The file systems that are mounted below the folder now, and are not stored.
 }
 
 struct BlocksGetRequest @0xbef136e812d0d9a0 {
@@ -1741,6 +1794,7 @@ struct CollectionEntry @0xf7a740a421375b9a {
   asOf @23 :OptionalInt64; # With `verdict`: the time of the chain's newest head; 0 if unknown.
   keptUntil @24 :OptionalInt64; # With `verdict`: when providers would no longer have it; 0 if none has.
   replacedEpoch @25 :OptionalInt64; # The chain's epoch at `replaced`, if the node knew it.
+  needsSource @26 :Bool; # With `verdict`: the file can get its copies only if it is stored again.
 }
 
 struct CollectionEntryMetadata @0x8c5921844260066c {
@@ -1813,6 +1867,7 @@ struct CollectionsBeginRunRequest @0xf8543053fe13a29b {
   deletes @4 :Bool; # Whether it deletes the files that its source lacks.
   attributes @5 :Text; # The mode, owner and extended attributes of the source folder itself.
   key @6 :Text; # A random text. A repeated request with the same key returns the same run.
+  mountPoints @7 :List(Text); # The mount points below the source, as relative paths that end with a slash.
 }
 
 struct CollectionsChangeRequest @0x857003583fb6ddc2 {
@@ -1889,6 +1944,7 @@ struct CollectionsEndRunRequest @0xf0edda713646235a {
   failed @6 :UInt64; # The number of paths that could not be stored.
   failures @7 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @8 :Text; # Why the run stopped early, if it did.
+  mountPoints @9 :List(Text); # After a whole walk: all folders below the source that are or may be mount points.
 }
 
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
@@ -1916,6 +1972,13 @@ struct CollectionsListResult @0xc9da5b5badf19362 {
   items @0 :List(CollectionWithVerdict);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct CollectionsMountPointsRequest @0x9678f7d27cebfd49 {
+  id @0 :Text; # The id or the name of the collection.
+  host @1 :Text; # The name of the machine that has the source.
+  source @2 :Text; # The absolute path of the folder that is read.
+  folder @3 :Text; # The folder of the collection that is written. The default is its top.
 }
 
 struct CollectionsOffloadRequest @0xce6ac37acb6b7ace {
@@ -2180,7 +2243,7 @@ struct ContentsListRequest @0xc56ac2ee9bebad03 {
   bucket @4 :Text; # Only contents of the bucket with this id.
   cid @5 :Text; # Only contents with this root CID.
   id @6 :List(Text); # Only the contents with these ids.
-  q @7 :Text; # Only contents whose name contains this text or whose CID starts with it.
+  q @7 :Text; # Only contents whose name or path in a collection contains this text, or whose CID starts with it.
   removed @8 :Bool; # Include removed contents.
   standalone @9 :Bool; # Leave out the contents that are part of a collection or a data set.
   sort @10 :Text; # Newest first, largest first, or by name. The default is by id. One of: created, size, name.
@@ -2835,6 +2898,19 @@ struct DoctorResultChecks @0xaf20f20bf27d0bfa {
   fix @3 :Text;
 }
 
+struct DueRemoval @0x983bdb89655d41b6 {
+  collection @0 :Text;
+  name @1 :Text;
+  owner @2 :Text;
+  versions @3 :UInt64; # The number of old versions and delete markers that its rules remove.
+  size @4 :UInt64; # The sum of their sizes.
+  expired @5 :UInt64; # The number of current files that its lifecycle rules delete.
+}
+
+struct DueRemovals @0xdc67e33bce925dd0 {
+  items @0 :List(DueRemoval); # One for each collection from which something is removed.
+}
+
 struct EncryptionExportRequest @0xcaa01ca9607242e2 {
   yes @0 :Bool; # Confirms that the secret may be shown.
 }
@@ -2909,6 +2985,20 @@ struct EntriesDownloadRequest @0xffbd949845ca84fc {
   path @1 :Text; # Required. The path in the collection.
   version @2 :Text; # The id of a version. The default is the current one.
   asOf @3 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+}
+
+struct EntriesFindRequest @0xb2a2312b8dbe4798 {
+  id @0 :Text; # The id or the name of the collection.
+  q @1 :Text; # Required. A text that the path contains, or a pattern such as *.jpg or 2024/*. Case is ignored.
+  path @2 :Text; # The folder to search. The default is the whole collection.
+  limit @3 :UInt64 = 100; # Maximum number of items. The default is 100.
+  after @4 :Text; # The value of `next` from the previous page.
+}
+
+struct EntriesFindResult @0xb1aac8b4e5a9aed0 {
+  items @0 :List(FoundPath);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
 }
 
 struct EntriesGetRequest @0xe39f9b2640b09697 {
@@ -3192,6 +3282,7 @@ struct Explanation @0xc2b90622755379cf {
   rejections @8 :List(Rejection); # Why providers were not selected.
   deals @9 :List(DealBrief);
   waitReason @10 :Text; # Why the content waits for more data before it is packed; empty if it does not.
+  transfers @11 :Transfers; # What the node has left to send to providers. Only for the operator.
 }
 
 struct ExplanationNext @0xe59ce6a460706aa4 {
@@ -3812,6 +3903,45 @@ struct FoundEntry @0x985b7a485c3c789d {
   encodedPath @7 :Text;
 }
 
+struct FoundPath @0xb0ccfebd67cfd94b {
+  path @0 :Text; # The whole path. That of a folder ends with `/`.
+  type @1 :Text; # One of: file, folder.
+  size @2 :UInt64;
+  cid @3 :Text;
+  content @4 :Text;
+  etag @5 :Text;
+  modified @6 :Int64;
+  ownsContent @7 :Bool; # Removing the entry removes the content, unless another entry has it.
+  metadata @8 :List(FoundPathMetadata);
+  verdict @9 :Text; # The verdict of the file's content.
+  asOf @10 :OptionalInt64; # With `verdict`: the time of the chain's newest head; 0 if unknown.
+  keptUntil @11 :OptionalInt64; # With `verdict`: when providers would no longer have it; 0 if none has.
+  offloaded @12 :Bool; # Only providers have the file.
+  files @13 :UInt64; # The number of files below a folder, in a listing with `totals`.
+  mtime @14 :Text; # The file's own modification time, in seconds since 1970.
+  mode @15 :OptionalUInt64; # The file's permission bits.
+  symlink @16 :Bool; # The bytes are the target of a symbolic link.
+  version @17 :Text; # The id of this version. It is `null` for one that was written without versions.
+  latest @18 :Bool; # This is the newest version of its path.
+  deleteMarker @19 :Bool; # This version records a deletion, and has no content.
+  replaced @20 :Int64; # When a newer version took its place; 0 for the newest.
+  lockMode @21 :Text; # One of: none, governance, compliance.
+  lockedUntil @22 :Int64;
+  legalHold @23 :Bool;
+  tags @24 :List(Tag);
+  replacedEpoch @25 :OptionalInt64; # The chain's epoch at `replaced`, if the node knew it.
+  needsSource @26 :Bool; # With `verdict`: the file can get its copies only if it is stored again.
+  collectionName @27 :Text;
+  state @28 :Text; # Unless it is present, the other fields describe the path's last file. One of: present, renamed, deleted.
+  renamedTo @29 :Text; # The present path of a renamed file.
+  removed @30 :Int64; # When the path was renamed or deleted; 0 if that is not recorded.
+}
+
+struct FoundPathMetadata @0xace27b6a939dd80c {
+  name @0 :Text;
+  value @1 :Text;
+}
+
 struct Generation @0xe9112fad83a41c49 {
   index @0 :UInt64;
   state @1 :Text; # One of: waiting, generating, paused, failed, completed.
@@ -3841,7 +3971,7 @@ struct GenerationsRecord @0xe065ddc145472031 {
 }
 
 struct HeldRelease @0xa842dc3223845bc8 {
-  kind @0 :Text; # piece, content, warm-copy, version, index or catalog-part.
+  kind @0 :Text; # piece, old-piece, content, warm-copy, version, deletion, index or catalog-part.
   subject @1 :Text; # The CID, id or path of what is kept.
   reason @2 :Text; # What the release waits for.
 }
@@ -5018,6 +5148,13 @@ struct PublicRootsRecord @0xb8ed0c6fb25f6634 {
   created @4 :Int64;
 }
 
+struct QueueBackupRequest @0xc5a6809ba162ebfb {
+  source @0 :Text; # Required. The folder of the node's machine: an absolute path, or one that starts with ~.
+  name @1 :Text; # The collection. The default is the folder's name, or `home` for a home folder.
+  at @2 :Text; # The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.
+  exclude @3 :List(Text); # The patterns of paths to leave out, as for `weir sync`.
+}
+
 struct QueueCancelRequest @0xda61b978ed85ee99 {
   name @0 :Text; # The name of the job.
   owner @1 :Text; # The job belongs to this owner. Operator only.
@@ -5064,6 +5201,10 @@ struct QueueJob @0x9376714cdd1a311b {
   folders @21 :Bool; # For folder, store empty folders and the attributes of folders.
   delete @22 :Bool; # For folder, delete the entries that the folder no longer has.
   allowEmpty @23 :Bool; # For folder, let `delete` mirror a folder that has no files left.
+  at @24 :Text; # The time of the daily run, in the node's time zone; empty if there is none.
+  excludeCaches @25 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
+  oneFileSystem @26 :Bool; # For folder, leave out the other file systems that are mounted below it.
+  noWatch @27 :Bool; # For folder, start no run when its files change.
 }
 
 struct QueueJobsRecord @0xa8cda6380f953d8f {
@@ -5164,6 +5305,10 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   folders @15 :Bool; # For folder, store empty folders and the attributes of folders.
   delete @16 :Bool; # For folder, delete the entries that the folder no longer has.
   allowEmpty @17 :Bool; # For folder, let `delete` mirror a folder that has no files left.
+  at @18 :Text; # Run daily at this time, as HH:MM in the node's time zone.
+  excludeCaches @19 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
+  oneFileSystem @20 :Bool; # For folder, leave out the other file systems that are mounted below it.
+  noWatch @21 :Bool; # For folder, start no run when its files change.
 }
 
 struct Quota @0xc6843c4d00aae592 {
@@ -5230,6 +5375,11 @@ struct Record @0xd7283f5e91c6b40a {
   }
 }
 
+struct RecordedMountPoints @0xf2ee7d580c61effa {
+  known @0 :Bool; # A run of this source has recorded them. Otherwise any folder may be a mount point.
+  mountPoints @1 :List(Text); # The folders below the source that are or may be mount points.
+}
+
 struct RecoveryCheck @0x8256f5f5e86e8dde {
   name @0 :Text; # One of: catalog, seed-words, payer, payments, history.
   status @1 :Text; # One of: ok, warning, skipped.
@@ -5260,6 +5410,10 @@ struct Rejection @0xaf048fdd1ea066d1 {
   reason @2 :Text;
   value @3 :Text;
   limit @4 :Text;
+}
+
+struct ReleasedDeletions @0xc3419b0fd3b4e436 {
+  deletions @0 :UInt64; # The number of deletions that were held.
 }
 
 struct RentBudget @0xc6d668d319a6991b {
@@ -5755,6 +5909,7 @@ struct Status @0xe3ea857dcc7b34b7 {
   bill @6 :MonthlyBill; # Of the whole node. Only for the operator, and null if the records cannot be read.
   encrypted @7 :Bool; # Whether new data without a choice of its own is encrypted.
   nextStep @8 :NextStep; # What a node that is not set up, unfunded or empty needs next.
+  transfers @9 :Transfers; # What the node has left to send to providers. Only for the operator.
 }
 
 struct StoreCheck @0x8f2e22f3bac3463a {
@@ -5803,6 +5958,10 @@ struct StoreGcResult @0xe80dad8dd7c3ea13 {
 
 struct StoreHeldResult @0xa3ab1bf47e606b6b {
   items @0 :List(HeldRelease); # At most 10,000, ordered by kind and subject.
+}
+
+struct StoreReleaseRequest @0xcdd0ba7d5a12d824 {
+  collection @0 :Text; # The id or the name of the collection.
 }
 
 struct StoreStat @0xc8f3b5051e7ce516 {
@@ -5926,7 +6085,7 @@ struct SwarmPeersResult @0xcb728f7b9be2c5c9 {
 
 struct SyncRun @0x8e8532ca5758f97c {
   number @0 :UInt64;
-  state @1 :Text; # complete, partial (some paths failed), failed (it stopped early) or unfinished.
+  state @1 :Text; # complete, thinned, partial (some paths failed), failed (it stopped early) or unfinished.
   host @2 :Text; # The name of the machine that has the source.
   source @3 :Text; # The absolute path of the folder that is read.
   folder @4 :Text; # The folder of the collection that is written. The default is its top.
@@ -5941,6 +6100,7 @@ struct SyncRun @0x8e8532ca5758f97c {
   failed @13 :UInt64; # The number of paths that could not be stored.
   failures @14 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @15 :Text; # Why the run stopped early, if it did.
+  thinned @16 :Bool; # The collection's rules have removed files that the run left, so it cannot be restored whole.
 }
 
 struct Tag @0xebbfa4fc05023ef1 {
@@ -6040,6 +6200,15 @@ struct Transaction @0xdd622934659c4a69 {
   changes @4 :List(Change); # In a stream with `records`.
 }
 
+struct Transfers @0xb667d7bdb70ca391 {
+  bytesLeft @0 :UInt64; # Of the pieces that are built. A warm piece counts once, because providers pull it.
+  rate @1 :UInt64; # The bytes per second that are being sent.
+  secondsLeft @2 :OptionalUInt64; # At that rate, or else at the link's. Null if neither is known.
+  running @3 :UInt64; # The transfers that have their turn.
+  waiting @4 :UInt64;
+  text @5 :Text; # The same in words; empty if nothing is left.
+}
+
 struct TreePath @0x8b32a84008756642 {
   index @0 :UInt64;
   path @1 :List(Text);
@@ -6097,6 +6266,7 @@ struct UploadsOpenRequest @0xdf3852b78aba31de {
   encryption @8 :Text; # Whether providers get the data encrypted. The default is the bucket's or node's setting. One of: inherit, on, off.
   ipfsIndexing @9 :Bool; # Warm providers announce its blocks to IPFS. It applies to the copies that are made while the content is public.
   storage @10 :Text; # The kind of the copies. The default is the bucket's or node's setting. One of: inherit, market, warm.
+  size @11 :UInt64; # The size of all files, if it is known. The request fails if the disk has no room for them.
 }
 
 struct UploadsOpenResult @0xc1d9bc08311d9938 {
@@ -6413,6 +6583,8 @@ struct WarmAccount @0x967179fe1377a114 {
   reserves @23 :Text; # The locked funds from which the data sets pay fees.
   nextRefill @24 :Text; # The available funds that the next refill of reserves takes.
   messageGas @25 :Text; # The most attoFIL that the account's last message could cost.
+  onlyCatalog @26 :Bool; # No data is left, and the rent goes on for the catalog.
+  ended @27 :Bool; # The rent was ended, and the funds are withdrawn as they become free.
 }
 
 struct WarmBudgetRequest @0xb92272a525e8e06e {
@@ -6441,6 +6613,10 @@ struct WarmDepositRequest @0xebc382c65b33b230 {
   amount @0 :Text; # Required. In attoUSDFC, or with the unit as in 10USDFC. A withdrawal also takes `all`.
 }
 
+struct WarmEndRequest @0xdfb6ee255877c237 {
+  dryRun @0 :Bool; # Only check that the rent can end.
+}
+
 struct WarmEstimate @0xd7194e269d014464 {
   rent @0 :Text; # In attoUSDFC per month, with the monthly fees of new data sets.
   available @1 :Text; # The node's deposited funds that are not locked. Only the operator sees them.
@@ -6451,6 +6627,11 @@ struct WarmEstimate @0xd7194e269d014464 {
 
 struct WarmGetRequest @0x9558cb7c95fb80db {
   refresh @0 :Bool; # Ask the chain even if the node does not use warm storage, and fail if it does not answer.
+}
+
+struct WarmSendRequest @0xaf3eac24683d31c7 {
+  to @0 :Text; # Required. The recipient's 0x or f410 address.
+  amount @1 :Text; # Required. In attoUSDFC, with the unit as in 10USDFC, or `all`.
 }
 
 struct WarmSet @0xe3a4a39b1428fb78 {

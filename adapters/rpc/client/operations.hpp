@@ -210,6 +210,10 @@ public:
   template <class Fill = no_parameters>
   auto entries_versions(Fill fill = {}) { return call(api().getEntries().versionsRequest(), fill); }
 
+  /// Search the present, renamed and deleted paths of a collection.
+  template <class Fill = no_parameters>
+  auto entries_find(Fill fill = {}) { return call(api().getEntries().findRequest(), fill); }
+
   /// Show the totals and the verdict of a folder of a collection.
   template <class Fill = no_parameters>
   auto entries_summary(Fill fill = {}) { return call(api().getEntries().summaryRequest(), fill); }
@@ -253,6 +257,10 @@ public:
   /// Fail if a run would delete most of the files that another source has stored.
   template <class Fill = no_parameters>
   auto collections_check_deletion(Fill fill = {}) { return call(api().getCollections().checkDeletionRequest(), fill); }
+
+  /// List the mount points that the runs of a source have recorded.
+  template <class Fill = no_parameters>
+  auto collections_mount_points(Fill fill = {}) { return call(api().getCollections().mountPointsRequest(), fill); }
 
   /// Record the start of a run.
   template <class Fill = no_parameters>
@@ -358,7 +366,7 @@ public:
   template <class Fill = no_parameters>
   auto pieces_get(Fill fill = {}) { return call(api().getPieces().getRequest(), fill); }
 
-  /// Approve deals for a piece that is mostly padding.
+  /// Approve deals for a piece that is mostly padding, or whose replacements have stopped.
   template <class Fill = no_parameters>
   auto pieces_approve(Fill fill = {}) { return call(api().getPieces().approveRequest(), fill); }
 
@@ -430,6 +438,10 @@ public:
   template <class Fill = no_parameters>
   auto store_held(Fill fill = {}) { return call(api().getStore().heldRequest(), fill); }
 
+  /// Force the held deletions of a collection.
+  template <class Fill = no_parameters>
+  auto store_release(Fill fill = {}) { return call(api().getStore().releaseRequest(), fill); }
+
   /// List your jobs. The operator sees all.
   template <class Fill = no_parameters>
   auto queue_list(Fill fill = {}) { return call(api().getQueue().listRequest(), fill); }
@@ -469,6 +481,10 @@ public:
   /// List the local contents whose deals are all active.
   template <class Fill = no_parameters>
   auto queue_candidates(Fill fill = {}) { return call(api().getQueue().candidatesRequest(), fill); }
+
+  /// Back up a folder daily, starting now.
+  template <class Fill = no_parameters>
+  auto queue_backup(Fill fill = {}) { return call(api().getQueue().backupRequest(), fill); }
 
   /// Show one node of a DAG with its links.
   template <class Fill = no_parameters>
@@ -662,6 +678,10 @@ public:
   template <class Fill = no_parameters>
   auto cluster_transfer(Fill fill = {}) { return call(api().getCluster().transferRequest(), fill); }
 
+  /// Show what the rules of the collections remove once the node is resumed.
+  template <class Fill = no_parameters>
+  auto cluster_resume_preview(Fill fill = {}) { return call(api().getCluster().resumePreviewRequest(), fill); }
+
   /// Allow deals and payments again after a recovery or an import.
   template <class Fill = no_parameters>
   auto cluster_resume(Fill fill = {}) { return call(api().getCluster().resumeRequest(), fill); }
@@ -813,6 +833,14 @@ public:
   /// Withdraw USDFC that is not locked.
   template <class Fill = no_parameters>
   auto warm_withdraw(Fill fill = {}) { return call(api().getWarm().withdrawRequest(), fill); }
+
+  /// Send USDFC from the wallet of warm storage.
+  template <class Fill = no_parameters>
+  auto warm_send(Fill fill = {}) { return call(api().getWarm().sendRequest(), fill); }
+
+  /// End the rent of a node that has no data left, and withdraw the funds.
+  template <class Fill = no_parameters>
+  auto warm_end(Fill fill = {}) { return call(api().getWarm().endRequest(), fill); }
 
   /// Limit the monthly rent and fees of the node, a user or an FFS instance.
   template <class Fill = no_parameters>
