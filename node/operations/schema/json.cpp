@@ -7,6 +7,8 @@ namespace {
 using kind = type::kind;
 
 bool is_empty_value(const type& of, const void* value) {
+  if (of.is == kind::boolean)
+    return of.get(value) == 0;
   std::string buffer;
   return of.is == kind::text ? of.text(value, buffer).empty() : of.size(value) == 0;
 }
