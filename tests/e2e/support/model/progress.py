@@ -20,6 +20,7 @@ DETECTION_TIME = 12 * DAY  # each deal is checked weekly
 ALARM_TIME = 21 * DAY  # the detection, and the week for which a provider may fail
 FETCH_TIME = 6 * DAY
 PROGRESS_TIME = 60 * DAY  # the same, and the 30 days between two rounds of replacements
+ALL_CLEAR_TIME = 4 * DAY  # without a failing provider; the catalog may still need its copies
 ROUND_GAP = 6 * DAY
 MAX_ROUNDS = 2
 AMPLE_ROOM = 32 * MIB
@@ -190,7 +191,7 @@ class Progress:
         def is_clear() -> bool:
             return bool(self.causes()) or all(heartbeat.is_sent() for heartbeat in self.heartbeats)
 
-        return self.is_due("false alarm", None, PROGRESS_TIME, is_clear, "the heartbeat")
+        return self.is_due("false alarm", None, PROGRESS_TIME if self.truth.failing else ALL_CLEAR_TIME, is_clear, "the heartbeat")
 
     def check_acknowledgement(self) -> bool:
         """A file that has its copies is reported as safe. A data set's verdict also covers its other files."""

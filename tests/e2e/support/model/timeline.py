@@ -147,4 +147,4 @@ class Timeline:
                 self.advance(max(min(max(passed, within // 100), within - passed), 1))
                 self.rest()
             return found
-        return eventually(advancing, what)
+        return eventually(advancing, what, interval=0.1)
