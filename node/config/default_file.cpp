@@ -78,7 +78,11 @@ std::string default_token(std::string_view api) {
     return {};
   if (const auto listed = listed_api(options); listed.empty() || host_and_port(listed) != host_and_port(api))
     return {};
-  const auto text = read_small_file(std::filesystem::path{options.data} / admin_token_name).value_or("");
+  return read_admin_token(options.data);
+}
+
+std::string read_admin_token(const std::filesystem::path& data) {
+  const auto text = read_small_file(data / admin_token_name).value_or("");
   return std::string{trim_spaces(text)};
 }
 

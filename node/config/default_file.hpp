@@ -23,6 +23,8 @@ inline constexpr const char* system_config_file = "/etc/weir.toml";
 
 /// The file in the data folder that has the operator's token.
 inline constexpr const char* admin_token_name = "admin-token";
+/// Empty if that file cannot be read.
+std::string read_admin_token(const std::filesystem::path& data);
 
 /// The API address of the node that the default file configures, or the default address if there is no such file.
 result<std::string> default_api_address();

@@ -9,8 +9,10 @@ namespace weir {
 
 namespace {
 
-constexpr auto node_limit_names = std::to_array<std::string_view>(
-    {"budget", "max-price", "max-fee", "allow-padding", "providers", "exclude-providers", "ffs-first-funds"});
+/// `require-token` is one of them, because it keeps the machine's other users from the wallet.
+constexpr auto node_limit_names =
+    std::to_array<std::string_view>({"budget", "max-price", "max-fee", "allow-padding", "providers",
+                                     "exclude-providers", "ffs-first-funds", "require-token"});
 constexpr auto scheduler_limit_names = std::to_array<std::string_view>({"max-price", "selector", "miners"});
 
 /// The NAME of `schedulers.NAME.KEY`; empty for any other setting.

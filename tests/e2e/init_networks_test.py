@@ -9,7 +9,7 @@ import tomllib
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, WEIR, Api, Process, check, run_tests, write_tree
 from support.node.faults import answer, run_weir
-from support.node.set_up import at_terminal, home_in, init_words, seed_word, with_fake_systemd
+from support.node.set_up import FREE_PORTS, at_terminal, home_in, init_words, seed_word, with_fake_systemd
 from support.polling import eventually
 from support.servers.office import relay
 from support.warm.devnet import WarmDevnet
@@ -80,7 +80,7 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
 def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) -> None:
     with Cluster(folder, 0) as network:
         address = json.loads(as_owner(folder, *init_words(network), "--yes", "--budget", "5USDFC", "--auto-deposit", "--json"))["address"]
-        start_node(network, folder)
+        node = start_node(network, folder)
         net = WarmDevnet(network.control, "")
 
         def balances() -> tuple[int, int]:
@@ -113,6 +113,17 @@ def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) ->
         as_owner(folder, "sync", folder / "source", "home")
         as_owner(folder, "bucket", "flush")
         eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "status", "home", "--json"))["verdict"] == "safe", "the proofs")
+
+        as_owner(folder, "catalog", "write")
+        eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "api", "catalog.get", "--json"))["upToDate"], "the catalog")
+        words, second = as_owner(folder, "wallet", "seed", "show", "--yes"), folder / "second"
+        node.stop()
+        done = subprocess.run([WEIR, "recover", "--chain", network.devnet.addresses["rpc"], *FREE_PORTS], input=words, text=True,
+                              capture_output=True, env=home_in(second), timeout=DEADLINE, check=False)
+        check(done.returncode == 0, f"{done}")
+        api = Api(start_node(network, second).addresses["api"])
+        check(answer(api, "GET", "/api/v1/wallets")[0] == 401, "the recovered node needs no token")
+        check("home" in as_owner(second, "status"), "the owner's commands do not find the new token")
 
 
 if __name__ == "__main__":

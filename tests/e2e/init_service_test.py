@@ -21,7 +21,7 @@ def the_user_unit_runs_the_node_of_init(folder: pathlib.Path) -> None:
         status, screen = at_terminal([*init_words(network), "--budget", "none"], home, "maybe", "", seed_word, seed_word)
         check(status == 0 and "runs as a service" in screen, screen)
         calls = (folder / "calls").read_text()
-        check(f"enable --quiet {unit}\nsystemctl --user restart weir.service\n" in calls and "enable-linger" in calls, calls)
+        check(f"enable --quiet {unit}\nsystemctl --user restart weir.service\n" in calls and f"enable-linger {os.getuid()}" in calls, calls)
         program, *words = shlex.split(re.search(r"^ExecStart=(.*)", unit.read_text(), re.M)[1].replace("%%", "%").replace("$$", "$"))
         check(pathlib.Path(program) == WEIR.resolve(), program)
         manager.bind(f"\0weir-test-{os.getpid()}")

@@ -63,8 +63,7 @@ status write_default_setup(context& c, default_setup setup, const recovery::repo
       setup.settings.emplace_back(name, value);
   WEIR_CHECK(write_file_durably(setup.file, as_bytes(toml_text(setup.settings)), 0600)); // URLs may contain tokens
   c.note("Wrote " + setup.file.string()
-         + ". Add what else the old node had, such as `require-token`, `keep-free`, `auto-deposit`, `public-url` and "
-           "`heartbeat`.");
+         + ". Add what else the old node had, such as `keep-free`, `auto-deposit`, `public-url` and `heartbeat`.");
   return {};
 }
 

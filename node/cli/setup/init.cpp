@@ -43,8 +43,11 @@ result<new_wallet> create_wallet(const node_options& configured, const std::stri
   options.devnet = configured.devnet;
   options.devnet_seed = configured.devnet_seed;
   options.devnet_profile = configured.devnet_profile;
+  options.require_token = configured.require_token; // else another user could read the seed meanwhile
   WEIR_TRY(const auto running, runtime::start(std::move(options)));
-  client node{running->addresses().at("api"), ""};
+  const auto api = running->addresses().at("api");
+  const bool is_open{client{api, ""}.get("/wallets")}; // a recovered folder can require a token too
+  client node{api, is_open ? "" : read_admin_token(configured.data)};
   WEIR_TRY(const auto wallets, node.get("/wallets"));
   std::string address;
   for (const auto& wallet : wallets["items"].items)
@@ -130,6 +133,15 @@ status check_service_can_run(const node_options& options) {
   return {};
 }
 
+void note_service_differences(context& c, const node_options& options, bool is_system) {
+  if (options.ca_file.empty() && !options.chain.empty() && std::getenv("SSL_CERT_FILE") != nullptr)
+    c.note("warning: a service does not get SSL_CERT_FILE. If it needs those authorities, set `ca-file` in the "
+           "configuration.");
+  const auto own = default_config_file();
+  if (std::error_code ignored; is_system && own && fs::exists(*own, ignored))
+    c.note("warning: your commands go to the node of " + own->string() + ", until you remove that file.");
+}
+
 result<bool> wants_service(context& c, const init_choices& chosen, const node_options& options) {
   if (c.given().has("service") || c.given().has("system")) {
     WEIR_CHECK(check_service_can_run(options));
@@ -177,8 +189,10 @@ status set_up_node(context& c, const fs::path& file, const std::optional<service
   c.note("Wrote " + file.string() + ". The node keeps its data in " + options.data + ".");
   note_choices(c, options);
   note_funding(c, options, chosen, wallet);
-  if (has_service)
+  if (has_service) {
+    note_service_differences(c, options, account.has_value());
     WEIR_CHECK(account ? start_system_service(c) : start_user_service(c, file, force));
+  }
   c.note(account ? "Next, store a folder with `sudo weir sync DIR NAME`. Commands find this node when root runs them."
          : has_service ? "Next, back up a folder with `weir backup DIR`."
                        : "Next, start the node with `weir node` or `weir init --service`, and back up a folder with "
@@ -190,6 +204,7 @@ status add_service_to_node(context& c, const fs::path& file) {
   WEIR_TRY(const auto text, read_user_file(file.string()));
   WEIR_TRY(const auto options, options_in(text));
   WEIR_CHECK(check_service_can_run(options));
+  note_service_differences(c, options, false);
   return start_user_service(c, file, false);
 }
 
@@ -227,9 +242,8 @@ std::vector<command> init_commands() {
   return {
       {"init",
        "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
-       "configuration file with encryption, the catalog and versions turned on. On mainnet and calibration it chooses "
-       "warm "
-       "storage and keep-free, and the node requires a token.",
+       "configuration file with encryption, the catalog and versions turned on. On mainnet and calibration it "
+       "chooses warm storage and keep-free, and the node requires a token.",
        "--network devnet --budget 10FIL/30d",
        init_command::run,
        {{"network", "NAME|URL",

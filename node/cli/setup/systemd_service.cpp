@@ -102,7 +102,8 @@ status start_user_service(context& c, const std::filesystem::path& config, bool 
     return os_error(code.value(), "The folder of the unit cannot be created.", unit.parent_path());
   WEIR_CHECK(write_file_durably(unit, as_bytes(systemd::user_unit(program, config))));
   WEIR_CHECK(systemd::enable_and_start(c, "--user", unit.string()));
-  if (!systemd::succeeds({"loginctl", "--no-ask-password", "enable-linger"}, systemd::output::hidden))
+  const auto user = std::to_string(::getuid()); // without it, loginctl needs a login session
+  if (!systemd::succeeds({"loginctl", "--no-ask-password", "enable-linger", user}, systemd::output::hidden))
     c.note("warning: the service stops when you log out. To keep it running, run `sudo loginctl enable-linger $USER`.");
   return {};
 }

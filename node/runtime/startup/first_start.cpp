@@ -3,7 +3,6 @@
 #include "actors/model/credentials/tokens.hpp"
 #include "actors/support/service/directory.hpp"
 #include "actors/wallet/requests.hpp"
-#include "messages/types/text.hpp"
 #include "node/config/default_file.hpp"
 #include "node/runtime/startup/ask.hpp"
 #include "node/support/wall_clock.hpp"
@@ -30,9 +29,8 @@ result<bool> has_admin(const records::record_store& records) {
   return found;
 }
 
-bool has_valid_token_file(const records::record_store& records, const std::filesystem::path& file) {
-  const auto text = read_small_file(file).value_or("");
-  const auto who = caller_of(trim_spaces(text), *records.snapshot(), wall_clock());
+bool has_valid_token_file(const records::record_store& records, const std::filesystem::path& data) {
+  const auto who = caller_of(read_admin_token(data), *records.snapshot(), wall_clock());
   return who && who->admin;
 }
 
@@ -43,7 +41,7 @@ result<std::string> make_admin_token(caf::actor_system& system, const record_sto
                                      bool needs_file) {
   const auto file = data / admin_token_name;
   WEIR_TRY(auto there, has_admin(records));
-  if (needs_file ? has_valid_token_file(records, file) : there)
+  if (needs_file ? has_valid_token_file(records, data) : there)
     return std::string{};
   auto token = weir::make_token();
   const auto name = there ? "admin-" + weir::token_hash(token).substr(0, 8) : std::string{"admin"};
