@@ -25,7 +25,7 @@ constexpr std::size_t min_pull_tries = 2, max_pull_tries = 4;
 /// In multiples of the timeout, which is ten minutes. Curio ends a pull by itself after 40 minutes.
 constexpr int started_pull_timeouts = 4, pull_pause_timeouts = 6;
 constexpr retry_policy pull_polls{.first = std::chrono::milliseconds{50}, .max = std::chrono::seconds{15}};
-constexpr retry_policy pull_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
+constexpr retry_policy transfer_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
 
 unix_ms time_after(unix_ms time, std::chrono::milliseconds wait) {
   return unix_ms{time.value + wait.count()};
@@ -118,10 +118,11 @@ task<bool> piece_transfers::was_link_down(address silent, unix_ms since) const {
     co_return true;
   constexpr std::size_t max_pings = 3;
   std::vector<task<nothing>> pings;
-  WEIR_CO_CHECK(owner_.newest()->each<provider>([&](const stored<provider>& p) {
-    if (p.value.is_warm() && p.value.reachable && p.value.id != silent && pings.size() < max_pings)
-      pings.push_back(ask_warm(owner_.self(), chain_, ping{p.value.service_url}));
-  }));
+  for (const bool was_reachable : {true, false}) // the outage may have had all of them recorded as unreachable
+    WEIR_CO_CHECK(owner_.newest()->each<provider>([&](const stored<provider>& p) {
+      if (p.value.is_warm() && p.value.reachable == was_reachable && p.value.id != silent && pings.size() < max_pings)
+        pings.push_back(ask_warm(owner_.self(), chain_, ping{p.value.service_url}));
+    }));
   for (auto& each : pings) {
     WEIR_AWAIT_RESULT(const auto answer, std::move(each));
     if (answer || (answer.error().code != errc::unreachable && answer.error().code != errc::timeout))
@@ -148,6 +149,9 @@ task<nothing> piece_transfers::run_upload(std::string url, deal copy, transfer_r
   const auto state = shared_state_of(copy);
   state->is_uploading = true;
   const auto slot = uploading_sets_.insert(copy.warm.set);
+  if (state->failed_uploads != 0) { // the pass that starts an upload succeeds, so the service does not back off
+    WEIR_AWAIT_RESULT(std::ignore, owner_.delay(transfer_retries.delay_after(state->failed_uploads)));
+  }
   const auto sent = std::make_shared<std::atomic<std::uint64_t>>(0);
   const request_upload request{
       copy.uuid, copy.piece, {transfer_kind::upload, copy.warm.size, 1, rank, max_upload_time}, sent};
@@ -156,8 +160,9 @@ task<nothing> piece_transfers::run_upload(std::string url, deal copy, transfer_r
   // The provider has no part in an error of the queue.
   WEIR_AWAIT_RESULT(const auto uploaded,
                     turn ? send_file(url, copy, sent) : task<nothing>{fail(errc::cancelled, turn.error().message)});
-  owner_.env().directory->notify(end_transfer{copy.uuid.value, uploaded.ok()});
+  owner_.env().directory->notify(end_transfer{copy.uuid.value, uploaded.ok(), sent->load()});
   state->is_uploading = false;
+  state->failed_uploads = uploaded ? 0 : state->failed_uploads + 1;
   uploading_sets_.erase(slot);
   if (uploaded) {
     crash_point("warm.uploaded");
@@ -267,7 +272,7 @@ task<nothing> piece_transfers::run_pull(pull_job job) {
   const auto slot = pulling_sets_.insert(job.copy.warm.set);
   WEIR_AWAIT_RESULT(const auto pulled, await_pull(&job));
   if (!pulled) {
-    WEIR_AWAIT_RESULT(std::ignore, owner_.delay(pull_retries.delay_after(state.pulls)));
+    WEIR_AWAIT_RESULT(std::ignore, owner_.delay(transfer_retries.delay_after(state.pulls)));
     state.failure = pulled.error();
   } else if (*pulled) {
     crash_point("warm.pulled");

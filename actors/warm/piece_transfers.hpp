@@ -36,7 +36,7 @@ public:
     unix_ms delivery_time{}, awaits_file_until{};
     bool is_uploading = false, is_pulling = false, was_pulled = false;
     bool has_damaged_file = false; ///< no upload can succeed
-    unsigned pulls = 0, failed_pulls = 0;
+    unsigned pulls = 0, failed_pulls = 0, failed_uploads = 0;
     error failure{errc::none};
     std::set<std::string> waiting_sets; ///< whose copies pull the piece after this upload
   };

@@ -20,6 +20,10 @@ constexpr std::chrono::milliseconds sample_interval{500};
 /// A longer time between two passes was a sleep, or a jump of the clock.
 constexpr std::chrono::milliseconds max_pass_gap = std::chrono::minutes{1};
 
+error ended_before_upload() {
+  return fail(errc::cancelled, "The copy has ended before its upload began.");
+}
+
 class transfer_queue final : public service {
 public:
   transfer_queue(transfer_queue_parts parts, deal_policy policy)
@@ -106,6 +110,8 @@ private:
 
   task<nothing> on_request_upload(const request_context& /* c */, const request_upload& q) {
     remove(q.uuid.value);
+    if (const auto x = newest()->get<deal>(q.uuid); !x || x->value.state > deal_state::proposed)
+      return ended_before_upload();
     auto turn = uploads_.try_emplace(q.uuid.value, upload{q, {}}).first->second.turn.get_task();
     schedule_.request(q.uuid.value, q.demand);
     mark(link_item);
@@ -113,8 +119,10 @@ private:
   }
 
   task<nothing> on_end_transfer(const request_context& /* c */, const end_transfer& q) {
-    if (const auto ended = uploads_.find(q.key); ended != uploads_.end() && q.is_delivered)
+    if (const auto ended = uploads_.find(q.key); ended != uploads_.end() && q.is_delivered) {
       unsent_.erase(ended->second.request.piece);
+      schedule_.set_progress(q.key, q.sent, true);
+    }
     remove(q.key);
     mark(link_item);
     return nothing{};
@@ -149,7 +157,7 @@ private:
     targets_.erase(key);
     downloads_.erase(deal_uuid{key});
     if (const auto ended = uploads_.extract(key))
-      ended.mapped().turn(fail(errc::cancelled, "The copy has ended before its upload began."));
+      ended.mapped().turn(ended_before_upload());
   }
 
   void read_progress() {

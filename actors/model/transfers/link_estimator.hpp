@@ -28,7 +28,9 @@ public:
 
   void observe(const link_observation& seen);
   /// Has a full link try one transfer fewer, because the providers may be faster than those that set the width.
-  void on_transfer_finished();
+  /// `rate` is the least that the transfer has reached, or 0. It corrects an estimate that is too low, because on a
+  /// link that has become fast no transfer may last for a sample.
+  void on_transfer_finished(std::uint64_t rate);
 
   /// How many transfers may hold the link.
   std::size_t width() const { return width_; }
@@ -38,20 +40,19 @@ public:
   std::uint64_t measured_rate() const { return measured_; }
   /// The measured or assumed rate, within the limit.
   std::uint64_t planning_rate() const;
-  /// The rate of the running transfers.
-  std::uint64_t current_rate() const { return current_; }
 
 private:
   void on_sample(std::uint64_t rate, const link_observation& seen);
   bool is_full(std::uint64_t rate) const;
 
-  std::uint64_t limit_, measured_, current_ = 0;
+  std::uint64_t limit_, measured_;
   std::size_t width_ = 1;
   std::optional<std::uint64_t> rate_before_probe_;
   std::uint64_t full_rate_ = 0; ///< at which one more transfer gained nothing; 0: not known
   std::chrono::milliseconds full_at_{};
 
   link_observation window_; ///< its start, with the lowest `moving` since then
+  link_observation moved_;  ///< the last in which the count had risen
   bool is_warm_ = false;    ///< the window began after the sockets' buffers had filled
   bool may_narrow_ = false; ///< the last sample filled the link with exactly the width
 };

@@ -55,6 +55,7 @@ struct end_transfer {
   using response = nothing;
   std::string key;
   bool is_delivered = false; ///< for an upload that has succeeded
+  std::uint64_t sent = 0;    ///< by that upload
 };
 
 } // namespace weir

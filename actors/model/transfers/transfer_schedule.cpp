@@ -19,6 +19,10 @@ constexpr transfer_times upload_times{std::chrono::seconds{5}, std::chrono::seco
 constexpr std::chrono::hours planned_idle_time{1};
 /// Short transfers delay the others by at most this much for each turn.
 constexpr std::chrono::minutes max_overtaking_time{30};
+/// The rate that is shown is the average over this time.
+constexpr std::chrono::seconds shown_rate_time{20};
+/// A smaller transfer can fit into the sockets' buffers, so its time says nothing about the link.
+constexpr std::uint64_t min_timed_size = 8 << 20;
 
 const transfer_times& times_of(transfer_kind kind) {
   return kind == transfer_kind::upload ? upload_times : download_times;
@@ -33,7 +37,7 @@ void transfer_schedule::request(const std::string& key, const transfer_demand& d
 
 void transfer_schedule::add_running(const std::string& key, const transfer_demand& demand, std::uint64_t sent) {
   const auto left = demand.size - std::min(sent, demand.size);
-  running_.try_emplace(key, transfer{demand, 1, sent, left, is_short(demand), false, time_, time_});
+  running_.try_emplace(key, transfer{demand, 1, sent, left, is_short(demand), 0, time_, time_});
 }
 
 void transfer_schedule::set_progress(const std::string& key, std::uint64_t sent, bool is_complete) {
@@ -43,8 +47,8 @@ void transfer_schedule::set_progress(const std::string& key, std::uint64_t sent,
   auto& t = found->second;
   if (sent > t.sent) {
     sent_ += sent - t.sent;
+    t.moved += sent - t.sent;
     t.sent = sent;
-    t.has_moved = true;
     t.moved_at = time_;
   }
   // Curio starts a failed download again from its first byte.
@@ -53,8 +57,13 @@ void transfer_schedule::set_progress(const std::string& key, std::uint64_t sent,
 
 void transfer_schedule::remove(const std::string& key) {
   waiting_.erase(key);
-  if (const auto ended = running_.extract(key); ended && ended.mapped().has_moved && reaches_full_rate(ended.mapped()))
-    link_.on_transfer_finished();
+  const auto ended = running_.extract(key);
+  if (!ended || ended.mapped().moved == 0 || !reaches_full_rate(ended.mapped()))
+    return;
+  const auto& t = ended.mapped();
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(time_ - t.started_at).count() + 2; // the clock lags
+  link_.on_transfer_finished(t.moved >= min_timed_size && t.left == 0 ? t.moved / static_cast<std::uint64_t>(seconds)
+                                                                      : 0);
 }
 
 std::uint32_t transfer_schedule::granted(const std::string& key) const {
@@ -72,7 +81,7 @@ bool transfer_schedule::is_busy() const {
 }
 
 transfer_backlog transfer_schedule::backlog() const {
-  transfer_backlog sum{.rate = link_.current_rate()};
+  transfer_backlog sum{.rate = current_rate()};
   for (const auto& [key, t] : running_) {
     sum.bytes_left += t.left + t.demand.size * (t.demand.count - t.granted);
     sum.running += t.granted;
@@ -83,6 +92,13 @@ transfer_backlog transfer_schedule::backlog() const {
     sum.waiting += demand.count;
   }
   return sum;
+}
+
+std::uint64_t transfer_schedule::current_rate() const {
+  if (recent_.size() < 2 || !is_busy())
+    return 0;
+  const auto& first = recent_.front();
+  return (sent_ - first.sent) * 1000 / static_cast<std::uint64_t>((time_ - first.time).count());
 }
 
 std::uint64_t transfer_schedule::bytes_in(std::chrono::seconds time) const {
@@ -159,7 +175,7 @@ std::string transfer_schedule::start(waiting_map::iterator waiting, bool is_whol
   auto entry = waiting_.extract(waiting);
   const auto& demand = entry.mapped();
   const auto count = is_whole ? demand.count : 1;
-  running_[entry.key()] = {demand, count, 0, demand.size * count, is_whole, false, time_, time_};
+  running_[entry.key()] = {demand, count, 0, demand.size * count, is_whole, 0, time_, time_};
   return std::move(entry.key());
 }
 
@@ -197,12 +213,17 @@ std::string transfer_schedule::start_next(bool is_disk_short) {
 std::vector<std::string> transfer_schedule::advance(bool is_disk_short) {
   link_observation seen{.time = time_, .sent = sent_, .has_waiting = !waiting_.empty()};
   for (const auto& [key, t] : running_) {
-    if (t.has_moved && !is_idle(t)) {
+    if (t.moved != 0 && !is_idle(t)) {
       ++seen.moving;
       seen.has_long = seen.has_long || reaches_full_rate(t);
     }
   }
   link_.observe(seen);
+  if (recent_.empty() || time_ - recent_.back().time >= std::chrono::seconds{1})
+    recent_.push_back(seen);
+  // The time before the first byte does not count.
+  while (time_ - recent_.front().time > shown_rate_time || (recent_.size() > 1 && recent_[1].sent == recent_[0].sent))
+    recent_.pop_front();
   std::vector<std::string> started;
   for (auto key = start_next(is_disk_short); !key.empty(); key = start_next(is_disk_short))
     started.push_back(std::move(key));

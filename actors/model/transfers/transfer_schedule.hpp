@@ -5,6 +5,7 @@
 #include "actors/model/transfers/transfer_demand.hpp"
 #include "actors/support/uplink.hpp"
 
+#include <deque>
 #include <map>
 #include <string>
 #include <vector>
@@ -41,11 +42,13 @@ private:
     transfer_demand demand;
     std::uint32_t granted = 1;
     std::uint64_t sent = 0, left = 0;
-    bool is_short = false, has_moved = false;
+    bool is_short = false;
+    std::uint64_t moved = 0; ///< of `sent`, since it was added
     std::chrono::milliseconds started_at{}, moved_at{};
   };
   using waiting_map = std::map<std::string, transfer_demand>;
 
+  std::uint64_t current_rate() const;
   std::uint64_t bytes_in(std::chrono::seconds time) const;
   bool is_idle(const transfer& t) const;
   bool holds_link(const transfer& t) const;
@@ -63,7 +66,8 @@ private:
   std::map<std::string, transfer> running_;
   std::chrono::milliseconds time_{};
   std::uint64_t sent_ = 0;
-  std::uint64_t overtaken_ = 0; ///< the bytes of short transfers that have gone out of turn since the last turn
+  std::deque<link_observation> recent_; ///< one for each second, for the rate that is shown
+  std::uint64_t overtaken_ = 0;         ///< the bytes of short transfers that have gone out of turn since the last turn
 };
 
 } // namespace weir

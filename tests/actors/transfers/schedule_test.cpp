@@ -108,6 +108,37 @@ TEST_F(simulated_link, a_limit_that_is_reached_needs_no_second_transfer) {
   EXPECT_EQ(most_at_once, 1U);
 }
 
+TEST_F(simulated_link, a_limit_is_not_taken_for_the_rate_of_the_link) {
+  link_rate = 50'000;
+  schedule = transfer_schedule{{link_rate, 0}};
+  want("piece", gib_piece);
+  run_for(std::chrono::minutes{1});
+  EXPECT_EQ(schedule.link().planning_rate(), link_rate);
+  EXPECT_EQ(link_estimator(0, schedule.link().measured_rate()).planning_rate(), link_estimator::assumed_rate);
+}
+
+TEST_F(simulated_link, an_outage_does_not_lower_the_measured_rate) {
+  want("piece", sector_piece);
+  run_for(std::chrono::minutes{1});
+  EXPECT_EQ(schedule.backlog().rate, home_rate);
+  link_rate = 0;
+  run_for(std::chrono::minutes{1});
+  EXPECT_EQ(schedule.backlog().rate, 0U);
+  link_rate = home_rate;
+  run_for(std::chrono::seconds{5});
+  EXPECT_EQ(schedule.link().measured_rate(), home_rate);
+}
+
+TEST_F(simulated_link, transfers_of_a_second_correct_the_rate_of_a_link_that_was_slow) {
+  schedule = transfer_schedule{{0, link_estimator::min_rate}};
+  kind = transfer_kind::upload;
+  link_rate = 100'000'000;
+  want_many(2, 64 << 20);
+  run_for(std::chrono::minutes{1});
+  EXPECT_GT(schedule.link().measured_rate(), 20'000'000U);
+  EXPECT_LE(schedule.link().measured_rate(), link_rate);
+}
+
 TEST_F(simulated_link, a_transfer_that_moves_nothing_gives_up_the_link) {
   silent = {"0"};
   want_many(2, sector_piece);
