@@ -3,7 +3,7 @@
 import pathlib
 import time
 
-from support.harness import Api, check, devnet_node, run_tests, weir
+from support.harness import Api, check, devnet_node, run_tests, weir, write_tree
 from support.polling import eventually
 from support.values import MIB, Json, data_of
 from support.warm.site import WARM, Site
@@ -32,10 +32,9 @@ def check_no_failures(api: Api) -> None:
 
 def long_downloads_take_turns_and_go_on_after_a_restart(folder: pathlib.Path) -> None:
     with devnet_node(folder, *SLOWEST) as (_, api, _):
-        weir(api, "devnet", "clock", "still")
         content = pack(api, "large", 7 * MIB)
         seen = eventually(lambda: (found := transfers(api))["rate"] and found, "the rate")
-        check((seen["running"], seen["waiting"]) == (1, 5) and len(api.everything("/api/v1/deals")) == 1, f"{seen}")
+        check((seen["running"], seen["waiting"]) == (1, 5) and len(api.get("/api/v1/deals")["items"]) == 1, f"{seen}")
         check(seen["rate"] <= 48 * 1024 and seen["bytesLeft"] > 40 * MIB and seen["secondsLeft"] > 600, f"{seen}")
         for command in (["status"], ["explain", content["id"]]):
             text = weir(api, *command, json_lines=False)
@@ -46,9 +45,22 @@ def long_downloads_take_turns_and_go_on_after_a_restart(folder: pathlib.Path) ->
         check(not any(provider["dealsFailed"] for provider in api.everything("/api/v1/providers")), "a provider was blamed")
 
 
+def cars_that_are_not_stored_are_generated_when_the_link_can_take_them(folder: pathlib.Path) -> None:
+    write_tree(folder / "data", {f"f{number}": data_of(f"f{number}", 5 * MIB) for number in range(4)})
+    with devnet_node(folder, *SLOWEST, "--reference-root", folder / "data") as (_, api, _):
+        weir(api, "prep", "start", "--name", "set", "--path", folder / "data", "--deal-size", "8MiB", "--no-store", "--watch")
+        cars = sum(piece["paddedSize"] == 8 * MIB for piece in pieces(api))
+        weir(api, "rep", "start", "--dataset-id", "set", "--min-replicas", "3", "--allow-padding")
+        seen = eventually(lambda: (found := transfers(api))["rate"] and found["waiting"] >= 3 * cars - 1 and found, "the queue")
+        generated = [path for path in folder.glob("node/pieces/*.piece") if path.stat().st_size > 4 * MIB]
+        check(cars >= 3 and len(generated) == 1, f"{len(generated)} of {cars} CARs were generated: {seen}")
+
+
 def warm_traffic_keeps_to_both_limits(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *WARM, "--upload-limit", "1MiB/s", "--download-limit", "1MiB") as (_, api, _):
-        site, began = Site(api), time.monotonic()
+    with devnet_node(folder, *WARM, "--upload-limit", "1MiB", "--download-limit", "1MiB") as (_, api, _):
+        site = Site(api)
+        site.deposit()
+        began = time.monotonic()
         contents = [pack(api, name, MIB) for name in ("first", "second", "third")]
         site.await_safe(*contents)
         check(time.monotonic() - began >= 2.8, "the uploads passed the limit")
@@ -60,13 +72,11 @@ def warm_traffic_keeps_to_both_limits(folder: pathlib.Path) -> None:
 
 def a_warm_piece_that_the_link_cannot_send_in_time_is_repacked(folder: pathlib.Path) -> None:
     with devnet_node(folder, *WARM) as (_, api, _):
-        weir(api, "warm", "budget", "0USDFC")
-        contents = [api.upload(f"part{number}", {"": data_of(f"part{number}", 11 * MIB)}, bucket=bucket)
-                    for bucket in [api.post("/api/v1/buckets", {"name": "large"})["id"]] for number in range(5)]
+        weir(api, "devnet", "clock", "still")  # and without a deposit, no copy is made
+        contents = [api.upload(f"part{number}", {"": data_of(f"part{number}", 11 * MIB)}) for number in range(5)]
         Site(api).close_bucket(contents[-1])
         eventually(lambda: any(piece["paddedSize"] == 64 * MIB for piece in pieces(api)), "the large piece")
     with devnet_node(folder, *WARM, *SLOWEST) as (_, api, _):
-        weir(api, "warm", "budget", "100USDFC")
         eventually(lambda: [piece["paddedSize"] for piece in pieces(api)] == [16 * MIB] * 5, "smaller pieces")
 
 
@@ -80,6 +90,7 @@ def an_outage_of_the_link_is_no_warm_providers_fault(folder: pathlib.Path) -> No
 
     with devnet_node(folder, *WARM, "--upload-limit", "1MiB") as (_, api, _):
         site = Site(api)
+        site.deposit()
         weir(api, "devnet", "clock", "still")
         content = pack(api, "night", 3 * MIB)
         site.until(lambda: transfers(api)["running"], "the upload", 1)
@@ -92,11 +103,12 @@ def an_outage_of_the_link_is_no_warm_providers_fault(folder: pathlib.Path) -> No
 
 
 def a_limit_below_the_minimum_is_refused(folder: pathlib.Path) -> None:
-    weir(None, "node", "--data", folder / "node", "--download-limit", "1KiB", expect=2, json_lines=False)
+    weir(None, "node", "--data", folder / "node", "--download-limit", "1KiB", expect=1, json_lines=False)
     check(not (folder / "node").exists(), "the node has started")
 
 
 if __name__ == "__main__":
-    run_tests([long_downloads_take_turns_and_go_on_after_a_restart, warm_traffic_keeps_to_both_limits,
+    run_tests([long_downloads_take_turns_and_go_on_after_a_restart, cars_that_are_not_stored_are_generated_when_the_link_can_take_them,
+               warm_traffic_keeps_to_both_limits,
                a_warm_piece_that_the_link_cannot_send_in_time_is_repacked, an_outage_of_the_link_is_no_warm_providers_fault,
                a_limit_below_the_minimum_is_refused])

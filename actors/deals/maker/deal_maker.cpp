@@ -173,7 +173,7 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
   else if (!is_retry_open)
     report_outcome(item, {});
 
-  if (!is_in_line && !p.awaits_turn)
+  if (!is_in_line && !p.stays_queued)
     leave_queue(p.key);
   if (!is_in_line)
     release_turn(p.key);

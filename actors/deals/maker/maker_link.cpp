@@ -7,8 +7,8 @@
 namespace weir {
 
 /// Returns how many of `count` deals may be made now. With 0 the target waits in the queue.
-task<std::uint32_t> deal_maker::request_turn(target_plan& p, std::uint32_t count) {
-  transfer_rank rank{.copies = p.plan.lasting, .built_at = p.what.created_at.value};
+task<std::uint32_t> deal_maker::request_turn(target_plan& p, std::uint32_t count, bool needs_file) {
+  transfer_rank rank{.copies = p.plan.lasting, .built_at = p.what.created_at.value, .needs_file = needs_file};
   rank.is_upkeep = p.upkeep > 0 || budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present)) > 0;
   if (!p.plan.renew.empty())
     rank.deadline = std::ranges::max(p.plan.renew, {}, &deal::end).end.value;
@@ -20,7 +20,9 @@ task<std::uint32_t> deal_maker::request_turn(target_plan& p, std::uint32_t count
       {transfer_kind::download, p.what.unpadded_size(), count, rank, std::min(max_download_time, until_sealing)}};
   queued.insert(p.key);
   WEIR_AWAIT(const auto granted, ask(request));
-  p.awaits_turn = granted == 0;
+  p.stays_queued = granted == 0;
+  if (granted == 0) // news from the chain brings its turn no nearer
+    blocked_replicas.insert(p.key);
   co_return granted;
 }
 

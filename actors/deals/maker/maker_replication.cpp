@@ -5,6 +5,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/needs.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/model/providers/select.hpp"
 #include "messages/support/log.hpp"
@@ -235,17 +236,28 @@ task<deal_maker::early_outcome> deal_maker::prepare_replica(target_plan& p, bool
   else
     waiting_replicas.erase(p.key);
   unpadded.erase(p.key);
-  if (p.pad_to != 0)
-    return pad_car(p);
+  if (p.pad_to != 0) {
+    WEIR_AWAIT(auto outcome, pad_car(p));
+    co_return outcome;
+  }
   if (p.blocked.code != errc::none)
-    return early_outcome{wait_for_room(p)};
-  if (!is_hosted_here(p) || p.plan.wanted == 0 || r.single_deal)
-    return early_outcome{};
-  if (ready || restoring.size() < max_restored_at_once || restoring.contains(p.key.piece))
-    return early_outcome{};
+    co_return early_outcome{wait_for_room(p)};
+  if (ready || !is_hosted_here(p) || p.plan.wanted == 0 || r.single_deal)
+    co_return early_outcome{};
+  // The CAR takes room until its copies are checked, so it is produced only when the link can take it. The restores of
+  // repairs and renewals have their own queue.
+  if (!p.terms.warm && !std::ranges::any_of(p.present, awaits_bytes)
+      && (p.upkeep == 0 || datasets::has_car_source(*newest(), p.key.piece))) {
+    WEIR_AWAIT(const auto granted, request_turn(p, p.plan.wanted, true));
+    if (granted == 0)
+      co_return early_outcome{wait_for_link()};
+    p.stays_queued = true;
+  }
+  if (restoring.size() < max_restored_at_once || restoring.contains(p.key.piece))
+    co_return early_outcome{};
   p.blocked = fail(errc::overloaded, "The CAR waits while others are being generated or copied.");
   p.full = {address{}};
-  return early_outcome{wait_for_room(p)};
+  co_return early_outcome{wait_for_room(p)};
 }
 
 bool deal_maker::is_hosted_here(const target_plan& p) {

@@ -44,7 +44,7 @@ struct target_plan {
   std::uint32_t upkeep = 0;      ///< how many of the wanted deals are repairs or renewals
   std::vector<budgets::deal_charge> charges;
   bool split_tried = false;
-  bool awaits_turn = false; ///< in the transfer queue
+  bool stays_queued = false; ///< it keeps its place or its turn in the transfer queue after this pass
   std::optional<stored<replication>> replicated;
   error blocked{errc::none};   ///< why its replication can ask no provider now
   std::vector<address> full{}; ///< the providers that it would ask if they had room
@@ -168,7 +168,7 @@ private:
   task<nothing> explain_slow_deposit(promise_key key, std::weak_ptr<const address> waiting_payer);
 
   // the transfer queue: maker_link.cpp
-  task<std::uint32_t> request_turn(target_plan& p, std::uint32_t count);
+  task<std::uint32_t> request_turn(target_plan& p, std::uint32_t count, bool needs_file = false);
   task<bool> keep_to_link(target_plan& p);
   static plan_outcome wait_for_link();
   void leave_queue(const promise_key& key);
@@ -194,7 +194,7 @@ private:
   std::set<cid> failed_pulls;              ///< offloaded pieces that must be restored for a waiting warm copy
   std::map<cid, epoch> unrestorable_since; ///< the first of the current series of failed downloads
   std::set<promise_key> waiting_replicas;  ///< lack deals, and are planned again when a replication changes
-  std::set<promise_key> blocked_replicas;  ///< those of them that can ask no provider
+  std::set<promise_key> blocked_replicas;  ///< those of them that can ask no provider, and all that wait for the link
   std::set<promise_key> unpadded;          ///< whose padding has just failed
   std::map<std::string, room_queues<promise_key>> awaiting_room; ///< by replication
   std::map<promise_key, std::string> woken; ///< from `awaiting_room`: one CAR of a replication at a time

@@ -25,10 +25,12 @@ struct transfer_rank {
   std::int64_t deadline = INT64_MAX; ///< the epoch at which the last copy ends
   std::uint32_t copies = 0;          ///< that providers have or are getting
   std::int64_t built_at = 0;         ///< the piece's epoch
+  bool needs_file = false;           ///< the CAR is generated or copied when its turn comes
 };
 
 /// Repairs and renewals go first, by their deadline. Then the piece with the fewest copies goes, but while new data
-/// waits for the disk, the one with the most: only a finished piece can be offloaded.
+/// waits for the disk, the one with the most: only a finished piece can be offloaded. A CAR that takes no room yet goes
+/// after those that do.
 bool goes_before(const transfer_rank& a, const transfer_rank& b, bool is_disk_short);
 
 /// The copies of one piece.
