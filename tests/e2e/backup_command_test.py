@@ -10,6 +10,7 @@ from support.disks.mounts import enter_mount_namespace, mounted
 from support.harness import check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import run_weir
 from support.node.jobs import ended
+from support.warm.site import Site
 
 ZONE = "Asia/Kathmandu"
 
@@ -54,6 +55,15 @@ def a_backup_takes_over_nothing_by_accident(folder: pathlib.Path) -> None:
         same(weir(api, "backup", folder / "backup")[0]["name"], "backup-2")
 
 
+def status_waits_for_the_first_run(folder: pathlib.Path) -> None:
+    write_tree(folder / "docs", {f"{number}/file": b"%d" % number for number in range(300)})
+    with devnet_node(folder, "--storage", "warm") as (_, api, _):
+        Site(api).deposit()
+        weir(api, "backup", folder / "docs")
+        [status] = weir(api, "status", "docs", "--wait")
+        same((status["verdict"], status["summary"]["files"], status["lastCompleteRun"]["number"]), ("safe", 300, 1))
+
+
 def queue_set_says_that_a_folder_is_watched(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         words = ("queue", "set", "night", "--kind", "folder", "--source", folder / "in", "--target", "in", "--every", "1d")
@@ -62,4 +72,5 @@ def queue_set_says_that_a_folder_is_watched(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     enter_mount_namespace()
-    run_tests([a_backup_mirrors_into_versions_once_a_day, a_backup_takes_over_nothing_by_accident, queue_set_says_that_a_folder_is_watched])
+    run_tests([a_backup_mirrors_into_versions_once_a_day, a_backup_takes_over_nothing_by_accident, status_waits_for_the_first_run,
+               queue_set_says_that_a_folder_is_watched])

@@ -129,12 +129,35 @@ status await_change(context& c, const resolved_name& name, const std::string& fr
   return await_event(c.node(), {{"from", from}}, timeout, matters);
 }
 
+/// Whether a job that does not watch its folder is storing it in the collection, or is about to.
+bool has_running_backup(context& c, const resolved_name& name) {
+  if (name.kind != "collection" || !name.time.empty())
+    return false;
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+  const auto jobs = c.node().get("/queue/jobs").value_or({}); // not every key may list them
+  return std::ranges::any_of(jobs["items"].items, [&](const json::value& job) {
+    const auto due = job["due"].i64().value_or(0);
+    return job["noWatch"].boolean() && job["target"].text == name.name
+           && (job["running"].boolean() || (!job["paused"].boolean() && due != 0 && due <= now));
+  });
+}
+
 /// Returns the verdict once it is safe, or cannot become safe by waiting.
 result<std::string> await_verdict(context& c) {
   patience restarts{[&](const std::string& text) { c.note(text); }};
   std::string shown;
+  bool has_awaited_run = false;
+  WEIR_TRY(const auto target, resolve_name(c, c.argument(0), {.whole_name = true, .quiet = true}));
   const auto check = [&]() -> result<std::optional<std::string>> {
     WEIR_TRY(const auto node, c.node().get("/node"));
+    if (shown.empty() && has_running_backup(c, target)) { // what it has stored so far may be safe already
+      restarts.reached();
+      if (!std::exchange(has_awaited_run, true))
+        c.note("Waiting until the backup has read its folder.");
+      const query of_jobs{{"from", node["revision"].string()}, {"kind", "queue"}};
+      WEIR_CHECK(await_event(c.node(), of_jobs, max_event_wait, [](const json::value&) { return true; }));
+      return std::optional<std::string>{};
+    }
     WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true, .quiet = true}));
     restarts.reached();
     const auto& summary = name.answer["summary"];
@@ -143,10 +166,9 @@ result<std::string> await_verdict(context& c) {
         summary["provisional"].boolean() || summary["problem"]["code"].text == to_string(errc::out_of_sync);
     if (const auto& verdict = summary["verdict"].text; verdict != "in-progress" && verdict != "at-risk" && !awaits_head)
       return std::optional{verdict};
-    if (shown.empty()) {
-      flush_warm_buckets(c);
-      c.note("Waiting until it is safe. `weir explain` shows what for, and `weir bucket close global` packs it now.");
-    }
+    if (shown.empty())
+      c.note(std::string{"Waiting until it is safe. `weir explain` shows what for"}
+             + (flush_warm_buckets(c) ? "." : ", and `weir bucket close global` packs it now."));
     const auto& problem = summary["problem"]["message"].text;
     const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)
@@ -158,7 +180,7 @@ result<std::string> await_verdict(context& c) {
     const auto verdict = check();
     if (verdict && *verdict)
       return **verdict;
-    if (!verdict && (shown.empty() || !restarts.try_again(verdict.error())))
+    if (!verdict && ((shown.empty() && !has_awaited_run) || !restarts.try_again(verdict.error())))
       return verdict.error();
   }
 }
@@ -226,7 +248,7 @@ std::vector<command> status_commands() {
        "Show whether data is safe, with its deals. Without a name, show the whole node and what needs attention.",
        "photos",
        status_command::show_status,
-       {{"wait", "", "first wait until it is safe; the exit status is 1 if it is lost or unprotected"},
+       {{"wait", "", "first wait for a running backup, and until it is safe; exits with 1 if it is lost or unprotected"},
         {"check", "", "without a name: exit with 1 if a condition is serious and not muted"}}},
       {"explain NAME[@TIME][/PATH]", "Explain what data is waiting for, and what happens next.", "photos",
        status_command::explain},

@@ -6,6 +6,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/path_filter.hpp"
 
 #include <filesystem>
@@ -32,13 +33,6 @@ result<json::value> exclude_patterns(const context& c, const std::string& source
   return patterns;
 }
 
-void warn_unless_encrypted(context& c, const std::string& name) {
-  const auto choice = c.node().get("/collections/" + coded(name) + "/settings").value_or({})["encryption"].text;
-  if (choice == "off" || (choice != "on" && !c.node().get("/encryption").value_or({})["encrypt"].boolean()))
-    c.note("warning: the files go to providers unencrypted, and deals are public. `weir init` sets up a node that "
-           "encrypts.");
-}
-
 result<int> run(context& c) {
   const auto& given = c.given();
   std::error_code failed;
@@ -61,10 +55,9 @@ result<int> run(context& c) {
     c.note(weir::folder_sync::left_out_note(weir::folder_sync::remark::other_file_system, printable(path.text)));
   if (!job["exclude"].items.empty())
     c.note(fill("Excluded: {exclude:list}", job));
-  warn_unless_encrypted(c, job["target"].text);
-  c.note(
-      fill("Caches are left out. `weir status` shows whether the files are safe, and `weir queue log {name}` each run.",
-           job));
+  if (const auto settings = c.node().get("/collections/" + coded(job["target"].text) + "/settings"))
+    warn_of_plain_data(c, (*settings)["encryption"].text);
+  c.note("Caches are left out. `weir status` shows whether the files are safe.");
   return 0;
 }
 
