@@ -90,7 +90,7 @@ result<std::string> checked_value(const option& o, const std::string& v) {
 /// An amount of USDFC is checked by the node, and only these commands take one.
 std::string argument_form(const command& c, std::size_t index, const std::string& value) {
   const bool only_usdfc = c.name == "wallet deposit" || c.name == "warm budget";
-  const bool either_token = c.name == "wallet withdraw" || c.name == "devnet fund";
+  const bool either_token = c.name == "wallet withdraw" || c.name == "wallet send" || c.name == "devnet fund";
   auto form = c.placeholder(index);
   return form == "AMOUNT" && (only_usdfc || (either_token && ascii_lower(value).ends_with("usdfc"))) ? "" : form;
 }

@@ -115,7 +115,7 @@ def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) ->
         eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "status", "home", "--json"))["verdict"] == "safe", "the proofs")
 
         as_owner(folder, "catalog", "write")
-        eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "api", "catalog.get", "--json"))["upToDate"], "the catalog")
+        eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "api", "catalog.status", "--json"))["upToDate"], "the catalog")
         words, second = as_owner(folder, "wallet", "seed", "show", "--yes"), folder / "second"
         node.stop()
         done = subprocess.run([WEIR, "recover", "--chain", network.devnet.addresses["rpc"], *FREE_PORTS], input=words, text=True,

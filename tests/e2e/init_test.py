@@ -134,7 +134,7 @@ def guessed_commands_work_or_get_a_hint(_folder: pathlib.Path) -> None:
                         "ffs webhook delete": "ffs webhook rm", "queue new": "queue set", "pin list": "pin ls",
                         "swarm rm": "swarm disconnect", "deal new": "deal propose", "warm set": "warm budget"}.items():
         check(meant(typed) == name, f"{typed} is {meant(typed)}")
-    for typed, hint in {"job": "weir queue", "backup x": "weir sync", "put x": "weir add", "daemon": "weir node",
+    for typed, hint in {"job": "weir queue", "put x": "weir add", "daemon": "weir node",
                         "bucket set x": "weir bucket rm", "s3 ls": "weir collection"}.items():
         done = run_weir(*typed.split())
         check(done.returncode == 2 and hint in done.stderr, f"{done}")

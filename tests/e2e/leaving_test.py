@@ -55,6 +55,7 @@ def usdfc_is_sent_from_the_wallet(folder: pathlib.Path) -> None:
         refused(api, "insufficient-funds", "wallet", "send", RECIPIENT, "1000000USDFC")
         for to, amount in (("0x" + "00" * 20, "1USDFC"), (weir(api, "wallet", "ls")[0]["addr"], "1USDFC"), (RECIPIENT, "0USDFC")):
             refused(api, "invalid-argument", "wallet", "send", to, amount)
+        refused(api, "checksum", "wallet", "send", "0xd899beE3daa800A0F5435eb607491D283af8EB31", "1USDFC")
         weir(api, "wallet", "send", RECIPIENT, "2.5USDFC")
         site.until(lambda: int(site.account()["tokens"]) == before - 5 * USDFC // 2, "the transfer", 1)
         weir(api, "wallet", "send", RECIPIENT, "allUSDFC")
