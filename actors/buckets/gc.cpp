@@ -6,6 +6,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/contents/unpacked_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/support/service/service.hpp"
@@ -60,6 +61,8 @@ bool is_collectable(const bucket& b, epoch now, const bucket_policy& policy) {
 result<bool> is_hopeless(const records::reader& state, const content& c, epoch now, const bucket_policy& policy) {
   if (!allowed(c.state, content_state::failed) || !older(c.failing_since, now, policy))
     return false;
+  if (c.state < content_state::packed && !has_holes(c) && c.problem.code != errc::too_large)
+    return false; // it waits for this node, and no provider has turned it down
   const auto is_taken = [](const piece&, const deal_tally& t) { return t.proposed + t.written_off > 0; };
   WEIR_TRY(const bool kept, has_piece(state, c.id, is_taken));
   return !kept;

@@ -195,8 +195,12 @@ struct transfer_monitor_state {
     const auto now = d.clock->now();
     if (!allowed || now >= before.value.start) // from its start epoch on, the tracker decides
       return t;
-    // The provider is at fault if others could download meanwhile.
-    const bool at_fault = !w.is_damaged && !w.interrupted && last_progress > w.progress_at;
+    // The provider is at fault if others could download meanwhile. Curio attaches a deal to an earlier download of the
+    // piece, which this node's damaged file may have ended.
+    WEIR_TRY(const auto deals, deals_of_piece(state, before.value.piece));
+    const bool had_damaged_file = std::ranges::any_of(
+        deals, [&](const deal& x) { return x.provider == before.value.provider && was_our_failure(x); });
+    const bool at_fault = !w.is_damaged && !had_damaged_file && !w.interrupted && last_progress > w.progress_at;
     auto after = before.value;
     after.bytes_served = count_to_record({after.padded_size / 128 * 127, w.served});
     after.transfer_stalled = true;

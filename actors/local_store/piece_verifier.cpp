@@ -160,7 +160,7 @@ void piece_verifier::announce_damage(const cid& id) {
   parts_.shelf->note_damage(id, now);
   damaged_.insert(id);
   parts_.announce([id, file, now](const records::reader& state) -> result<transaction_builder> {
-    WEIR_TRY(auto t, forgive_providers(state, id, now));
+    WEIR_TRY(auto t, forgive_providers(state, id, now, now));
     t.say(event_kind::store_damaged, id.text(), {},
           {records::fact("message", std::string{"A piece file is damaged."}), records::fact("file", file)});
     return t;

@@ -3,6 +3,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
@@ -35,7 +36,7 @@ result<std::vector<records::content_set>> movable_sets(const records::reader& st
     const auto& c = set.sample;
     WEIR_TRY(const auto places, places_of(state, c.id));
     const auto at = std::ranges::find(places.parts, p.cid, &placement::piece);
-    if (at == places.parts.end() || c.state > content_state::degraded)
+    if (at == places.parts.end() || !repair::is_wanted(c))
       return true;
     WEIR_TRY(const auto managed, datasets::managed_content(state, c.id)); // an index names its pieces
     count += set.count;

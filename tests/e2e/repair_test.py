@@ -1,14 +1,21 @@
 #!/usr/bin/env python3
 """Wanted bytes get readable copies again: from the node, from their providers while those last, or from the next sync."""
+import os
 import pathlib
+from collections.abc import Callable
 
-from support.harness import check, run_tests, weir, write_tree
-from support.node.signals import signal_rig
+from support.disks.faults import PAGE, build_shim
+from support.harness import Api, check, run_tests, weir, write_tree
+from support.node.signals import Rig, signal_rig
 from support.polling import eventually
 from support.recovery.archive import archive
 from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, lose, recover, start_recovered
-from support.values import data_of
+from support.values import Json, data_of
 from support.warm.site import DAY, warm_site
+
+
+def has_local_piece(api: Api) -> bool:
+    return any(piece["local"] for piece in api.everything("/api/v1/pieces"))
 
 
 def warm_copies_are_replaced_when_no_holder_serves(folder: pathlib.Path) -> None:
@@ -25,19 +32,73 @@ def warm_copies_are_replaced_when_no_holder_serves(folder: pathlib.Path) -> None
 
 def unpaid_warm_data_is_fetched_back_and_stays(folder: pathlib.Path) -> None:
     with warm_site(folder, "0.32USDFC") as site:
-        def is_local() -> bool:
-            return any(piece["local"] for piece in site.api.everything("/api/v1/pieces"))
         content = site.add("thesis")
         site.await_safe(content)
         weir(site.api, "offload", content["id"])
-        eventually(lambda: not is_local(), "the offload")
+        eventually(lambda: not has_local_piece(site.api), "the offload")
         site.net.advance(site.account()["topUpBy"] - site.account()["readAt"])
-        site.until(is_local, "the piece to be fetched back", 120)
+        site.until(lambda: has_local_piece(site.api), "the piece to be fetched back", 120)
         site.net.advance(10 * DAY)
-        site.until(lambda: any(piece["local"] for piece in site.api.everything("/api/v1/pieces")) and weir(site.api, "store", "held"),
-                   "the gate to hold the file")
+        site.until(lambda: has_local_piece(site.api) and weir(site.api, "store", "held"), "the gate to hold the file")
         site.deposit()
-        site.until(lambda: not is_local(), "the offload after the deposit", 120)
+        site.until(lambda: not has_local_piece(site.api), "the offload after the deposit", 120)
+
+
+def start_with_a_failing_disk(rig: Rig, offset: int) -> Callable[[], None]:
+    """Returns a function that makes a sector of the node's only piece file unreadable."""
+    link = rig.folder / "bad"
+    rig.start()
+    rig.node.environment |= {"LD_PRELOAD": str(build_shim(rig.folder)), "SHIM_BAD_FILE": str(link), "SHIM_BAD_OFFSET": str(offset)}
+    rig.restart()
+    return lambda: os.link(next((rig.folder / "node" / "pieces").glob("*.piece")), link)
+
+
+def a_bad_sector_during_a_repair_excludes_no_provider(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        def deals(state: str) -> list[Json]:
+            return list(rig.api.everything("/api/v1/deals", state=state))
+        spoil = start_with_a_failing_disk(rig, PAGE)
+        content = rig.add_safe("film", copies=2)
+        holders = [deal["provider"] for deal in content["deals"]]
+        spare, *others = [each["id"] for each in rig.cluster.control.get("/devnet/providers") if each["id"] not in holders]
+        rig.set_providers([*others, *holders], max_piece="256")
+        rig.set_providers([spare], queued="on")
+        rig.set_providers(holders[:1], slash_at="1")
+        rig.until(lambda: spare in [deal["provider"] for deal in deals("proposed")], "the repair", 20)
+        rig.set_providers(holders[1:], unsealed="off")  # so the file cannot be repaired yet
+        spoil()
+        rig.set_providers([spare], queued="off")
+        failed = rig.until(lambda: [deal for deal in deals("failed") if deal["provider"] == spare], "the end of the download", 10)[0]
+        rig.set_providers(holders[1:], unsealed="on")
+        rig.until(lambda: spare in [deal["provider"] for deal in deals("active")], "the new copy", 10)
+        check(all(deal["createdAt"] < failed["start"] for deal in deals("active")), "the provider was excluded until its deal's start")
+        check(rig.api.get(f"/api/v1/providers/{spare}")["dealsFailed"] == 0, "the provider was blamed")
+
+
+def a_bad_sector_in_the_only_copy_loses_only_its_own_file(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        def verdicts() -> list[str]:
+            return sorted(rig.content(each)["verdict"] for each in files)
+
+        def close_bucket() -> None:
+            if any(rig.content(each)["state"] == "in_bucket" for each in files):
+                rig.weir("bucket", "close", "global")
+        spoil = start_with_a_failing_disk(rig, PAGE)
+        rig.set_providers(queued="on")
+        files = [rig.api.upload(name, {"": data_of(name, 50_000)}, copies=2) for name in ("first", "second")]
+        eventually(lambda: all(rig.content(each)["bucket"] for each in files), "the bucket")
+        close_bucket()
+        rig.until(lambda: all(rig.content(each)["state"] == "proposed" for each in files), "the proposals")
+        spoil()
+        rig.set_providers(queued="off")
+
+        def has_settled() -> bool:
+            close_bucket()
+            found = verdicts()
+            check(found != ["lost", "lost"], "the intact file is shown as lost")
+            return found == ["lost", "safe"]
+        rig.until(has_settled, "the copies of the intact file")
+        check(not any(each["dealsFailed"] for each in rig.api.everything("/api/v1/providers")), "a provider was blamed")
 
 
 def a_sync_stores_again_what_no_provider_returns(folder: pathlib.Path) -> None:
@@ -46,7 +107,7 @@ def a_sync_stores_again_what_no_provider_returns(folder: pathlib.Path) -> None:
             return rig.api.get("/api/v1/summary")["verdict"]
 
         def entry() -> dict:
-            return rig.api.everything(f"/api/v1/collections/{collection}/entries")[0]
+            return rig.api.get(f"/api/v1/collections/{collection}/entries")["items"][0]
 
         def sync() -> None:
             rig.weir("sync", folder / "docs", "docs")
@@ -58,7 +119,7 @@ def a_sync_stores_again_what_no_provider_returns(folder: pathlib.Path) -> None:
         write_tree(folder / "docs", {"a": data_of("a")})
         sync()
         rig.weir("offload", "docs")
-        rig.until(lambda: not any(piece["local"] for piece in rig.api.everything("/api/v1/pieces")), "the offload")
+        rig.until(lambda: not has_local_piece(rig.api), "the offload")
         rig.set_providers([deal["provider"] for deal in rig.api.everything("/api/v1/deals")], unsealed="off")
         rig.until(lambda: entry().get("needsSource"), "a week of failed checks", DAY)
         sync()
@@ -84,6 +145,8 @@ if __name__ == "__main__":
     run_tests([
         warm_copies_are_replaced_when_no_holder_serves,
         unpaid_warm_data_is_fetched_back_and_stays,
+        a_bad_sector_during_a_repair_excludes_no_provider,
+        a_bad_sector_in_the_only_copy_loses_only_its_own_file,
         a_sync_stores_again_what_no_provider_returns,
         what_a_recovery_has_lost_is_safe_once_its_bytes_are_back,
     ])

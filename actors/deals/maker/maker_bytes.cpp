@@ -26,25 +26,20 @@ deal_urgency urgency_of(const target_plan& p) {
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
 /// before the next provider is sent to it. A download that failed on known damage is no fault of its provider either.
 void deal_maker::doubt_file(const deal& x) {
-  if (has_failed_by_damage(x, parts.shelf->damaged_at(x.piece))) {
-    auto excused = commit(
-        [this, id = x.uuid](const records::reader& newest) { return excuse_download(newest, id, current_epoch()); });
-    return run_detached(x.piece.text(), std::move(excused).map([this, id = x.piece](nothing) {
-      mark_piece(id);
-      return nothing{};
-    }));
-  }
-  bool told = x.state == deal_state::failed && finds_other_bytes(x.problem.message);
-  if (!told || !doubted.insert(x.uuid).second)
+  const auto damaged_at = parts.shelf->damaged_at(x.piece);
+  const bool is_excused = has_failed_by_damage(x, damaged_at);
+  const bool told = x.state == deal_state::failed && finds_other_bytes(x.problem.message);
+  if (!is_excused && (!told || !doubted.insert(x.uuid).second))
     return;
-  if (parts.shelf->damaged_at(x.piece) < x.created_at) {
-    parts.shelf->note_good(x.piece, std::nullopt);
-    return;
-  }
-  auto build = [this, id = x.piece](const records::reader& newest) {
-    return forgive_providers(newest, id, current_epoch());
-  };
-  run_detached(x.piece.text(), commit(build));
+  if (damaged_at < x.created_at)
+    return parts.shelf->note_good(x.piece, std::nullopt);
+  auto forgiven = commit([this, id = x.piece, damaged_at](const records::reader& newest) {
+    return forgive_providers(newest, id, damaged_at, current_epoch());
+  });
+  run_detached(x.piece.text(), std::move(forgiven).map([this, id = x.piece](nothing) {
+    mark_piece(id); // the provider can be chosen again
+    return nothing{};
+  }));
 }
 
 /// Ends the plan if providers cannot download the piece yet, or if its contents move to another piece. No pass waits

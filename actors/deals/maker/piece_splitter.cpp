@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/piece_packer.hpp"
@@ -27,7 +28,7 @@ result<std::vector<content>> splittable_contents(const records::reader& state, c
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(p.cid));
   for (const auto& [in, id, part] : keys) {
     WEIR_TRY(auto c, state.find<content>(id));
-    if (part == old_part || !c || c->value.state > content_state::degraded)
+    if (part == old_part || !c || !repair::is_wanted(c->value))
       continue;
     WEIR_TRY(const auto place, state.get<placement>({id, part}));
     if (place.value.parts == 1 && !c->value.terms.own)

@@ -8,8 +8,9 @@ namespace weir {
 /// A provider says that what it downloaded is not the piece.
 bool finds_other_bytes(std::string_view provider_words);
 
-/// They were right, the file was damaged: who was last left alone for saying so is not any more.
-result<transaction_builder> forgive_providers(const records::reader& state, const cid& piece, epoch now);
+/// Takes back the blame of the providers that got other bytes from the damaged file, or could not download it.
+result<transaction_builder> forgive_providers(const records::reader& state, const cid& piece, epoch damaged_at,
+                                              epoch now);
 
 /// The problem of a deal that failed because its provider could not download this node's damaged file.
 problem damaged_file_problem();
@@ -17,7 +18,5 @@ problem damaged_file_problem();
 bool was_our_failure(const deal& d);
 /// Whether the deal failed during its download, and damage that was found at `damaged_at` explains that.
 bool has_failed_by_damage(const deal& d, epoch damaged_at);
-/// Gives such a deal that problem, and takes back the blame of its provider.
-result<transaction_builder> excuse_download(const records::reader& state, const deal_uuid& id, epoch now);
 
 } // namespace weir

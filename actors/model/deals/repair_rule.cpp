@@ -102,7 +102,7 @@ bool has_failed_without_bytes(const content& c) {
 
 result<bool> needs_source(const records::reader& state, const content& c) {
   const auto verdict = verdict_of(c);
-  if (verdict == data_verdict::lost || has_failed_without_bytes(c))
+  if (verdict == data_verdict::lost)
     return true;
   const bool is_here = c.local && c.problem.code != errc::corrupt;
   if (is_here || c.terms.own || verdict == data_verdict::safe || verdict == data_verdict::unprotected)

@@ -3,6 +3,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <algorithm>
@@ -47,8 +48,7 @@ std::uint64_t encrypted_share(const content& c) {
 } // namespace
 
 bool wants_its_piece(const content& c) {
-  bool lives = c.state != content_state::removed && c.state != content_state::failed;
-  return lives && (c.copies != 0 || c.local);
+  return repair::is_wanted(c) && (c.copies != 0 || c.local);
 }
 
 result<wanted_part> wanted_part_of(const records::reader& state, const cid& piece_id) {

@@ -7,6 +7,7 @@
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/verdict/collection_sets.hpp"
 
 #include <array>
@@ -105,7 +106,7 @@ data_verdict verdict_of(const content& c) {
   if (c.state == removed)
     return data_verdict::unprotected;
   // The rollup flags packed contents. Before packing, and after a failure, the other fields show the loss.
-  if (has_holes(c) || (!c.local && (c.lost || c.state == failed)))
+  if (has_holes(c) || (!c.local && c.lost) || repair::has_failed_without_bytes(c))
     return data_verdict::lost;
   // Its piece is damaged and has no deal. The intact contents of such a piece are packed again, and so have left it.
   if ((c.state == packed || c.lost) && c.problem.code == errc::corrupt)

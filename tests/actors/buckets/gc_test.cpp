@@ -128,6 +128,20 @@ TEST_F(collector, a_failed_content_gets_its_copies_when_providers_are_back) {
   EXPECT_EQ(events(event_kind::content_failed).size(), 1u);
 }
 
+TEST_F(collector, a_failed_content_is_packed_again_for_providers_that_take_only_smaller_pieces) {
+  switch_providers(false);
+  const auto first = upload("first", random_bytes(300'000)), second = upload("second", random_bytes(300'000));
+  ASSERT_TRUE(close_global());
+  pass_days(96);
+  ASSERT_EQ(get<content>(first.id).state, content_state::failed);
+  for (auto& [id, p] : providers->all)
+    p.max_piece = all<piece>().at(0).padded_size / 2;
+  switch_providers(true);
+  recover();
+  EXPECT_EQ(get<content>(first.id).state, content_state::active);
+  EXPECT_EQ(get<content>(second.id).state, content_state::active);
+}
+
 TEST_F(collector, a_lost_content_joins_the_piece_that_has_its_bytes) {
   auto lost = place(random_bytes(100'000)); // as a recovery leaves a duplicate that was not packed yet
   lost.id = content_id{"lost"};

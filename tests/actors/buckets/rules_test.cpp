@@ -1,4 +1,5 @@
 #include "actors/buckets/draft.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -225,6 +226,7 @@ TEST_F(bucket_rules, after_three_months_processed_buckets_go_and_failing_content
   auto failed = get<content>(bad.id);
   EXPECT_EQ(failed.state, content_state::failed);
   EXPECT_TRUE(failed.local) << "nobody else has it, and its owner did not allow it";
+  EXPECT_EQ(verdict_of(failed), data_verdict::lost);
   EXPECT_EQ(events(event_kind::content_failed).size(), 1u);
 }
 

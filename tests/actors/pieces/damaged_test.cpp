@@ -87,6 +87,17 @@ TEST_F(damaged_piece, that_nobody_else_has_keeps_no_other_from_its_deals) {
   EXPECT_FALSE(get<content>(other.id).problem.any());
 }
 
+TEST_F(damaged_piece, that_nobody_else_has_is_still_lost_after_three_months) {
+  fell();
+  damage(in_a_block);
+  start();
+  come_back();
+  for (int day = 0; day < 96; day += 3)
+    pass(3 * epochs_per_day);
+  EXPECT_EQ(verdict_of(get<content>(kept.id)), data_verdict::lost);
+  EXPECT_TRUE(events(event_kind::content_failed).empty());
+}
+
 TEST_F(damaged_piece, that_nobody_else_has_lets_its_whole_contents_go_on) {
   auto data_of_large = random_bytes(200'000), data_of_small = random_bytes(20'000);
   auto large = upload("large", data_of_large), small = upload("small", data_of_small);
