@@ -6,6 +6,7 @@
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/outages.hpp"
 #include "actors/model/providers/endpoint.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/support/service/service.hpp"
@@ -72,6 +73,7 @@ private:
     r.piece = piece_id;
     r.now = current_epoch();
     r.on_pass = std::move(on_pass);
+    const auto began = now();
     std::vector<task<nothing>> checks;
     for (const auto& x : sealed)
       if (!x.is_warm()) // the warm service reads its proofs
@@ -91,7 +93,8 @@ private:
     if (*env().stopping)
       co_return fail(errc::shutting_down, "The node is stopping.");
 
-    const auto build = [&](const records::reader& state) { return record_checks(state, r, options_); };
+    const auto evidence = was_offline_since(env().world, began) ? without_outage(r) : check_round{r};
+    const auto build = [&](const records::reader& state) { return record_checks(state, evidence, options_); };
     WEIR_AWAIT_RESULT(const auto recorded, commit(build, {.patient = false}));
     if (recorded)
       crash_point("check.recorded");
@@ -100,6 +103,18 @@ private:
     // Without a schedule, no later round of this piece may come to clear a failure.
     report_outcome(options_.scheduled ? piece_id.text() : "requested checks", r.outcome);
     co_return r;
+  }
+
+  /// A node that has lost the chain and reached no provider has learned nothing about them.
+  static check_round without_outage(check_round round) {
+    const auto has_answered = [](const auto& entry) {
+      const auto& outcome = entry.second.retrieval;
+      return outcome && outcome->code != errc::unreachable && outcome->code != errc::timeout;
+    };
+    if (!round.others_answered && std::ranges::none_of(round.results, has_answered))
+      for (auto& [uuid, found] : round.results)
+        found.retrieval.reset();
+    return round;
   }
 
   status add_probes(running_round& r) const {

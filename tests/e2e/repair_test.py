@@ -101,6 +101,16 @@ def a_bad_sector_in_the_only_copy_loses_only_its_own_file(folder: pathlib.Path) 
         check(not any(each["dealsFailed"] for each in rig.api.everything("/api/v1/providers")), "a provider was blamed")
 
 
+def an_outage_of_our_own_fails_no_check(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        rig.start()
+        content = rig.add_safe("film")
+        rig.cluster.devnet.stop()
+        rig.restart()
+        rig.weir("offload", content["id"], expect=1)
+        check(all(deal["checkProblem"]["code"] == "none" for deal in rig.content(content)["deals"]), f"{rig.content(content)}")
+
+
 def a_sync_stores_again_what_no_provider_returns(folder: pathlib.Path) -> None:
     with signal_rig(folder) as rig:
         def verdict() -> str:
@@ -147,6 +157,7 @@ if __name__ == "__main__":
         unpaid_warm_data_is_fetched_back_and_stays,
         a_bad_sector_during_a_repair_excludes_no_provider,
         a_bad_sector_in_the_only_copy_loses_only_its_own_file,
+        an_outage_of_our_own_fails_no_check,
         a_sync_stores_again_what_no_provider_returns,
         what_a_recovery_has_lost_is_safe_once_its_bytes_are_back,
     ])
