@@ -62,8 +62,9 @@ result<transaction_builder> let_out(const records::reader& state, const std::set
   for (const auto& id : contents) {
     WEIR_TRY(const auto c, state.get<content>(id));
     auto after = c.value;
+    after.lost = false; // the rollup does not see it again until it is packed
+    after.problem = {};
     if (was_never_active(after)) { // what was safe once stays where it is
-      after.problem = {};
       after.failing_since = no_epoch;
       reach(after, content_state::stored, now, time);
     }

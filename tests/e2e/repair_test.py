@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Wanted bytes get readable copies again: from the node, from their providers while those last, or from the next sync."""
+import contextlib
 import os
 import pathlib
 from collections.abc import Callable
 
 from support.disks.faults import PAGE, build_shim
-from support.harness import Api, check, run_tests, weir, write_tree
+from support.harness import Api, Failure, check, run_tests, weir, write_tree
 from support.node.signals import Rig, signal_rig
 from support.polling import eventually
 from support.recovery.archive import archive
@@ -82,7 +83,8 @@ def a_bad_sector_in_the_only_copy_loses_only_its_own_file(folder: pathlib.Path) 
 
         def close_bucket() -> None:
             if any(rig.content(each)["state"] == "in_bucket" for each in files):
-                rig.weir("bucket", "close", "global")
+                with contextlib.suppress(Failure):  # it is closed already
+                    rig.weir("bucket", "close", "global")
         spoil = start_with_a_failing_disk(rig, PAGE)
         rig.set_providers(queued="on")
         files = [rig.api.upload(name, {"": data_of(name, 50_000)}, copies=2) for name in ("first", "second")]

@@ -129,6 +129,8 @@ TEST_F(collector, a_failed_content_gets_its_copies_when_providers_are_back) {
 }
 
 TEST_F(collector, a_failed_content_is_packed_again_for_providers_that_take_only_smaller_pieces) {
+  options.pieces.follow_asks = true;
+  restart();
   switch_providers(false);
   const auto first = upload("first", random_bytes(300'000)), second = upload("second", random_bytes(300'000));
   ASSERT_TRUE(close_global());

@@ -53,8 +53,9 @@ TEST_F(transfers, a_download_that_stands_still_for_an_hour_goes_to_another_provi
 TEST_F(transfers, a_provider_whose_download_failed_on_our_damaged_file_gets_the_piece_again) {
   options.transfers = {};
   options.deals.start_delay = 3 * epochs_per_day;
-  packed(6);
+  packed(7);
   settle();
+  providers->all.at(first(deal_state::active).provider).offline = true; // so the seventh is the only candidate
   slash_one();
   pass(epochs_per_day);
   live(3);
