@@ -104,8 +104,10 @@ result<std::vector<block_review::place>> rewrite_block(const domain& d, piece_sh
   for (const auto& place : places) {
     if (!shelf.blocks().mend(block, intact, place.file, place.offset))
       still_damaged.push_back(place);
-    if (const auto id = piece_named(place.file))
+    if (const auto id = piece_named(place.file)) {
       shelf.note_good(*id, std::nullopt);
+      shelf.note_damage(*id, d.clock->now());
+    }
   }
   if (shelf.blocks().check(block))
     return still_damaged;

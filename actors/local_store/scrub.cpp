@@ -71,6 +71,7 @@ task<bool> scrub::check_file(std::filesystem::path file, std::uint64_t bytes_per
 task<nothing> scrub::repair_piece(cid id) {
   if (!repairing_.insert(id).second)
     co_return nothing{};
+  parts_.shelf->note_damage(id, parts_.owner.current_epoch()); // it explains the downloads that fail meanwhile
   WEIR_AWAIT_RESULT(const auto found, parts_.run([id](const domain& d, piece_shelf& shelf) -> result<store_check> {
     WEIR_TRY(const auto p, d.look()->get<piece>(id));
     return shelf.has_whole(p.value) ? check_blocks(d, shelf, shelf.path_of(id), {}) : store_check{};
