@@ -51,8 +51,8 @@ public:
   }
 
 private:
-  /// A rename is recorded as a new entry with the same bytes and file time, and a deletion. A file that the same run
-  /// has stored is a duplicate instead.
+  /// A rename is recorded as a new entry with the same bytes and file time, and a deletion. A path that had those
+  /// bytes already when the old one was stored is a duplicate instead.
   result<std::string> new_path_of(const collection_entry& old) {
     constexpr std::size_t max_contents = 100;
     if (old.size == 0)
@@ -61,10 +61,14 @@ private:
     WEIR_TRY(const auto contents, state_.keys<records::cid_contents>(old.cid));
     for (const auto& key : std::span{contents}.first(std::min(contents.size(), max_contents))) {
       WEIR_TRY(const auto entries, entries_of(state_, std::get<1>(key)));
-      for (const auto& other : entries)
-        if (other.collection == id_ && other.modified > since
-            && header_of(other.headers, "x-amz-meta-mtime") == header_of(old.headers, "x-amz-meta-mtime"))
+      for (const auto& other : entries) {
+        if (other.collection != id_
+            || header_of(other.headers, "x-amz-meta-mtime") != header_of(old.headers, "x-amz-meta-mtime"))
+          continue;
+        WEIR_TRY(const auto earlier, find_as_of(state_, id_, other.path, since));
+        if (!earlier || earlier->entry.cid != old.cid)
           return other.path;
+      }
     }
     return std::string{};
   }

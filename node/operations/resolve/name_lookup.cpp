@@ -179,7 +179,7 @@ private:
   result<resolved_name> choose(name_candidates found, const name_reading& reading) const {
     std::optional<unix_ms> time;
     if (reading.time) {
-      WEIR_TRY(time, parse_name_time(*reading.time, c_.now()));
+      WEIR_TRY(time, parse_name_time(*reading.time, c_.node->world.wall())); // the clock that dates the versions
       const auto all = found;
       std::erase_if(found, [&](const name_candidate& each) { return *time < each.created; });
       if (found.empty())
