@@ -43,7 +43,8 @@ result<queue_job> find_backup(const records::reader& state, const put_backup_req
       continue;
     if (plain_origin(job) == "config")
       return fail(errc::precondition, "The job is declared in the configuration. Change it there.", job.name);
-    if (!has_source(job))
+    const bool has_moved = job.paused && !q.name.empty(); // as after a recovery on another machine
+    if (!has_source(job) && !has_moved)
       return fail(errc::already_exists,
                   "The job " + job.name + " stores " + job.settings.source
                       + " in this collection. Give another name, or remove that job with `weir queue rm " + job.name
