@@ -101,6 +101,7 @@ export function FilesPage() {
   const error = contents.error ? null : (collections.error ?? datasets.error)
   const extras: Extra[] = admin ? ['copies', 'owner', 'added'] : ['copies', 'added']
   const all = summary.value
+  const searchesPaths = !!q && allCollections.length > 0
   return (
     <>
       <Answer big={all ? bytes(all.contents.bytes) : '…'} sentence="of files" more={!!all?.contents.count && all.verdict && <>Overall: <VerdictWord of={all} /></>}>
@@ -127,11 +128,11 @@ export function FilesPage() {
           </>
         }
         tone={(item) => (contents.gone.has(item.key) ? 'gone' : '')}
-        empty={<NothingHere searched={!!(q || state || bucket || owner)} />}
+        empty={searchesPaths ? <></> : <NothingHere searched={!!(q || state || bucket || owner)} />}
         command="weir ls"
         things={grouped ? undefined : ['content', 'contents']}
       />
-      {q && allCollections.length > 0 && <MatchesInCollections collections={allCollections} q={q} />}
+      {searchesPaths && <MatchesInCollections collections={allCollections} q={q} />}
     </>
   )
 }

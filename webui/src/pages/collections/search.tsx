@@ -9,7 +9,9 @@ import { throttle } from '../../live/throttle'
 import { ask, Dialog } from '../../parts/dialog'
 import { Listing, type ListingColumn } from '../../parts/listing'
 import { Bytes, When } from '../../parts/text'
+import { Empty } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
+import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
 import { Preview } from '../preview'
 import { entryItem } from './entries'
@@ -72,7 +74,7 @@ export function MatchesInCollections({ collections, q }: { collections: Collecti
   return (
     <section class="below" aria-label="Matches in collections">
       <h2>Matches in collections</h2>
-      <Listing label="Matching files" loaded={loaded} columns={columns} keyOf={(e) => `${e.parent.id}/${e.path}/${e.renamedTo}`} empty={<p class="quiet">No present or former path matches.</p>} />
+      <Listing label="Matching files" loaded={loaded} columns={columns} keyOf={(e) => `${e.parent.id}/${e.path}/${e.renamedTo}`} empty={<Empty title="No present or former path matches." command={weir('find', [q])}>Give a part of a path, or a pattern such as *.jpg.</Empty>} />
       {loaded.value?.items.length === maxResults && <p class="quiet pager">Only the first {maxResults} matches are shown.</p>}
     </section>
   )
