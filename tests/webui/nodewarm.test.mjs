@@ -1,5 +1,6 @@
 // Warm storage's rent, dates and proofs, in Chromium against a real node. WEIR names the binary.
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before } from 'node:test'
@@ -46,6 +47,24 @@ test('the overview shows the rent and its dates, and a copy its last proof', { t
     await page.getByText(text, { exact: true }).waitFor({ state: 'attached' })
     await soon(() => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), true, `${hash} fits a phone`)
   }
+  assert.deepEqual(faults, [])
+  await context.close()
+})
+
+test('the overview shows what is left to send, the rate and the time left', { timeout: deadline }, async (t) => {
+  const slow = new RealNode('', ['--storage', 'warm', '--upload-limit', '32KiB'])
+  t.after(() => slow.end())
+  await slow.start()
+  const file = join(slow.folder, 'video.bin')
+  writeFileSync(file, randomBytes(6 << 20))
+  slow.cli('wallet', 'deposit', '10USDFC')
+  slow.cli('bucket', 'create', 'one', '--count', '1')
+  slow.cli('add', file, '--bucket', 'one')
+  await soon(async () => (await (await fetch(`${slow.url}/api/v1/status`)).json()).transfers.rate > 0, true, 'the upload moves')
+  const { page, context, faults } = await open(browser, `${slow.url}/#/`)
+  const text = await page.getByRole('region', { name: 'Sending to providers' }).innerText()
+  assert.match(text, /Left to send\s+[\d.]+\sMiB\s+1 running, 0 waiting\s+Rate\s+[\d.]+\sKiB\/s\s+Time left\s+About \d/)
+  assert.deepEqual(await findings(page), [])
   assert.deepEqual(faults, [])
   await context.close()
 })

@@ -179,6 +179,7 @@ struct link_outage : promise {
 
 TEST_F(link_outage, proposals_wait_for_the_link_and_no_provider_is_blamed) {
   packed(6);
+  live(2);
   for (int minute = 0; minute < 60; ++minute)
     advance(std::chrono::minutes{1});
   EXPECT_EQ(deal_states()[deal_state::intended], 6);

@@ -129,7 +129,9 @@ fake_chain_impl::behavior_type fake_chain(fake_chain_impl::pointer self, chain_w
       [w](const chain::get_info&) {
         return chain_info{"fake", w->network_version, 0, epoch_seconds};
       },
-      [w](const chain::get_head&) {
+      [w, down](const chain::get_head&) -> caf::result<tipset> {
+        if (w->down)
+          return down();
         w->list_now();
         return tipset{w->head, {}, 0};
       },
