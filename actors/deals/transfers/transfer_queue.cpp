@@ -203,6 +203,8 @@ private:
 
   void publish(bool is_offline) {
     auto backlog = schedule_.backlog();
+    if (const auto limit = link_->limiter().limit(); limit != 0) // an upload counts its bytes before they wait
+      backlog.rate = std::min(backlog.rate, limit);
     backlog.rate = is_offline ? 0 : backlog.rate;
     std::set<cid> requested;
     for (const auto& [key, each] : uploads_)
