@@ -1,4 +1,6 @@
 // Transfers to providers: counted for each token, given up when they stand still, limited by the rate.
+#include "actors/model/deals/outages.hpp"
+#include "actors/support/chain_view.hpp"
 #include "tests/actors/deals/promise_fixture.hpp"
 
 #include <fstream>
@@ -148,6 +150,31 @@ TEST_F(transfers, on_a_slow_link_each_deal_is_proposed_when_the_one_before_has_i
   }
   EXPECT_NE(nth(0).piece, nth(1).piece) << "a first copy goes before a second one";
   EXPECT_NE(nth(2).piece, nth(3).piece);
+}
+
+TEST_F(transfers, a_deal_that_fails_after_a_sleep_counts_only_against_a_provider_that_had_the_piece) {
+  outside_world world;
+  world.wall = [this] { return unix_ms{wall}; };
+  propose();
+  live(2);
+  world.chain = std::make_shared<chain_view>(records, chain_view::options{.is_configured = true, .wall = world.wall});
+  const auto hear_head = [&] { world.chain->on_head(epoch{1}, wall / 1000); };
+  const auto changes = [&](std::size_t n) {
+    const deal_moment at{nth(n).start, unix_ms{wall}};
+    const auto t = end_market_deal(*records->snapshot(), world, nth(n).uuid, deal_state::failed,
+                                   {errc::timeout, "Too late."}, options.deals, at);
+    return t.ok() ? t->look().mutations.size() : 0;
+  };
+  wall = nth(0).created.value;
+  hear_head();
+  wall += 30'000;
+  hear_head();
+  const auto with_blame = changes(0);
+  wall += 8 * 3'600'000;
+  EXPECT_LT(changes(0), with_blame) << "before the next head";
+  hear_head();
+  EXPECT_LT(changes(0), with_blame);
+  EXPECT_EQ(changes(1), with_blame);
 }
 
 /// The link goes down when the first intent is committed.
