@@ -37,13 +37,6 @@ status into_role(node_role& role, text t) {
   return fail(errc::invalid_argument, "The role must be api, core or both.", t);
 }
 
-status into_max_fee(token_amount& fee, text t) {
-  WEIR_CHECK(into_gift(fee, t));
-  if (fee.zero())
-    return fail(errc::invalid_argument, "The fee limit must be above zero, as in 0.07FIL.", t);
-  return {};
-}
-
 status into_budget(node_options& o, text t) {
   if (t == "none") {
     o.budget_period = 0;

@@ -79,6 +79,13 @@ status into_rate_limit(std::uint64_t& limit, const std::string& t) {
   return {};
 }
 
+status into_max_fee(token_amount& fee, const std::string& t) {
+  WEIR_CHECK(into_gift(fee, t));
+  if (fee.zero())
+    return fail(errc::invalid_argument, "The fee limit must be above zero, as in 0.07FIL.", t);
+  return {};
+}
+
 status into_folders(std::string& folders, const std::string& t) {
   folders.clear();
   for (std::size_t at = 0; !t.empty() && at <= t.size();) {

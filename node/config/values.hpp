@@ -32,10 +32,12 @@ status into_folders(std::string& folders, const std::string& text);
 status into_piece_size(std::uint64_t& size, const std::string& text);
 /// At most 1 MiB.
 status into_small_block(std::uint64_t& size, const std::string& text);
-/// Bytes a second, such as "2MiB" or "2MiB/s"; 0 for no limit.
+/// Bytes a second, such as "2MiB"; 0 for no limit.
 status into_rate_limit(std::uint64_t& limit, const std::string& text);
 /// Not less than nothing.
 status into_gift(token_amount& sum, const std::string& text);
+/// Above zero.
+status into_max_fee(token_amount& fee, const std::string& text);
 
 /// The help of a setting with its default.
 std::string setting_help(const struct setting& s);
