@@ -29,7 +29,7 @@ std::optional<copy_period> period_of(const deal& d) {
     return std::nullopt;
   copy_period period{d.provider, start == d.life.end() ? d.created_at : start->at};
   const auto last = std::ranges::find(d.life, static_cast<std::uint8_t>(d.state), &moment::state);
-  if (d.written_off)
+  if (d.written_off && d.written_off_at != no_epoch) // a terminated warm copy has no such epoch
     period.until = d.written_off_at;
   else if (!is_good(d.state))
     period.until = last == d.life.end() ? d.end : last->at;
