@@ -1,5 +1,6 @@
 #include "actors/deals/transfers/proposal_sender.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
@@ -180,7 +181,9 @@ task<bool> proposal_sender::is_link_down() const {
 std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_send(const delivery& x) const {
   const auto& r = x.record;
   const bool is_downloaded_here = !r.transfer_token.empty();
-  if (const auto wanted = is_wanted(*owner_.newest(), r, policy_, owner_.current_epoch()); wanted && !*wanted)
+  auto policy = policy_; // the deal maker renews earlier if the disk or the link needs that
+  policy.renew_before = std::max(policy.renew_before, parts_.shelf->ledger().disk().renewal_lead());
+  if (const auto wanted = is_wanted(*owner_.newest(), r, policy, owner_.current_epoch()); wanted && !*wanted)
     return delivery_outcome::failed(errc::cancelled,
                                     "The deal was no longer needed when its proposal was due to be sent.");
   if (is_downloaded_here && parts_.piece_url(r.piece).empty())
