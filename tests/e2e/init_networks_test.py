@@ -73,7 +73,8 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
         check(screen.index("for each TiB") < screen.index("How much"), screen)
         status, screen = at_terminal([*init_words(network), "--force"], home, "5USDFC", "", "", seed_word, seed_word)
         check(status == 0 and tomllib.loads(config.read_text())["auto-deposit"], screen)
-        status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC"], home)
+        status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--keep-free", "none"], home)
+        check("keep-free" not in config.read_text(), screen)
         check(status == 0 and "\n> " not in screen and "auto-deposit" not in config.read_text(), screen)
 
 

@@ -254,7 +254,7 @@ std::vector<command> init_commands() {
          "spending cap as in 10FIL/30d; for warm storage a month's rent and fees, as in 5USDFC; or none"},
         {"auto-deposit", "", "deposit the USDFC that arrives at the node's address; needs a finite budget"},
         {"heartbeat", "URL", "a push monitor that the node requests while no condition is serious (default: none)"},
-        {"keep-free", "SIZE",
+        {"keep-free", "SIZE|none",
          "offload safe data to keep this much of the disk free (default: none; 20GiB on a named network)"},
         {"data", "DIR", "folder for all data of the node (default: ~/.local/share/weir)"},
         {"set", "NAME=VALUE", "write this setting of `weir node` too", true},
