@@ -29,14 +29,15 @@ std::uint64_t folder_size_beside(const std::filesystem::path& folder, const std:
 
 } // namespace
 
-std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std::filesystem::path records) {
-  return [pieces = std::move(pieces), records = std::move(records), kept = std::uint64_t{0},
+std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std::filesystem::path records,
+                                               std::uint64_t reserved) {
+  return [pieces = std::move(pieces), records = std::move(records), reserved, kept = std::uint64_t{0},
           expires = std::chrono::steady_clock::time_point{}]() mutable -> std::uint64_t {
     struct statvfs disk {};
     if (::statvfs(pieces.c_str(), &disk) != 0 || disk.f_blocks == 0)
       return UINT64_MAX;
     if (const auto now = std::chrono::steady_clock::now(); now >= expires) {
-      kept = min_records_room + folder_size_beside(records, pieces);
+      kept = reserved + min_records_room + folder_size_beside(records, pieces);
       expires = now + max_records_size_age;
     }
     const std::uint64_t free = disk.f_bavail * disk.f_frsize;

@@ -3,15 +3,13 @@
 #include "actors/model/replicas/components.hpp"
 #include "adapters/cluster/kubo_backend.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
+#include "node/runtime/disk_probe.hpp"
 #include "node/runtime/process_figures.hpp"
 #include "storage/blocks/block_store.hpp"
 
 namespace weir::cluster {
 
 namespace {
-
-/// Left for the records and the Raft log, without which a member cannot even report that it is full.
-constexpr std::uint64_t reserved_disk_bytes = 16 << 20;
 
 /// Listing the pieces is slow when there are many, so it is repeated only when their folder has changed.
 class piece_folder_size {
@@ -50,7 +48,7 @@ result<std::shared_ptr<replication_context>> make_replication(const node_options
   probes.usage = [data, blocks = ipfs->blocks, limit = options.cluster.disk_limit,
                   folder = std::make_shared<piece_folder_size>(pieces)] {
     const auto used = blocks->own_bytes() + folder->bytes(), disk = free_bytes(data);
-    const auto free = disk - std::min(disk, reserved_disk_bytes);
+    const auto free = disk - std::min(disk, member_reserved_bytes);
     return repo_usage{used, limit == 0 ? free : std::min(free, limit - std::min(limit, used))};
   };
   probes.settings = settings_in_force(options);

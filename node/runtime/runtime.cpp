@@ -185,7 +185,7 @@ tree_parts runtime::impl::parts_of_tree() const {
   parts.routing = routing->services->parts;
   parts.cluster = member ? member->context() : nullptr;
   parts.datasets = datasets;
-  parts.free_disk = make_disk_probe(folder.pieces(), folder.records());
+  parts.free_disk = make_disk_probe(folder.pieces(), folder.records(), member ? member_reserved_bytes : 0);
   return parts;
 }
 

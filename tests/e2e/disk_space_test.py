@@ -51,6 +51,7 @@ def leave_free(folder: pathlib.Path, size: int) -> None:
     """Another program takes the rest of the disk."""
     filler = folder / "disk/filler"
     filler.unlink(missing_ok=True)
+    (folder / "disk/node/reserve").unlink(missing_ok=True)  # a start would free it
     filler.write_bytes(bytes(shutil.disk_usage(filler.parent).free - size))
 
 
@@ -182,15 +183,39 @@ def the_index_and_the_padding_of_a_data_set_reserve_room(folder: pathlib.Path) -
         eventually(lambda: status()["state"] == "completed", "the deals")
 
 
+def a_part_of_the_catalog_reserves_room(folder: pathlib.Path) -> None:
+    """Random names make the part large."""
+    noise = random.Random(1)
+    write_tree(folder / "names", {"/".join(noise.randbytes(120).hex() for _ in range(4)): b"x" for _ in range(700)})
+    with small_node(folder, "--encrypt", "--allow-padding") as (node, api):
+        weir(api, "sync", folder / "names", "photos")
+        weir(api, "bucket", "close", "global")
+        weir(api, "status", "photos", "--wait")
+        node.stop()
+        leave_free(folder, 3 * MIB)
+        node.arguments.append("--catalog")
+        check(node.start().wait_ready(), node.tail())
+        api = Api(node.addresses["api"])
+        weir(api, "catalog", "write")
+
+        def has_part() -> bool:
+            devnet_of(folder).post("/devnet/advance", {"epochs": 5})
+            return api.get("/api/v1/catalog")["upToDate"]
+        eventually(lambda: has_part() or any("disk" in json.dumps(b["problem"]) for b in api.everything("/api/v1/buckets")), "the packing")
+        check(not has_part() and "No space left" not in node.log.read_text(), "the part has taken the room of the records")
+        (folder / "disk/filler").unlink()
+        eventually(has_part, "the part")
+
+
 def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
     source = photos(folder, [MIB] * 40)
-    with Cluster(folder, 1) as cluster, small_disk(folder, 112) as disk:
+    with Cluster(folder, 1) as cluster, small_disk(folder, 128) as disk:
         cluster.fund()
         member = cluster.node("disk/member", "--keep-free", "8MiB", first_start=["--join", cluster.invite()])
         member.log = folder / "member.log"
         cluster.members.append(member.restart())
         weir(member.api, "collection", "create", "photos", "--copies", 1)
-        (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 30 * MIB))
+        (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 46 * MIB))
         weir(member.api, "sync", source, "photos")
         check(cluster.leader() is not member and "No space left" not in member.log.read_text(), member.tail())
         weir(member.api, "get", "photos", "-o", folder / "back")
@@ -202,4 +227,5 @@ if __name__ == "__main__":
                a_file_that_never_fits_does_not_stop_the_others,
                a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
                add_waits_for_room_and_refuses_a_folder_that_never_fits, a_piece_that_could_not_come_back_is_reported_before_its_offload,
-               the_index_and_the_padding_of_a_data_set_reserve_room, keep_free_acts_on_a_member_that_does_not_lead])
+               the_index_and_the_padding_of_a_data_set_reserve_room, a_part_of_the_catalog_reserves_room,
+               keep_free_acts_on_a_member_that_does_not_lead])
