@@ -61,6 +61,12 @@ def scaled_clock(user: HomeUser) -> Iterator[None]:
         thread.join()
 
 
+def back_up(user: HomeUser, source: pathlib.Path) -> None:
+    user.start_backup(source)
+    eventually(user.has_backed_up, "the end of the backup", 600, interval=0.1)
+    user.run("bucket", "flush")
+
+
 def await_quiet_link(user: HomeUser) -> None:
     eventually(lambda: not user.is_busy(1), "the end of the transfers")
 
@@ -107,8 +113,7 @@ def backup_run(user: HomeUser, options: argparse.Namespace) -> dict[str, float]:
     user.set_up("warm", bucket_size=1024 * MIB // SCALE)
     sent, began = user.link.traffic()[0], time.monotonic()
     with scaled_clock(user):
-        user.start_backup(source).result()
-        user.run("bucket", "flush")
+        back_up(user, source)
         eventually(lambda: sum(p["bytesReceived"] for p in user.net.state()["providers"]) >= size, "the uploads", 600, interval=0.1)
         seconds = time.monotonic() - began
     await_checked(user)
@@ -133,8 +138,7 @@ def backup_run(user: HomeUser, options: argparse.Namespace) -> dict[str, float]:
 def replacement_run(user: HomeUser, options: argparse.Namespace) -> dict[str, float]:
     size = write_files(user.folder / "source", options.piece_mib)
     user.set_up("warm")
-    user.start_backup(user.folder / "source").result()
-    user.run("bucket", "flush")
+    back_up(user, user.folder / "source")
     await_checked(user)
     check(sum(piece["payloadSize"] > MIB for piece in user.api.everything("/api/v1/pieces")) == 1, "the data is not in one piece")
     offload(user)

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """The home rehearsal: an archive that is many times its disk, behind a link that is slow and drops.
 
-The user sets the node up, runs the backup once a day, and recovers once. No other command changes the node.
-The node's own reserve takes 16 MiB of the disk. WEIR_REHEARSAL=full stores twenty times the whole disk, as `./dev test long home` does.
+The user has `weir init`, `weir backup` and `weir status`, and recovers once. No other command changes the node, except that the
+collection for market deals is created with two copies.
+WEIR_REHEARSAL=full stores twenty times the disk, as `./dev test long home` does. That disk cannot be much smaller: the node keeps a
+reserve of 16 MiB, and needs the size of its records twice.
 The short form has the case with market deals only if it is named.
 """
 import filecmp
@@ -51,7 +53,7 @@ class Rehearsal:
         """Documents, photos, and now and then a video of a tenth of the disk."""
         number = 0
         while total > 0:
-            size = self.random.randint(*self.random.choices([(0, 20_000), (100_000, MIB), (MIB, SCALE.disk // 10)], [10, 9, 1])[0])
+            size = self.random.randint(*self.random.choices([(0, 20_000), (200_000, 2 * MIB), (2 * MIB, SCALE.disk // 10)], [10, 9, 1])[0])
             write_tree(self.source, {f"{folder}/{number // 100}/{number}": self.random.randbytes(size)})
             total, number = total - size, number + 1
 
@@ -78,21 +80,25 @@ class Rehearsal:
             user.net.advance(1)
             self.set_providers({"never-seal": "on"})
 
-    def until(self, probe: Callable[[], object], what: str) -> None:
-        self.user.until(probe, what, self.step)
+    def until(self, probe: Callable[[], object], what: str, step: Callable[[], None] | None = None) -> None:
+        self.user.until(probe, what, step or self.step)
         print(f"     {time.monotonic() - self.began:4.0f} s, day {self.user.head() / DAY:5.1f}, {self.outages} outages: {what}", flush=True)
 
     def finish(self, command: Command) -> Json:
         self.until(command.has_ended, f"the end of weir {command.words[0]}")
         return command.result()
 
+    def back_up(self) -> None:
+        self.user.start_backup(self.source)
+        self.until(self.user.has_backed_up, "the end of the backup")
+
     def back_up_daily(self) -> None:
         self.add_files("archive", SCALE.archive)
-        self.finish(self.user.start_backup(self.source))
+        self.back_up()
         for day in range(SCALE.days):
             tomorrow = self.user.head() + DAY
             self.change_files(day)
-            self.finish(self.user.start_backup(self.source))
+            self.back_up()
             self.user.until(lambda tomorrow=tomorrow: self.user.head() >= tomorrow, "the next day", self.step)
         self.until(self.user.is_safe, "all data to be safe")
 
@@ -119,9 +125,15 @@ class Rehearsal:
     def pass_renewal(self) -> None:
         user = self.user
         ends = [deal["end"] for deal in user.api.everything("/api/v1/deals", state="active")]
-        while not user.deals_in("intended", "proposed", "published") and (left := min(ends) - user.head()) > 0:
-            user.advance(30 * DAY if left > MAX_LEAD + 30 * DAY else 3 * DAY, skip=True)
-        self.until(lambda: all(len(each) >= 2 for each in self.holders(max(ends)).values()), "the renewals")
+
+        def step() -> None:
+            is_far = min(ends) - user.head() > MAX_LEAD + 30 * DAY
+            if user.deals_in("intended", "proposed", "published", "activated") or user.is_busy():
+                self.step()
+            else:
+                user.advance(30 * DAY if is_far else 3 * DAY, skip=True)
+        self.until(lambda: user.head() >= max(ends) or all(len(each) >= 2 for each in self.holders(max(ends)).values()), "the renewals",
+                   step)
         check(user.head() < max(ends), "the renewals have finished after the end of the old deals")
         user.advance(max(ends) + DAY - user.head(), skip=True)
         self.until(user.is_safe, "the end of the old deals")

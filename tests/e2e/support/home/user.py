@@ -8,9 +8,10 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 
+from support.accounts.users import As
 from support.harness import DEADLINE, WEIR, Api, Failure, Process, check
 from support.home.link import Link, OutsideApi
-from support.polling import eventually
+from support.polling import eventually_strict
 from support.values import Json
 from support.warm.devnet import WarmDevnet
 
@@ -49,7 +50,7 @@ class HomeUser:
         self.node = Process("node", disk / ".local/share/weir", ["node"], self.environment)
         self.node.log = folder / "node.log"
         stack.callback(self.node.kill)
-        self.api, self.words, self.settings = Api(""), "", []
+        self.api, self.words, self.settings, self.backups = Api(""), "", [], 0
         self.pending, self.pending_since = set(), 0.0
         (folder / "devnet").mkdir()
         devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet", "--profile", "real", "--clock", "still"])
@@ -70,30 +71,38 @@ class HomeUser:
 
     def start_node(self) -> None:
         check(self.node.start().wait_ready(), self.node.tail())
-        self.api = Api(self.node.addresses["api"])
+        self.api = As(Api(self.node.addresses["api"]), (self.node.folder / "admin-token").read_text().strip())
 
     def set_up(self, storage: str, keep_free: int | None = None, **settings: object) -> None:
         """All that the user types before the first backup. An underscore in a setting's name stands for a hyphen."""
         self.settings = [f"--set={name.replace('_', '-')}={value}" for name, value in {"private_providers": "true", **settings}.items()]
-        cache = [f"--keep-free={keep_free}"] if keep_free else []
-        made = self.run("init", "--network", self.chain, "--storage", storage, "--budget", "none", *cache, *self.settings)
+        cache = [f"--keep-free={keep_free or 0}"]
+        payment = ["--budget", "5USDFC", "--auto-deposit"] if storage == "warm" else ["--storage", storage, "--budget", "1000FIL/30d"]
+        made = self.run("init", "--network", "calibration", "--chain", self.chain, "--yes", *payment, *cache, *self.settings)
         self.words = made["words"]
         self.settings += [f"--set=keep-free={keep_free}"] if keep_free else []
-        self.start_node()
         self.net.fund(made["address"], "1000FIL")
         if storage == "warm":
             self.net.fund(made["address"], "100USDFC")
-            self.run("wallet", "deposit", "50USDFC")
-            self.until(lambda: int(self.api.get("/api/v1/warm", refresh="true")["funds"]), "the deposit", lambda: self.net.advance(1))
-        else:
+        self.start_node()
+        if storage == "market":
             self.run("collection", "create", COLLECTION, "--copies", 2)
+        self.until(lambda: self.run("status")["nextStep"]["code"] == "data", "the funds", lambda: self.advance(5))
 
-    def start_backup(self, source: pathlib.Path) -> Command:
-        return self.start("sync", source, COLLECTION, "--delete")
+    def start_backup(self, source: pathlib.Path) -> None:
+        """The node's clock does not follow the devnet's, so repeating the command stands for the daily timer."""
+        self.run("backup", source, COLLECTION)
+        self.backups += 1
+
+    def has_backed_up(self) -> bool:
+        """Each backup must succeed in one run."""
+        runs = self.api.get(f"/api/v1/queue/jobs/{COLLECTION}/runs")["items"]
+        check(all(run["state"] in ("running", "done") for run in runs), f"a run of the backup has failed: {runs}")
+        return sum(run["state"] == "done" for run in runs) == self.backups
 
     def is_safe(self) -> bool:
         summary = self.api.get("/api/v1/summary")
-        return summary["byState"]["active"]["count"] == summary["contents"]["count"] and self.run("status", COLLECTION)["verdict"] == "safe"
+        return summary["byState"]["active"]["count"] == summary["contents"]["count"] and self.run("status")["verdict"] == "safe"
 
     def lose_node(self) -> None:
         self.node.kill()
@@ -122,8 +131,7 @@ class HomeUser:
     def advance(self, epochs: int, skip: bool = False) -> None:
         """Returns when the node has seen the new head."""
         head = self.control.post("/devnet/advance", {"epochs": epochs, "skip": skip})["head"]
-        if self.node.child.poll() is None:
-            eventually(lambda: self.api.get("/api/v1/node")["epoch"] >= head, "the node to follow the chain", interval=0.005)
+        eventually_strict(lambda: self.api.get("/api/v1/node")["epoch"] >= head, "the node to follow the chain", interval=0.01)
 
     def deals_in(self, *states: str) -> set[str]:
         return {deal["uuid"] for state in states for deal in self.api.everything("/api/v1/deals", state=state)}
@@ -136,13 +144,13 @@ class HomeUser:
         self.advance(1 if is_working else HOUR if pending else 5 * HOUR)
 
     def until(self, probe: Callable[[], object], what: str, step: Callable[[], None] | None = None) -> None:
-        """Fails when the link has carried no data for the length of the deadline."""
-        carried, end = sum(self.link.traffic()), time.monotonic() + DEADLINE
+        """Fails when the link has carried no data for the length of the deadline, or after two years of the chain."""
+        carried, end, last_epoch = sum(self.link.traffic()), time.monotonic() + DEADLINE, self.head() + 730 * DAY
         while not probe():
             (step or self.pass_time)()
             if (now := sum(self.link.traffic())) > carried + (8 << 20):
                 carried, end = now, time.monotonic() + DEADLINE
-            if time.monotonic() > end or self.node.child.poll() is not None:
+            if time.monotonic() > end or self.head() > last_epoch or self.node.child.poll() is not None:
                 raise Failure(f"timed out waiting for {what}: {self.run('status')}\n{self.node.tail()}")
 
 
