@@ -32,7 +32,6 @@ result<segment_source> measured_source(std::function<status(const byte_sink&)> p
 /// This much of a part of the catalog may take the room that is set aside for the records.
 constexpr std::uint64_t unreserved_part_size = 256 << 10;
 
-
 segment_source followed_by(const segment_source& first, std::string text) {
   const auto size = first.size + text.size();
   return {size, [produce = first.produce, text = std::move(text)](const byte_sink& out) -> status {
@@ -47,16 +46,22 @@ std::uint64_t attachment_room(std::uint64_t plain_size, std::uint64_t padded_siz
 }
 
 /// Asks for a part of the catalog for a plain CAR that has `plain_size` without it. It takes the placements.
-/// A piece of other data takes no part above `max_optional_size`.
 result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, encrypted_pack_order& order,
                                                       std::uint64_t plain_size, const piece_limits& limits,
-                                                      std::uint64_t max_optional_size) {
+                                                      disk_account& disk) {
   if (!archive.catalog)
     return std::optional<supplied_part>{};
   WEIR_TRY(const auto padded_size, encrypted::planned_size(plain_size, limits));
+  // The part is on the disk twice: in a temporary file and in the piece. A piece of other data can do without it.
+  const auto max_optional_size = unreserved_part_size + disk.available() / 2;
+  std::uint64_t written = 0;
+  const auto admit = [&disk, &written](std::uint64_t size) {
+    written += size;
+    return written <= unreserved_part_size ? status{} : disk.admit(disk_use::packing, size);
+  };
   auto part = archive.catalog->part_for({order.bucket, std::move(order.placements),
                                          std::min(attachment_room(plain_size, padded_size), max_optional_size),
-                                         attachment_room(plain_size, limits.most)});
+                                         attachment_room(plain_size, limits.most), admit});
   // The packer reads these two codes as damage to a content.
   if (!part && (part.error().code == errc::not_found || part.error().code == errc::corrupt))
     return fail(errc::internal, "The catalog could not be added to the piece. " + part.error().message);
@@ -77,8 +82,7 @@ result<encrypted_pack> write_encrypted_pack(piece_shelf& shelf, block_index& ind
       {encrypted::attachment_kind::name_list, encrypted::authenticated_name_list(names, keys.catalog)}};
   WEIR_TRY(const auto without_catalog, encrypted::with_attachments(order.car, attachments));
   auto& disk = shelf.ledger().disk();
-  const auto max_part_size = unreserved_part_size + disk.available() / 2; // it is written to a temporary file first
-  WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits, max_part_size));
+  WEIR_TRY(auto part, catalog_part_for(archive, order, without_catalog.size, limits, disk));
   disk_room part_room{disk, disk_use::packing};
   if (part) {
     WEIR_CHECK(part_room.grow_to(std::max(part->contents.size, unreserved_part_size) - unreserved_part_size));

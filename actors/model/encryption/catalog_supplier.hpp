@@ -19,6 +19,8 @@ struct catalog_carrier {
   planned_placements placements;
   std::uint64_t free_room = 0; ///< size of the largest attachment that leaves the padded size as it is
   std::uint64_t max_room = 0;  ///< the same for the largest piece; only the catalog's own bucket may use it
+  /// Asks for the room of further bytes in the part's temporary file.
+  std::function<status(std::uint64_t)> admit = [](std::uint64_t) { return status{}; };
 };
 
 struct supplied_part {

@@ -142,16 +142,16 @@ struct part_draft {
   outgrown_rooms& outgrown;
   row_source source;
   const age::identity& key;
-  part_header header;                   ///< that of a base
-  const planned_placements& placements; ///< a header has them only while it is encoded
+  part_header header;             ///< that of a base
+  const catalog_carrier& carrier; ///< a header has its placements only while it is encoded
   std::uint64_t room = 0, base_room = 0;
   bool is_marker = false;
   bool may_split = false; ///< a base may go on in further pieces
 
   result<part_writer> begin(part_header chosen, const byte_sink& sink) const {
-    chosen.placements.reserve(placements.count);
-    for (std::size_t i = 0; i < placements.count; ++i)
-      chosen.placements.push_back(placements.at(i));
+    chosen.placements.reserve(carrier.placements.count);
+    for (std::size_t i = 0; i < carrier.placements.count; ++i)
+      chosen.placements.push_back(carrier.placements.at(i));
     return part_writer::create(chosen, key, sink);
   }
 
@@ -164,7 +164,8 @@ struct part_draft {
     bool is_full = false;
     const auto sink = [&](bytes_view data) -> status {
       is_full = file->size() + data.size() > limit;
-      return is_full ? status{fail(errc::too_large)} : file->append(data);
+      WEIR_CHECK(is_full ? status{fail(errc::too_large)} : carrier.admit(data.size()));
+      return file->append(data);
     };
     const auto written = [&]() -> status {
       WEIR_TRY(auto writer, begin(chosen, sink));
@@ -291,8 +292,7 @@ private:
     const auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
     WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
     const row_source source{state, data_, *stopping_, !derives_indexes};
-    part_draft draft{store, outgrown_, source,         keys.catalog, std::move(header), carrier.placements,
-                     room,  room,      facts.is_marker};
+    part_draft draft{store, outgrown_, source, keys.catalog, std::move(header), carrier, room, room, facts.is_marker};
     draft.may_split = facts.is_marker && has_fields && room >= min_segment_room;
     if (facts.is_warm && !facts.is_marker)
       draft.base_room = std::min(room, std::max(small_base_size, facts.data_size / warm_data_per_base_byte));
