@@ -33,17 +33,17 @@ bool may_follow(const content& twin, const content& donor) {
          && (needs_encryption(twin) == needs_encryption(donor) || twin.encryption == encryption_choice::inherit);
 }
 
-/// The content's only placement, if its twins can get copies there.
-result<std::optional<placement>> place_to_share(const records::reader& state, const content& c) {
-  const std::optional<placement> none;
+/// The content's placements, if its twins can get copies there.
+result<std::vector<placement>> places_to_share(const records::reader& state, const content& c) {
+  const std::vector<placement> none;
   if (c.state < content_state::packed || c.state > content_state::degraded || c.terms.own || c.unverified
       || c.copies == 0)
     return none;
   WEIR_TRY(const auto places, places_of(state, c.id));
-  if (places.parts.size() != 1 || places.old)
+  if (places.old)
     return none;
   WEIR_TRY(const bool is_missing, repair::is_out_of_reach(state, places));
-  return is_missing ? none : std::optional{places.parts[0]};
+  return is_missing ? none : places.parts;
 }
 
 } // namespace
@@ -121,10 +121,10 @@ status find_donors(const records::reader& state, const records::content_set& set
     const auto visit = [&](const stored<content>& other) -> result<bool> {
       if (!may_follow(lost.value, other.value))
         return true;
-      WEIR_TRY(const auto place, place_to_share(state, other.value));
-      if (place)
+      WEIR_TRY(const auto places, places_to_share(state, other.value));
+      if (!places.empty())
         donors.insert(other.value.id);
-      return !place;
+      return places.empty();
     };
     if (searched.insert(lost.value.cid).second)
       WEIR_CHECK(each_with_cid(state, lost.value.cid, visit));
@@ -136,16 +136,20 @@ result<transaction_builder> adopt_lost_twins(const records::reader& state, const
                                              unix_ms time) {
   transaction_builder t;
   WEIR_TRY(const auto c, state.get<content>(donor));
-  WEIR_TRY(const auto place, place_to_share(state, c.value));
-  if (!place)
-    return t;
-  lost_twins twins{state, {place->piece}, {now, time}, t};
-  WEIR_CHECK(twins.follow(c.value, *place));
+  WEIR_TRY(const auto places, places_to_share(state, c.value));
+  std::set<cid> pieces;
+  for (const auto& at : places)
+    pieces.insert(at.piece);
+  lost_twins twins{state, pieces, {now, time}, t};
+  for (const auto& at : places)
+    WEIR_CHECK(twins.follow(c.value, at));
   if (t.empty())
     return t;
   WEIR_CHECK(twins.leave());
-  WEIR_TRY(const auto p, state.get<piece>(place->piece));
-  WEIR_CHECK(record_piece(state, p.value, t));
+  for (const auto& id : pieces) {
+    WEIR_TRY(const auto p, state.get<piece>(id));
+    WEIR_CHECK(record_piece(state, p.value, t));
+  }
   t.must_be_unchanged(c);
   WEIR_CHECK(records::group_contents(state, t));
   return t;

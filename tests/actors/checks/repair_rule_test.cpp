@@ -34,8 +34,10 @@ struct unreadable_copies : domain_fixture {
       providers->all.at(d.provider).hides = true;
   }
   void offload_all() {
-    for (const auto& c : all<content>())
-      ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, c.id}));
+    for (const auto& c : all<content>()) {
+      const auto offloaded = ask<content>(domain_tree.content, offload_content{{}, c.id});
+      ASSERT_TRUE(offloaded) << offloaded.error().message;
+    }
     ASSERT_FALSE(all<piece>().at(0).local);
   }
   bool is_safe(const content& c) const {
@@ -95,6 +97,25 @@ TEST_F(unreadable_copies, are_left_by_a_duplicate_that_has_its_own_blocks) {
   EXPECT_TRUE(is_safe(duplicate));
   EXPECT_TRUE(is_safe(kept));
   EXPECT_EQ(*read_all(kept.id, read_from::provider), data);
+}
+
+TEST_F(unreadable_copies, are_left_later_for_an_early_upload_that_spans_pieces) {
+  options.pieces.max_piece = 2 << 20;
+  restart();
+  const auto film = random_bytes(5'000'000);
+  const auto old = store("film", film);
+  days(2); // its pieces get their deals one after another
+  offload_all();
+  hide_at_holders();
+  days(3);
+  options.pieces.max_piece = 4 << 20; // so that the new pieces are other ones
+  restart();
+  const auto again = store("again", film);
+  ASSERT_GT(get<placement>({again.id, 0}).parts, 1u);
+  EXPECT_FALSE(is_safe(old));
+  days(8);
+  EXPECT_TRUE(is_safe(old));
+  EXPECT_EQ(*read_all(old.id, read_from::provider), film);
 }
 
 TEST_F(unreadable_copies, are_trusted_during_an_outage_of_our_own) {
