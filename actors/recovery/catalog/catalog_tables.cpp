@@ -16,8 +16,7 @@ namespace weir::recovery {
 
 namespace {
 
-// A summary holds the fields of a record that count. An empty one is equal to no record.
-
+/// A summary holds the fields of a record that count. An empty one is equal to no record.
 template <class... Fields>
 std::string summary_of_fields(const Fields&... fields) {
   records::wire_writer out;
