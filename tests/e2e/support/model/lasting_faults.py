@@ -2,6 +2,7 @@
 import contextlib
 import functools
 import json
+import math
 import os
 import pathlib
 import urllib.error
@@ -10,14 +11,15 @@ from collections.abc import Callable
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
 from support.harness import check
-from support.model.lasting_ways import FFS, LASTING_WAYS, change_collection
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
+from support.model.properties import NOTICE
 from support.model.setup import BULK_FILES, BULK_SIZE, OperatedCluster
 from support.model.site import Site
 from support.model.timeline import DAY, HOUR, MAX_STEP
 from support.model.ways import WAYS
-from support.model.years import MARKET_FAULTS, WARM_FAULTS, YEAR, YEARS, YearsRun
+from support.model.years import MARKET_FAULTS, RENEWAL, WARM_FAULTS, YEAR, YEARS, YearsRun
 
 GONE = {"market": {"slash-at": 1, "offline": "on"}, "warm": {"silent": "on", "offline": "on"}}
 MUTE = {"market": [fault for fault, _ in MARKET_FAULTS], "warm": [fault for fault, _ in WARM_FAULTS]}
@@ -28,6 +30,7 @@ OTHER_WAYS = (FFS, WAYS["estuary"], WAYS["pinning"])
 class LastingFaultsRun(YearsRun):
     """The owner gives no command that repairs anything, apart from paying and uploading a file again."""
     ways = {way: weight for way, weight in LASTING_WAYS.items() if way not in OTHER_WAYS}
+    closing_rate = 0.5
 
     def __init__(self, site: Site, seed: int) -> None:
         self.cluster: OperatedCluster = site.cluster
@@ -178,6 +181,12 @@ class LastingFaultsRun(YearsRun):
             super().pay()
 
     # Time
+
+    def due_dates(self) -> list[int]:
+        """Each date costs a round of deals. So those of two days are merged, and a copy that has a successor has none."""
+        ends = {copy.end for item in self.items.values() for copy in item.copies
+                if copy.end < math.inf and len(self.progress.sound(item, copy.end - self.time.now + RENEWAL)) < COPIES}
+        return [end - before + (before - end) % (2 * DAY) for end in ends for before in (RENEWAL - HOUR, NOTICE, -HOUR)]
 
     def settle(self) -> None:
         """Lets time pass until every file has its copies and the heartbeat is sent, or the alarm is raised for those that cannot."""

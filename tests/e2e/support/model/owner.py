@@ -37,6 +37,7 @@ def may_be_refused(history: list[str]) -> Iterator[None]:
 class OwnerRun(Run):
     """No step waits for deals, because a seed may have taken away what they need."""
     ways = LASTING_WAYS
+    closing_rate = 0.8  # the share of the steps after which the owner closes the open buckets
 
     def __init__(self, site: Site, seed: int, storages: list[str] | None = None) -> None:
         super().__init__(site, seed)
@@ -216,7 +217,7 @@ class OwnerRun(Run):
 
     def check_invariants(self) -> None:
         self.time.rest()
-        if self.random.random() < 0.8:
+        if self.random.random() < self.closing_rate:
             with contextlib.suppress(urllib.error.HTTPError):  # a bucket also closes by itself
                 self.close_open_buckets()
             self.time.rest()

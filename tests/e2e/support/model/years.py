@@ -89,11 +89,14 @@ class YearsRun(OwnerRun):
         self.note(f"until day {date // DAY}")
         return date
 
+    def due_dates(self) -> list[int]:
+        """When a renewal or an alert is due, or a copy ends."""
+        return [end - before for end in self.ends() for before in (RENEWAL - HOUR, NOTICE, -HOUR)]
+
     def run_until(self, date: int) -> None:
-        """The node sees the days on which a renewal or an alert is due, or a copy ends. The chain skips the others."""
+        """The node sees the due dates, and the chain skips the days between them."""
         while self.time.now < date:
-            due = [end - before for end in self.ends() for before in (RENEWAL - HOUR, NOTICE, -HOUR)]
-            stop = min(date, self.time.now + 200 * DAY, *(day for day in due if day > self.time.now))
+            stop = min(date, self.time.now + 200 * DAY, *(day for day in self.due_dates() if day > self.time.now))
             self.expire_versions(stop)
             self.time.advance(stop - self.time.now)
             self.time.rest()
