@@ -2,6 +2,7 @@
 
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/member_copies/member_reads.hpp"
@@ -14,6 +15,7 @@
 #include "actors/support/timer.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -54,11 +56,20 @@ struct reader_state {
     r->local_failed = true;
     if (data.error().code != errc::not_found) {
       d.health().report("piece " + r->piece.text() + ": its local file is damaged", data.error());
-      if (data.error().code == errc::corrupt)
-        note_car_state(local_piece_path(parts.pieces, r->piece), false);
+      if (is_damage(data.error()))
+        start_repair(r->piece);
       r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";
     }
     read_from_members(r, answer, holders(r->piece));
+  }
+
+  /// A repair reads the whole CAR, so further reads of a file that is known to be damaged start none.
+  void start_repair(const cid& piece_id) const {
+    const auto file = local_piece_path(parts.pieces, piece_id);
+    if (known_car_state(file) == false)
+      return;
+    note_car_state(file, false);
+    d.directory->notify(report_damaged_piece{piece_id});
   }
 
   /// The other members that are up and have the piece, in reverse order of preference.

@@ -82,7 +82,8 @@ task<nothing> scrub::repair_piece(cid id) {
   WEIR_AWAIT_CHECK(blocks_.await_idle());
   parts_.shelf->note_good(id, std::nullopt);
   WEIR_AWAIT_RESULT(auto restored, pieces_.restore(id));
-  if (!restored && datasets::has_car_source(*parts_.newest(), id)) {
+  if (!restored
+      && (datasets::is_unindexed_piece(*parts_.newest(), id) || datasets::has_car_source(*parts_.newest(), id))) {
     WEIR_AWAIT_RESULT(const auto supplied, parts_.owner.ask(own_timeout, parts_.car_supplier, supply_car{id, true}));
     if (supplied) {
       WEIR_AWAIT_RESULT(restored, pieces_.restore(id));

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Rescans that forget nothing, the store check of CARs, and what a preparation reports."""
+import contextlib
+import http.client
 import os
 import pathlib
 import random
@@ -109,6 +111,18 @@ def damaged_cars_are_found_and_generated_again(folder: pathlib.Path) -> None:
         until("the lost CAR is local again", lambda: all(c["local"] for c in node.api.everything("/api/v1/contents")), node)
 
 
+def a_read_starts_the_repair_of_a_damaged_car(folder: pathlib.Path) -> None:
+    with running(folder) as node:
+        write_tree(node.sources / "s", {"a": noise(100_000)})
+        node.prepare("s", "--public")
+        file = piece_file(node, node.weir("prep", "cars", "s")[0])
+        intact = file.read_bytes()
+        flip(file, keep_mtime=True)
+        with contextlib.suppress(OSError, http.client.IncompleteRead):
+            node.api.request("GET", "/api/v1/datasets/s/data/a", raw=True)
+        eventually(lambda: file.read_bytes() == intact, "the repair")
+
+
 def a_damaged_car_is_never_handed_out(folder: pathlib.Path) -> None:
     with running(folder, "--devnet") as node:
         source = node.sources / "s"
@@ -168,5 +182,5 @@ def skipped_files_are_counted_and_ctime_is_ignored(folder: pathlib.Path) -> None
 
 if __name__ == "__main__":
     run_tests([earlier_indexes_stay_readable_until_the_data_set_is_removed, a_rescan_without_stored_cars_only_adds,
-               damaged_cars_are_found_and_generated_again, a_damaged_car_is_never_handed_out,
+               damaged_cars_are_found_and_generated_again, a_read_starts_the_repair_of_a_damaged_car, a_damaged_car_is_never_handed_out,
                skipped_files_are_counted_and_ctime_is_ignored])
