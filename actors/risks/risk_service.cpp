@@ -3,7 +3,9 @@
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/source_failures.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/verdict/risk_survey.hpp"
 #include "actors/model/verdict/verdict.hpp"
@@ -51,13 +53,19 @@ result<std::set<cid>> warm_pieces(const records::reader& state) {
   return found;
 }
 
-/// Whether only its source can still give the CAR, after its deals have ended or a read of the source has failed.
-result<bool> depends_on_source(const records::reader& state, const cid& piece_id) {
+/// Whether only its source can still give the CAR, after its deals have ended or a read of the source has failed. Or
+/// whether it soon will, because the copies are unpaid: they are fetched back unless the source works.
+result<bool> depends_on_source(const records::reader& state, const cid& piece_id, epoch now) {
   WEIR_TRY(const auto p, state.find<piece>(piece_id));
   if (p && p->value.state != piece_state::retired && datasets::is_damaged_for_good(state, piece_id))
     return is_with_nobody(state, piece_id);
-  if (!p || p->value.local || p->value.state == piece_state::retired
-      || (p->value.state != piece_state::degraded && !state.get<datasets::source_failure>(piece_id)))
+  if (!p || p->value.local || p->value.state == piece_state::retired)
+    return false;
+  const bool has_failed = state.get<datasets::source_failure>(piece_id).ok();
+  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  if (!has_failed && repair::count_copies(deals, now).ends_unpaid())
+    return datasets::has_car_source(state, piece_id);
+  if (!has_failed && p->value.state != piece_state::degraded)
     return false;
   WEIR_TRY(const bool has_no_deal, is_with_nobody(state, piece_id));
   return has_no_deal && datasets::has_car_source(state, piece_id);
@@ -182,7 +190,7 @@ private:
 
   /// The deal maker reads a source only when it has a provider for the CAR. A source that works is read once.
   status plan_source_read(const cid& piece_id) {
-    WEIR_TRY(const bool depends, depends_on_source(*newest(), piece_id));
+    WEIR_TRY(const bool depends, depends_on_source(*newest(), piece_id, current_epoch()));
     if (!depends || !supplier_) {
       source_reads_.erase(piece_id);
       return {};
@@ -205,7 +213,7 @@ private:
       co_return nothing{};
     const auto piece_id = unread_sources_.extract(unread_sources_.begin()).value();
     mark(sources_key);
-    WEIR_CO_TRY(const bool depends, depends_on_source(*newest(), piece_id));
+    WEIR_CO_TRY(const bool depends, depends_on_source(*newest(), piece_id, current_epoch()));
     if (doubted_sources_.erase(piece_id) != 0 || depends) {
       const supply_car request{.piece = piece_id, .regenerate = true};
       WEIR_AWAIT_RESULT(std::ignore, ask(supply_timeout, supplier_, request));

@@ -45,6 +45,19 @@ def unpaid_warm_data_is_fetched_back_and_stays(folder: pathlib.Path) -> None:
         site.until(lambda: not has_local_piece(site.api), "the offload after the deposit", 120)
 
 
+def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> None:
+    write_tree(folder / "data/survey", {"a": data_of("a")})
+    with warm_site(folder, "0.32USDFC", "--reference-root", folder / "data") as site:
+        site.api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB", "noStore": True})
+        car = eventually(lambda: weir(site.api, "prep", "cars", "survey"), "the CAR")[0]["pieceCid"]
+        site.api.post("/api/v1/replications", {"datasetId": "survey", "minReplicas": 2, "storage": "warm"})
+        site.until(lambda: site.api.get("/api/v1/datasets/survey")["verdict"] == "safe", "the copies")
+        eventually(lambda: not site.api.get(f"/api/v1/pieces/{car}")["local"], "the removal of the CAR")
+        (folder / "data/survey/a").unlink()
+        site.net.advance(site.account()["topUpBy"] - site.account()["readAt"])
+        site.until(lambda: site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR to be fetched back", DAY // 4)
+
+
 def start_with_a_failing_disk(rig: Rig, offset: int) -> Callable[[], None]:
     """Returns a function that makes a sector of the node's only piece file unreadable."""
     link = rig.folder / "bad"
@@ -157,6 +170,7 @@ if __name__ == "__main__":
     run_tests([
         warm_copies_are_replaced_when_no_holder_serves,
         unpaid_warm_data_is_fetched_back_and_stays,
+        an_unpaid_car_without_its_source_is_fetched_back,
         a_bad_sector_during_a_repair_excludes_no_provider,
         a_bad_sector_in_the_only_copy_loses_only_its_own_file,
         an_outage_of_our_own_fails_no_check,

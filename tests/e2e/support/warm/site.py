@@ -85,11 +85,11 @@ class Site:
 
 
 @contextlib.contextmanager
-def warm_site(folder: pathlib.Path, amount: str = "10USDFC") -> Iterator[Site]:
+def warm_site(folder: pathlib.Path, amount: str = "10USDFC", *options: object) -> Iterator[Site]:
     """The node's public URL is a port that refuses every connection, so no provider can reach its piece listener."""
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
-        with devnet_node(folder, *WARM, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
+        with devnet_node(folder, *WARM, *options, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
             site = Site(api)
             site.deposit(amount)
             yield site
