@@ -27,15 +27,12 @@ result<bool> is_wanted(const records::reader& state, const deal& d, const deal_p
   WEIR_TRY(auto deals, deals_of_piece(state, d.piece));
   std::erase_if(deals, [](const deal& x) { return x.state == deal_state::intended; });
   auto taken = deals_for(d.content, deals);
-  // The planner's lead follows the disk's forecast. With a shorter one here, its renewals would be cancelled for ever.
-  auto earliest = policy;
-  earliest.renew_before = std::max(policy.renew_before, policy.duration / 3);
   if (d.content.value.empty()) {
     WEIR_TRY(auto p, state.find<piece>(d.piece));
-    return p && plan_deals(p->value, taken, earliest, now).wanted > 0;
+    return p && plan_deals(p->value, taken, policy, now).wanted > 0;
   }
   WEIR_TRY(auto c, state.find<content>(d.content));
-  return c && plan_deals(c->value, taken, earliest, now).wanted > 0;
+  return c && plan_deals(c->value, taken, policy, now).wanted > 0;
 }
 
 result<bool> is_with_nobody(const records::reader& state, const cid& piece) {
