@@ -200,7 +200,8 @@ result<gc_findings> find_gc_work(const records::reader& state, epoch now, const 
       WEIR_CHECK(find_donors(state, set, found.donors));
     if (fails || revives)
       (fails ? found.hopeless : found.revived).push_back(set.key());
-    else if (can_forget(set.sample, now, policy))
+    else if (can_forget(set.sample, now, policy)
+             && !collections::has_held_deletion(state, set.sample.id).value_or(true))
       found.forgotten.push_back(set.sample.id);
     return !found.is_full() && !stopping;
   }));

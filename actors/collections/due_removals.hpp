@@ -8,7 +8,7 @@ struct due_removal {
   collection_id collection;
   std::string name;
   owner_id owner;
-  std::uint64_t versions = 0, size = 0, expired = 0;
+  std::uint64_t versions = 0, size = 0, expired = 0, held = 0;
   void describe(schema::builder& f) {
     f.named("DueRemoval");
     f("collection", collection);
@@ -17,6 +17,7 @@ struct due_removal {
     f("versions", versions, "The number of old versions and delete markers that its rules remove.");
     f("size", size, "The sum of their sizes.");
     f("expired", expired, "The number of current files that its lifecycle rules delete.");
+    f("held", held, "The number of further versions that are due, and wait for evidence such as a retrieval check.");
   }
 };
 

@@ -145,9 +145,9 @@ task<due_removals> on_due_removals(const request_context& c, const due_removals_
     if (!parent || !has_expiry(policy.value))
       continue;
     WEIR_AWAIT(const auto due, count_due_versions(c, policy.value));
-    if (due.versions + due.expired > 0)
+    if (due.versions + due.expired + due.held > 0)
       found.items.push_back(
-          {parent->value.id, parent->value.name, parent->value.owner, due.versions, due.size, due.expired});
+          {parent->value.id, parent->value.name, parent->value.owner, due.versions, due.size, due.expired, due.held});
   }
   co_return found;
 }

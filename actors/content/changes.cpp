@@ -5,6 +5,7 @@
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_entries.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
@@ -168,6 +169,7 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
     }
   }
   WEIR_TRY(const auto permit, release_gate::remove_versions_of(state, out.id, time));
+  WEIR_CHECK(collections::hold_deletions_of(state, out.id, time, t));
   WEIR_CHECK(collections::remove_entries_of(state, out.id, permit, time, t));
   reach(out, content_state::removed, now, time.time);
   out.local = false;

@@ -2905,6 +2905,7 @@ struct DueRemoval @0x983bdb89655d41b6 {
   versions @3 :UInt64; # The number of old versions and delete markers that its rules remove.
   size @4 :UInt64; # The sum of their sizes.
   expired @5 :UInt64; # The number of current files that its lifecycle rules delete.
+  held @6 :UInt64; # The number of further versions that are due, and wait for evidence such as a retrieval check.
 }
 
 struct DueRemovals @0xdc67e33bce925dd0 {

@@ -11,11 +11,12 @@ from support.harness import check, run_tests, weir, write_tree
 from support.node.condition_table import Steps, case_of, row_decorator
 from support.node.signals import DAY, Rig, flip_bit, refusing_writes, signal_rig
 from support.polling import eventually
-from support.recovery.steps import await_catalog, recover, seed_words
+from support.recovery.condition_rows import RECOVERY_ROWS
+from support.recovery.steps import seed_words
 from support.warm.devnet import WarmDevnet
 from support.warm.site import Site
 
-ROWS = [*CLUSTER_ROWS]
+ROWS = [*CLUSTER_ROWS, *RECOVERY_ROWS]
 row = row_decorator(ROWS)
 TOO_LONG = "/".join(["d" * 200] * 6)
 
@@ -218,19 +219,6 @@ def a_start_without_the_chain(rig: Rig) -> Steps:
     yield
     devnet.arguments += ["--port", port]
     check(devnet.start().wait_ready(), devnet.tail())
-
-
-@row("payments-paused", "warning")
-def a_recovered_node(rig: Rig) -> Steps:
-    old = rig.start("--encrypt", "--catalog", "--catalog-interval", "10min")
-    rig.add_safe("film")
-    await_catalog(rig.cluster, rig.api, words := seed_words(rig.api), "mark")
-    old.kill()
-    shutil.rmtree(old.folder)
-    recover(rig.cluster, words, "--data", old.folder)
-    old.restart()
-    yield
-    rig.weir("resume")
 
 
 @row("warm-account", "warning")

@@ -89,6 +89,34 @@ def an_index_stays_until_its_replacement_has_copies(folder: pathlib.Path) -> Non
         eventually(lambda: site.content(first)["copies"] == 0 and not held(site, "index"), "the index to follow its replication")
 
 
+def an_index_stays_while_a_kept_backup_names_it(folder: pathlib.Path) -> None:
+    source = folder / "sources/s"
+    source.mkdir(parents=True)
+    with Cluster(folder, 0, *WARM, "--reference-root", source) as cluster:
+        site = funded_site(cluster)
+
+        def take_backup(number: int) -> pathlib.Path:
+            weir(site.api, "queue", "run", "backup")
+            runs = "/api/v1/queue/jobs/backup/runs"
+            eventually(lambda: [run["state"] for run in site.api.everything(runs)] == ["done"] * number, "the backup")
+            return max((folder / "backups").iterdir())
+        first = replicated_index(site, source)
+        weir(site.api, "queue", "set", "backup", "--target", folder / "backups", "--keep", 1)
+        backup = take_backup(1)
+        site.await_safe(second := rescan(site, source, "c"))
+        site.await_safe(rescan(site, source, "d"))
+        site.until(lambda: site.content(second)["copies"] == 0, "the retirement of the index that no backup names")
+        check(site.content(first)["copies"] == 2, "the index that the backup names was retired")
+        check("backup" in held(site, "index")[first["id"]], str(held(site, "index")))
+
+        weir(None, "store", "restore", backup, "--data", folder / "new", "--chain", cluster.devnet.addresses["rpc"])
+        check_files_are_back(cluster)
+        cluster.members.pop().kill()
+
+        take_backup(2)
+        site.until(lambda: site.content(first)["copies"] == 0, "the retirement of the first index")
+
+
 def a_base_of_the_catalog_stays_until_the_next_has_as_many_copies(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM, "--catalog", "--catalog-interval", "10m") as cluster:
         site = funded_site(cluster)
@@ -114,4 +142,4 @@ def a_base_of_the_catalog_stays_until_the_next_has_as_many_copies(folder: pathli
 
 
 run_tests([an_index_stays_until_the_catalog_names_a_newer_one, an_index_stays_until_its_replacement_has_copies,
-           a_base_of_the_catalog_stays_until_the_next_has_as_many_copies])
+           an_index_stays_while_a_kept_backup_names_it, a_base_of_the_catalog_stays_until_the_next_has_as_many_copies])

@@ -1,10 +1,12 @@
 #include "actors/model/collections/held_deletions.hpp"
 
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_attributes.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/verdict/verdict.hpp"
+#include "storage/records/facts.hpp"
 
 #include <algorithm>
 #include <set>
@@ -95,8 +97,47 @@ status hold_deletion(const records::reader& state, const collection& parent, ent
   return {};
 }
 
+status hold_deletions_of(const records::reader& state, const content_id& id, const clock_reading& when,
+                         transaction_builder& t) {
+  WEIR_TRY(auto removed, versions_of(state, id));
+  WEIR_TRY(auto entries, entries_of(state, id));
+  for (auto& entry : entries)
+    removed.push_back({std::move(entry)});
+  for (auto& version : removed) {
+    WEIR_TRY(const auto parent, get_collection(state, version.entry.collection));
+    WEIR_CHECK(hold_deletion(state, parent.value, std::move(version), when, t));
+  }
+  return {};
+}
+
 void erase_held_deletion(const held_deletion& deletion, transaction_builder& t) {
   t.erase(deletion).erase(content_row_of(deletion));
+}
+
+result<std::vector<placement>> places_if_removed(const records::reader& state,
+                                                 const std::optional<stored<content>>& c) {
+  if (!c || c->value.state != content_state::removed)
+    return std::vector<placement>{};
+  WEIR_TRY(auto places, places_of(state, c->value.id));
+  if (places.old)
+    places.parts.push_back(*places.old);
+  return std::move(places.parts);
+}
+
+status release_deletions(const records::reader& state, std::span<const held_deletion> deletions,
+                         transaction_builder& t) {
+  std::set<cid> pieces;
+  for (const auto& deletion : deletions) {
+    erase_held_deletion(deletion, t);
+    const auto& entry = deletion.removed.entry;
+    WEIR_TRY(const auto c, state.find<content>(entry.content));
+    WEIR_TRY(const auto places, places_if_removed(state, c));
+    for (const auto& at : places)
+      if (pieces.insert(at.piece).second)
+        t.say(event_kind::deletion_released, entry.collection.value, deletion.owner,
+              {records::fact("piece", at.piece)});
+  }
+  return {};
 }
 
 result<transaction_builder> erase_held_deletions_of(const records::reader& state, const owner_id& owner) {
@@ -104,13 +145,14 @@ result<transaction_builder> erase_held_deletions_of(const records::reader& state
   transaction_builder t;
   WEIR_TRY(const auto all, oldest_held_deletions(state));
   const auto own = std::ranges::find(all, owner, &held_deletion::owner);
-  std::size_t count = 0;
-  const auto erase = [&](const stored<held_deletion>& row) {
-    erase_held_deletion(row.value, t);
-    return ++count < max_erased;
+  std::vector<held_deletion> found;
+  const auto take = [&found](stored<held_deletion> row) {
+    found.push_back(std::move(row.value));
+    return found.size() < max_erased;
   };
   if (own != all.end())
-    WEIR_CHECK(state.each<held_deletion>(erase, {records::encode_prefix(own->removed.entry.collection), {}}));
+    WEIR_CHECK(state.each<held_deletion>(take, {records::encode_prefix(own->removed.entry.collection), {}}));
+  WEIR_CHECK(release_deletions(state, found, t));
   return t;
 }
 

@@ -6,6 +6,8 @@
 #include "actors/support/committer.hpp"
 #include "storage/records/version_tables.hpp"
 
+#include <span>
+
 namespace weir {
 
 struct held_deletion {
@@ -75,7 +77,15 @@ unix_ms time_of_write(const content& c, const collection_entry& entry, unix_ms n
 /// still has the content. The transaction must also update `parent`.
 status hold_deletion(const records::reader& state, const collection& parent, entry_version removed,
                      const clock_reading& when, transaction_builder& t);
+/// The same for every entry and old version of a content that is being removed.
+status hold_deletions_of(const records::reader& state, const content_id& id, const clock_reading& when,
+                         transaction_builder& t);
 void erase_held_deletion(const held_deletion& deletion, transaction_builder& t);
+/// The pieces of a content that is removed; none for any other.
+result<std::vector<placement>> places_if_removed(const records::reader& state, const std::optional<stored<content>>& c);
+/// Erases the records, and announces the pieces whose copies they have kept.
+status release_deletions(const records::reader& state, std::span<const held_deletion> deletions,
+                         transaction_builder& t);
 /// One step of erasing an owner. The transaction is empty when none of the owner's deletions is left.
 result<transaction_builder> erase_held_deletions_of(const records::reader& state, const owner_id& owner);
 

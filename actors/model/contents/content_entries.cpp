@@ -1,6 +1,5 @@
 #include "actors/model/contents/content_entries.hpp"
 
-#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
 
 #include <algorithm>
@@ -55,12 +54,9 @@ status remove_entries_of(const records::reader& state, const content_id& id, con
     const bool has_history = totals.versions != 0;
     version_writer writer{totals, t};
     auto counted = parent.value;
-    for (const auto* old : rows.second) {
+    for (const auto* old : rows.second)
       writer.erase(*old, permit);
-      WEIR_CHECK(hold_deletion(state, parent.value, *old, now, t));
-    }
     for (const auto* entry : rows.first) {
-      WEIR_CHECK(hold_deletion(state, parent.value, {*entry}, now, t));
       uncount(counted, *entry);
       t.erase(*entry);
       if (has_history) // the newest version of a path without an entry is always a delete marker

@@ -4,6 +4,9 @@
 #include "actors/model/verdict/collection_sets.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
+#include "actors/support/subscription.hpp"
+
+#include <algorithm>
 
 namespace weir::recovery {
 
@@ -37,6 +40,13 @@ result<std::optional<collection_entry>> written_version(const mutation& m, const
   return std::optional{std::move(old.entry)};
 }
 
+/// Whether the transaction gives an existing version new headers. It spares a read for each file of an upload.
+bool changes_a_version(const committed& t) {
+  return std::ranges::any_of(t.events, [](const event& e) {
+    return e.kind == event_kind::collection_changed && fact_of(e, "change") == "changed";
+  });
+}
+
 /// What the journal shows of a collection's rules and holds after a revision.
 class rule_changes {
 public:
@@ -45,12 +55,13 @@ public:
       : store_{store}, present_{present}, path_{path}, rules_{encoded_rules(before)} {}
 
   status add(const committed& t) {
+    const bool may_change_locks = present_.object_lock && changes_a_version(t);
     for (const auto& m : t.mutations) {
       if (m.value && m.table == table_id::collection_policies && m.key == records::encode_key(present_.collection)) {
         WEIR_TRY(const auto policy, records::decode<collection_policy>(*m.value));
         if (const auto rules = encoded_rules(policy); std::exchange(rules_, rules) != rules)
           rules_changed = t.rev;
-      } else if (present_.object_lock) {
+      } else if (may_change_locks) {
         WEIR_CHECK(add_if_lock_changes(m, t.rev));
       }
     }

@@ -24,15 +24,21 @@ public:
       : state_{state}, coverage_{coverage}, oldest_{oldest}, id_{oldest.removed.entry.collection},
         assess_{state, evidence_of(env.world)}, now_{env.world.wall()} {}
 
-  /// Stops at a write that precedes all deletions.
+  /// Stops at a write that precedes all deletions. The sets without copies come first, because they usually have one,
+  /// and a set that has lost a member since the last part of the catalog has to be read file by file.
   status run() {
     WEIR_TRY(const auto parent, state_.find<collection>(id_));
     if (!parent)
       return {};
-    return records::each_collection_share(state_, id_, [&](const records::collection_share& share) -> result<bool> {
-      WEIR_CHECK(search_share(share, parent->rev));
-      return !is_done();
-    });
+    for (const bool with_copies : {false, true}) {
+      const auto search = [&](const records::collection_share& share) -> result<bool> {
+        WEIR_CHECK(search_share(share, parent->rev, with_copies));
+        return !is_done();
+      };
+      if (!is_done() && (!with_copies || coverage_ != nullptr))
+        WEIR_CHECK(records::each_collection_share(state_, id_, search));
+    }
+    return {};
   }
 
   /// For a write that a held deletion has removed.
@@ -82,14 +88,16 @@ private:
     return std::optional{records::loose_set({std::move(record), share.rev})};
   }
 
-  status search_share(const records::collection_share& share, revision changed) {
+  status search_share(const records::collection_share& share, revision changed, bool with_copies) {
     constexpr std::size_t page = 256;
     WEIR_TRY(const auto set, set_of(share));
     if (!set || !collections::holds_back_deletions(set->sample))
       return {};
     WEIR_TRY(const bool has_copies, is_stored(set->sample));
-    bool is_covered = has_copies && coverage_ == nullptr;
-    if (has_copies && coverage_ != nullptr && set->is_group()) {
+    if (has_copies != with_copies)
+      return {};
+    bool is_covered = false;
+    if (has_copies && set->is_group()) {
       WEIR_TRY(is_covered, coverage_->covers_group(set->sample.id, std::min(share.rev, changed), share.rev));
     }
     for (content_id after; !is_covered && !is_done();) {

@@ -15,17 +15,6 @@ namespace {
 /// No collection has this id.
 constexpr const char* held_renewals_key = "renewals";
 
-/// The pieces of a content that is removed; none for any other.
-result<std::vector<placement>> places_if_removed(const records::reader& state,
-                                                 const std::optional<stored<content>>& c) {
-  if (!c || c->value.state != content_state::removed)
-    return std::vector<placement>{};
-  WEIR_TRY(auto places, places_of(state, c->value.id));
-  if (places.old)
-    places.parts.push_back(*places.old);
-  return std::move(places.parts);
-}
-
 /// Erases up to 500 of the deletions that count, and sets `count` to their number. The next one gets the reason.
 result<transaction_builder> release_counted(const records::reader& state, const collection_id& id,
                                             const deletion_review& review, std::uint64_t& count) {
@@ -44,15 +33,7 @@ result<transaction_builder> release_counted(const records::reader& state, const 
     return false;
   };
   WEIR_CHECK(state.each<held_deletion>(take, {records::encode_prefix(id), {}}));
-  std::set<cid> pieces;
-  for (const auto& deletion : counted) {
-    collections::erase_held_deletion(deletion, t);
-    WEIR_TRY(const auto c, state.find<content>(deletion.removed.entry.content));
-    WEIR_TRY(const auto places, places_if_removed(state, c));
-    for (const auto& at : places)
-      if (pieces.insert(at.piece).second)
-        t.say(event_kind::deletion_released, id.value, deletion.owner, {records::fact("piece", at.piece)});
-  }
+  WEIR_CHECK(collections::release_deletions(state, counted, t));
   count = counted.size();
   return t;
 }
@@ -62,7 +43,7 @@ result<std::set<cid>> find_held_renewals(const records::reader& state, epoch now
   std::set<cid> examined, due;
   const auto examine = [&](const content_id& id) -> status {
     WEIR_TRY(const auto c, state.find<content>(id));
-    WEIR_TRY(const auto places, places_if_removed(state, c));
+    WEIR_TRY(const auto places, collections::places_if_removed(state, c));
     for (const auto& at : places) {
       if (at.part == old_part || !examined.insert(at.piece).second)
         continue;

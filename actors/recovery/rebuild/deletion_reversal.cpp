@@ -39,8 +39,9 @@ public:
     for (const auto& [id, fate] : absent_)
       WEIR_CHECK(settle_entries_of(id, fate));
     WEIR_CHECK(staged_.commit());
-    restored_.report_to(c_.found, "undone-deletions", "These deleted or overwritten files are back",
-                        "Earlier writes to their collections were lost, and may have been meant to replace them.");
+    if (c_.found.undeleted_count > 0)
+      c_.found.warn("undone-deletions", "Some deleted or overwritten files are back, because earlier writes to their "
+                                        "collections were lost and may have been meant to replace them.");
     pathless_.report_to(c_.found, "undone-overwrites", "These overwritten contents are back without a path",
                         "Earlier writes to their collections were lost. Remove those that you do not need.");
     return std::move(changed_);
@@ -227,7 +228,7 @@ private:
       WEIR_CHECK(staged_.put(marker));
     }
     WEIR_CHECK(staged_.put(old));
-    return note_restored(old.entry, " (an old version)");
+    return note_restored(old.entry);
   }
 
   /// With versions the file is written again, as `weir collection revert` does, so the path keeps its history.
@@ -237,7 +238,7 @@ private:
       WEIR_CHECK(staged_.put(entry));
       if (current && current->owns_content)
         WEIR_CHECK(remove_if_unnamed(current->content));
-      return note_restored(entry, "");
+      return note_restored(entry);
     }
     WEIR_TRY(auto totals, collections::totals_of(staged_.state(), entry.collection));
     WEIR_TRY(auto newest, newest_version(entry));
@@ -256,7 +257,7 @@ private:
     collections::set_lock(entry.headers, {}); // it stays with the version that had it
     t.put(entry, current ? &*current : nullptr);
     staged_.add(std::move(t));
-    return note_restored(entry, "");
+    return note_restored(entry);
   }
 
   /// The report is the last trace of a lost write whose path has its earlier file again.
@@ -272,9 +273,10 @@ private:
     return staged_.put(*record);
   }
 
-  status note_restored(const collection_entry& entry, const char* detail) {
+  status note_restored(const collection_entry& entry) {
     WEIR_TRY(const auto parent, collections::get_collection(staged_.state(), entry.collection));
-    restored_.add(parent.value.name + "/" + entry.path + detail);
+    if (++c_.found.undeleted_count <= report::max_listed_lost)
+      c_.found.undeleted.push_back({entry.content, parent.value.owner, parent.value.name + "/" + entry.path});
     changed_.insert(entry.collection);
     return {};
   }
@@ -305,7 +307,7 @@ private:
   std::map<collection_id, unix_ms> first_missing_;
   std::vector<std::pair<content_id, content_fate>> absent_; ///< the contents of entries that have only their names
   std::set<collection_id> changed_;
-  counted_warning restored_, pathless_;
+  counted_warning pathless_;
 };
 
 } // namespace

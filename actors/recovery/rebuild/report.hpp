@@ -49,6 +49,8 @@ struct report {
   std::uint64_t fetched_bytes = 0;
   std::uint64_t lost_count = 0;
   std::vector<lost_content> lost;
+  std::uint64_t undeleted_count = 0;
+  std::vector<lost_content> undeleted; ///< entries whose deletion does not count; the name is collection/path
   std::vector<unknown_piece> unknown;
   std::vector<cid> missing_parts;    ///< the pieces that carry them
   std::vector<address> missing_keys; ///< of wallet addresses that do not derive from the words

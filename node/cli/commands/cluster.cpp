@@ -5,6 +5,7 @@
 #include "messages/support/retry.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/await_event.hpp"
+#include "node/cli/commands/resume.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/folder/folder_parts.hpp"
@@ -133,7 +134,7 @@ std::vector<command> membership_commands() {
       api_command("cluster remove MEMBER", "cluster.remove", "b",
                   as_line("{0}  removed", "The node still has the wallet keys. Delete its folder, or move the funds.")),
       api_command("cluster transfer [MEMBER]", "cluster.transfer", "b", as_line("{name} is the leader")),
-      api_command("cluster resume", "cluster.resume", "", as_line("payments are allowed")),
+      resume_command("cluster resume"),
       api_command("cluster digest", "cluster.digest", "--at 1200", as_line("{digest}  revision {revision}")),
       {"cluster recover-majority",
        "Make a stopped member the only one, after the majority is lost for good.",

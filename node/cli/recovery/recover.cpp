@@ -3,6 +3,7 @@
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/resume.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/default_setup.hpp"
@@ -116,31 +117,6 @@ result<int> run_recovery(context& c) {
   return 0;
 }
 
-/// The preview comes first, because the rules begin to remove at once.
-result<int> resume_node(context& c, const api_request& request) {
-  const bool is_dry_run = c.given().has("dry-run");
-  const auto preview = api_request{"GET", request.path, {}, {}}.send(c);
-  WEIR_CHECK(is_dry_run ? preview : request.send(c));
-  if (!preview)
-    c.note("The node cannot tell what its rules will remove. " + preview.error().message);
-  const auto due = preview.value_or(json::value{});
-  if (c.json())
-    return c.print(due, {});
-  if (!is_dry_run)
-    c.line("payments are allowed");
-  for (const auto& item : due["items"].items) {
-    const auto expired = item["expired"].u64().value_or(0);
-    c.line(fill("the rules of {name} will remove ", item) + counted(item["versions"].u64().value_or(0), "old version")
-           + fill(" ({size:size})", item) + (expired == 0 ? "" : " and " + counted(expired, "expired file")));
-  }
-  if (is_dry_run && due["items"].items.empty())
-    c.line("no rule will remove anything");
-  if (!is_dry_run)
-    c.note("The old node must never run again. Providers can still publish its signed proposals for three days after "
-           "it stopped; this node adopts those, but may buy the same copies first.");
-  return 0;
-}
-
 } // namespace
 
 std::vector<command> recovery_commands() {
@@ -164,7 +140,7 @@ std::vector<command> recovery_commands() {
         {"chain-rate", "NUMBER", "as for `weir node`"},
         {"private-providers", "", "as for `weir node`"},
         {"wallet-key-file", "FILE", "as for `weir node`"}}},
-      api_command("resume", "cluster.resume", "--dry-run", resume_node, {dry_run_option}),
+      resume_command("resume"),
       store_restore_command(),
   };
 }

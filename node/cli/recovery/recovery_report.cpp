@@ -73,6 +73,8 @@ std::string recovery_json(const recovery::report& found) {
   w.member("bytes", found.bytes).member("entries", found.entries).member("pieces", found.pieces);
   w.member("deals", found.deals).member("fetchedBytes", found.fetched_bytes).member("lostCount", found.lost_count);
   write_content_list(w, "lost", found.lost);
+  w.member("undeletedCount", found.undeleted_count);
+  write_content_list(w, "undeleted", found.undeleted);
   w.member("unreadableCount", found.unreadable_count);
   write_content_list(w, "unreadable", found.unreadable);
   write_time_member(w, "keptUntil", found.kept_until_time);
@@ -125,6 +127,8 @@ void print_recovery(context& c, const recovery::report& found) {
                  found.unreadable, listed_content_text);
   print_findings(c, "Lost, because no provider has them: " + counted(found.lost_count, "content"), found.lost,
                  listed_content_text);
+  print_findings(c, "Back, although they were deleted or overwritten: " + counted(found.undeleted_count, "file"),
+                 found.undeleted, listed_content_text);
   print_findings(c, "Pieces with contents that the catalog does not know, now named by their CIDs:", found.unknown,
                  [](const recovery::unknown_piece& p) {
                    return p.piece.text() + "  " + (p.problem.empty() ? counted(p.contents, "content") : p.problem);

@@ -883,6 +883,7 @@ export type DueRemoval = {
   versions: number // The number of old versions and delete markers that its rules remove.
   size: number // The sum of their sizes.
   expired: number // The number of current files that its lifecycle rules delete.
+  held: number // The number of further versions that are due, and wait for evidence such as a retrieval check.
 }
 
 export type DueRemovals = {
