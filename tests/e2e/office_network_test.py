@@ -33,27 +33,29 @@ def a_private_authority_is_trusted_on_request(folder: pathlib.Path) -> None:
 
 
 def the_proxy_is_used_only_on_request(folder: pathlib.Path) -> None:
-    """The chain's address is a closed port, which only the proxy leads to the devnet."""
+    """`chain` is a closed port, which only the proxy leads to the devnet. `direct` leads there without it."""
     with Cluster(folder, 0) as network, socket.socket() as closed:
         closed.bind(("127.0.0.2", 0))
         chain = f"127.0.0.2:{closed.getsockname()[1]}"
-        with forward_proxy({chain: network.devnet.addresses["rpc"]}) as (proxy, asked):
-            def checks(*options: str, **variables: str) -> dict[str, dict]:
+        with forward_proxy({chain: network.devnet.addresses["rpc"]}) as (proxy, asked), \
+                relay(network.devnet.addresses["rpc"], host="127.0.0.2") as direct:
+            def checks(url: str, *options: str, **variables: str) -> dict[str, dict]:
                 node = network.node("node", *options, environment={"no_proxy": "", "NO_PROXY": "", **variables})
-                node.arguments[node.arguments.index("--chain") + 1] = f"http://{chain}/rpc/v1"
+                node.arguments[node.arguments.index("--chain") + 1] = f"{url}/rpc/v1"
                 node.restart()
-                if "--proxy" in options and "no_proxy" not in variables:
-                    eventually(lambda: node.api.get("/api/v1/node")["chain"]["connected"], "the chain")
-                    check("secret" not in str(node.api.get("/api/v1/node")) + node.tail(), "the proxy's password is shown")
+                eventually(lambda: node.api.get("/api/v1/node")["chain"]["connected"], "the chain")
+                check("secret" not in str(node.api.get("/api/v1/node")) + node.tail(), "the proxy's password is shown")
                 found = {each["name"]: each for each in node.api.get("/api/v1/doctor")["checks"]}
                 node.stop()
                 return found
 
-            check("http_proxy" in checks(http_proxy=proxy)["proxy"]["detail"] and not asked, f"{asked}")
-            check(checks("--proxy", "env", http_proxy=proxy, no_proxy="a.example, 127.0.0.0/30")["chain"]["status"] == "failed"
-                  and not asked, f"no_proxy is ignored: {asked}")
-            check("proxy" not in checks("--proxy", "env", http_proxy=proxy.removeprefix("http://")), "the proxy counts as unused")
-            check(checks("--proxy", proxy.replace("//", "//ann:secret@"))["chain"]["status"] == "ok", "the proxy's URL is not used")
+            check("http_proxy" in checks(direct, http_proxy=proxy)["proxy"]["detail"] and not asked, f"{asked}")
+            checks(direct, "--proxy", "env", http_proxy=proxy, no_proxy="a.example, 127.0.0.0/30")
+            check(not asked, f"no_proxy is ignored: {asked}")
+            found = checks(f"http://{chain}", "--proxy", "env", http_proxy=proxy.removeprefix("http://"))
+            check("proxy" not in found, "the proxy counts as unused")
+            found = checks(f"http://{chain}", "--proxy", proxy.replace("//", "//ann:secret@"))
+            check(found["chain"]["status"] == "ok", "the proxy's URL is not used")
             check({f"POST {chain}", f"CONNECT {chain}"} <= set(asked), f"the calls or the WebSocket went past the proxy: {asked}")
 
         done = run_weir("status", "--api", chain, env=PLAIN | {"http_proxy": proxy})

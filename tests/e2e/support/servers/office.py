@@ -61,12 +61,13 @@ def forward_proxy(routes: dict[str, str]) -> Iterator[tuple[str, list[str]]]:
 
 
 @contextlib.contextmanager
-def relay(url: str, tls: ssl.SSLContext | None = None, max_requests: int | None = None) -> Iterator[str]:
+def relay(url: str, tls: ssl.SSLContext | None = None, max_requests: int | None = None, host: str = "127.0.0.1") -> Iterator[str]:
     """Yields a URL that leads to `url`."""
     class Handler(socketserver.BaseRequestHandler):
         def handle(self) -> None:
             with contextlib.suppress(OSError), socket.create_connection(endpoint_of(url)) as server:
                 pass_bytes(tls.wrap_socket(self.request, server_side=True) if tls else self.request, server, max_requests)
 
-    with serving(Server(("127.0.0.1", 0), Handler)) as address:
-        yield f"{'https' if tls else 'http'}://{address}"
+    server = Server((host, 0), Handler)
+    with serving(server):
+        yield f"{'https' if tls else 'http'}://{host}:{server.server_address[1]}"
