@@ -40,6 +40,8 @@ def one_command_ends_the_rent_and_withdraws_the_funds(folder: pathlib.Path) -> N
         check(int(site.account()["tokens"]) > in_wallet + 9 * USDFC, f"{site.account()}")
         site.net.advance(600)
         check(not site.rented() and not api.get("/api/v1/conditions")["serious"], f"{api.get('/api/v1/conditions')}")
+        check(api.get("/api/v1/status")["nextStep"]["code"] != "funds", "the status asks for funds")
+        check(not [each for each in api.get("/api/v1/doctor")["checks"] if each["status"] == "failed"], f"{api.get('/api/v1/doctor')}")
 
         weir(api, "add", folder / "home")
         site.until(lambda: not site.account()["ended"], "new data to need the catalog", 1)

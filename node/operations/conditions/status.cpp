@@ -151,7 +151,8 @@ task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
               warm::resolves_to_warm(*state, c.node->actors.archive.get(), storage_choice::inherit));
   const auto payer =
       std::ranges::find_if(wallets, [](const auto& w) { return w.value.is_default && w.value.instance.value.empty(); });
-  if (is_warm && account && !account->value.funds.zero())
+  WEIR_CO_TRY(const auto settings, effective_archive_settings(*state, c.node->actors.archive.get()));
+  if (is_warm && (settings.is_rent_ended || (account && !account->value.funds.zero())))
     co_return step{};
   if (payer == wallets.end())
     co_return step{{"wallet", "Create the node's wallet.", "weir wallet new"}};

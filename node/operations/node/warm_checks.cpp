@@ -2,6 +2,7 @@
 
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/context.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -101,6 +102,11 @@ task<warm_findings> check_warm_storage(context c) {
   WEIR_AWAIT(const auto account, current_warm_account(c));
   const auto payer = ethereum::address_text(eth_address::from_filecoin(account.payer).value_or({}));
   found.checks.push_back(check_warm_gas(account, payer));
+  WEIR_CO_TRY(const auto settings, effective_archive_settings(*c.newest(), c.node->actors.archive.get()));
+  if (settings.is_rent_ended) {
+    found.checks.push_back({"warm-funds", check_status::skipped, "The rent was ended."});
+    co_return found;
+  }
   found.checks.push_back(check_warm_funds(account, payer));
   found.checks.push_back(check_warm_allowance(account));
   WEIR_CO_TRY(const auto budget, c.newest()->find<warm::rent_budget>(warm::node_budget_key));
