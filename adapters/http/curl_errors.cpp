@@ -65,7 +65,10 @@ status curl_outcome(CURLcode code, const char* message, const std::string& url, 
   case CURLE_OPERATION_TIMEDOUT:
     return too_late(peer, answering);
   case CURLE_SSL_CACERT_BADFILE:
-    return fail(errc::unreachable, "The file of --ca-file or SSL_CERT_FILE has no readable certificates in PEM form.",
+    return fail(errc::unreachable,
+                "The certificate of " + peer
+                    + " cannot be checked, because the file of --ca-file or SSL_CERT_FILE has no readable certificates "
+                      "in PEM form.",
                 outbound_ca_file());
   case CURLE_SSL_CONNECT_ERROR:
   case CURLE_PEER_FAILED_VERIFICATION:
