@@ -1,6 +1,5 @@
 #include "actors/model/warm/funds_moves.hpp"
 
-#include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/warm/payer.hpp"
 
@@ -84,17 +83,16 @@ result<ethereum::contract_call> transfer_of(const contracts& at, const account& 
   return ethereum::transfer_call(at, to, amount);
 }
 
-result<automatic_move> next_automatic_move(const records::reader& state, const archive_context* archive) {
+result<automatic_move> next_automatic_move(const records::reader& state, bool may_deposit) {
   automatic_move next;
-  WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
+  WEIR_TRY(const auto settings, effective_archive_settings(state, nullptr));
   WEIR_TRY(const auto known, state.find<account_record>(account_record::key));
   WEIR_TRY(const auto pause, state.find<cluster::payment_pause>(cluster::payment_pause::key));
   if (!known || pause || known->value.fil.zero())
     return next;
   const auto& account = known->value;
   const bool withdraws = settings.is_rent_ended && account.rent.zero() && !account.available.zero();
-  WEIR_TRY(const auto budget, state.find<rent_budget>(node_budget_key));
-  const bool deposits = archive != nullptr && archive->options.auto_deposit && budget && !settings.is_rent_ended;
+  const bool deposits = may_deposit && !settings.is_rent_ended;
   if (!withdraws && (!deposits || account.tokens.zero()))
     return next;
   WEIR_TRY(const auto messages, messages_of_account(state, account.payer));

@@ -24,6 +24,6 @@ struct automatic_move {
 
 /// The move that is due by the stored account. None while payments are paused or a message of the account is under way.
 /// It blocks.
-result<automatic_move> next_automatic_move(const records::reader& state, const archive_context* archive);
+result<automatic_move> next_automatic_move(const records::reader& state, bool may_deposit);
 
 } // namespace weir::warm
