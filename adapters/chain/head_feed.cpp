@@ -133,9 +133,10 @@ struct head_feed::core : std::enable_shared_from_this<core> {
       auto same = c.who.compare(genesis);
       if (!same || !c.who.has_landmark())
         return then(c, same, genesis);
-      c.ask(call_of(chain::get_head{}), [then, genesis](core& c, const result<tipset>& head) {
-        c.ask(tipset_call(c.who.landmark_height()), [then, genesis, head](core& c, const result<tipset>& there) {
-          then(c, c.who.compare_past(head, there), genesis);
+      // The landmark moves on if another comparison ends first.
+      c.ask(call_of(chain::get_head{}), [then, genesis, known = c.who](core& c, const result<tipset>& head) {
+        c.ask(tipset_call(known.landmark_height()), [then, genesis, head, known](core& c, const result<tipset>& there) {
+          then(c, known.compare_past(head, there), genesis);
         });
       });
     });
