@@ -9,8 +9,8 @@
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/placement.hpp"
+#include "node/cli/commands/room_waiter.hpp"
 #include "node/cli/commands/upload.hpp"
-#include "node/cli/sync/room_waiter.hpp"
 #include "node/cli/tools/input.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "storage/import/named_source.hpp"
@@ -197,7 +197,7 @@ private:
   upload upload_;
   ignore_rules excluded_;
   std::uint64_t done_ = 0;
-  folder_sync::room_waiter room_{[this](const std::string& why) { bar_.show(why, done_); }};
+  room_waiter room_{[this](const std::string& why) { bar_.show(why, done_); }};
 };
 
 } // namespace

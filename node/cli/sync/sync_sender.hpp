@@ -1,8 +1,8 @@
 #pragma once
 // Carries out the plan of `weir sync`. It continues after a path that fails, unless every other would fail too.
 #include "node/cli/commands/path_filter.hpp"
+#include "node/cli/commands/room_waiter.hpp"
 #include "node/cli/progress.hpp"
-#include "node/cli/sync/room_waiter.hpp"
 #include "node/cli/sync/sync_plan.hpp"
 
 #include <atomic>

@@ -6,7 +6,7 @@
 #include <functional>
 #include <mutex>
 
-namespace weir::cli::folder_sync {
+namespace weir::cli {
 
 class room_waiter {
 public:
@@ -23,4 +23,4 @@ private:
   std::chrono::steady_clock::time_point shown_at_;
 };
 
-} // namespace weir::cli::folder_sync
+} // namespace weir::cli

@@ -1,4 +1,4 @@
-#include "node/cli/sync/room_waiter.hpp"
+#include "node/cli/commands/room_waiter.hpp"
 
 #include "actors/model/contents/disk_wait.hpp"
 #include "messages/support/retry.hpp"
@@ -6,7 +6,7 @@
 #include <thread>
 #include <utility>
 
-namespace weir::cli::folder_sync {
+namespace weir::cli {
 
 status room_waiter::run(const std::function<status()>& attempt) {
   constexpr retry_policy pauses{.first = std::chrono::milliseconds{100}, .max = std::chrono::seconds{5}};
@@ -26,4 +26,4 @@ status room_waiter::run(const std::function<status()>& attempt) {
   }
 }
 
-} // namespace weir::cli::folder_sync
+} // namespace weir::cli
