@@ -98,8 +98,8 @@ def restic_seconds(user: HomeUser, source: pathlib.Path) -> float:
 
         def restic(*words: object) -> float:
             began = time.monotonic()
-            subprocess.run(["restic", "-q", "-r", f"s3:http://{minio.host}/backups", "--cache-dir", user.folder / "cache", *words], check=True,
-                           env={**os.environ, **settings}, stdout=subprocess.DEVNULL)
+            subprocess.run(["restic", "-q", "-r", f"s3:http://{minio.host}/backups", "--cache-dir", user.folder / "cache", *words],
+                           check=True, env={**os.environ, **settings}, stdout=subprocess.DEVNULL)
             return time.monotonic() - began
         restic("init")
         return restic("backup", source)
