@@ -45,7 +45,7 @@ result<std::set<cid>> find_held_renewals(const records::reader& state, epoch now
     WEIR_TRY(const auto c, state.find<content>(id));
     WEIR_TRY(const auto places, collections::places_if_removed(state, c));
     for (const auto& at : places) {
-      if (at.part == old_part || !examined.insert(at.piece).second)
+      if (!examined.insert(at.piece).second)
         continue;
       WEIR_TRY(const auto p, state.get<piece>(at.piece));
       WEIR_TRY(const auto copies, collections::copies_to_renew(state, c->value, at.piece, now));

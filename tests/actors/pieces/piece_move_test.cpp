@@ -3,6 +3,7 @@
 
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/budgets/piece_shares.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/invariants/invariants.hpp"
 #include "actors/model/providers/approval.hpp"
@@ -192,6 +193,23 @@ TEST_F(moving_contents, of_several_pieces_move_in_one_transaction) {
   EXPECT_EQ(get<piece>(second).state, piece_state::retired);
 }
 
+TEST_F(moving_contents, have_the_old_piece_renewed_while_their_deletion_is_held) {
+  make_sparse_piece(256);
+  apply(requeue_contents(*records->snapshot(), {kept.id}));
+  live(1);
+  held_deletion held{.owner = kept.owner, .time = unix_ms{INT64_MAX}}; // so that it never counts
+  held.removed.entry.collection = collection_id{"photos"};
+  held.removed.entry.content = kept.id;
+  const held_deletion_content index{kept.id, records::table_of<held_deletion>::encoded_key(held)};
+  apply(std::move(transaction_builder{}.put(held).put(index)));
+  ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, kept.id}));
+  restart();
+  live(2);
+  ASSERT_EQ(get<piece>(old.piece).state, piece_state::retired);
+  come_to(options.deals.renew_before);
+  EXPECT_EQ(events(event_kind::deal_renewed).size(), 3U);
+}
+
 TEST(peak_copies_of_a_piece, count_a_renewal_or_a_replacement_once) {
   const auto active_from = [](std::uint64_t provider, std::int64_t from, const char* replaces = "") {
     deal d;
@@ -206,6 +224,10 @@ TEST(peak_copies_of_a_piece, count_a_renewal_or_a_replacement_once) {
   EXPECT_EQ(peak_copies(deals), 2U);
   deals.push_back(active_from(5, 95));
   EXPECT_EQ(peak_copies(deals), 3U);
+
+  std::vector terminated{active_from(1, 10), active_from(2, 12)};
+  terminated[0].written_off = true;
+  EXPECT_EQ(peak_copies(terminated), 2U);
 }
 
 } // namespace

@@ -17,6 +17,7 @@ std::map<std::string, std::string> unwatched_tables() {
       {"verdicts and the summary show it, after the events `risk.*` and `piece.problem`",
        "piece-risks source-failures"},
       {"`catalog.status` shows it, after the event `catalog.problem`", "catalog-checks"},
+      {"`store held` and the conditions show it", "held-deletions held-deletion-contents"},
       {"it is an index",
        "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
        "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
