@@ -38,6 +38,7 @@ result<bool> can_leave(const records::reader& state, const content& c, const pla
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
                                         const std::function<status()>& go_on) {
   std::set<content_id> whole;
+  std::optional<error> no_room;
   WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece));
   for (auto& [of, id, part] : keys) {
     WEIR_TRY(auto at, state.get<placement>({id, part}));
@@ -45,10 +46,16 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     WEIR_TRY(bool can, c ? can_leave(state, c->value, at.value) : result<bool>{false});
     if (!can)
       continue;
-    WEIR_TRY(bool is_whole, hold_blocks(shelf, c->value, go_on));
-    if (is_whole || cluster::is_replicated(state, cluster::object_of_content(state, id)))
+    const auto is_whole = hold_blocks(shelf, c->value, go_on);
+    if (!is_whole && is_whole.error().code != errc::disk_full && is_whole.error().code != errc::overloaded)
+      return is_whole.error();
+    if (!is_whole) // it stays for a later try, and the contents that have their room leave now
+      no_room = is_whole.error();
+    else if (*is_whole || cluster::is_replicated(state, cluster::object_of_content(state, id)))
       whole.insert(id);
   }
+  if (whole.empty() && no_room)
+    return *no_room;
   return whole;
 }
 

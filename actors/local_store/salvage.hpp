@@ -10,8 +10,8 @@
 
 namespace weir {
 
-/// Contents of the piece that are whole here. Their blocks are held one by one
-/// from now on, as before they were packed.
+/// References the blocks of the piece's intact contents, as far as the disk has room, and returns those contents. A
+/// lack of room is an error only if no content can leave.
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
                                         const std::function<status()>& go_on);
 

@@ -11,7 +11,7 @@
 namespace weir {
 
 /// Verifies and references every block of a packed content. Returns false, and changes nothing, if one is unusable.
-/// The blocks are copied out of the file, so it first reserves their room in the disk account.
+/// The blocks are copied out when the file is deleted, so it fails unless the disk account has room for them.
 result<bool> hold_blocks(piece_shelf& shelf, const content& c, const std::function<status()>& go_on);
 /// The same for all of these or none, with one reservation and one sync.
 result<bool> hold_blocks(piece_shelf& shelf, std::span<const stored<content>> contents,

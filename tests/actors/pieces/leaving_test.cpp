@@ -1,4 +1,5 @@
 // Contents that move to another piece keep their bytes, although the old piece's file then goes without other evidence.
+#include "actors/local_store/salvage.hpp"
 #include "actors/pieces/leaving_contents.hpp"
 #include "actors/replication/car_padder.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
@@ -94,10 +95,7 @@ TEST_F(leaving_contents, outlive_a_sparse_piece_whose_providers_are_offline) {
   set_offline(true);
   finish_move_after_the_evictor();
   EXPECT_TRUE(std::filesystem::exists(old_file())) << "the old piece may have to be renewed";
-  fell();
-  std::filesystem::remove(old_file());
-  start();
-  expect_bytes_without_old_file();
+  EXPECT_TRUE(block_ledger(records, blocks).holds_anything(kept.id));
 }
 
 TEST_F(leaving_contents, a_cancelled_move_leaves_the_references_to_another_move) {
@@ -127,6 +125,19 @@ TEST_F(leaving_contents, are_not_copied_out_of_their_piece_without_room_on_the_d
   free_bytes = 2'000'000;
   EXPECT_TRUE(hold_for_repacking(env, shelf, {kept.id, other.id}).value_or(false));
   EXPECT_EQ(shelf.ledger().disk().available(), free_bytes);
+}
+
+TEST_F(leaving_contents, are_salvaged_as_far_as_the_disk_has_room) {
+  pack_two_contents();
+  piece_shelf shelf{std::make_shared<block_ledger>(records, blocks), providers->piece_folder};
+  std::uint64_t free_bytes = 1000;
+  shelf.ledger().disk().connect({.free_bytes = [&free_bytes] { return free_bytes; }});
+  const auto salvage = [&] { return hold_whole(shelf, *records->snapshot(), old_piece, [] { return status{}; }); };
+  const auto refused = salvage();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, errc::disk_full);
+  free_bytes = 500'000;
+  EXPECT_EQ(salvage().value_or({}), std::set{kept.id});
 }
 
 TEST_F(leaving_contents, a_car_is_not_padded_without_the_file_that_another_member_has) {

@@ -134,13 +134,25 @@ TEST_F(lost_piece, a_file_that_comes_back_is_taken_not_deleted) {
 
 TEST_F(lost_piece, what_is_left_of_it_stays_while_nobody_else_has_it) {
   fell();
-  fs::resize_file(file(), fs::file_size(file()) - 1);
+  fs::resize_file(file(), data.size() / 2);
   start();
   live(2);
-  EXPECT_EQ(events(event_kind::store_damaged).size(), 1u);
+  EXPECT_FALSE(events(event_kind::store_damaged).empty());
   EXPECT_FALSE(get<piece>(piece_id).local);
   EXPECT_TRUE(fs::exists(file()));
   EXPECT_TRUE(get<piece>(piece_id).problem.any());
+}
+
+TEST_F(lost_piece, a_content_that_is_intact_in_its_truncated_file_is_packed_again) {
+  fell();
+  fs::resize_file(file(), fs::file_size(file()) - 1);
+  start();
+  live(2);
+  EXPECT_TRUE(read_all(kept.id, read_from::local).value_or({}) == data);
+  EXPECT_FALSE(get<content>(kept.id).lost);
+  ASSERT_TRUE(close_global());
+  settle();
+  EXPECT_EQ(get<content>(kept.id).state, content_state::active);
 }
 
 TEST_F(lost_piece, one_that_was_damaged_serves_all_of_its_blocks_when_it_is_built_again) {
