@@ -33,9 +33,9 @@ enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders 
 std::vector<event_kind> evictor::watched_events() {
   using enum event_kind;
   return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
-          piece_built,       piece_restored,  piece_retired,  piece_placed,     deal_activated,   deal_active,
-          deal_failed,       deal_rejected,   deal_slashed,   deal_expired,     deal_checked,     job_done,
-          job_failed,        job_cancelled,   member_removed, replica_stored};
+          content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
+          deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
+          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored};
 }
 
 void evictor::start() {
@@ -93,7 +93,7 @@ void evictor::on_event(const event& e) {
     on_dropped(e.subject, !fact_of(e, "forced").empty());
   else if (e.kind == content_restored)
     mark_set(e.subject);
-  else if (e.kind == content_active)
+  else if (e.kind == content_active || e.kind == content_changed) // a move can end with either
     mark(borrowed_sets);
   else if (e.kind == content_requeued)
     on_requeued(e.subject);

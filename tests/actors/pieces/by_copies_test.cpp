@@ -94,6 +94,19 @@ TEST_F(buckets_with_copies, what_is_promised_more_later_does_not_give_it_to_its_
   ASSERT_TRUE(close_global());
   settle();
   EXPECT_EQ(get<content>(dear.id).state, content_state::active);
+  EXPECT_TRUE(get<content>(dear.id).local) << "the old deals were checked, and the new ones were not";
+  transaction_builder checks; // one fails, which leaves as many copies as the old piece has
+  for (auto d : all<deal>()) {
+    if (d.piece == together)
+      continue;
+    d.checked_at = chain->head;
+    if (checks.empty())
+      d.check_problem = {errc::timeout, "No answer."};
+    checks.update(*records->snapshot()->get<deal>(d.uuid), d);
+  }
+  ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, checks.take()));
+  pass(epochs_per_day / 24);
+  live(1);
   EXPECT_FALSE(get<content>(dear.id).local);
   EXPECT_EQ(deal_states()[deal_state::active], 6 + 8);
   EXPECT_EQ(get<piece>(together).copies, 6u);
