@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The piece that contents have moved out of is repaired and renewed until their new one is as safe, whatever the move."""
 import contextlib
+import json
 import pathlib
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -132,12 +133,19 @@ def a_recovered_node_renews_a_sparse_piece_whose_replacement_never_had_deals(fol
         site.advance_to(end - 20 * DAY)
         site.until(lambda: held(site.api, "old-piece"), "the move")
         site.close_bucket(kept)
-        site.await_blocked(kept, "needs-approval")
-        site.api.post("/api/v1/collections", {"name": "mark"})
-        moved = site.api.get("/api/v1/node")["revision"]
-        site.until(lambda: any(piece["catalogPart"]["through"] >= moved and piece["state"] == "placed"
-                               for piece in site.api.everything("/api/v1/pieces") if piece.get("catalogPart")), "the catalog")
-        site.until(lambda: run_recover(site.cluster, words, "--dry-run").returncode == 0, "the catalog to be readable")
+        new = site.await_blocked(kept, "needs-approval")
+        marked = site.api.post("/api/v1/collections", {"name": "mark"})["created"]
+
+        def is_in_catalog() -> bool:
+            waiting = [piece for piece in site.api.everything("/api/v1/pieces") if piece["state"] == "built" and piece["cid"] != new]
+            for piece in waiting:
+                if piece["problem"]["code"] == "needs-approval":
+                    weir(site.api, "piece", "approve", piece["cid"])
+            if waiting:
+                return False
+            rehearsal = run_recover(site.cluster, words, "--dry-run")
+            return rehearsal.returncode == 0 and (json.loads(rehearsal.stdout)["asOf"] or 0) >= marked
+        site.until(is_in_catalog, "the catalog")
         lose(site.cluster)
         check(not recover(site.cluster, words, "--data", folder / "new")["lost"], "contents are lost")
         start_recovered(site.cluster, "new")

@@ -114,12 +114,11 @@ TEST_F(collector, a_failed_content_gets_its_copies_when_providers_are_back) {
   ASSERT_TRUE(close_global());
   pass_days(96);
   ASSERT_EQ(get<content>(c.id).state, content_state::failed);
-  fell();
   const auto before = *records->snapshot()->get<piece>(all<piece>().at(0).cid);
   auto retired = before.value; // as older versions left it
   retired.state = piece_state::retired;
   ASSERT_TRUE(records->commit(transaction_builder{}.update(before, retired).take(), unix_ms{wall}));
-  start();
+  restart();
   pass_days(2);
   EXPECT_EQ(get<content>(c.id).state, content_state::failed);
   switch_providers(true);
@@ -150,9 +149,8 @@ TEST_F(collector, a_lost_content_joins_the_piece_that_has_its_bytes) {
   lost.state = content_state::failed;
   lost.local = false;
   lost.lost = true;
-  fell();
   ASSERT_TRUE(records->commit(transaction_builder{}.create(lost).take(), unix_ms{wall}));
-  start();
+  restart();
   pass_days(1);
   EXPECT_EQ(get<content>(lost.id).state, content_state::active);
   EXPECT_FALSE(get<content>(lost.id).lost);

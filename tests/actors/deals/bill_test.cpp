@@ -135,10 +135,12 @@ TEST_F(bill, a_renewal_repacks_when_the_minimum_has_risen_and_the_old_deals_coun
   EXPECT_EQ(all<piece>().size(), 1U) << "copies that count are not paid for again";
   pass(options.deals.duration - options.deals.renew_before);
   live(4);
-  ASSERT_EQ(live_pieces().size(), 1U);
-  EXPECT_EQ(live_pieces()[0].padded_size, mib);
+  EXPECT_EQ(live_pieces().size(), 2U);
   EXPECT_EQ(get<content>(c.id).state, content_state::active);
   EXPECT_EQ(deal_states()[deal_state::proposed], 2);
+  settle();
+  ASSERT_EQ(live_pieces().size(), 1U);
+  EXPECT_EQ(live_pieces()[0].padded_size, mib);
 }
 
 TEST_F(bill, a_mostly_empty_piece_waits_for_approval_across_a_restart) {

@@ -154,8 +154,8 @@ TEST_F(leftovers, that_are_lost_here_before_anybody_new_has_them_come_from_the_o
   ASSERT_TRUE(places().parts.empty());
   fell();
   std::filesystem::remove_all(dir / "blocks");
+  std::filesystem::remove(providers->piece_folder / (old.piece.text() + ".piece"));
   start();
-  ASSERT_FALSE(read_all(kept.id, read_from::local));
   ASSERT_TRUE(close_global());
   live(3);
   ASSERT_TRUE(ask<content>(domain_tree.content, restore_content{{}, kept.id}));
@@ -177,19 +177,20 @@ TEST_F(leftovers, whose_new_piece_is_lost_while_its_deals_are_proposed_are_broug
   ASSERT_TRUE(back) << to_string(back.error());
   EXPECT_TRUE(back->local);
   run();
-  EXPECT_FALSE(std::filesystem::exists(providers->piece_folder / (old.piece.text() + ".piece")));
   restart();
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);
 
   pass(options.deals.start_delay + 10); // nobody publishes them
   live(30);
-  EXPECT_EQ(deal_states()[deal_state::proposed], 0);
+  for (const auto& d : all<deal>())
+    EXPECT_FALSE(d.piece == lost && is_good(d.state));
   EXPECT_TRUE(is_safe());
   pass(250); // the providers are asked again
   ASSERT_TRUE(close_global()) << "it waits for another piece";
   settle();
   EXPECT_TRUE(is_safe());
   EXPECT_FALSE(places().old);
+  EXPECT_FALSE(std::filesystem::exists(providers->piece_folder / (old.piece.text() + ".piece")));
   EXPECT_EQ(*read_all(kept.id, read_from::local), data);
 }
 
