@@ -67,7 +67,7 @@ private:
   std::uint64_t received_ = 0; ///< of the body
   std::size_t heads_ = 0;      ///< bytes of heads and trailers
   std::uint64_t allowed_ = 0;
-  std::size_t paid_ = 0; ///< given to `pace` and not delivered yet
+  std::size_t paid_ = 0;    ///< given to `pace` and not delivered yet
   std::size_t sent_ = 0;    ///< of the request's body
   bytes replay_;            ///< what a small source has given so far
   bool rewound_ = false;    ///< the server may have seen the request on an earlier connection

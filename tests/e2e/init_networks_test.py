@@ -119,9 +119,9 @@ def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) ->
         eventually(lambda: net.advance(60) or json.loads(as_owner(folder, "api", "catalog.status", "--json"))["upToDate"], "the catalog")
         words, second = as_owner(folder, "wallet", "seed", "show", "--yes"), folder / "second"
         node.stop()
-        done = subprocess.run([WEIR, "recover", "--chain", network.devnet.addresses["rpc"], *FREE_PORTS], input=words, text=True,
-                              capture_output=True, env=home_in(second), timeout=DEADLINE, check=False)
-        check(done.returncode == 0, f"{done}")
+        done = subprocess.run([WEIR, "recover", "--chain", network.devnet.addresses["rpc"], *FREE_PORTS, "--set", "keep-free=1GiB"],
+                              input=words, text=True, capture_output=True, env=home_in(second), timeout=DEADLINE, check=False)
+        check(done.returncode == 0 and "`auto-deposit`" in done.stderr and "`keep-free`" not in done.stderr, f"{done}")
         api = Api(start_node(network, second).addresses["api"])
         check(answer(api, "GET", "/api/v1/wallets")[0] == 401, "the recovered node needs no token")
         check("home" in as_owner(second, "status"), "the owner's commands do not find the new token")

@@ -1,6 +1,7 @@
 #include "node/cli/recovery/default_setup.hpp"
 
 #include "adapters/http/outbound.hpp"
+#include "messages/types/text.hpp"
 #include "node/config/default_file.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
@@ -62,8 +63,12 @@ status write_default_setup(context& c, default_setup setup, const recovery::repo
         && std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
       setup.settings.emplace_back(name, value);
   WEIR_CHECK(write_file_durably(setup.file, as_bytes(toml_text(setup.settings)), 0600)); // URLs may contain tokens
-  c.note("Wrote " + setup.file.string()
-         + ". Add what else the old node had, such as `keep-free`, `auto-deposit`, `public-url` and `heartbeat`.");
+  std::vector<std::string> unset;
+  for (const std::string name : {"keep-free", "auto-deposit", "public-url", "heartbeat"})
+    if (std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
+      unset.push_back("`" + name + "`");
+  c.note("Wrote " + setup.file.string() + ". Add what else the old node had"
+         + (unset.empty() ? "" : ", such as " + join_with(unset, ", ")) + ".");
   return {};
 }
 
