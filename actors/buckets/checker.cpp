@@ -1,8 +1,8 @@
 #include "actors/buckets/checker.hpp"
 
 #include "actors/model/deals/deal_records.hpp"
-#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/model/verdict/repair_sources.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"

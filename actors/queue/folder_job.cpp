@@ -5,7 +5,7 @@
 #include "actors/folder_sync/folder_planner.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
-#include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/verdict/repair_sources.hpp"
 #include "actors/queue/disk_waiter.hpp"
 #include "actors/queue/folder_notes.hpp"
 #include "actors/queue/folder_watcher.hpp"

@@ -5,8 +5,8 @@
 #include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
-#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/lifecycle/repacking_rules.hpp"
+#include "actors/model/verdict/repair_sources.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir {

@@ -18,6 +18,8 @@ using records::fact;
 
 namespace {
 
+static_assert(copy_check_options{}.replace_after == repair::unreadable_after);
+
 std::string days_text(epoch_delta epochs) {
   return std::to_string(epochs / epochs_per_day) + " days";
 }

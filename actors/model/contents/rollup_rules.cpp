@@ -1,6 +1,6 @@
 #include "actors/model/contents/rollup_rules.hpp"
 
-#include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/contents/wanted_contents.hpp"
 
 #include <algorithm>
 #include <array>

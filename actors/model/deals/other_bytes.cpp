@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 namespace weir {
 
@@ -19,7 +18,7 @@ result<transaction_builder> forgive_providers(const records::reader& state, cons
                                               epoch now) {
   transaction_builder t;
   std::map<address, std::uint64_t> failures; // that the damage explains
-  std::set<std::string> download_problems;
+  std::vector<problem> download_problems;
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   for (auto d : deals) {
     if (d.state == deal_state::failed && finds_other_bytes(d.problem.message))
@@ -27,14 +26,15 @@ result<transaction_builder> forgive_providers(const records::reader& state, cons
     if (!has_failed_by_damage(d, damaged_at))
       continue;
     ++failures[d.provider];
-    download_problems.insert(std::exchange(d.problem, damaged_file_problem()).message);
+    download_problems.push_back(std::exchange(d.problem, damaged_file_problem()));
     d.transfer_stalled = true;
     WEIR_TRY(const auto before, state.get<deal>(d.uuid));
     t.update(before, d);
   }
   for (const auto& [id, count] : failures) {
     WEIR_TRY(const auto p, state.find<provider>(id));
-    if (!p || !(finds_other_bytes(p->value.problem.message) || download_problems.contains(p->value.problem.message)))
+    const auto is_last_blame = [&p](const problem& each) { return each.message == p->value.problem.message; };
+    if (!p || !(finds_other_bytes(p->value.problem.message) || std::ranges::any_of(download_problems, is_last_blame)))
       continue; // its last blame was for something else
     auto after = p->value;
     after.deals_failed -= std::min(after.deals_failed, count);

@@ -1,9 +1,6 @@
 #include "actors/model/deals/repair_rule.hpp"
 
-#include "actors/model/checks/options.hpp"
-#include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
-#include "actors/model/verdict/verdict.hpp"
 
 #include <algorithm>
 #include <map>
@@ -12,7 +9,6 @@ namespace weir::repair {
 
 namespace {
 
-constexpr epoch_delta unreadable_after = copy_check_options{}.replace_after;
 constexpr unsigned max_futile_rounds = 2;
 
 bool is_exempt_from_repair(const deal& d) {
@@ -98,22 +94,6 @@ result<bool> is_out_of_reach(const records::reader& state, const content_places&
 bool has_failed_without_bytes(const content& c) {
   return c.state == content_state::failed
          && (!c.local || c.problem.code == errc::corrupt || c.problem.code == errc::not_found);
-}
-
-result<bool> needs_source(const records::reader& state, const content& c) {
-  const auto verdict = verdict_of(c);
-  if (verdict == data_verdict::lost)
-    return true;
-  const bool is_here = c.local && c.problem.code != errc::corrupt;
-  if (is_here || c.terms.own || verdict == data_verdict::safe || verdict == data_verdict::unprotected)
-    return false;
-  WEIR_TRY(const auto places, places_of(state, c.id));
-  return is_out_of_reach(state, places);
-}
-
-bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {
-  return !p.local && p.state != piece_state::retired && count_copies(deals, now).ends_unpaid()
-         && !datasets::has_working_source(state, p.cid);
 }
 
 } // namespace weir::repair

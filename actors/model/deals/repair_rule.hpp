@@ -5,6 +5,7 @@
 // A failed check counts only for the time in which another provider answered, so an outage of this node changes no
 // answer.
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/wanted_contents.hpp"
 
 #include <set>
 #include <span>
@@ -13,11 +14,8 @@ namespace weir::repair {
 
 /// The most that a gap between two observations counts, so that a node that was off does not take it for a wait.
 inline constexpr epoch_delta max_counted_gap = 3 * epochs_per_day;
-
-/// A content that has failed still wants its copies while it has its bytes.
-inline bool is_wanted(const content& c) {
-  return c.state != content_state::removed && (c.state != content_state::failed || c.local);
-}
+/// A copy that has failed its checks for this long is no source.
+inline constexpr epoch_delta unreadable_after = 7 * epochs_per_day;
 
 /// Whether the deal counts towards its target, so that no other one is bought in its place.
 bool is_lasting(const deal& d, epoch_delta renew_before, epoch now);
@@ -42,12 +40,6 @@ result<bool> has_no_source(const records::reader& state, const cid& piece_id);
 /// about to be recorded as local.
 result<bool> is_out_of_reach(const records::reader& state, const content_places& places,
                              const std::set<cid>& built = {});
-
-/// Whether the content can get its copies only if it is stored again.
-result<bool> needs_source(const records::reader& state, const content& c);
-
-/// Whether the piece is offloaded and its last readable copies will end for lack of money. `deals` are all its deals.
-bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now);
 
 /// Whether the content has failed without its bytes, or with some of them damaged.
 bool has_failed_without_bytes(const content& c);

@@ -2,7 +2,7 @@
 
 #include "actors/maintenance/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
-#include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/verdict/repair_sources.hpp"
 #include "storage/records/set_counts.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // Bytes whose providers stop serving them get readable copies again, from any source that has them.
-#include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/verdict/repair_sources.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

@@ -1,0 +1,13 @@
+#pragma once
+// The part of the repair rule that says when bytes must first come to the node: from their owner, or from a provider.
+#include "actors/model/deals/repair_rule.hpp"
+
+namespace weir::repair {
+
+/// Whether the content can get its copies only if it is stored again.
+result<bool> needs_source(const records::reader& state, const content& c);
+
+/// Whether the piece is offloaded and its last readable copies will end for lack of money. `deals` are all its deals.
+bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now);
+
+} // namespace weir::repair
