@@ -1,5 +1,7 @@
 #include "node/runtime/disk_probe.hpp"
 
+#include "storage/records/store.hpp"
+
 #include <algorithm>
 #include <chrono>
 
@@ -10,7 +12,7 @@ namespace weir {
 
 namespace {
 
-constexpr std::uint64_t min_records_room = 2 << 20;
+constexpr std::uint64_t min_write_buffer = 1 << 20, disk_bytes_per_buffer_byte = 64;
 constexpr std::chrono::seconds max_records_size_age{30};
 
 /// 0 for a folder that is on another disk than `beside`.
@@ -29,6 +31,14 @@ std::uint64_t folder_size_beside(const std::filesystem::path& folder, const std:
 
 } // namespace
 
+std::size_t write_buffer_on(const std::filesystem::path& folder) {
+  const std::uint64_t usual = records::store_options{}.write_buffer;
+  struct statvfs disk {};
+  if (::statvfs(folder.c_str(), &disk) != 0 || disk.f_blocks == 0)
+    return usual;
+  return std::clamp<std::uint64_t>(disk.f_blocks * disk.f_frsize / disk_bytes_per_buffer_byte, min_write_buffer, usual);
+}
+
 std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std::filesystem::path records,
                                                std::uint64_t reserved) {
   return [pieces = std::move(pieces), records = std::move(records), reserved, kept = std::uint64_t{0},
@@ -37,7 +47,8 @@ std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std
     if (::statvfs(pieces.c_str(), &disk) != 0 || disk.f_blocks == 0)
       return UINT64_MAX;
     if (const auto now = std::chrono::steady_clock::now(); now >= expires) {
-      kept = reserved + min_records_room + folder_size_beside(records, pieces);
+      // The write buffer has no file until it is flushed, and a compaction then writes it again.
+      kept = reserved + 2 * write_buffer_on(records) + folder_size_beside(records, pieces);
       expires = now + max_records_size_age;
     }
     const std::uint64_t free = disk.f_bavail * disk.f_frsize;

@@ -100,7 +100,8 @@ status runtime::impl::open_storage() {
   if (const auto discarded = records::incomplete_write(folder.records()); !discarded.empty())
     spdlog::warn("{}", discarded);
   std::vector<std::string> repairs;
-  WEIR_TRY(records, records::open_and_heal(folder.records(), repairs));
+  WEIR_TRY(records,
+           records::open_and_heal(folder.records(), repairs, {.write_buffer = write_buffer_on(folder.root())}));
   for (const auto& repair : repairs)
     spdlog::warn("{}", repair);
   WEIR_CHECK(check_opened_records(folder.root(), *records));

@@ -122,15 +122,15 @@ result<std::unique_ptr<record_store>> open_mended(const std::filesystem::path& f
 }
 
 result<std::unique_ptr<record_store>> open_and_heal(const std::filesystem::path& folder,
-                                                    std::vector<std::string>& actions) {
+                                                    std::vector<std::string>& actions, const store_options& options) {
   if (!has_damage_note(folder))
-    if (auto store = record_store::open(folder); store || !has_damage_note(folder))
+    if (auto store = record_store::open(folder, options); store || !has_damage_note(folder))
       return store;
   std::vector<damage> found;
   auto repaired = open_with_repaired_tables(folder, actions, found);
   if (repaired)
     return repaired;
-  auto store = record_store::open(folder); // the disk may be too full for a repair
+  auto store = record_store::open(folder, options); // the disk may be too full for a repair
   return store ? std::move(store) : std::move(repaired);
 }
 

@@ -8,7 +8,8 @@ namespace weir::records {
 /// `open_mended` does, but gives up nothing of the journal. If they cannot be repaired and still open, the damage stays
 /// known. Adds a sentence for each repair to `actions`.
 result<std::unique_ptr<record_store>> open_and_heal(const std::filesystem::path& folder,
-                                                    std::vector<std::string>& actions);
+                                                    std::vector<std::string>& actions,
+                                                    const store_options& options = {});
 
 /// Opens a store and repairs it, even if `record_store::open` cannot. It corrects single wrong bits in the tables, and
 /// rebuilds them after other damage (see rebuild.hpp). errc::corrupt if the store still cannot be opened. A damaged

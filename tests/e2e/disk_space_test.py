@@ -19,9 +19,9 @@ from support.values import MIB
 
 
 @contextlib.contextmanager
-def small_node(folder: pathlib.Path, *options: str, clock: tuple[str, ...] = ()) -> Iterator[tuple[Process, Api]]:
+def small_node(folder: pathlib.Path, *options: str, clock: tuple[str, ...] = (), mib: int = 64) -> Iterator[tuple[Process, Api]]:
     """The node has about 24 MiB for data. The providers keep theirs on another disk."""
-    with standalone_devnet(folder, *clock) as devnet, small_disk(folder, 64) as disk:
+    with standalone_devnet(folder, *clock) as devnet, small_disk(folder, mib) as disk:
         data = disk / "node"
         data.mkdir()
         node = Process("node", data, ["node", "--data", data, "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces",
@@ -207,6 +207,14 @@ def a_part_of_the_catalog_reserves_room(folder: pathlib.Path) -> None:
         eventually(has_part, "the part")
 
 
+def the_write_buffer_of_the_records_keeps_its_room(folder: pathlib.Path) -> None:
+    """It has 4 MiB on this disk."""
+    with small_node(folder, mib=256) as (_, api):
+        leave_free(folder, 7 * MIB)
+        done = run_weir("sync", photos(folder, [MIB]), "photos", "--api", api.base)
+        check(done.returncode == 1 and "too full" in done.stderr, f"{done}")
+
+
 def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
     source = photos(folder, [MIB] * 40)
     with Cluster(folder, 1) as cluster, small_disk(folder, 128) as disk:
@@ -228,4 +236,4 @@ if __name__ == "__main__":
                a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
                add_waits_for_room_and_refuses_a_folder_that_never_fits, a_piece_that_could_not_come_back_is_reported_before_its_offload,
                the_index_and_the_padding_of_a_data_set_reserve_room, a_part_of_the_catalog_reserves_room,
-               keep_free_acts_on_a_member_that_does_not_lead])
+               the_write_buffer_of_the_records_keeps_its_room, keep_free_acts_on_a_member_that_does_not_lead])
