@@ -3,8 +3,8 @@
 
 The user has `weir init`, `weir backup` and `weir status`, and recovers once. No other command changes the node, except that the
 collection for market deals is created with two copies.
-WEIR_REHEARSAL=full stores twenty times the disk, as `./dev test long home` does. That disk cannot be much smaller: the node keeps a
-reserve of 16 MiB, and needs the size of its records twice.
+WEIR_REHEARSAL=full stores twenty times the disk, as `./dev test long home` does. That disk cannot be much smaller: the records of
+so many pieces and days take tens of MiB at any scale, and the node needs their size twice.
 The short form has the case with market deals only if it is named.
 """
 import filecmp
@@ -32,8 +32,8 @@ class Scale(NamedTuple):
 
 
 IS_FULL = os.environ.get("WEIR_REHEARSAL") == "full"
-SCALE = Scale(64 * MIB, 1280 * MIB, 7, 150 * MIB) if IS_FULL else Scale(48 * MIB, 48 * MIB, 1, 50 * MIB)
-LINK_MBIT, OUTAGE, MAX_LEAD = 200, 8 * HOUR, 173 * DAY
+SCALE = Scale(192 * MIB, 3840 * MIB, 7, 450 * MIB) if IS_FULL else Scale(48 * MIB, 48 * MIB, 1, 50 * MIB)
+LINK_MBIT, OUTAGE, MAX_LEAD = 600 if IS_FULL else 200, 8 * HOUR, 173 * DAY
 
 
 class Rehearsal:
@@ -51,9 +51,9 @@ class Rehearsal:
 
     def add_files(self, folder: str, total: int) -> None:
         """Documents, photos, and now and then a video of a tenth of the disk."""
-        number = 0
+        number, photo = 0, SCALE.disk // 32
         while total > 0:
-            size = self.random.randint(*self.random.choices([(0, 20_000), (200_000, 2 * MIB), (2 * MIB, SCALE.disk // 10)], [10, 9, 1])[0])
+            size = self.random.randint(*self.random.choices([(0, 20_000), (photo // 10, photo), (photo, SCALE.disk // 10)], [10, 9, 1])[0])
             write_tree(self.source, {f"{folder}/{number // 100}/{number}": self.random.randbytes(size)})
             total, number = total - size, number + 1
 
