@@ -111,7 +111,7 @@ private:
       const auto& outcome = entry.second.retrieval;
       return outcome && outcome->code != errc::unreachable && outcome->code != errc::timeout;
     };
-    if (!round.others_answered && std::ranges::none_of(round.results, has_answered))
+    if (std::ranges::none_of(round.results, has_answered))
       for (auto& [uuid, found] : round.results)
         found.retrieval.reset();
     return round;
