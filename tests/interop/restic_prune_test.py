@@ -17,7 +17,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from support.datasets.services import Answer, serving
 from support.harness import DEADLINE, Skipped, check, run_tests, same_trees, weir, write_tree
 from support.node.s3 import S3_LISTENER
-from support.recovery.steps import warnings
 from support.recovery.world import CATALOG, World, world
 from support.values import data_of
 from support.warm.site import WARM
@@ -120,18 +119,23 @@ def with_safe_packs_and_no_safe_index(r: Repository) -> None:
     at_the_end(r)
 
 
-def after_the_deletions_count(r: Repository) -> None:
+def before_the_catalog_has_the_deletions(r: Repository) -> None:
+    """The new files are safe, and the first backup's packs are alone in their piece, unlike its index."""
     r.run_until("DELETE", "locks")
     r.w.settle()
+    r.w.until(lambda: "The write of" not in str(r.w.api.get("/api/v1/store/held")), "the writes to be recoverable")
+    for _ in range(4):  # a provider removes a warm piece at its next proof
+        r.w.net.advance_periods(1)
+        r.w.account()
+
+
+def after_the_deletions_count(r: Repository) -> None:
+    rented = set(r.w.rented())
+    r.run_until("DELETE", "locks")
+    r.w.settle()
+    r.w.write_catalog()
     r.w.until(lambda: not r.w.api.get("/api/v1/store/held")["items"], "the deletions to count")
-    r.w.net.advance_periods(2)  # a provider removes a warm piece at its next proof
-
-
-def before_the_catalog_has_the_deletions(r: Repository) -> None:
-    """A piece carries no part of the catalog if it has fewer copies than that."""
-    r.w.settle()  # restic's lock
-    weir(r.w.api, "collection", "set", "backups", "--copies", 1)
-    after_the_deletions_count(r)
+    r.w.until(lambda: not rented or rented - set(r.w.rented()), "the removal of the old warm piece", 120)
 
 
 def case_of(storage: str, reach_point: Callable[[Repository], None]) -> Callable[[pathlib.Path], None]:
@@ -146,10 +150,7 @@ def case_of(storage: str, reach_point: Callable[[Repository], None]) -> Callable
             w.write_catalog()
             with r.running("DELETE", "snapshots", "forget", first, "--prune", "--max-unused", "0"):
                 reach_point(r)
-                report = w.come_back()
-            if "removed-copies" in warnings(report):  # the catalog may still have an index that names those packs
-                r.run("unlock", "--remove-all")
-                r.run("rebuild-index")
+                w.come_back()
             r.run("restore", second, "--no-lock", "--target", "back")
             check(same_trees(folder / "source", folder / "back/source"), "the files came back changed")
     case.__name__ = f"{storage}_{reach_point.__name__}"
@@ -159,4 +160,4 @@ def case_of(storage: str, reach_point: Callable[[Repository], None]) -> Callable
 if __name__ == "__main__":
     run_tests([case_of(storage, point) for storage in STORAGE
                for point in (before_the_new_index, before_the_old_packs_go, at_the_end, at_the_end_without_a_new_catalog,
-                             with_safe_packs_and_no_safe_index, after_the_deletions_count, before_the_catalog_has_the_deletions)])
+                             with_safe_packs_and_no_safe_index, before_the_catalog_has_the_deletions, after_the_deletions_count)])

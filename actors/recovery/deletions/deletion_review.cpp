@@ -11,6 +11,8 @@
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "storage/records/set_counts.hpp"
 
+#include <algorithm>
+
 namespace weir::recovery {
 
 namespace {
@@ -148,6 +150,50 @@ private:
   std::map<cid, std::uint32_t> sound_;
 };
 
+/// Whether the removed content is in a warm piece that nothing else keeps, so that the end of the hold removes it.
+result<bool> leaves_its_providers(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto c, state.find<content>(id));
+  WEIR_TRY(const auto places, collections::places_if_removed(state, c));
+  for (const auto& at : places) {
+    WEIR_TRY(const auto p, state.get<piece>(at.piece));
+    if (p.value.state != piece_state::retired)
+      continue;
+    WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+    if (std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); }))
+      return true;
+  }
+  return false;
+}
+
+/// The removal of a warm piece shows in a recovery even if the catalog lacks the deletion. It must not overtake an
+/// earlier deletion, or restic's old index would be back without its packs. Returns the time of the earliest deletion
+/// that one before `limit` would overtake, or else `limit`.
+result<unix_ms> first_overtaken_time(const records::reader& state, const collection_id& id,
+                                     const catalog_review& catalog, unix_ms limit) {
+  if (catalog.is_up_to_date())
+    return limit;
+  const auto in_catalog_before = catalog.retrievable.empty() ? unix_ms{} : catalog.retrievable.back().part.time;
+  auto first_staying = limit;
+  result<bool> is_overtaken{false};
+  const auto visit = [&](const stored<held_deletion>& row) {
+    const auto time = row.value.time;
+    if (time < in_catalog_before || time >= limit)
+      return time < limit;
+    const auto leaves = leaves_its_providers(state, row.value.removed.entry.content);
+    if (!leaves || (*leaves && first_staying < time)) {
+      is_overtaken = leaves;
+      return false;
+    }
+    if (!*leaves)
+      first_staying = std::min(first_staying, time);
+    return true;
+  };
+  WEIR_CHECK(state.each<held_deletion>(visit, {records::encode_prefix(id), {}}));
+  if (!is_overtaken)
+    return is_overtaken.error();
+  return *is_overtaken ? first_staying : limit;
+}
+
 /// Why the records are no evidence now. Empty if they are.
 std::string why_no_deletion_counts(const domain& env, const records::reader& state) {
   if (is_node_paused(state))
@@ -176,6 +222,12 @@ result<deletion_review> review_deletions(const domain& env, const records::reade
     WEIR_TRY(time,
              collections::first_uncounted_time(state, oldest.removed.entry.collection, time,
                                                [&search](const content_id& id) { return search.comes_back(id); }));
+  }
+  if (coverage) {
+    WEIR_TRY(const auto overtaken, first_overtaken_time(state, oldest.removed.entry.collection, catalog, time));
+    if (overtaken < time)
+      return deletion_review{state.at(), overtaken,
+                             "The catalog does not have these deletions yet. `weir catalog write` speeds that up."};
   }
   return deletion_review{state.at(), time, std::move(search.waits_for)};
 }
