@@ -56,8 +56,10 @@ public:
     if (plan_.failures.empty())
       co_return summary();
     const auto& last = plan_.failures.back();
-    co_return fail(errc::io, summary() + " " + std::to_string(plan_.failures.size()) + " failed. " + last.value + ": "
-                                 + last.message);
+    const auto count = plan_.failures.size();
+    const auto what =
+        count == 1 ? "1 path was not stored: " : std::to_string(count) + " paths were not stored, such as ";
+    co_return fail(errc::io, what + last.value + ": " + last.message + " " + summary()); // an alert shows the start
   }
 
 private:

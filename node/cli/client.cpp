@@ -81,9 +81,15 @@ struct client::impl {
   }
 
   static error explained(error e, const std::string& base) {
-    if (e.code == errc::unreachable)
-      e.message =
-          "No node answers at " + base + ". Start one with `weir node`, or pass its address with --api. " + e.message;
+    if (e.code != errc::unreachable)
+      return e;
+    const bool is_local = base.starts_with("http://127.") || base.starts_with("http://localhost:");
+    e.message =
+        "No node answers at " + base + ". "
+        + (is_local ? "Start its service with `systemctl --user start weir`, start one with `weir node`, or pass "
+                      "its address with --api. "
+                    : "")
+        + e.message;
     return e;
   }
 };

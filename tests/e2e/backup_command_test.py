@@ -3,6 +3,7 @@
 import datetime
 import os
 import pathlib
+import re
 import zoneinfo
 
 from support.checks import same
@@ -10,6 +11,7 @@ from support.disks.mounts import enter_mount_namespace, mounted
 from support.harness import check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import run_weir
 from support.node.jobs import ended
+from support.polling import eventually
 from support.warm.site import Site
 
 ZONE = "Asia/Kathmandu"
@@ -64,6 +66,21 @@ def status_waits_for_the_first_run(folder: pathlib.Path) -> None:
         same((status["verdict"], status["summary"]["files"], status["lastCompleteRun"]["number"]), ("safe", 300, 1))
 
 
+def a_failing_backup_says_what_failed_and_what_to_do(folder: pathlib.Path) -> None:
+    write_tree(folder / "docs", {"inner/small": b"s", "other": b"l"})
+    with devnet_node(folder) as (_, api, watch):
+        weir(api, "collection", "create", "new")
+        check(re.search(r"^new +empty", weir(api, "status", json_lines=False), re.MULTILINE), "no data is called safe")
+        deep = os.open(folder / "docs", os.O_RDONLY)
+        for _ in range(20):  # not even root can store so long a path
+            os.mkdir("d" * 250, dir_fd=deep)
+            deep = os.open("d" * 250, os.O_RDONLY, dir_fd=deep)
+        weir(api, "queue", "set", "docs", "--kind", "folder", "--source", folder / "docs", "--target", "docs", "--folders", "--retries", 0)
+        check(re.match(r"\d+ paths? w\w+ not stored", message := ended(watch, "docs", 1, "failed")), message)
+        eventually(lambda: "`weir status docs` lists the paths" in weir(api, "status", json_lines=False), "the remedy")
+        check("with 2 files" in weir(api, "collection", "delete", "docs", "--force", json_lines=False), "folders count as files")
+
+
 def queue_set_says_that_a_folder_is_watched(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         words = ("queue", "set", "night", "--kind", "folder", "--source", folder / "in", "--target", "in", "--every", "1d")
@@ -73,4 +90,4 @@ def queue_set_says_that_a_folder_is_watched(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     enter_mount_namespace()
     run_tests([a_backup_mirrors_into_versions_once_a_day, a_backup_takes_over_nothing_by_accident, status_waits_for_the_first_run,
-               queue_set_says_that_a_folder_is_watched])
+               a_failing_backup_says_what_failed_and_what_to_do, queue_set_says_that_a_folder_is_watched])

@@ -104,7 +104,7 @@ def a_folder_job_waits_for_room_and_skips_what_never_fits(folder: pathlib.Path) 
         weir(api, "queue", "set", "inbox", "--kind", "folder", "--source", source, "--target", "photos", "--retries", 0)
         run = eventually(lambda: next((r for r in weir(api, "queue", "log", "inbox") if r["number"] == 1 and r["state"] == "failed"), None),
                          "the end of the run", interval=0.2)
-        check(run["message"].startswith("Stored 14 files. 1 failed."), run)
+        check(run["message"].startswith("1 path was not stored") and "Stored 14 files." in run["message"], run)
         check("Job inbox waits" in node.log.read_text(), node.tail())
 
 

@@ -26,6 +26,7 @@ def a_private_authority_is_trusted_on_request(folder: pathlib.Path) -> None:
             return run_weir(*options, "--api", url, "collection", "ls", env=PLAIN | variables)
 
         check((done := ask()).returncode == 1 and "--ca-file" in done.stderr, f"{done}")
+        check("`weir node`" not in done.stderr, f"a certificate error suggests starting a node: {done}")
         check((done := ask("--ca-file", certificate, SSL_CERT_FILE=str(key))).returncode == 0, f"{done}")
         check((done := ask(SSL_CERT_FILE=str(certificate))).returncode == 0, f"{done}")
         check((done := ask("--ca-file", key)).returncode == 1 and "PEM" in done.stderr, f"{done}")

@@ -105,7 +105,7 @@ def the_guide_goes_from_the_set_up_to_leaving(folder: pathlib.Path) -> None:
             with ThreadPoolExecutor() as pool:
                 leaving = pool.submit(terminal.paste, next(blocks))
                 eventually(lambda: net.advance(60) or leaving.done(), "the end of the rent", interval=0.2)
-            check("The rent has ended" in leaving.result(), terminal.screen)
+            check(re.search("Waiting until the deposit.*The rent has ended", leaving.result(), re.DOTALL), terminal.screen)
             eventually(lambda: net.advance(1) or ", 0 USDFC\ndeposited   0 USDFC" in terminal.paste("weir warm"), "the transfer")
         check(not list(blocks), "the guide has more blocks than the test pastes")
 

@@ -37,7 +37,7 @@ status check_demand(const funds_snapshot& funds, const funds_demand& demand, epo
     const auto payer = ethereum::address_text(eth_address::from_filecoin(account.payer).value_or({}));
     return fail(errc::insufficient_funds, subject + " need " + rounded_usdfc_text(needed)
                                               + " of free funds. Send USDFC and a little FIL to " + payer
-                                              + ", and run `weir wallet deposit 10USDFC`.");
+                                              + ". Without `auto-deposit`, also run `weir wallet deposit 10USDFC`.");
   }
   if (account.rent_allowance < demand.rent || account.lockup_allowance < locked)
     return fail(errc::insufficient_funds, "The allowance of the warm storage service is used up. Any deposit renews "

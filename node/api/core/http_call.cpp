@@ -86,7 +86,8 @@ result<caller> identify(const http::request& r, const records::reader& records, 
   if (!token.empty())
     return caller_of(token, records, now);
   if (rules.need_token)
-    return fail(errc::unauthenticated, "This listener requires a token: send `Authorization: Bearer TOKEN`. The first "
+    return fail(errc::unauthenticated, "This listener requires a token: send `Authorization: Bearer TOKEN`, or give "
+                                       "`weir` one with --token or WEIR_TOKEN. The operator's first "
                                        "one is in the file admin-token in the node's data folder.");
   if (came_through_proxy(r))
     return fail(errc::unauthenticated, "This request came through a proxy and has no token. Start the node with "

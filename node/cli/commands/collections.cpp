@@ -34,8 +34,8 @@ result<int> delete_collection(context& c, const api_request& request) {
   WEIR_TRY(const auto found, c.node().get(request.path));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(request.send(c));
-  return report_removal(c, c.argument(0), "the collection with " + counted(found["entries"].u64().value_or(0), "file"),
-                        {});
+  const auto files = found[found.has("files") ? "files" : "entries"].u64().value_or(0); // a folder is an entry too
+  return report_removal(c, c.argument(0), "the collection with " + counted(files, "file"), {});
 }
 
 result<int> share_entry(context& c, const api_request& request) {

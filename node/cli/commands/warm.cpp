@@ -96,6 +96,9 @@ result<int> end_warm_rent(context& c, const api_request& request) {
     return c.print(account, "It would remove the catalog, end " + counted(account["sets"].items.size(), "data set")
                                 + ", and withdraw what is left of " + usdfc_of(account["funds"]) + ".");
   if (c.given().has("wait")) {
+    if (account["funds"].text != "0")
+      c.note("Waiting until the deposit is withdrawn. That takes up to 31 days if a provider does not respond. If you "
+             "interrupt this command, the running node goes on.");
     WEIR_TRY(account, await_withdrawal(c));
   }
   if (account["funds"].text != "0")

@@ -109,11 +109,17 @@ std::string last_run_text(const json::value& collection) {
   return later.is_object() ? text + fill(" (the run of {started:minute} is {state})", later) : text;
 }
 
+/// The verdict of no data is "safe", which misleads next to a first backup that has stored nothing yet.
+std::string verdict_cell(const json::value& collection) {
+  return collection["entries"].u64() == 0U && collection["verdict"].text == "safe" ? "empty"
+                                                                                   : collection["verdict"].text;
+}
+
 void print_collections(context& c, std::vector<json::value> collections, bool has_more) {
   if (collections.empty())
     return;
   std::vector<column> columns{{"COLLECTION", "{name}"},
-                              {"VERDICT", "{verdict}"},
+                              {"VERDICT", verdict_cell},
                               {"FILES", file_count_cell},
                               {"SIZE", "{size:size}"},
                               {"LAST COMPLETE RUN", last_run_text}};

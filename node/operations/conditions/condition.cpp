@@ -106,9 +106,8 @@ void condition::complete_remedy() {
     for (auto at = remedy.find(placeholder); at != std::string::npos; at = remedy.find(placeholder, at + word.size()))
       remedy.replace(at, placeholder.size(), word);
   };
-  if (kind == "collection")
-    insert("COLLECTION", name);
-  else if (kind == "job")
+  insert("COLLECTION", kind == "collection" ? name : collection);
+  if (kind == "job")
     insert("JOB", name);
   else if (kind == "deal")
     insert("UUID", subject);

@@ -28,8 +28,8 @@ condition condition_of_cause(condition_code code, attention_item cause, std::str
 const char* remedy_for_block(const condition& blocked) {
   switch (blocked.problem.code) {
   case errc::insufficient_funds:
-    return "Send FIL to the address that pays. For warm storage, run `weir wallet deposit AMOUNT`: `weir warm` shows "
-           "the rent.";
+    return "Send FIL to the address that pays. Warm storage also needs USDFC: `weir warm` shows the address and the "
+           "rent. Without `auto-deposit`, also run `weir wallet deposit AMOUNT`.";
   case errc::over_budget:
     return "Raise the budget that the message names, or wait for its period to pass.";
   case errc::needs_approval:

@@ -254,6 +254,10 @@ result<std::vector<condition>> find_failing_runs(const records::reader& state, u
     if (run) {
       WEIR_TRY(found.emplace_back(), job_condition(state, condition_code::job_failing, job,
                                                    {errc::io, "The job keeps failing. " + run->message}));
+      if (is_folder)
+        found.back().remedy +=
+            " `weir status COLLECTION` lists the paths that failed. To leave them out, give --exclude "
+            "to the command that saved the job.";
     } else if (is_folder && (job.settings.every != 0 || !job.settings.at.empty())) {
       WEIR_CHECK(add_overdue_job(state, job, now, found));
     }

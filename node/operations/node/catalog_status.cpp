@@ -33,8 +33,8 @@ recovery_check check_catalog(const catalog_review& r, std::optional<unix_ms> kep
     check.fix = "If its providers do not return, run `weir catalog write`.";
   } else if (r.retrievable.empty()) {
     check.fix = r.current.empty() && !r.has_waiting_marker
-                    ? "Add data and let its bucket be packed. The catalog follows within --catalog-interval, or after "
-                      "`weir catalog write`."
+                    ? "The node stores it after the first data has gone to providers, within --catalog-interval. "
+                      "`weir catalog write` does so now."
                     : "Wait until a deal of the catalog's piece is active and has passed a retrieval check.";
   } else {
     check.status = "ok";

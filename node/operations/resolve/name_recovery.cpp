@@ -148,6 +148,9 @@ result<name_recovery> name_recovery_check::finish() {
     found_.fix = recovery::foreign_piece_fix;
   else if (review_.waiting_for.any())
     found_.fix = review_.waiting_for.message + " Then run `weir catalog write`.";
+  else if (!review_.current.empty() && !review_.is_chain_retrievable())
+    found_.fix = "Wait until the newest part of the catalog has passed a retrieval check. If names are still missing "
+                 "then, run `weir catalog write`.";
   else
     found_.fix = "Run `weir catalog write`, and wait until its piece is stored.";
   return found_;
