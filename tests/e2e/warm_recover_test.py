@@ -37,6 +37,22 @@ def names_come_back_and_nothing_is_rented_twice(folder: pathlib.Path) -> None:
         site.check_no_piece_twice()
 
 
+def a_deposit_after_the_catalog_counts_from_the_first_start(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        site.await_safe(site.add("kept"))
+        words = seed_words(site.api)
+        await_warm_catalog(cluster, site, words)
+        before = site.account()["topUpBy"]
+        site.deposit("5USDFC")
+        lose(cluster)
+
+        recover(cluster, words, "--data", folder / "new")
+        cluster.devnet.stop()  # so the node has only what the recovery wrote
+        account = start_recovered(cluster, "new").api.get("/api/v1/warm")
+        check(account["topUpBy"] > before + 365 * DAY, f"it was {before}: {account}")
+
+
 def plain_pieces_without_a_catalog_are_found_and_kept(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM) as cluster:
         site = funded_site(cluster)
@@ -178,5 +194,6 @@ def a_rehearsal_tells_removed_pieces_from_ended_ones(folder: pathlib.Path) -> No
 
 if __name__ == "__main__":
     run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
+               a_deposit_after_the_catalog_counts_from_the_first_start,
                plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
                bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones])

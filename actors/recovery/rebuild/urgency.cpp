@@ -71,7 +71,15 @@ public:
       c_.found.warn("low-warm-funds", "The rent of the warm copies is funded until " + date_of(funded_until)
                                           + ". After that, providers can end them. Start the node, and run `weir "
                                             "resume` and `weir wallet deposit`.");
-    return {};
+    // The catalog lacks later deposits. Its dates would raise an alarm and fetch pieces back at the first start.
+    const bool has_rent = !account.rent_per_epoch.zero();
+    return c_.writer.change_each<warm::account_record>([&](warm::account_record& known) {
+      known.top_up_by = has_rent ? funded_until : no_epoch;
+      known.kept_until = has_rent ? funded_until + prices.lockup_epochs : no_epoch;
+      known.costs.runs_out_at = no_epoch;
+      known.problem = {};
+      return true;
+    });
   }
 
   status check_piece(const piece& p) {
