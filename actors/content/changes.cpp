@@ -173,7 +173,6 @@ result<transaction_builder> remove(const records::reader& state, const remove_co
   WEIR_CHECK(collections::remove_entries_of(state, out.id, permit, time, t));
   reach(out, content_state::removed, now, time.time);
   out.local = false;
-  out.problem = {};
   t.update(before, out);
   t.say(event_kind::content_removed, out.id.value, out.owner, {fact("cid", out.cid)});
   return t;

@@ -97,6 +97,22 @@ def warm_copies_stay_until_the_write_is_safe_or_they_are_forced(folder: pathlib.
         same(held_deletions(w), {})
 
 
+def an_undone_overwrite_leaves_no_condition(folder: pathlib.Path) -> None:
+    def is_over_budget() -> bool:
+        return any(item["problem"]["code"] == "over-budget" for item in w.api.get("/api/v1/conditions")["items"])
+
+    with world(folder, *WARM, *CATALOG) as w:
+        files = Files(create(w.api, "ann"), copies=2)
+        store_alone(w, files, "thesis")
+        weir(w.api, "warm", "budget", "0.0000000001USDFC", "--owner", "ann")
+        overwrite = {"id": files.put("thesis", NEW)["content"]}
+        w.until(lambda: is_over_budget() and w.content(overwrite)["problem"]["code"] == "over-budget", "the block")
+        weir(w.api, "catalog", "write")
+        w.until(lambda: w.api.get("/api/v1/catalog")["upToDate"], "the catalog")
+        same(undeleted(w.come_back()), ["files/thesis"])
+        check(not is_over_budget(), "the problem of the lost write has outlived it")
+
+
 def the_deals_of_a_held_deletion_are_renewed(folder: pathlib.Path) -> None:
     with world(folder) as w:
         files = Files(w.api, copies=1)
@@ -150,4 +166,5 @@ def verify_covers_rules_and_holds(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([what_was_deleted_after_a_lost_write_comes_back, warm_copies_stay_until_the_write_is_safe_or_they_are_forced,
+               an_undone_overwrite_leaves_no_condition,
                the_deals_of_a_held_deletion_are_renewed, no_rule_applies_until_the_node_is_resumed, verify_covers_rules_and_holds])

@@ -102,6 +102,8 @@ piece_state station(piece_state now, std::span<const content> contents) {
 
 void reach(content& c, content_state s, epoch at, unix_ms time) {
   note(c, s, at, time);
+  if (s == content_state::removed)
+    c.problem = {};
 }
 void reach(deal& d, deal_state s, epoch at, unix_ms time) {
   note(d, s, at, time);
