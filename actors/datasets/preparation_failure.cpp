@@ -11,7 +11,8 @@ const char* advice_for(const error& e) {
   if (e.code == errc::changed || e.code == errc::not_found)
     return " Run `weir prep rescan` to continue with the source as it is now.";
   if (e.code == errc::disk_full)
-    return " Free space in the data folder and run `weir prep resume`.";
+    return " Free space in the data folder and run `weir prep resume`. A data set that is larger than the disk "
+           "needs `weir prep start --no-store`.";
   if (is_skippable(e))
     return " Fix that and run `weir prep resume`, or add --skip-unreadable to leave such paths out.";
   return e.code == errc::io || e.code == errc::internal || e.code == errc::unreachable

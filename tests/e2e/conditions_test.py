@@ -286,7 +286,7 @@ def the_preparation_of_a_replication_has_failed(rig: Rig) -> Steps:
     (rig.folder / "source").mkdir()
     os.mkfifo(rig.folder / "source/pipe")
     replicate(rig)
-    eventually(lambda: rig.weir("rep", "status", "survey")[0]["problem"]["message"], "the failure")
+    eventually(lambda: rig.severity("data-blocked") == "warning", "the warning, which does not wait for three days")
     yield lambda: rig.advance(DAY)
     rig.weir("rep", "remove", "survey")
 

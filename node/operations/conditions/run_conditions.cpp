@@ -4,6 +4,7 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/held_deletions.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/queue/daily_time.hpp"
 #include "actors/model/queue/job_records.hpp"
@@ -207,8 +208,10 @@ result<std::vector<condition>> find_blocked_replications(const records::reader& 
     made.remedy = is_idle ? "Do what the message says. `weir rep status " + r.id + "` has the details."
                           : "Remove the cause, if there is one, and run `weir rep resume " + r.id + "`.";
     made.progress = r.active_deals;
-    made.is_pending = is_idle; // its problem may pass by itself
-    made.ageing = is_paused ? ageing::none : is_idle ? ageing::running_time : ageing::calendar;
+    WEIR_TRY(const auto set, state.find<dataset>(r.dataset));
+    const bool may_pass = is_idle && !(set && set->value.state == dataset_state::failed);
+    made.is_pending = may_pass;
+    made.ageing = is_paused ? ageing::none : may_pass ? ageing::running_time : ageing::calendar;
     found.push_back(std::move(made));
   }
   return found;
