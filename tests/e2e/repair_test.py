@@ -5,6 +5,7 @@ import os
 import pathlib
 from collections.abc import Callable
 
+from support.cluster.fixture import Cluster
 from support.disks.faults import PAGE, build_shim
 from support.harness import Api, Failure, check, run_tests, weir, write_tree
 from support.node.signals import Rig, signal_rig
@@ -12,7 +13,7 @@ from support.polling import eventually
 from support.recovery.archive import archive
 from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, lose, recover, start_recovered
 from support.values import Json, data_of
-from support.warm.site import DAY, warm_site
+from support.warm.site import DAY, WARM, funded_site, warm_site
 
 
 def has_local_piece(api: Api) -> bool:
@@ -43,6 +44,20 @@ def unpaid_warm_data_is_fetched_back_and_stays(folder: pathlib.Path) -> None:
         site.until(lambda: has_local_piece(site.api) and weir(site.api, "store", "held"), "the gate to hold the file")
         site.deposit()
         site.until(lambda: not has_local_piece(site.api), "the offload after the deposit", 120)
+
+
+def a_damaged_local_piece_is_repaired_before_its_rent_ends(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM) as cluster:
+        site, node = funded_site(cluster), cluster.members[0]
+        site.await_safe(site.add("thesis"))
+        site.api.post("/api/v1/warm/withdraw", {"amount": "all"})
+        site.net.advance(10)
+        node.stop()
+        file = next((node.folder / "pieces").glob("*.piece"))
+        intact = file.read_bytes()
+        file.write_bytes(intact.replace(data_of("thesis")[:64], bytes(64)))
+        site.api = node.restart().api
+        site.until(lambda: file.read_bytes() == intact, "the repair", DAY // 4)
 
 
 def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> None:
@@ -170,6 +185,7 @@ if __name__ == "__main__":
     run_tests([
         warm_copies_are_replaced_when_no_holder_serves,
         unpaid_warm_data_is_fetched_back_and_stays,
+        a_damaged_local_piece_is_repaired_before_its_rent_ends,
         an_unpaid_car_without_its_source_is_fetched_back,
         a_bad_sector_during_a_repair_excludes_no_provider,
         a_bad_sector_in_the_only_copy_loses_only_its_own_file,

@@ -17,7 +17,7 @@ result<bool> needs_source(const records::reader& state, const content& c) {
 }
 
 bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {
-  return !p.local && p.state != piece_state::retired && count_copies(deals, now).ends_unpaid()
+  return p.state != piece_state::retired && count_copies(deals, now).ends_unpaid()
          && !datasets::has_working_source(state, p.cid);
 }
 

@@ -7,7 +7,7 @@ namespace weir::repair {
 /// Whether the content can get its copies only if it is stored again.
 result<bool> needs_source(const records::reader& state, const content& c);
 
-/// Whether the piece is offloaded and its last readable copies will end for lack of money. `deals` are all its deals.
+/// Whether the piece needs an intact local file, as its last readable copies end unpaid. `deals` are all its deals.
 bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now);
 
 } // namespace weir::repair
