@@ -64,7 +64,8 @@ def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> No
     write_tree(folder / "data/survey", {"a": data_of("a")})
     with warm_site(folder, "0.32USDFC", "--reference-root", folder / "data") as site:
         site.api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB", "noStore": True})
-        car = eventually(lambda: weir(site.api, "prep", "cars", "survey"), "the CAR")[0]["pieceCid"]
+        weir(site.api, "prep", "status", "survey", "--watch")
+        car = weir(site.api, "prep", "cars", "survey")[0]["pieceCid"]
         site.api.post("/api/v1/replications", {"datasetId": "survey", "minReplicas": 2, "storage": "warm"})
         site.until(lambda: site.api.get("/api/v1/datasets/survey")["verdict"] == "safe", "the copies")
         eventually(lambda: not site.api.get(f"/api/v1/pieces/{car}")["local"], "the removal of the CAR")
