@@ -22,6 +22,8 @@ constexpr std::size_t max_pulls_per_set = 8;
 constexpr std::size_t max_uploads_per_set = 2;
 /// The first request can get the stored result of a pull from before a restart, so one source gets two tries.
 constexpr std::size_t min_pull_tries = 2, max_pull_tries = 4;
+/// So many pulls of a copy do not count as tries, because the node was away for too long to add the piece.
+constexpr unsigned max_interrupted_pulls = 8;
 /// In multiples of the timeout, which is ten minutes. Curio ends a pull by itself after 40 minutes.
 constexpr int started_pull_timeouts = 4, pull_pause_timeouts = 6;
 constexpr retry_policy pull_polls{.first = std::chrono::milliseconds{50}, .max = std::chrono::seconds{15}};
@@ -261,14 +263,33 @@ status piece_transfers::start_pull(const deal& copy, const deal& source, add_pie
   return {};
 }
 
-void piece_transfers::note_lost_pull(const deal& copy) {
-  of(copy).delivered_at = no_epoch;
-  ++of(copy).failed_pulls;
+task<bool> piece_transfers::find_lost_pulls(std::string url, std::vector<deal> copies) {
+  bool has_lost = false;
+  for (const auto& copy : copies) {
+    if (!of(copy).was_pulled)
+      continue;
+    WEIR_AWAIT(const bool is_parked, ask_warm(owner_.self(), chain_, find_piece{url, copy.warm.piece}));
+    if (is_parked)
+      continue;
+    of(copy).delivered_at = no_epoch;
+    count_failed_pull(of(copy));
+    has_lost = true;
+  }
+  co_return has_lost;
+}
+
+/// A provider deletes a pulled piece after two hours, so a night without the link must not lead to an upload.
+void piece_transfers::count_failed_pull(transfer& state) const {
+  const bool was_away = owner_.current_epoch() - state.pull_began_at >= one_hour
+                        || was_offline_since(owner_.env().world, state.pull_time);
+  ++(was_away && state.interrupted_pulls < max_interrupted_pulls ? state.interrupted_pulls : state.failed_pulls);
 }
 
 task<nothing> piece_transfers::run_pull(pull_job job) {
   auto& state = *job.state;
   state.is_pulling = true;
+  state.pull_began_at = owner_.current_epoch();
+  state.pull_time = owner_.now();
   const auto slot = pulling_sets_.insert(job.copy.warm.set);
   WEIR_AWAIT_RESULT(const auto pulled, await_pull(&job));
   if (!pulled) {
@@ -280,7 +301,7 @@ task<nothing> piece_transfers::run_pull(pull_job job) {
     state.delivery_time = owner_.now();
     state.was_pulled = true;
   } else {
-    ++state.failed_pulls;
+    count_failed_pull(state);
   }
   state.is_pulling = false;
   pulling_sets_.erase(slot);

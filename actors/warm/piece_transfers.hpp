@@ -33,10 +33,11 @@ class piece_transfers {
 public:
   struct transfer {
     epoch delivered_at = no_epoch; ///< the provider keeps the bytes for two hours from here
-    unix_ms delivery_time{}, awaits_file_until{};
+    epoch pull_began_at = no_epoch;
+    unix_ms delivery_time{}, pull_time{}, awaits_file_until{};
     bool is_uploading = false, is_pulling = false, was_pulled = false;
     bool has_damaged_file = false; ///< no upload can succeed
-    unsigned pulls = 0, failed_pulls = 0, failed_uploads = 0;
+    unsigned pulls = 0, failed_pulls = 0, interrupted_pulls = 0, failed_uploads = 0;
     error failure{errc::none};
     std::set<std::string> waiting_sets; ///< whose copies pull the piece after this upload
   };
@@ -62,8 +63,9 @@ public:
   bool goes_first(const transfer_rank& a, const transfer_rank& b) const;
   /// Runs outside the pass. `addition` adds this piece alone, and its permission authorizes the pull.
   status start_pull(const deal& copy, const deal& source, add_pieces addition);
-  /// The provider has reported a pull as complete, and does not have the piece.
-  void note_lost_pull(const deal& copy);
+  /// Returns whether the provider lacks any piece whose pull it has reported as complete. All of those are pulled
+  /// again.
+  task<bool> find_lost_pulls(std::string url, std::vector<deal> copies);
 
   /// Asks the deal maker for the file. If that does not come in time, the copy is pulled again.
   void request_file(const deal& copy);
@@ -86,6 +88,7 @@ private:
   task<nothing> run_upload(std::string url, deal copy, transfer_rank rank);
   task<nothing> send_file(std::string url, deal copy, byte_count sent);
   task<nothing> verify_file(deal copy, piece p);
+  void count_failed_pull(transfer& state) const;
   task<nothing> run_pull(pull_job job);
   task<bool> await_source(const pull_job* job);
   task<bool> await_pull(const pull_job* job);

@@ -226,18 +226,19 @@ private:
         co_return false;
       queue.known_data_set = next->data_set;
     }
+    WEIR_AWAIT(const bool has_lost_pulls, transfers_.find_lost_pulls(next->url, next->copies));
+    if (has_lost_pulls)
+      co_return fail(errc::cancelled, "The provider has deleted a pulled piece before it was added.");
     for (const auto& copy : std::views::reverse(next->copies)) { // the newest is the last to be stored
       const auto& state = transfers_.of(copy);
-      if (!state.was_pulled && current_epoch() - state.delivered_at >= one_hour) {
+      if (state.was_pulled)
+        continue;
+      if (current_epoch() - state.delivered_at >= one_hour) {
         WEIR_AWAIT(const bool is_kept, transfers_.renew_upload(next->url, copy));
         if (!is_kept)
           co_return fail(errc::timeout, "The provider has deleted an uploaded piece, or has never stored it.");
       }
       WEIR_AWAIT(const bool is_parked, call(find_piece{next->url, copy.warm.piece}));
-      if (!is_parked && state.was_pulled) {
-        transfers_.note_lost_pull(copy);
-        co_return fail(errc::cancelled, "The provider has deleted a pulled piece before it was added.");
-      }
       if (!is_parked)
         co_return false;
     }

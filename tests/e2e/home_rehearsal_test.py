@@ -113,6 +113,7 @@ class Rehearsal:
     def lose_provider(self) -> None:
         """The one with the most pieces stops serving them."""
         user, holders = self.user, self.holders()
+        user.max_arranging_seconds = 60  # a batch of pulls takes real time, and does not show on the user's link
         lost = max(sorted(set().union(*holders.values())), key=lambda provider: sum(provider in each for each in holders.values()))
         if self.storage == "warm":
             name = user.warm_provider_of(next(d for d in user.api.everything("/api/v1/deals", state="active") if d["provider"] == lost))

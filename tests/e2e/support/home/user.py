@@ -18,7 +18,6 @@ from support.warm.devnet import WarmDevnet
 HOUR, DAY = 120, 2880
 COLLECTION = "photos"
 BUSY_BYTES_PER_SECOND = 200_000
-MAX_ARRANGING_SECONDS = 5
 
 
 class Command:
@@ -52,6 +51,7 @@ class HomeUser:
         stack.callback(self.node.kill)
         self.api, self.words, self.settings, self.backups = Api(""), "", [], 0
         self.pending, self.pending_since = set(), 0.0
+        self.max_arranging_seconds = 5
         (folder / "devnet").mkdir()
         devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet", "--profile", "real", "--clock", "still"])
         stack.callback(devnet.kill)
@@ -140,7 +140,7 @@ class HomeUser:
         """Only waiting is skipped. The chain is slow while bytes move or copies are arranged, because those take real time."""
         if (pending := self.deals_in("intended", "proposed")) != self.pending:
             self.pending, self.pending_since = pending, time.monotonic()
-        is_working = self.is_busy() or (pending and time.monotonic() - self.pending_since < MAX_ARRANGING_SECONDS)
+        is_working = self.is_busy() or (pending and time.monotonic() - self.pending_since < self.max_arranging_seconds)
         self.advance(1 if is_working else HOUR if pending else 5 * HOUR)
 
     def until(self, probe: Callable[[], object], what: str, step: Callable[[], None] | None = None) -> None:
