@@ -11,7 +11,7 @@ from collections.abc import Callable
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
 from support.harness import check
-from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, change_collection
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, LastingItem, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
 from support.model.properties import NOTICE
@@ -90,6 +90,12 @@ class LastingFaultsRun(YearsRun):
         """The owner still has a file that is in trouble, and uploads it under another name."""
         old = self.pick(lambda item: item.way is WAYS["add"] and not item.is_bulk and self.progress.is_short(item))
         self.add(old.way, old.data, old.terms["storage"])
+
+    def remove_item(self, item: LastingItem) -> None:
+        """The owner keeps a duplicate while the other file depends on it, which the node accepts only after a week of failed checks."""
+        twins = [other for other in self.items.values() if other is not item and other.data == item.data]
+        if not any(self.properties.readable(twin) and not self.progress.sound(twin) for twin in twins):
+            super().remove_item(item)
 
     def remove_lost(self) -> None:
         """The alarm for lost data would hide every other. A lock can keep it, though."""

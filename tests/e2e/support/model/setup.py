@@ -12,10 +12,12 @@ import tomllib
 from support.cluster.fixture import Cluster, Member
 from support.harness import DEADLINE, WEIR, Skipped, check, weir
 from support.model.owner import STORAGES
+from support.model.years import MEMBERS
 from support.node.faults import small_disk
 from support.servers.push_monitor import Monitor
 
-DISK_MIB, KEEP_FREE_MIB = 8, 3
+MEMBER_RESERVE_MIB = 16 if MEMBERS > 1 else 0  # a member takes no copy into it
+DISK_MIB, KEEP_FREE_MIB = 8 + MEMBER_RESERVE_MIB, 3
 SMALL_PARTS = ("blocks", "pieces", "uploads")
 BULK_FILES, BULK_SIZE = 9, 1_000_000
 
