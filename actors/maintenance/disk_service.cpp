@@ -279,7 +279,14 @@ void connect_disk_account(const domain& d, const std::shared_ptr<piece_shelf>& s
   disk_sources sources{std::move(free_bytes)};
   sources.bucket_size = policy.bucket_size;
   sources.keeps_renewal_room = policy.keep_free == 0;
-  sources.backlog = [store = d.commits.records] { return read_backlog(*store->snapshot()).value_or({}); };
+  sources.backlog = [store = d.commits.records, files = std::weak_ptr{shelf},
+                     member = d.cluster ? std::optional{d.cluster->self} : std::nullopt] {
+    const auto state = store->snapshot();
+    auto backlog = read_backlog(*state).value_or({});
+    if (const auto alive = files.lock(); alive && member)
+      backlog.bytes += size_of_awaited_pieces(*state, *alive, *member).value_or(0);
+    return backlog;
+  };
   sources.outlook = [store = d.commits.records, files = std::weak_ptr{shelf}, policy, clock = d.clock] {
     const auto alive = files.lock();
     return alive ? survey_disk(*store->snapshot(), *alive, policy, clock->now()).value_or({}).outlook : disk_outlook{};

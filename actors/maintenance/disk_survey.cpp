@@ -8,6 +8,7 @@
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "messages/types/units.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -165,6 +166,19 @@ result<packing_backlog> read_backlog(const records::reader& state) {
     found.largest_bucket = std::max({found.largest_bucket, size, b.ready == bucket_ready::open ? b.threshold : 0});
   }));
   return packing_backlog{found.bytes + unassigned, found.largest_bucket + unassigned};
+}
+
+result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece_shelf& shelf,
+                                             const std::string& member) {
+  std::uint64_t size = 0;
+  WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
+    if (!p.value.local || shelf.has_file(p.value.cid))
+      return;
+    const auto object = state.get<cluster::replicated_object>(cluster::piece_object(p.value.cid));
+    if (object && std::ranges::count(object->value.allocations, member) > 0)
+      size += object->value.size;
+  }));
+  return size;
 }
 
 result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy,

@@ -30,6 +30,11 @@ struct disk_survey {
 };
 
 result<packing_backlog> read_backlog(const records::reader& state);
+/// The pieces that another member has built and this one has still to copy. Its blocks stay until then, so for its
+/// disk that copy is the packing.
+result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece_shelf& shelf,
+                                             const std::string& member);
+
 result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, epoch now);
 /// errc::too_large if a local piece could not be fetched into `room` and the space of all piece files.
 result<problem> check_offloading(const records::reader& state, piece_shelf& shelf, std::uint64_t room);
