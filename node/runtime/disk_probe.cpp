@@ -15,13 +15,14 @@ namespace {
 constexpr std::uint64_t min_write_buffer = 1 << 20, disk_bytes_per_buffer_byte = 64;
 constexpr std::chrono::seconds max_records_size_age{30};
 
-/// 0 for a folder that is on another disk than `beside`.
-std::uint64_t folder_size_beside(const std::filesystem::path& folder, const std::filesystem::path& beside) {
+/// The room that the records need on the disk of `beside`. The write buffer has no file until it is flushed, and a
+/// compaction then writes it again.
+std::uint64_t records_room_beside(const std::filesystem::path& folder, const std::filesystem::path& beside) {
   struct stat own {};
   struct stat other {};
   if (::stat(folder.c_str(), &own) != 0 || ::stat(beside.c_str(), &other) != 0 || own.st_dev != other.st_dev)
-    return 0;
-  std::uint64_t size = 0;
+    return 2 * min_write_buffer;
+  std::uint64_t size = 2 * write_buffer_on(folder);
   std::error_code code;
   for (std::filesystem::recursive_directory_iterator it{folder, code}, end; !code && it != end; it.increment(code))
     if (::stat(it->path().c_str(), &own) == 0)
@@ -47,8 +48,7 @@ std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std
     if (::statvfs(pieces.c_str(), &disk) != 0 || disk.f_blocks == 0)
       return UINT64_MAX;
     if (const auto now = std::chrono::steady_clock::now(); now >= expires) {
-      // The write buffer has no file until it is flushed, and a compaction then writes it again.
-      kept = reserved + 2 * write_buffer_on(records) + folder_size_beside(records, pieces);
+      kept = reserved + records_room_beside(records, pieces);
       expires = now + max_records_size_age;
     }
     const std::uint64_t free = disk.f_bavail * disk.f_frsize;
