@@ -48,7 +48,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
         {"swarm, peering, public", "Manage IPFS peers, and choose what they may fetch"}}},
       {"Store and read files",
        {{"add, rm, collection, pin", "Add, remove, organize and pin files and folders"},
-        {"ls, find, cat, get, verify", "List, search, print, download or compare them"},
+        {"ls, find, get, verify", "List, search, download or compare them"},
         {"backup, sync, snapshots", "Back up a folder daily or once, list its runs"},
         {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
