@@ -77,6 +77,7 @@ def what_an_append_only_key_replaced_stays_protected(folder: pathlib.Path) -> No
             w.settle()
         w.come_back()
         w.settle()
+        weir(w.api, "resume")
         files.api = w.api
         files.change(keepLast=1)
         w.api.post(f"/api/v1/contents/{files.versions()[0]['content']}/restore")

@@ -73,7 +73,7 @@ class Step:
 
 STEPS = [
     Step("delete version", r"delete its file `version`", "delete `version`", lambda o: o.move_aside("version") or o.repair()),
-    Step("offline repair", r"store check --data \S+ --repair", "weir store check --data ~/weir --repair", Operator.repair),
+    Step("offline repair", r"store check --data \S+ --repair", "weir store check --data ~/.local/share/weir --repair", Operator.repair),
     Step("salvage", r"--salvage", "--salvage", lambda o: o.run_offline("store", "check", "--salvage")),
     Step("online repair", r"store check --repair", "weir store check --repair", lambda o: o.run_online("store", "check", "--repair")),
     Step("restore", r"weir store restore|Restore (this|the) folder from a backup", "weir store restore",

@@ -178,9 +178,13 @@ class Progress:
         return has_room and self.is_due("not fetched back", item, FETCH_TIME, is_kept, "a local copy before the unpaid ones end")
 
     def check_alarm(self) -> bool:
+        def is_watched(item: LastingItem) -> bool:
+            """Nothing reads the source of a --no-store data set whose owner wants no copies of it."""
+            return item.is_renewed or not (item.data_set and item.data_set.no_store)
+
         def blocked() -> list[str]:
             return [item.name for item in self.items.values() if item.way.has_deals and self.obstacle(item)
-                    and (self.is_short(item) or not self.properties.readable(item))]
+                    and (self.is_short(item) or (not self.properties.readable(item) and is_watched(item)))]
 
         def is_raised() -> bool:
             return not blocked() or not any(heartbeat.is_sent() for heartbeat in self.heartbeats)
