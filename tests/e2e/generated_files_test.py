@@ -62,7 +62,7 @@ def every_command_and_option_is_in_the_reference_and_a_man_page(folder):
         section = reference.partition(f"\n### weir {name}\n")[2].partition("\n##")[0]
         page = (folder / f"man1/weir-{name.split()[0]}.1").read_text().replace("\\-", "-")
         check(command["example"] in section and f"weir {name}\n" in page, f"{name} is missing")
-        for flag in ("--" + option["name"] for option in command["options"][:-4]):  # the last four are common
+        for flag in ("--" + option["name"] for option in command["options"][:-6]):  # the last six are common
             check(flag in section and flag in page, f"{name} {flag} is missing")
     settings = (folder / "man5/weir.toml.5").read_text().replace("\\-", "-")
     check(all(key in settings for key in ("max-price = AMOUNT", "s3-bucket", "repair-every")), settings)
