@@ -41,8 +41,9 @@ void fetch_queue::want(const restore_piece& request) {
   if (request.for_deals) {
     entry.for_deals = request.for_deals;
   } else {
-    const bool is_repair = parts_.newest()->get<piece>(request.piece).value_or({}).value.local;
-    const auto use = request.is_replica ? disk_use::copy : is_repair ? disk_use::repair : disk_use::restore;
+    const auto p = parts_.newest()->get<piece>(request.piece).value_or({}).value;
+    const auto as_replica = p.state == piece_state::built ? disk_use::packing : disk_use::copy; // it frees the blocks
+    const auto use = request.is_replica ? as_replica : p.local ? disk_use::repair : disk_use::restore;
     entry.otherwise = std::min(use, entry.otherwise.value_or(use));
   }
   if (entry.waiter)

@@ -172,7 +172,7 @@ result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece
                                              const std::string& member) {
   std::uint64_t size = 0;
   WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
-    if (!p.value.local || shelf.has_file(p.value.cid))
+    if (!p.value.local || p.value.state != piece_state::built || shelf.has_file(p.value.cid))
       return;
     const auto object = state.get<cluster::replicated_object>(cluster::piece_object(p.value.cid));
     if (object && std::ranges::count(object->value.allocations, member) > 0)
