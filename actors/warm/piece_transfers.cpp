@@ -190,7 +190,9 @@ task<bool> piece_transfers::renew_upload(std::string url, deal copy) {
     WEIR_AWAIT_CHECK(send_file(url, copy, std::make_shared<std::atomic<std::uint64_t>>(0)));
     of(copy).delivered_at = began_at;
   }
-  co_return is_parked || time_since(of(copy).delivery_time) < timeout_; // until then it may still be storing it
+  const auto delivered = of(copy).delivery_time;
+  const bool may_be_storing = time_since(delivered) < timeout_ && !was_offline_since(owner_.env().world, delivered);
+  co_return is_parked || may_be_storing;
 }
 
 task<nothing> piece_transfers::send_file(std::string url, deal copy, byte_count sent) {

@@ -44,6 +44,8 @@ class Rehearsal:
         self.providers = [provider["id"] for provider in user.control.get("/devnet/providers")] if storage == "market" else []
         self.set_providers({"min-piece": str(MIB), "never-seal": "on"})
         user.link.throttle(LINK_MBIT)
+        if storage == "warm":
+            user.max_arranging_seconds = 60  # a batch of pulls takes real time, and does not show on the user's link
 
     def set_providers(self, settings: dict[str, str]) -> None:
         for provider in self.providers:
@@ -113,7 +115,6 @@ class Rehearsal:
     def lose_provider(self) -> None:
         """The one with the most pieces stops serving them."""
         user, holders = self.user, self.holders()
-        user.max_arranging_seconds = 60  # a batch of pulls takes real time, and does not show on the user's link
         lost = max(sorted(set().union(*holders.values())), key=lambda provider: sum(provider in each for each in holders.values()))
         if self.storage == "warm":
             name = user.warm_provider_of(next(d for d in user.api.everything("/api/v1/deals", state="active") if d["provider"] == lost))
