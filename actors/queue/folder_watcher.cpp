@@ -98,12 +98,11 @@ std::optional<folder_watcher::clock::time_point> folder_watcher::watch_tree() {
   const folder_sync::mount_table mounts{root_.string(), limits_};
   const auto top_size = (root_ / "").native().size();
   for (; !failure && at != end(at); at.increment(failure)) {
-    if (mounts.left_out(at->path().native().substr(top_size) + "/")) {
-      at.disable_recursion_pending();
-    } else if (at->is_symlink(ignored) || !at->is_directory(ignored)) {
+    const bool is_skipped_mount = mounts.left_out(at->path().native().substr(top_size) + "/").has_value();
+    if (!is_skipped_mount && (at->is_symlink(ignored) || !at->is_directory(ignored))) {
       if (const auto left = time_to_settle(at->path()); left.count() > 0)
         settled = std::min(settled.value_or(clock::time_point::max()), clock::now() + left);
-    } else if (is_data_folder(at->path().string())
+    } else if (is_skipped_mount || is_data_folder(at->path().string())
                || (limits_.exclude_caches && folder_sync::is_cache_folder(at->path().string()))) {
       at.disable_recursion_pending();
     } else {
