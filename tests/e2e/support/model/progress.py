@@ -179,8 +179,8 @@ class Progress:
 
     def check_alarm(self) -> bool:
         def is_watched(item: LastingItem) -> bool:
-            """Nothing reads the source of a --no-store data set whose owner wants no copies of it."""
-            return item.is_renewed or not (item.data_set and item.data_set.no_store)
+            """No check reads a data set whose owner wants no copies of it."""
+            return item.is_renewed or not item.data_set
 
         def blocked() -> list[str]:
             return [item.name for item in self.items.values() if item.way.has_deals and self.obstacle(item)
