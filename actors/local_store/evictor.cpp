@@ -9,6 +9,7 @@
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/support/subscription.hpp"
 #include "actors/support/types.hpp"
 #include "messages/support/log.hpp"
 

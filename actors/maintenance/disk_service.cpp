@@ -4,6 +4,7 @@
 #include "actors/content/local_copy_service.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/support/prepare.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/units.hpp"
 
