@@ -213,7 +213,7 @@ TEST_F(interrupted_fetcher, a_piece_continues_inside_its_chunks_after_an_outage)
   per_response = 1 << 20;
   budget = 5 << 20;
   ASSERT_EQ(whole().error().code, errc::unreachable);
-  budget = piece.size() - (5 << 20);
+  budget = piece.size() - (3 << 20); // the server may still answer two requests that the client has cancelled
   const auto got = whole();
   ASSERT_TRUE(got.ok()) << to_string(got.error());
   EXPECT_EQ(*read_small_file(dir / "p", 1 << 26), as_text(piece));
