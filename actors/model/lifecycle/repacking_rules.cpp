@@ -14,7 +14,7 @@ namespace weir {
 
 namespace {
 
-/// The lead of an old piece while its replacement is on its way.
+/// The lead of an old piece while its replacement is in progress.
 epoch_delta lead_while_repacking(const deal_policy& policy) {
   return policy.renew_before / 2;
 }
