@@ -161,7 +161,7 @@ def a_sparse_terabyte_is_planned_paused_and_stopped_by_a_full_disk(folder: pathl
     with running(folder) as node:
         write_tree(node.sources / "s", {"sparse": b""})
         os.truncate(node.sources / "s/sparse", 1 << 40)
-        node.api.post("/preparation", {"name": "s", "path": str(node.sources / "s"), "dealSize": "64 GiB"})
+        node.api.post("/preparation", {"name": "s", "path": str(node.sources / "s"), "dealSize": "8 GiB"})
 
         def workers() -> list[dict]:
             return node.api.get("/api/v1/preparation-workers")["items"]
@@ -169,7 +169,7 @@ def a_sparse_terabyte_is_planned_paused_and_stopped_by_a_full_disk(folder: pathl
         until("a busy worker", lambda: node.api.get("/api/v1/datasets/s")["scanned"]
               and any(w["bytes"] for w in workers()), node)
         paused = node.weir("prep", "pause", "s")[0]
-        check((paused["bytes"], paused["generations"]) == (1 << 40, 27), f"plan: {paused}")
+        check((paused["bytes"], paused["generations"]) == (1 << 40, 213), f"plan: {paused}")
         until("idle workers", lambda: all(w["step"] == "idle" for w in workers()), node)
         check(not list((node.data / "pieces").iterdir()), "a paused worker left its CAR")
         resource.prlimit(node.process.child.pid, resource.RLIMIT_FSIZE, (8 << 20, 8 << 20))
