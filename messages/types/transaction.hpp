@@ -123,6 +123,8 @@ enum class table_id : std::uint8_t {
   sync_runs = 195,
   replica_batches = 210,
   batched_contents = 211,
+  set_proofs = 219,
+  passed_checks = 220,
   held_deletions = 226,
   held_deletion_contents = 227,
 };

@@ -62,6 +62,9 @@ public:
 /// Decodes a row of the contents table. A member of a group gets the group's fields from `state`, and the later of the
 /// two revisions.
 result<stored<content>> read_content(const reader& state, std::string_view key, std::string_view row, revision rev);
+/// Decodes a row of the deals table. A warm copy gets the dates of its last proof and check from `state`: see
+/// copy_evidence.hpp.
+result<stored<deal>> read_deal(const reader& state, std::string_view key, std::string_view row, revision rev);
 /// Like `scan_raw`, but adds the members of groups to `piece_contents` and `bucket_contents`, which store only loose
 /// contents. For those it lists all keys of the piece or bucket first.
 status scan_index(const reader& state, table_id index, const scan_range& range, const raw_visitor& visit);
@@ -86,6 +89,8 @@ template <class R>
 result<stored<R>> read_stored(const reader& state, std::string_view key, std::string_view value, revision rev) {
   if constexpr (std::same_as<R, content>)
     return read_content(state, key, value, rev);
+  else if constexpr (std::same_as<R, deal>)
+    return read_deal(state, key, value, rev);
   else
     return decode_stored<R>(key, value, rev);
 }

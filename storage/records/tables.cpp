@@ -134,6 +134,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::catalog_checks, "catalog-checks"},
     {table_id::warm_accounts, "warm-accounts"},
     {table_id::warm_sets, "warm-sets"},
+    {table_id::set_proofs, "set-proofs"},
+    {table_id::passed_checks, "passed-checks"},
     {table_id::rent_budgets, "rent-budgets"},
     {table_id::fee_charges, "fee-charges"},
     {table_id::content_groups, "content-groups"},

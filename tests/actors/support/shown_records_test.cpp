@@ -25,6 +25,7 @@ std::map<std::string, std::string> unwatched_tables() {
       {"its changes are events of its collection", "collection-policies collection-documents entry-versions sync-runs"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
+      {"the deals show it", "set-proofs passed-checks"},
       {"it is the node's accounting", "quota-shares pin-claims deal-charges fee-charges provider-usage version-totals"},
       {"it coordinates the members of a cluster", "cluster-identity cluster-state cluster-payments "
                                                   "transfer-claims preparation-leases"},
