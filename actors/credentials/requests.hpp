@@ -194,6 +194,7 @@ struct s3_key_view : s3_key {
     f("bucket", bucket, "The only bucket that the key reaches. Empty is all of the owner's.");
     f("bypassGovernance", bypass_governance);
     f("appendOnly", append_only);
+    f("allowLocks", allow_locks);
   }
 };
 
@@ -215,6 +216,7 @@ struct create_s3_key {
   std::string bucket{};
   bool bypass_governance = false;
   bool append_only = false;
+  bool allow_locks = false;
   void describe(schema::builder& f) {
     f("name", name, "A label for the key.");
     f("owner", owner, "Create the key for this owner. Operator only.");
@@ -225,6 +227,8 @@ struct create_s3_key {
     f("bypassGovernance", bypass_governance,
       "Allow the key to bypass governance retention, lift legal holds and shorten the default retention.");
     f("appendOnly", append_only, append_only_help);
+    f("allowLocks", allow_locks,
+      "Allow an append-only key to set legal holds, and retentions beyond the bucket's default. Operator only.");
   }
 };
 

@@ -73,6 +73,8 @@ public:
   /// it). A body over `limit` bytes ends with `too_large`.
   void read(body_reader reader, std::uint64_t limit = UINT64_MAX);
   void read_all(std::uint64_t limit, std::function<void(result<std::string>)> done);
+  /// Keeps an object, such as a reservation of memory for the body, until the exchange is destroyed.
+  void attach(std::shared_ptr<void> object) { attachment_ = std::move(object); }
   /// Back-pressure: no `data` between them; the socket is not read either.
   void pause();
   void resume();
@@ -120,6 +122,7 @@ private:
   http::request request_;
   bool begun_ = false;
   std::function<void()> on_head_;
+  std::shared_ptr<void> attachment_;
 };
 
 using exchange_ptr = std::shared_ptr<exchange>;

@@ -103,7 +103,7 @@ struct collection_entry {
 
 /// Credentials for the S3 API. SigV4 needs the secret itself, so it cannot be stored as a hash.
 struct s3_key {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   std::string access_key;
   std::string secret;
   owner_id owner;
@@ -114,6 +114,7 @@ struct s3_key {
   std::string bucket{};           ///< the name of the only collection that it reaches; empty is all of the owner's
   bool bypass_governance = false; ///< it may weaken an object lock, as its owner may
   bool append_only = false;
+  bool allow_locks = false; ///< although it is append-only, it may set locks beyond a bucket's default retention
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -127,6 +128,7 @@ struct s3_key {
     v("bucket", s.bucket, 2);
     v("bypassGovernance", s.bypass_governance, 2);
     v("appendOnly", s.append_only, 3);
+    v("allowLocks", s.allow_locks, 4);
   }
 };
 

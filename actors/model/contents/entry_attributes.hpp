@@ -58,6 +58,8 @@ struct version_lock {
   bool retains(unix_ms now) const { return mode != lock_mode::none && now < until; }
 };
 version_lock lock_of(const std::vector<entry_header>& headers);
+/// The retention that the policy gives a version which is written at that time.
+version_lock default_lock_of(const collection_policy& policy, unix_ms written);
 void set_lock(std::vector<entry_header>& headers, const version_lock& lock);
 /// The number of copies that the version had when it was locked. It is recorded only once they are raised.
 std::optional<std::uint32_t> copies_when_locked(const collection_entry& entry);
@@ -73,7 +75,7 @@ void set_tags(std::vector<entry_header>& headers, const std::vector<entry_tag>& 
 /// Names are unique and have 1 to 128 characters, and values up to 256. errc::invalid_argument.
 status check_tags(const std::vector<entry_tag>& tags, std::size_t max_count);
 
-/// Stored as rclone stores it: `st_mode` in octal, in the header `x-amz-meta-mode`.
+/// Stored as rclone stores it: `st_mode` in octal, in the header `x-amz-meta-mode`. s3fs's decimal form is read too.
 struct file_mode {
   std::optional<std::uint32_t> permissions{}; ///< at most 07777
   bool symlink = false;                       ///< the entry's bytes are the target of a symbolic link

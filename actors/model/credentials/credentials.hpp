@@ -22,6 +22,8 @@ bool has_remote_credential(const caller& who);
 caller caller_of_s3_key(const s3_key& key);
 /// The name of the only collection that the caller's credential reaches; empty if it has no such limit.
 result<std::string> bucket_limit_of(const caller& who, const records::reader& state);
+/// Whether the caller has an S3 key with `allow_locks`.
+result<bool> is_allowed_locks(const caller& who, const records::reader& state);
 
 /// errc::unauthenticated if the caller's credential was revoked or has expired, or its account is disabled. The
 /// revocation of a remote token is not noticed here. Any thread may call it.

@@ -27,6 +27,7 @@ class deal_feed;
 
 namespace weir::api {
 
+class body_budget;
 class condition_monitor;
 class instance_actors;
 class summary_cache;
@@ -86,6 +87,7 @@ struct services {
   std::shared_ptr<instance_actors> instances;
   std::shared_ptr<ffs::deal_feed> deal_feed;
   std::shared_ptr<summary_cache> summaries;
+  std::shared_ptr<body_budget> bodies;
   // Each is defined with its operations, so that a change to one does not rebuild all others.
   std::shared_ptr<ipfs_services> ipfs;
   std::shared_ptr<routing_services> routing;
