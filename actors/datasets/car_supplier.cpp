@@ -236,6 +236,10 @@ car_supplier_actor::behavior_type run_supplier(car_supplier_actor::pointer self,
         return reply(std::move(supplied));
       },
       [supplier](const inspect_car& wanted) { return reply(supplier->inspect(wanted)); },
+      [self, supplier](const report_source_error& report) {
+        supplier->source_read = status{report.why};
+        supplier->record_source(self, report.piece);
+      },
   };
 }
 

@@ -9,11 +9,11 @@ namespace weir::queue {
 
 /// What a job does, and when.
 struct job_settings {
-  std::string kind;                           ///< gc, check, backup, offload, pin or folder
+  std::string kind;                           ///< gc, check, backup, offload, pin, folder or rescan
   std::uint64_t every = 0;                    ///< seconds between runs; 0 is no schedule
   std::string on;                             ///< the name of an event that starts a run; may be empty
   std::uint32_t retries = 3;                  ///< after a failed run
-  std::string source;                         ///< pin: an IPNS name or a DNSLink domain; folder: the folder to watch
+  std::string source;                         ///< pin: an IPNS or DNSLink name; folder: a path; rescan: a data set
   std::string target;                         ///< backup: the folder for backups; folder: the name of a collection
   std::uint32_t keep = 0;                     ///< backup: backups; pin: versions; 0 is the kind's default
   std::uint64_t older_than = 0, min_size = 0; ///< offload: seconds and bytes

@@ -127,6 +127,7 @@ enum class table_id : std::uint8_t {
   passed_checks = 220,
   held_deletions = 226,
   held_deletion_contents = 227,
+  piece_lists = 236,
 };
 
 /// Puts `value`, or deletes when there is none.

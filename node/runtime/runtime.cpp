@@ -72,6 +72,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_TRY(i.layers, hot_layers::open(*i.system, i.options.hot_layers, i.records));
   WEIR_TRY(i.datasets, open_dataset_backends(i.options, {i.doors->public_url(), i.net->control_url(),
                                                          i.ipfs->identity_file, i.routing->services->keys}));
+  i.doors->services().dataset_sources = i.datasets;
   WEIR_CHECK(i.grow());
   if (i.member)
     i.member->wait_for_leader_actors();

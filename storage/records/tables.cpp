@@ -125,6 +125,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::dataset_publications, "dataset-publications"},
     {table_id::exported_cars, "exported-cars"},
     {table_id::dataset_options, "dataset-options"},
+    {table_id::piece_lists, "piece-lists"},
     {table_id::user_budgets, "user-budgets"},
     {table_id::deal_charges, "deal-charges"},
     {table_id::replication_limits, "replication-limits"},

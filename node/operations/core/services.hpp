@@ -17,7 +17,8 @@
 
 namespace weir {
 class block_store;
-}
+struct dataset_backends;
+} // namespace weir
 namespace weir::http {
 class client;
 }
@@ -77,6 +78,7 @@ struct services {
   watch_hub_actor hub;
   tree actors; ///< a handle is null when this node's role does not run that actor
   std::shared_ptr<block_store> blocks;
+  std::shared_ptr<const dataset_backends> dataset_sources{};
   chain_actor chain;           ///< null without a network
   devnet_control_actor devnet; ///< null without an embedded devnet
   ffs::config_limits config_limits;
