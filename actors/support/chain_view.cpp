@@ -152,11 +152,17 @@ bool chain_view::is_current() const {
   return is_live_ && !found.is_stale() && (options_.is_simulated || found.behind <= epochs_per_day);
 }
 
-bool chain_view::was_offline_since(unix_ms time) const {
+bool chain_view::is_receiving_heads() const {
   const std::lock_guard lock{mutex_};
-  const bool is_silent = !options_.is_simulated && options_.wall().value - heard_at_.value > max_head_gap_ms;
+  return is_connected_ && (options_.is_simulated || options_.wall().value - heard_at_.value <= max_head_gap_ms);
+}
+
+bool chain_view::was_offline_since(unix_ms time) const {
+  if (!is_receiving_heads())
+    return true;
+  const std::lock_guard lock{mutex_};
   // A clock that was set back must not make the outage last.
-  return !is_connected_ || is_silent || (time < online_since_ && online_since_ <= options_.wall());
+  return time < online_since_ && online_since_ <= options_.wall();
 }
 
 epoch_delta chain_view::simulated_epochs() const {

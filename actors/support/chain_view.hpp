@@ -88,6 +88,8 @@ public:
   /// Whether the node was stopped, asleep or cut off from the chain at some time after `time`. Providers could then
   /// probably not reach it either.
   bool was_offline_since(unix_ms time) const;
+  /// Whether the chain is connected, and on a real network has sent a head within the last minutes.
+  bool is_receiving_heads() const;
   bool is_simulated() const { return options_.is_simulated; }
 
 private:

@@ -1,12 +1,14 @@
 #pragma once
 // What actors and operations know of the cluster. The pointer to it is null on a node that is alone.
 // Any thread may use it.
+#include "actors/model/cluster/abilities.hpp"
 #include "actors/model/cluster/tables.hpp"
 #include "messages/actors/consensus.hpp"
 #include "messages/types/cluster_settings.hpp"
 
 #include <atomic>
 #include <functional>
+#include <memory>
 
 namespace weir::cluster {
 
@@ -31,6 +33,8 @@ struct cluster_context {
   std::atomic<bool> leading{false};
   /// No member or health record was written after this revision. The maximum means that this is unknown.
   std::atomic<std::uint64_t> members_changed{UINT64_MAX};
+  /// The peer monitor replaces it. Null until the actor tree has started.
+  std::atomic<std::shared_ptr<const ability_reports>> abilities{};
 };
 
 } // namespace weir::cluster

@@ -27,6 +27,11 @@ inline constexpr const char* revision = "revision"; ///< the last one that the m
 inline constexpr const char* lag = "lag"; ///< this member's revision minus that one when it arrived; may be negative
 /// Of the leader: the newest head up to which it has followed the deals. Earlier releases do not report it.
 inline constexpr const char* followed = "followed";
+/// See `member_abilities::text`. Earlier releases do not report it.
+inline constexpr const char* abilities = "abilities";
+/// The same text with the sources, from the service `datasets` to its own monitor. It is not sent.
+inline constexpr const char* sources = "sources";
+inline constexpr const char* head = "head"; ///< the height of the newest head of the chain that the member has seen
 inline constexpr std::array informed{free_space, repo_size, tags, bandwidth, queue, ipfs};
 } // namespace metrics
 

@@ -47,6 +47,8 @@ std::span<const condition_kind> condition_kinds() {
        "`weir queue log JOB` shows its runs, and `weir queue resume JOB` ends a pause."},
       {job_failing, "job-failing", serious, "A job keeps failing.",
        "`weir queue log JOB` shows its runs. Remove the cause, and run `weir queue run JOB`."},
+      {work_unassigned, "work-unassigned", warning, "No member of the cluster can do some of its work.",
+       "Give a member with the role core what the message names. `weir cluster peers` shows what each one lacks."},
       {member_failed, "member-failed", serious, "A member of the cluster has failed.",
        "Start them, or remove them with `weir cluster remove`."},
       {member_silent, "member-silent", warning, "A member of the cluster does not respond.",

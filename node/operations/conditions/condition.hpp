@@ -31,6 +31,7 @@ enum class condition_code : std::uint8_t {
   sync_failing,
   sync_overdue,
   job_failing,
+  work_unassigned,
   member_failed,
   member_silent,
   member_lagging,
