@@ -5,6 +5,7 @@
 #include "messages/actors/clock.hpp"
 #include "messages/types/records.hpp"
 
+#include <optional>
 #include <vector>
 
 namespace weir {
@@ -16,6 +17,7 @@ struct storage_ask {
   std::uint64_t min_piece = 0; ///< padded bytes
   std::uint64_t max_piece = 0;
   epoch expiry = no_epoch;
+  std::optional<bool> has_http_retrieval = true; ///< empty: the request for its transports failed
 };
 
 /// Where a provider can be talked to.
@@ -53,6 +55,13 @@ struct provider_deal_status {
   deal_id id;
 };
 
+/// The providers that have as many deals as they get before one of their copies has been read back.
+struct trial_limits {
+  std::vector<address> awaited{}; ///< their first check is expected soon, so they keep their place in a selection
+  std::vector<address> overdue{}; ///< the next provider takes their place
+  bool is_upkeep = false;         ///< a repair or a renewal, which takes any of them if no other provider is left
+};
+
 struct selection_request {
   cid piece;
   std::uint64_t padded_size = 0; ///< 0: not packed yet, so that size limits do not apply
@@ -61,12 +70,15 @@ struct selection_request {
   bool verified = false;
   deal_terms terms;               ///< of the content, if it has its own
   std::vector<address> holders{}; ///< hold a copy: no provider of the same operator is chosen
+  std::vector<address> named{};   ///< by a replication's criteria; its `terms.only` has all that match
+  trial_limits trials{};
 };
 
 /// The chosen providers with their asks, and why the others are not.
 struct selection_answer {
   std::vector<provider> chosen;
   std::vector<rejection> rejections;
+  std::uint32_t deferred = 0; ///< places that are kept for `trial_limits::awaited`
 };
 
 struct wallet_balance {

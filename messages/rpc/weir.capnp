@@ -1164,6 +1164,7 @@ struct Provider {
   serviceUrl @27 :Text;
   endorsed @28 :Bool;
   indexesIpfs @29 :Bool;
+  lacksHttpRetrieval @30 :Bool; # of a market provider
 }
 
 # Of all providers that answered when they were last asked.

@@ -417,7 +417,7 @@ struct deal {
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 5;
+  static constexpr std::uint32_t version = 6;
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -452,6 +452,9 @@ struct provider {
   std::uint64_t registry_id = 0;
   std::string service_url{};
   bool endorsed = false, indexes_ipfs = false;
+
+  bool lacks_http_retrieval = false; ///< it has announced no HTTP address from which pieces can be read
+  epoch incident_at = no_epoch;      ///< of the last failure that `deals_failed` has counted
 
   bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
@@ -488,6 +491,8 @@ struct provider {
     v("serviceUrl", s.service_url, 5);
     v("endorsed", s.endorsed, 5);
     v("indexesIpfs", s.indexes_ipfs, 5);
+    v("lacksHttpRetrieval", s.lacks_http_retrieval, 6);
+    v("incidentAt", s.incident_at, 6);
   }
 };
 

@@ -60,6 +60,8 @@ struct node_options {
   token_amount budget;                    ///< for the deals made in `budget_period`
   epoch_delta budget_period = 0;          ///< 0: no budget
   bool allow_padding = false;             ///< pieces that are mostly padding need no approval
+  epoch_delta start_delay = 0;            ///< from a proposal to the deal's start; 0: the default
+  std::uint64_t trial_deals = 4;          ///< for a provider that has returned no copy yet; 0: no limit
   std::uint64_t devnet_seed = 1;
   std::string devnet_profile = "small";  ///< small | real: the limits of its providers
   epoch_delta journal_epochs = 0;        ///< how long the journal is kept; 0: the default

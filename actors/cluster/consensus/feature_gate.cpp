@@ -116,6 +116,11 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, warm::set_record>)
     if (level < 4)
       record->fees.clear();
+  // Providers are then chosen without regard to their transports, and each failed deal counts.
+  if constexpr (std::same_as<R, provider>) {
+    record->lacks_http_retrieval = false;
+    record->incident_at = no_epoch;
+  }
   // The next name list then carries these names again.
   if constexpr (std::same_as<R, piece>)
     record->names.carried.clear();

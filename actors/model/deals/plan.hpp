@@ -24,6 +24,7 @@ struct deal_policy {
   std::chrono::seconds patience{10 * 60}; ///< of waiting for a provider to say whether it took a proposal
   std::size_t pieces_at_once = 4;
   deal_budget budget;
+  std::uint32_t trial_deals = 4; ///< that a provider gets until one of its copies has been read back; 0: no limit
 };
 
 struct deal_plan {
