@@ -53,7 +53,7 @@ public:
   void evict() {
     const auto me = shared_from_this();
     leave_pool();
-    work.exchange->abort();
+    work.exchange->evict();
   }
 
   job work;

@@ -77,6 +77,11 @@ void exchange::abort() {
     connection_->abort(fail(errc::cancelled));
 }
 
+void exchange::evict() {
+  if (connection_ != nullptr)
+    connection_->abort(fail(errc::overloaded));
+}
+
 void exchange::send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
                          loop::file_observer observer) {
   if (start_response())

@@ -88,8 +88,11 @@ public:
   /// A streamed answer with `length` whose bytes were not all written is cut
   /// off, so that the client sees it.
   void end();
-  /// Cuts the connection: the only way to say that a begun answer failed.
+  /// Cuts the connection: the only way to say that a begun answer failed. A body without a length also ends so that it
+  /// is invalid in its format, because a proxy or a pipe can hide the cut.
   void abort();
+  /// Cuts the connection at once and drops what is queued, to free the memory of a client that does not read.
+  void evict();
   void send_file(head what, loop::owned_fd file, std::uint64_t offset, std::uint64_t length,
                  loop::file_observer observer = {});
 

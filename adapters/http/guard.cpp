@@ -1,6 +1,7 @@
 #include "adapters/http/guard.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace weir::http {
 
@@ -50,6 +51,24 @@ status check_guard(const guard_rules& rules, const request& what) {
                   what.host, "localhost, 127.0.0.1");
   }
   return rules.same_origin ? check_origin(rules, what) : status{};
+}
+
+bool came_through_proxy(const request& what) {
+  constexpr auto names = std::to_array<std::string_view>(
+      {"Forwarded", "Via", "X-Real-IP", "X-Client-IP", "True-Client-IP", "CF-Connecting-IP", "CDN-Loop"});
+  constexpr std::string_view prefix = "X-Forwarded-";
+  const auto is_mark = [&](const headers::field& field) {
+    return same_name(std::string_view{field.name}.substr(0, prefix.size()), prefix)
+           || std::ranges::any_of(names, [&](std::string_view name) { return same_name(name, field.name); });
+  };
+  if (std::any_of(what.fields.begin(), what.fields.end(), is_mark))
+    return true;
+  // A bare `proxy_pass` of nginx adds no header, but starts with Host and `Connection: close`, by default over
+  // HTTP/1.0. An HTTP/1.0 client has no reason to ask for a close, and a browser never does. Other clients do.
+  const auto first = what.fields.begin();
+  const bool starts_like_nginx = what.fields.size() >= 2 && same_name(first[0].name, "Host")
+                                 && same_name(first[1].name, "Connection") && has_token(first[1].value, "close");
+  return starts_like_nginx && (what.http_1_0 || what.fields.has("Sec-Fetch-Site"));
 }
 
 handler guarded(guard_rules rules, handler next) {

@@ -25,6 +25,8 @@ struct guard_rules {
 
 /// Why the request is refused, as a `forbidden` error; success if it is not.
 status check_guard(const guard_rules& rules, const request& what);
+/// Whether the request bears a mark of a reverse proxy. A proxy that leaves none cannot be told from a local client.
+bool came_through_proxy(const request& what);
 /// Answers 403 to what the rules refuse, hands the rest on.
 handler guarded(guard_rules rules, handler next);
 

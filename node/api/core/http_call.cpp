@@ -1,23 +1,17 @@
 #include "node/api/core/http_call.hpp"
 
 #include "actors/model/contents/disk_wait.hpp"
+#include "adapters/http/guard.hpp"
 #include "messages/types/user_error.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace weir::api {
 
 namespace {
-
-bool came_through_proxy(const http::request& r) {
-  constexpr std::array marks{"forwarded",         "via",      "x-forwarded-for", "x-forwarded-host",
-                             "x-forwarded-proto", "x-real-ip"};
-  return std::ranges::any_of(marks, [&r](const char* name) { return r.fields.has(name); });
-}
 
 std::string cookie_value(std::string_view cookies, std::string_view name) {
   while (!cookies.empty()) {
@@ -89,7 +83,7 @@ result<caller> identify(const http::request& r, const records::reader& records, 
     return fail(errc::unauthenticated, "This listener requires a token: send `Authorization: Bearer TOKEN`, or give "
                                        "`weir` one with --token or WEIR_TOKEN. The operator's first "
                                        "one is in the file admin-token in the node's data folder.");
-  if (came_through_proxy(r))
+  if (http::came_through_proxy(r))
     return fail(errc::unauthenticated, "This request came through a proxy and has no token. Start the node with "
                                        "--tls-in-front, which creates a token for the operator.");
   return local_operator;

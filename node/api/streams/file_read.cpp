@@ -91,7 +91,7 @@ file_read::file_read(services& node, const http::exchange_ptr& to, std::shared_p
     return;
   (*oldest)->idle_since_.reset();
   if (const auto x = (*oldest)->to_.lock())
-    x->abort();
+    x->evict();
 }
 
 file_read::~file_read() {
