@@ -34,6 +34,15 @@ struct remove_bucket_request {
   bucket_id id;
 };
 
+/// Moves contents that still wait in a full bucket to its successor. They keep their age.
+struct carry_overflow_request {
+  static constexpr auto service = service_ids::bucket_creator;
+  static constexpr std::chrono::seconds timeout{60};
+  using response = nothing;
+  bucket_id from;
+  std::vector<content_id> contents; ///< at most `records::max_contents_per_transaction`
+};
+
 /// Is answered once the contents that were stored before it are in their buckets.
 struct await_assignments {
   static constexpr auto service = service_ids::bucket_creator;

@@ -30,6 +30,8 @@ struct built_pieces {
   std::vector<std::shared_ptr<const void>> claims;
   /// The roots that earlier pieces have too, each with whether it is encrypted. Only these can have lost twins.
   std::set<std::pair<cid, bool>> packed_before{};
+  /// The contents that were left out because they would double a piece. They go to the bucket's successor.
+  std::vector<content_id> overflow{};
 };
 /// A provider asks for a piece at the piece host.
 struct piece_access {

@@ -222,8 +222,10 @@ struct piece {
   piece_cipher cipher{};  ///< of an encrypted piece
   catalog_part catalog{}; ///< the part of the catalog that it carries, if any
   listed_names names{};
+  /// The bytes of an aggregate's CARs. Its file has holes between them. 0 for other pieces, and if it is not known.
+  std::uint64_t segment_bytes = 0;
 
-  /// What a provider downloads: exactly the unpadded bytes.
+  /// The bytes of the piece, with the zeros at its end.
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
   /// The size of its local file.
   std::uint64_t file_size() const { return encrypted ? cipher.pack_size : unpadded_size(); }
@@ -252,6 +254,7 @@ struct piece {
     v("storage", s.providers.storage, 4);
     v("ipfsIndexing", s.providers.ipfs_indexing, 4);
     v("nameList", s.names, 5);
+    v("segmentBytes", s.segment_bytes, 6);
   }
 };
 
@@ -315,7 +318,7 @@ struct warm_copy {
 /// One storage deal. Everything that the signed proposal holds is here, so
 /// that the same bytes are signed again after a crash.
 struct deal {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   static constexpr std::uint32_t level_versions[] = {3, 4, 4, 4, 4}; ///< at the feature levels of a cluster, from 1
   deal_uuid uuid;
   weir::cid piece;
@@ -364,8 +367,12 @@ struct deal {
   /// A warm copy has no id, sector, collateral or price in FIL. Its `start` is the time limit for reaching the chain.
   deal_kind kind = deal_kind::market;
   warm_copy warm{};
+  /// The size of the download from this node if the provider adds the remaining zeros itself, and otherwise 0.
+  std::uint64_t short_transfer = 0;
 
   bool is_warm() const { return kind == deal_kind::warm; }
+  /// The bytes that the provider of a market deal downloads from this node.
+  std::uint64_t transfer_size() const { return short_transfer != 0 ? short_transfer : padded_size / 128 * 127; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("uuid", s.uuid);
@@ -412,6 +419,7 @@ struct deal {
     v("fateUnknown", s.fate_unknown, 3);
     v("kind", s.kind, 4);
     v("warm", s.warm, 4);
+    v("shortTransfer", s.short_transfer, 5);
   }
 };
 

@@ -124,6 +124,12 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   // The next name list then carries these names again.
   if constexpr (std::same_as<R, piece>)
     record->names.carried.clear();
+  // A copy of the piece then reserves room for the gaps between its segments too.
+  if constexpr (std::same_as<R, piece>)
+    record->segment_bytes = 0;
+  // The provider then downloads the whole piece, which an older member can serve and fetch back.
+  if constexpr (std::same_as<R, deal>)
+    record->short_transfer = 0;
   // Without its mount points, the next run keeps the files of an emptied folder.
   if constexpr (std::same_as<R, sync_run>) {
     record->mount_points.clear();

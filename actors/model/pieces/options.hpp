@@ -14,6 +14,7 @@ struct piece_options {
   bool dense = false;           ///< only the payload is paid for, so a plain piece is one CAR and not an aggregate
   /// Returns the bytes a second that the node can send, or 0 if that is not known. May be null.
   std::function<std::uint64_t()> link_rate{};
+  bool may_overflow = false; ///< contents that would double a piece may wait for the next bucket
 };
 
 } // namespace weir

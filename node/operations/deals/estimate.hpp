@@ -30,6 +30,24 @@ struct warm_estimate {
   }
 };
 
+struct cheaper_storage {
+  storage_choice storage = storage_choice::inherit;
+  std::uint32_t copies = 0;
+  std::uint64_t upload_bytes = 0;
+  token_amount cost, rent, fees, break_even_fil_price;
+  void describe(schema::builder& f) {
+    f.named("CheaperStorage");
+    f("storage", storage);
+    f("copies", copies);
+    f("uploadBytes", upload_bytes);
+    f("cost", cost, "Of market deals, in attoFIL, without gas.");
+    f("rent", rent, "Of warm copies, in attoUSDFC per month.");
+    f("fees", fees, "Of warm copies, in attoUSDFC, once.");
+    f("breakEvenFilPrice", break_even_fil_price,
+      "The price of one FIL, in attoUSDFC, at which both kinds cost the same.");
+  }
+};
+
 struct estimate_view : cost_estimate {
   std::uint64_t size = 0, padding_percent = 0;
   epoch_delta duration = 0;
@@ -37,6 +55,7 @@ struct estimate_view : cost_estimate {
   std::vector<provider_cost> costs;
   std::optional<weir::problem> obstacle;
   std::optional<warm_estimate> in_warm_storage;
+  std::optional<cheaper_storage> cheaper;
   void describe(schema::builder& f) {
     f.named("Estimate");
     f("size", size);
@@ -55,6 +74,9 @@ struct estimate_view : cost_estimate {
     f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.")
         .omit_empty()
         .since(2);
+    f("cheaper", cheaper, "The other kind of storage, if it costs less over `duration` at `filPrice`.")
+        .omit_empty()
+        .since(6);
   }
 };
 
@@ -67,6 +89,7 @@ struct estimate_request {
   std::string bucket, providers, excluded;
   encryption_choice encryption = encryption_choice::inherit;
   storage_choice storage = storage_choice::inherit;
+  std::string file_sizes{}, dataset{}, fil_price{};
   void describe(schema::builder& f) {
     f("size", size, "Estimate for this much data.").in(schema::unit::bytes).range(0, 1LL << 50);
     f("files", files, "The number of files in that data.").range(1, 1LL << 32);
@@ -78,6 +101,12 @@ struct estimate_request {
     f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.")
         .since(2);
     f("storage", storage, "Estimate for this kind of copies. The default follows the settings.").since(2);
+    f("fileSizes", file_sizes,
+      "How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.")
+        .since(6);
+    f("dataset", dataset, "Estimate for replicating the CARs of the data set with this id or name.").since(6);
+    f("filPrice", fil_price, "The price of one FIL in USDFC, to compare the two kinds of storage. The default is 1.")
+        .since(6);
   }
 };
 
