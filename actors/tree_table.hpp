@@ -86,7 +86,7 @@ WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
 // Data sets
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
            spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets",
-                                                actors.piece_fetcher, actors.car_supplier}))
+                                                actors.piece_fetcher, actors.car_supplier, parts.datasets}))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

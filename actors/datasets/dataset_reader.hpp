@@ -14,10 +14,13 @@
 
 namespace weir {
 
+struct dataset_backends;
+
 struct dataset_reader_parts {
   std::filesystem::path pieces, lists;
   fetcher_actor fetcher;         ///< null in a node without a network
   car_supplier_actor supplier{}; ///< for a CAR that is neither here nor with a provider; may be null
+  std::shared_ptr<const dataset_backends> backends{};
 };
 
 dataset_reader_actor spawn_dataset_reader(caf::actor_system& system, domain d, dataset_reader_parts parts);

@@ -29,6 +29,8 @@ public:
   result<bytes> accept(bytes_view data);
 
   const index_source& source() const { return source_; }
+  /// The CIDs of the part's leaves. Empty until its nodes are accepted, if it has any.
+  const std::vector<cid>& leaves() const { return leaves_; }
 
 private:
   car_range leaves_from(std::uint64_t first) const;
