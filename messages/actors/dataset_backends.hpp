@@ -45,6 +45,13 @@ struct file_prefix {
   std::uint64_t size = 0;
 };
 
+/// The response to a HEAD request.
+struct url_response {
+  int status = 0;
+  std::uint64_t size = 0; ///< 0 if it is not stated
+  std::string listener;   ///< the tag of a pieces listener; empty for any other server
+};
+
 struct dataset_backends {
   bool ranking = true, tracking = true, replication = true, preparation = true, single_deals = true;
   std::string pieces_url; ///< where providers reach this node
@@ -59,6 +66,8 @@ struct dataset_backends {
   std::function<result<std::string>(const std::string& path)> check_remote_source;
   /// The size that a HEAD request reports, or 0.
   std::function<std::uint64_t(const std::string& url)> download_size;
+  /// Sends a HEAD request. With `public_only`, a private address is errc::unreachable.
+  std::function<result<url_response>(const std::string& url, bool public_only)> probe_url;
 
   std::vector<metric_reader> metric_readers;
   /// Fills in `id`, `block` and `signed_head`.

@@ -14,7 +14,7 @@ inline const char* to_string(replication_state state) {
 
 /// Keeps each CAR of a data set, or each of some CAR files, with `min_replicas` providers. Key: id.
 struct replication {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
 
   std::string id;
   owner_id owner;
@@ -45,6 +45,7 @@ struct replication {
   std::uint32_t total = 0, completed = 0, in_progress = 0; ///< CARs
   std::uint32_t active_deals = 0, pending_deals = 0;
   storage_choice storage = storage_choice::inherit; ///< decided at creation: only `warm` is Warm Storage
+  std::string own_url{}; ///< replaces a `url_prefix` that was found to lead to this node's pieces listener
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -78,6 +79,7 @@ struct replication {
     v("activeDeals", s.active_deals);
     v("pendingDeals", s.pending_deals);
     v("storage", s.storage, 2);
+    v("ownUrl", s.own_url, 3);
   }
 };
 

@@ -105,6 +105,9 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, replication>)
     if (level == 1 && !record->single_deal && !record->url.empty())
       return false;
+  // Providers then download from the leader's public URL.
+  if constexpr (std::same_as<R, replication>)
+    record->own_url.clear();
   // The node writes its default at each start. Without this field the rule is read as one of an earlier release.
   if constexpr (std::same_as<R, collection_policy>)
     if (level < 3 && record->collection == collection_policy::node_default)
