@@ -101,7 +101,8 @@ status check_condition(const records::reader& state, const collection_id& id, co
 }
 
 result<transaction_builder> put_entry(const records::reader& state, collection_entry& entry,
-                                      const entry_condition& condition, const change_time& when) {
+                                      const entry_condition& condition, const change_time& when,
+                                      std::size_t max_references) {
   WEIR_CHECK(check_path(entry.path));
   WEIR_CHECK(check_headers(entry.headers));
   WEIR_TRY(auto change, path_change::begin(state, entry.collection, entry.path, when));
@@ -120,10 +121,10 @@ result<transaction_builder> put_entry(const records::reader& state, collection_e
     entry.etag = etag_from(entry.cid);
 
   if (target->rev <= state.at()) { // the content is not new in this transaction
-    WEIR_TRY(const auto links, count_references(state, entry.content, max_entries_per_content));
-    if (links == max_entries_per_content && (!same_content || change.policy().versioning == versioning_state::on))
+    WEIR_TRY(const auto links, count_references(state, entry.content, max_references));
+    if (links == max_references && (!same_content || change.policy().versioning == versioning_state::on))
       return fail(errc::too_large, "The content is at too many paths. Upload it again for further ones.",
-                  entry.content.value, std::to_string(max_entries_per_content));
+                  entry.content.value, std::to_string(max_references));
     change.transaction().update(*target, target->value); // so that a concurrent removal conflicts, and sees this entry
   }
   WEIR_CHECK(change.put(entry));

@@ -20,6 +20,8 @@ inline constexpr std::size_t max_header_bytes = 8192; ///< of one entry, names a
 inline constexpr std::size_t max_internal_header_bytes = 524'288;
 /// One transaction removes a content together with its entries and old versions, which limits their number.
 inline constexpr std::size_t max_entries_per_content = 4096;
+/// Only a restore with full access may use the further places, so an append-only key cannot take them first.
+inline constexpr std::size_t max_entries_after_restore = max_entries_per_content + 512;
 
 /// A path is 1 to 1024 bytes of UTF-8 without NUL. errc::invalid_path, errc::too_large.
 status check_path(std::string_view path);
@@ -73,7 +75,8 @@ using change_time = clock_reading;
 /// Puts a content of the collection's owner at a path, in place of what is there. The entry gets the content's CID and
 /// size, and an ETag if it has none. A collection with versions keeps the replaced entry.
 result<transaction_builder> put_entry(const records::reader& state, collection_entry& entry,
-                                      const entry_condition& condition, const change_time& when);
+                                      const entry_condition& condition, const change_time& when,
+                                      std::size_t max_references = max_entries_per_content);
 /// Succeeds when there is no such entry. With `keep_content` the content stays even if the entry owns it.
 /// A collection with versions keeps the entry, behind a delete marker.
 result<transaction_builder> remove_entry(const records::reader& state, const collection_id& id, const std::string& path,
