@@ -6,6 +6,7 @@
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 
 namespace weir {
 
@@ -33,15 +34,32 @@ bool may_follow(const content& twin, const content& donor) {
          && (needs_encryption(twin) == needs_encryption(donor) || twin.encryption == encryption_choice::inherit);
 }
 
+/// Whether providers still return the piece of a removed content. Market deals run on, but a retired piece's warm
+/// copies are about to be removed.
+result<bool> outlasts_removal(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  WEIR_TRY(const auto vacated, find_vacated(state, piece_id));
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  if (p.value.state == piece_state::retired)
+    std::erase_if(deals, std::mem_fn(&deal::is_warm));
+  return !vacated && tally(deals).sound > 0;
+}
+
 /// The content's placements, if its twins can get copies there.
 result<std::vector<placement>> places_to_share(const records::reader& state, const content& c) {
   const std::vector<placement> none;
-  if (c.state < content_state::packed || c.state > content_state::degraded || c.terms.own || c.unverified
+  if (c.state < content_state::packed || c.state == content_state::failed || c.terms.own || c.unverified
       || c.copies == 0)
     return none;
   WEIR_TRY(const auto places, places_of(state, c.id));
   if (places.old)
     return none;
+  if (c.state == content_state::removed)
+    for (const auto& at : places.parts) {
+      WEIR_TRY(const bool lasts, outlasts_removal(state, at.piece));
+      if (!lasts)
+        return none;
+    }
   WEIR_TRY(const bool is_missing, repair::is_out_of_reach(state, places));
   return is_missing ? none : places.parts;
 }

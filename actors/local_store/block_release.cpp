@@ -187,7 +187,7 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
   else
     crash_point("offload.before_drop");
   WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
-  WEIR_TRY(const auto decision, release_gate(d, *state).content_blocks(set->sample));
+  WEIR_TRY(const auto decision, release_gate(d, *state).content_blocks(set->sample, members));
   std::optional mark{release_mark(*set)};
   if (decision.permit) {
     WEIR_CHECK(ledger.release_copies(*decision.permit, members));

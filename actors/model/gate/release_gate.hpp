@@ -61,8 +61,9 @@ public:
   /// without a retrieval check. `is_own_build` says that this node made a file without a record and never used it.
   result<release_decision> piece_file(const cid& piece_id, const deal_policy& policy, bool forced = false,
                                       bool is_own_build = false) const;
-  /// The blocks that this node holds for a content that is removed or offloaded.
-  result<release_decision> content_blocks(const content& c) const;
+  /// The blocks that this node holds for a content that is removed or offloaded. `members` are the contents that `c`
+  /// stands for, if it is the sample of a set.
+  result<release_decision> content_blocks(const content& c, std::span<const content_id> members = {}) const;
 
   // The upkeep of pieces: release_gate_pieces.cpp
 

@@ -4,6 +4,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
+#include "actors/model/gate/failing_twins.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
@@ -103,6 +104,9 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (need.copies == 0 && lacks_deals)
     return keep("piece", name);
   if (need.copies == 0) {
+    WEIR_TRY(auto need_of_twins, find_need_of_twins(state_, piece_id));
+    if (!need_of_twins.empty())
+      return hold("piece", name, std::move(need_of_twins));
     WEIR_TRY(const bool is_accounted_for, are_contents_accounted_for(state_, p->value));
     return is_accounted_for ? allow("piece", name, release_reason::unwanted)
                             : hold("piece", name, "No removal or move of its contents is recorded.");
@@ -121,12 +125,14 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   return missing.empty() ? allow("piece", name, release_reason::redundant) : hold("piece", name, std::move(missing));
 }
 
-result<release_decision> release_gate::content_blocks(const content& c) const {
+result<release_decision> release_gate::content_blocks(const content& c, std::span<const content_id> members) const {
   const auto& name = c.id.value;
   if (c.local)
     return keep("content", name);
-  if (is_given_up(c))
-    return allow("content", name, release_reason::unwanted);
+  if (is_given_up(c)) {
+    WEIR_TRY(auto need, find_need_of_twins(state_, members.empty() ? std::span{&c.id, 1} : members));
+    return need.empty() ? allow("content", name, release_reason::unwanted) : hold("content", name, std::move(need));
+  }
   WEIR_TRY(const auto places, places_of(state_, c.id));
   const auto parts = places.readable();
   if (parts.empty())

@@ -91,12 +91,6 @@ class LastingFaultsRun(YearsRun):
         old = self.pick(lambda item: item.way is WAYS["add"] and not item.is_bulk and self.progress.is_short(item))
         self.add(old.way, old.data, old.terms["storage"])
 
-    def remove_item(self, item: LastingItem) -> None:
-        """The owner keeps a duplicate while the other file depends on it, which the node accepts only after a week of failed checks."""
-        twins = [other for other in self.items.values() if other is not item and other.data == item.data]
-        if not any(self.properties.readable(twin) and not self.progress.sound(twin) for twin in twins):
-            super().remove_item(item)
-
     def remove_lost(self) -> None:
         """The alarm for lost data would hide every other. A lock can keep it, though."""
         for item in list(self.items.values()):
