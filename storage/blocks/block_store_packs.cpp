@@ -1,5 +1,6 @@
 // Packs come and go.
 #include "storage/blocks/block_store_state.hpp"
+#include "storage/blocks/unusable_copy.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -199,6 +200,11 @@ status block_store::state::rewrite_block(const cid& id, bytes_view block, const 
   WEIR_TRY(auto fd, open_descriptor(p->file, O_WRONLY));
   WEIR_CHECK(write_all_at(fd.get(), block, offset, p->file));
   WEIR_CHECK(sync_file(fd.get(), p->file));
+  // A bad sector that the block covers only in part can take the write, and stay unreadable.
+  drop_cached(fd.get(), offset, block.size());
+  bytes written(block.size());
+  WEIR_CHECK(read_at(p->fd.get(), written, offset, p->file));
+  WEIR_CHECK(verify_block(id, written));
   return packed->remember(multihash, {p, {p->manifest.id, offset, static_cast<std::uint32_t>(block.size())}});
 }
 
