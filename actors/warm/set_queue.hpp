@@ -9,6 +9,7 @@ struct set_queue {
   struct progress {
     epoch sent_at = no_epoch;
     unix_ms failing_since{};
+    epoch failing_since_epoch = no_epoch;
     unsigned failures = 0;          ///< in a row
     bool is_behind_failure = false; ///< the provider has failed another copy while this one waited
   };

@@ -21,6 +21,8 @@ constexpr std::chrono::milliseconds max_gathering = std::chrono::minutes{30};
 constexpr std::chrono::milliseconds pause_after_offence{30'000};
 /// A copy waits this much longer for a provider that has sent a Retry-After. Curio's block lasts five minutes.
 constexpr std::chrono::minutes retry_after_grace{10};
+/// The timeout by the chain, which a devnet can move faster than the clock.
+constexpr epoch_delta max_failing_epochs = 7 * epochs_per_day;
 
 class warm_upload_service : public service_base {
 public:
@@ -343,13 +345,16 @@ private:
       WEIR_AWAIT(const bool is_ours, transfers_.was_link_down(copies[0].provider, state.failing_since));
       state.failures = is_ours ? 0 : state.failures;
     }
-    if (state.failures++ == 0)
+    if (state.failures++ == 0) {
       state.failing_since = now();
+      state.failing_since_epoch = current_epoch();
+    }
     const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
     const auto timeout = is_pause ? policy_.patience + retry_after_grace : policy_.patience;
+    const bool is_overdue =
+        since(state.failing_since) >= timeout || current_epoch() - state.failing_since_epoch >= max_failing_epochs;
     const bool is_lasting = why.code == errc::precondition || why.code == errc::insufficient_funds
-                            || transfers_.of(copies[0]).has_damaged_file
-                            || (state.failures >= min_tries && since(state.failing_since) >= timeout);
+                            || transfers_.of(copies[0]).has_damaged_file || (state.failures >= min_tries && is_overdue);
     const auto account = newest()->get<account_record>(account_record::key);
     const bool is_local = why.code == errc::io || why.code == errc::corrupt || why.code == errc::disk_full
                           || why.code == errc::insufficient_funds
