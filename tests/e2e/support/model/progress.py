@@ -23,6 +23,7 @@ PROGRESS_TIME = 60 * DAY  # the same, and the 30 days between two rounds of repl
 ALL_CLEAR_TIME = 4 * DAY  # without a failing provider; the catalog may still need its copies
 ROUND_GAP = 6 * DAY
 MAX_ROUNDS = 2
+DEFAULT_COPIES = 6  # in market deals
 AMPLE_ROOM = 32 * MIB
 HEARTBEAT_LINE = re.compile(rb"heartbeat: (.*)")
 
@@ -109,11 +110,18 @@ class Progress:
             return "two rounds of new copies cannot be read"
         return ""
 
+    def lacks_default_providers(self) -> bool:
+        """A Kubo pin has the node's default number of copies, and so has a catalog that is written while no file wants any."""
+        working = len(self.providers["market"] - self.truth.failing.keys())
+        return working < DEFAULT_COPIES and any(piece["copies"] == DEFAULT_COPIES and piece["state"] != "retired"
+                                                for piece in self.site.api.everything("/api/v1/pieces"))
+
     def causes(self) -> list[str]:
         """What justifies an alarm once the node has had its time. The catalog needs funds and providers even without any file."""
         found = [f"{kind} storage has no funds" for kind in self.unfunded]
         found += [f"too few {kind} providers work" for kind in self.storages
                   if len(self.providers[kind] - self.truth.failing.keys()) < COPIES]
+        found += ["too few market providers work for the default copies"] if self.lacks_default_providers() else []
         return found + [f"{item.name}: {self.obstacle(item) or 'a violation'}" for item in self.items.values()
                         if not self.properties.readable(item) or (self.is_short(item) and (self.obstacle(item) or item.name in self.stuck))]
 
