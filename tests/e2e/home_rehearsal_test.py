@@ -21,6 +21,7 @@ from support.harness import check, run_tests, write_tree
 from support.home.link import enter_namespaces
 from support.home.user import COLLECTION, DAY, HOUR, Command, HomeUser, home_user
 from support.node.faults import small_disk
+from support.polling import eventually
 from support.values import MIB, Json
 
 
@@ -79,8 +80,13 @@ class Rehearsal:
         if self.providers and (today := user.head() // DAY) > self.sealed_on:
             self.sealed_on = today
             self.set_providers({"never-seal": "off"})
-            user.net.advance(1)
+            eventually(self.seal, "the providers to seal", interval=0.01)
             self.set_providers({"never-seal": "on"})
+
+    def seal(self) -> bool:
+        """Returns whether every provider has sealed its published deals, which it does some time after it may."""
+        self.user.net.advance(1)
+        return not any(provider["deals"].get("sealing") for provider in self.user.control.get("/devnet/providers"))
 
     def until(self, probe: Callable[[], object], what: str, step: Callable[[], None] | None = None) -> None:
         self.user.until(probe, what, step or self.step)
