@@ -239,8 +239,17 @@ private:
     WEIR_AWAIT(const auto demands, run_blocking(pool_lane::read, [state = newest(), all = offloads()] {
                  return read_upkeep_demands(*state, all);
                }));
+    WEIR_AWAIT(const auto sealing_time,
+               run_blocking(pool_lane::read, [state = newest()] { return read_usual_sealing_time(*state); }));
+    // Renewals start early enough for providers that use the whole start delay. The alarm goes by their usual time.
+    auto usual = policy_.deals;
+    usual.start_delay = std::min(usual.start_delay, sealing_time.value_or(usual.start_delay));
     const auto with_room = [&](std::uint64_t room) {
-      return forecast_upkeep(demands, capacity_for(policy_.deals, room, link_rate_()), head, disk().renewal_lead());
+      const auto lead = disk().renewal_lead();
+      auto made = forecast_upkeep(demands, capacity_for(policy_.deals, room, link_rate_()), head, lead);
+      if (made.problem.any())
+        made.problem = forecast_upkeep(demands, capacity_for(usual, room, link_rate_()), head, lead).problem;
+      return made;
     };
     const auto room = forecast_free_ = disk().available() + disk().working_room();
     auto made = with_room(room);

@@ -203,6 +203,19 @@ result<problem> check_offloading(const records::reader& state, piece_shelf& shel
                      + size_text(largest) + " and the disk would have room for " + size_text(room) + "."};
 }
 
+result<std::optional<epoch_delta>> read_usual_sealing_time(const records::reader& state) {
+  epoch_delta total = 0, count = 0;
+  WEIR_CHECK(state.each<deal>([&](const stored<deal>& record) {
+    const auto& x = record.value;
+    const auto active = std::ranges::find(x.life, static_cast<std::uint8_t>(deal_state::active), &moment::state);
+    if (x.state != deal_state::active || x.is_warm() || x.imported || active == x.life.end())
+      return;
+    total += active->at - x.created_at;
+    ++count;
+  }));
+  return count == 0 ? std::nullopt : std::optional{total / count};
+}
+
 result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads) {
   std::map<cid, epoch> ends; // of the pieces that a provider has or is getting
   std::set<cid> replicated;

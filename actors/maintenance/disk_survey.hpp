@@ -38,6 +38,8 @@ result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece
 result<disk_survey> survey_disk(const records::reader& state, piece_shelf& shelf, const disk_policy& policy, epoch now);
 /// errc::too_large if a local piece could not be fetched into `room` and the space of all piece files.
 result<problem> check_offloading(const records::reader& state, piece_shelf& shelf, std::uint64_t room);
+/// The mean time that the active market deals took from their creation, or nothing if there is none.
+result<std::optional<epoch_delta>> read_usual_sealing_time(const records::reader& state);
 /// With `offloads`, every piece counts as one that must be fetched.
 result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& state, bool offloads);
 

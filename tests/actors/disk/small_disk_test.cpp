@@ -99,6 +99,16 @@ TEST_F(small_disk, repairs_go_one_at_a_time_if_only_one_piece_fits) {
   EXPECT_EQ(max_files, 1U);
 }
 
+TEST_F(small_disk, providers_that_seal_quickly_raise_no_alarm_for_a_long_start_delay) {
+  options.deals.start_delay = 60 * epochs_per_day; // four of these in a row exceed the longest lead
+  store_and_offload(4);
+  capacity = piece_size * 3 / 2;
+  pass(epochs_per_day);
+  live(1);
+  EXPECT_EQ(disk().forecast().lead, options.deals.duration / 3);
+  EXPECT_EQ(disk().forecast().problem.message, "");
+}
+
 TEST_F(small_disk, a_piece_that_does_not_fit_is_reported_and_not_fetched) {
   store_and_offload(1);
   capacity = piece_size / 2; // another program has taken the rest
