@@ -135,11 +135,11 @@ class Rehearsal:
         ends = [deal["end"] for deal in user.api.everything("/api/v1/deals", state="active")]
 
         def step() -> None:
-            is_far = min(ends) - user.head() > MAX_LEAD + 30 * DAY
-            if user.deals_in("intended", "proposed", "published", "activated") or user.is_busy():
-                self.step()
+            """Once renewals can be due, a jump would take the time for sealing from a deal that is just being made."""
+            if min(ends) - user.head() > MAX_LEAD + 10 * DAY and not user.deals_in("intended", "proposed", "published", "activated"):
+                user.advance(10 * DAY, skip=True)
             else:
-                user.advance(30 * DAY if is_far else 3 * DAY, skip=True)
+                self.step()
         self.until(lambda: user.head() >= max(ends) or all(len(each) >= 2 for each in self.holders(max(ends)).values()), "the renewals",
                    step)
         check(user.head() < max(ends), "the renewals have finished after the end of the old deals")
