@@ -83,7 +83,7 @@ private:
 
   void on_error(const error& why) {
     if (work.exchange->begun())
-      return work.exchange->abort(); // The status is sent, so only a broken connection can tell the client.
+      return work.exchange->abort(); // the status is sent
     if (why.code == errc::forbidden && work.source->met_denied_block())
       return respond_error(*work.exchange, why, work.fields, 410);
     const bool not_cached = work.cached_only && why.code == errc::not_found && work.source->lacked_block();

@@ -10,6 +10,7 @@
 #include "adapters/http/exchange.hpp"
 #include "adapters/http/head_scanner.hpp"
 #include "adapters/http/server.hpp"
+#include "adapters/http/stream_framing.hpp"
 #include "adapters/loop/tcp_stream.hpp"
 
 #include <llhttp.h>
@@ -91,6 +92,7 @@ private:
   // connection_out.cpp
   std::string head_text(const head& what, coding body, bool close) const;
   void send_head(const head& what, coding body, owned_bytes first = {});
+  void send_body(owned_bytes data, std::size_t withhold = 0);
   bool bodiless(int status) const;
   bool unread_body_is_heavy() const;
 
@@ -98,6 +100,7 @@ private:
   void finish();
   void linger();
   void end_endless();
+  void end_as_failed();
   void detach();
   std::function<void()> release_handler(const error& why);
   void close_now(bool reset);
@@ -139,7 +142,11 @@ private:
   std::optional<std::uint64_t> body_length_;
 
   coding coding_ = coding::none;
-  std::uint64_t left_ = 0; ///< of an answer with a length
+  std::uint64_t left_ = 0;                ///< of an answer with a length
+  std::optional<stream_framing> framing_; ///< of a running answer without a length
+  /// The last byte of an entry. It leaves with the next one, so that a body is invalid also if the process is killed.
+  std::string withheld_;
+  bool resets_at_close_ = false;
   std::function<void()> drained_;
   std::function<void()> closed_;
   std::shared_ptr<upgraded> upgraded_;

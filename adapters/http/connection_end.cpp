@@ -62,7 +62,8 @@ void connection::linger() {
   stage_ = stage::lingering;
   input_.clear();
   body_seen_ = 0;
-  stream_.shutdown_write();
+  if (!resets_at_close_)
+    stream_.shutdown_write();
   if (eof_ && stream_.queued() == 0)
     return close_now(false);
   set_linger_deadline();
@@ -90,8 +91,22 @@ void connection::abort(const error& why) {
     return;
   auto self = shared_from_this();
   auto tell_handler = release_handler(why);
-  close_now(true);
+  // The other reasons mean that the client has gone or does not read.
+  if (framing_ && (why.code == errc::cancelled || why.code == errc::internal || why.code == errc::shutting_down)) {
+    end_as_failed();
+    why.code == errc::shutting_down ? close_now(false) : linger();
+  } else {
+    close_now(true);
+  }
   tell_handler();
+}
+
+/// Makes the body invalid. A reset could discard those bytes, so the connection is then closed in order, without the
+/// last chunk. HTTP/1.0 has only the reset to show a failure, which follows when the client has had time to read.
+void connection::end_as_failed() {
+  resets_at_close_ = coding_ == coding::until_close;
+  if (auto framing = std::exchange(framing_, std::nullopt))
+    send_body(framing->failure_suffix());
 }
 
 void connection::dropped(bool begun) {
@@ -109,7 +124,7 @@ void connection::close_now(bool reset) {
   auto self = shared_from_this();
   stage_ = stage::closed;
   detach();
-  stream_.close(reset);
+  stream_.close(reset || resets_at_close_);
   core_.remove(self);
 }
 

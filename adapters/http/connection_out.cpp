@@ -97,6 +97,12 @@ void connection::begin(head what) {
   auto body = what.length ? coding::length : http_1_0_ ? coding::until_close : coding::chunked;
   if (!what.length && bodiless(what.status) && !is_head_)
     body = coding::none;
+  if (!what.length && !bodiless(what.status)) {
+    std::string format{stream_framing::format_of(what.fields)};
+    framing_ = stream_framing::of(format);
+    if (framing_)
+      what.fields.set(stream_format_field, std::move(format));
+  }
   send_head(what, body);
   if (bodiless(what.status))
     coding_ = coding::none; // what is written from now on is for nobody
@@ -114,23 +120,38 @@ bool connection::write_body(owned_bytes data) {
     abort(fail(errc::overloaded));
     return false;
   }
+  left_ -= coding_ == coding::length ? size : 0;
+  if (framing_)
+    framing_->advance(data.view);
+  send_body(std::move(data), framing_ && framing_->is_between_entries() ? 1 : 0);
+  return stream_.queued() <= watermark;
+}
+
+/// Sends what was withheld, and then `data` without its last `withhold` bytes.
+void connection::send_body(owned_bytes data, std::size_t withhold) {
   static constexpr std::string_view line_end = "\r\n";
+  auto start = std::exchange(withheld_, std::string{as_text(data.view.last(withhold))});
+  data.view = data.view.first(data.view.size() - withhold);
+  const auto size = start.size() + data.view.size();
+  if (size == 0)
+    return;
   if (coding_ != coding::chunked) {
-    left_ -= coding_ == coding::length ? size : 0;
-    stream_.write({std::move(data.owner), data.view});
+    auto first = start.empty() ? owned_bytes{} : owned_bytes{std::move(start)};
+    stream_.write({std::move(first.owner), first.view}, {std::move(data.owner), data.view});
   } else if (size < copied_chunk) {
-    stream_.write_copy(chunk_size(size).append(as_text(data.view)).append(line_end));
+    stream_.write_copy(chunk_size(size).append(start).append(as_text(data.view)).append(line_end));
   } else {
-    owned_bytes frame{chunk_size(size)};
+    owned_bytes frame{chunk_size(size).append(start)};
     stream_.write({std::move(frame.owner), frame.view}, {std::move(data.owner), data.view},
                   {nullptr, as_bytes(line_end)});
   }
-  return stream_.queued() <= watermark;
 }
 
 void connection::end() {
   if (coding_ == coding::length && left_ > 0)
     return abort(fail(errc::internal, "The response is shorter than its Content-Length."));
+  framing_.reset();
+  send_body({});
   if (coding_ == coding::chunked) {
     static constexpr std::string_view last_chunk = "0\r\n\r\n";
     stream_.write({nullptr, as_bytes(last_chunk)});

@@ -2,6 +2,7 @@
 
 #include "adapters/http/blocking_client.hpp"
 #include "adapters/http/sse.hpp"
+#include "adapters/http/stream_framing.hpp"
 #include "adapters/http/url.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
@@ -29,9 +30,16 @@ struct split_answer {
   int status = 0;
   std::string problem;
   weir::status sunk;
+  std::optional<http::stream_framing> framing; ///< shows a failure that a proxy has hidden
 
+  void begin(const http::client_head& head) {
+    status = head.status;
+    framing = http::stream_framing::of(head.fields.get(http::stream_format_field).value_or(""));
+  }
   bool good() const { return status >= 200 && status < 300; }
   bool data(bytes_view more, const byte_sink& sink) {
+    if (framing)
+      framing->advance(more);
     if (good())
       return (sunk = sink(more)).ok();
     problem += as_text(more.first(std::min<std::size_t>(more.size(), (64u << 10) - problem.size())));
@@ -44,6 +52,9 @@ struct split_answer {
       return sunk;
     if (status != 0 && !good())
       return json::read_problem(status, problem);
+    if (how && framing && framing->is_cut())
+      return fail(errc::unreachable,
+                  "The response broke off before its end, so the download is incomplete. Try again.");
     return how;
   }
 };
@@ -178,7 +189,7 @@ status client::download(const std::string& path, bytes body, const byte_sink& si
   r.body = std::move(body);
   r.max_body = UINT64_MAX;
   split_answer split;
-  const auto how = impl_->http.stream(std::move(r), {[&](const http::client_head& h) { split.status = h.status; },
+  const auto how = impl_->http.stream(std::move(r), {[&](const http::client_head& h) { split.begin(h); },
                                                      [&](bytes_view data) { return split.data(data, sink); }});
   return impl::outcome(split, how, base_);
 }
@@ -194,7 +205,7 @@ status client::download_from(const std::string& path, std::uint64_t offset, cons
     if (from != 0)
       r.fields.add("Range", "bytes=" + std::to_string(from) + "-");
     auto begin = [&](const http::client_head& h) {
-      split.status = h.status;
+      split.begin(h);
       ranges = h.fields.get("Accept-Ranges") == "bytes";
     };
     auto take = [&](bytes_view data) {

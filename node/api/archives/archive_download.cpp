@@ -103,7 +103,7 @@ operations archive_operations() {
   return {define<archive_ops::download>(
       "files.archive", "GET /archive", allow::reader, "Download folders or a selection of files as a tar archive.",
       {.description = "It keeps modes, times and symbolic links. If a file cannot be read after the response has "
-                      "begun, the connection is cut.",
+                      "begun, the archive ends as an invalid one, and the connection is cut.",
        .produces = "application/x-tar"})};
 }
 

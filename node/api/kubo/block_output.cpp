@@ -52,8 +52,15 @@ struct path_producer {
   rooted_paths paths;
   std::size_t next = 0;
   body_producer current{};
+  std::size_t inspected = 0;
 
   status operator()(caller_blocks& blocks, body_part& part, http::headers& fields) {
+    for (; output.inspect && inspected < paths.size(); ++inspected) {
+      if (blocks.should_yield())
+        return {};
+      WEIR_TRY(const auto end, blocks.resolve(paths[inspected].root, paths[inspected].below));
+      WEIR_CHECK(output.inspect(blocks, {end, texts[inspected], inspected, &fields}));
+    }
     while (has_room(blocks, part) && (current || next < paths.size())) {
       if (!current) {
         WEIR_TRY(const auto end, blocks.resolve(paths[next].root, paths[next].below));

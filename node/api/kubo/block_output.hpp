@@ -34,6 +34,8 @@ struct path_output {
   /// Returns the output for one argument. The blocks outlive it.
   std::function<result<body_producer>(caller_blocks&, const path_argument&)> open;
   std::function<std::string()> suffix{}; ///< follows the output for the last argument
+  /// Optional. Called for every argument before any is opened, to set the fields. Its producers are not run.
+  decltype(open) inspect{};
 };
 
 /// Sends the output for each argument: a CID, or a path that may start with /ipfs or /ipns.

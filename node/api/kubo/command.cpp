@@ -122,7 +122,10 @@ result<std::string> command::encode_key(const std::string& key, std::string_view
 }
 
 http::head command::head(const http::headers& fields) const {
-  return {200, response_fields(*this, fields), {}};
+  http::head made{200, response_fields(*this, fields), {}};
+  if (const auto length = fields.get("X-Content-Length"))
+    std::from_chars(length->data(), length->data() + length->size(), made.length.emplace());
+  return made;
 }
 
 void command::finish(http::owned_bytes rest) const {

@@ -1,4 +1,5 @@
 // The commands that read blocks and DAGs of any codec: block get and stat, dag get, resolve, export and stat, and refs.
+#include "adapters/http/stream_framing.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/api/kubo/block_output.hpp"
 #include "node/operations/dag/codecs.hpp"
@@ -57,6 +58,7 @@ status dag_export(const command& c) {
     return fail(errc::unsupported, "`dag export` writes only complete DAGs. Remove `--local-only`.");
   auto open = [](caller_blocks& blocks, const path_argument& at) -> result<body_producer> {
     WEIR_CHECK(at.require_link());
+    at.fields->set(http::stream_format_field, "car");
     auto car = std::make_shared<car_selector>(blocks, path_resolver{at.id, {}}, car_selection{});
     return body_producer{[car](body_part& part) {
       auto appended = car->append(part.buffer, gateway::part_size);

@@ -1,4 +1,5 @@
 // The commands that read files and folders: cat, get, ls, resolve and files stat.
+#include "adapters/http/stream_framing.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/times.hpp"
 #include "node/api/kubo/block_output.hpp"
@@ -16,9 +17,10 @@ namespace reads {
 /// `offset` and `length` apply to the concatenation of all arguments.
 struct byte_window {
   std::uint64_t skip = 0, left = 0;
+  std::uint64_t total = 0; ///< of the files that have been opened
 };
 
-result<body_producer> open_file(caller_blocks& blocks, const path_argument& at, byte_window& window, bool only_file) {
+result<body_producer> open_file(caller_blocks& blocks, const path_argument& at, byte_window& window, bool announces) {
   WEIR_CHECK(at.require_link());
   auto content = gateway::file_content(blocks, at.id);
   if (!content && content.error().code == errc::precondition) // Clients look for Kubo's words.
@@ -29,8 +31,9 @@ result<body_producer> open_file(caller_blocks& blocks, const path_argument& at, 
   const auto length = std::min(window.left, content->size - start);
   window.skip -= start;
   window.left -= length;
-  if (only_file)
-    at.fields->set("X-Content-Length", std::to_string(length));
+  window.total += length;
+  if (announces)
+    at.fields->set("X-Content-Length", std::to_string(window.total));
   return body_producer{[read = content->read, offset = start, end = start + length](body_part& part) mutable -> status {
     constexpr std::size_t min_shared = 128 << 10; // A shared leaf ends the part, so small ones are copied.
     if (offset < end) {
@@ -48,11 +51,15 @@ status cat(const command& c) {
   WEIR_TRY(const auto length, c.number("length", INT64_MAX, "l"));
   if (offset < 0 || length < 0)
     return fail(errc::invalid_argument, "The options `offset` and `length` must not be negative.");
-  auto open = [window = byte_window{static_cast<std::uint64_t>(offset), static_cast<std::uint64_t>(length)},
-               only_file = c.arguments.size() == 1](caller_blocks& blocks, const path_argument& at) mutable {
-    return open_file(blocks, at, window, only_file);
+  const byte_window whole{static_cast<std::uint64_t>(offset), static_cast<std::uint64_t>(length)};
+  const auto opener = [whole](bool announces) {
+    return [window = whole, announces](caller_blocks& blocks, const path_argument& at) mutable {
+      return open_file(blocks, at, window, announces);
+    };
   };
-  return send_paths(c, {open});
+  // Only a length can show that raw bytes are incomplete, so several files are measured before the first is sent.
+  return send_paths(c,
+                    c.arguments.size() == 1 ? path_output{opener(true)} : path_output{opener(false), {}, opener(true)});
 }
 
 status get(const command& c) {
@@ -64,6 +71,7 @@ status get(const command& c) {
     WEIR_CHECK(at.require_link());
     const auto path = at.text.substr(0, at.text.find_last_not_of('/') + 1);
     const auto name = path.substr(path.rfind('/') + 1);
+    at.fields->set(http::stream_format_field, "tar");
     auto tar = std::make_shared<tar_stream>(blocks, at.id, unixfs::is_safe_name(name) ? name : at.id.text(), now);
     return body_producer{[tar](body_part& part) {
       auto appended = tar->append(part.buffer, gateway::part_size);

@@ -1,6 +1,7 @@
 #include "node/api/streams/file_stream.hpp"
 
 #include "actors/retrieval/wanted_block.hpp"
+#include "adapters/http/stream_framing.hpp"
 #include "node/api/streams/file_read.hpp"
 #include "node/api/streams/upload_pump.hpp"
 #include "node/operations/contents/files.hpp"
@@ -315,6 +316,7 @@ task<nothing> send(http_call c, stream_request q) {
   }
   http::head head;
   head.fields = {{"Content-Type", std::string{octet_stream}},
+                 {http::stream_format_field, "records"},
                  {"Content-Disposition", "attachment"},
                  {"X-Content-Type-Options", "nosniff"},
                  {"Cross-Origin-Resource-Policy", "same-origin"}};
