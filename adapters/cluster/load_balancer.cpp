@@ -1,6 +1,7 @@
 #include "adapters/cluster/load_balancer.hpp"
 
 #include "adapters/cluster/forward.hpp"
+#include "adapters/http/guard.hpp"
 #include "adapters/s3/s3_xml.hpp"
 #include "messages/support/log.hpp"
 
@@ -92,6 +93,11 @@ bool is_loopback_host(const std::string& host) {
   return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
+bool is_tls_url(const std::string& url) {
+  const auto parsed = http::parse_url(url);
+  return parsed && parsed->scheme == "https";
+}
+
 } // namespace
 
 std::string reachable_url(const json::value& member, const std::string& listener, const std::string& asked_url) {
@@ -171,6 +177,14 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
   auto& b = backends_.at(api_url);
   b.id = health["member"].text;
   b.url = options_.listener == "api" ? api_url : reachable_url(*self, options_.listener, api_url);
+  if (is_tls_url(api_url) && !b.url.empty() && !is_tls_url(b.url))
+    return fail(errc::precondition,
+                "The member is named by an https URL, but it knows only a plain address for this listener, and the "
+                "proxy never goes from TLS to plain HTTP. Connect to that listener's TLS address directly, or name "
+                "the members by http URLs on a network that you trust.",
+                options_.listener);
+  // Members report their own listeners, not the TLS proxies in front of them.
+  const bool needs_tls = std::ranges::any_of(options_.seeds, is_tls_url);
   const auto heard = std::ranges::count_if(
       members, [](const auto& m) { return m["state"].text == "healthy" || m["state"].text == "draining"; });
   const bool has_majority = 2 * heard > std::ssize(members);
@@ -179,7 +193,7 @@ status load_balancer::learn(const std::string& api_url, const json::value& healt
     std::set<std::string> urls, ids;
     for (const auto& m : members) {
       ids.insert(m["id"].text);
-      if (auto url = reachable_url(m, "api", api_url); !url.empty())
+      if (auto url = reachable_url(m, "api", api_url); !url.empty() && (!needs_tls || is_tls_url(url)))
         urls.insert(std::move(url));
     }
     std::erase_if(backends_, [&](const auto& entry) {
@@ -237,6 +251,10 @@ void load_balancer::send(const http::exchange_ptr& x, std::vector<std::string> t
   options.fields.set("Weir-Proxy", "1");
   if (options_.remote_clients)
     options.fields.set("X-Forwarded-For", forwarded_client(request));
+  else if (http::came_through_proxy(request)) // some of its marks end with the connection
+    options.fields.add("Via", request.http_1_0 ? "1.0 weir" : "1.1 weir");
+  if (is_tls_url(b.url)) // the TLS proxy in front of the member chooses the listener by its own name
+    options.fields.remove("Host");
   const auto use = upload_use_of(request, options_.listener);
   if (use.begins)
     options.on_data = [this, api_url, text = std::string{}](bytes_view data) mutable {
