@@ -7,9 +7,11 @@
 
 namespace weir::json {
 
-/// errc::protocol when the body is not one of Weir's.
+/// errc::protocol when the body is not one of Weir's, or errc::too_large if the status is then 413.
 error read_problem(int status, const std::string& body);
 /// Whether `read_problem` made the error from a 4xx response that is not from Weir, such as a proxy's.
 bool is_foreign_refusal(const error& e);
+/// Whether `read_problem` made the error from a proxy's refusal of the size of the request's body.
+bool is_body_limit(const error& e);
 
 } // namespace weir::json

@@ -8,9 +8,11 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/sync/request_bodies.hpp"
+#include "node/support/problem.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/import/extra_attributes.hpp"
 
+#include <bit>
 #include <unordered_map>
 
 namespace weir::cli::folder_sync {
@@ -18,7 +20,7 @@ namespace weir::cli::folder_sync {
 namespace {
 
 constexpr std::uint64_t mebibyte = 1 << 20;
-constexpr std::uint64_t min_part_size = 8 * mebibyte;
+constexpr std::uint64_t default_part_size = 8 * mebibyte, min_body_limit = 16 << 10;
 constexpr std::uint64_t max_parts = 10'000;
 constexpr std::size_t requests_at_once = 4;
 constexpr std::size_t removals_at_once = 500;
@@ -49,9 +51,10 @@ struct planned_batch {
 
   /// An upper bound, for a path of which JSON escapes every byte.
   static std::size_t listed_size(const planned_file& f) { return 6 * f.path.size() + 2 * f.attributes.size() + 256; }
-  bool has_room_for(const planned_file& f) const {
+  bool has_room_for(const planned_file& f, std::uint64_t max_body) const {
     return files.size() < put_many_limits::max_files && size + f.size <= put_many_limits::max_bytes
-           && list_size + listed_size(f) <= put_many_limits::max_list_bytes;
+           && list_size + listed_size(f) <= put_many_limits::max_list_bytes
+           && size + f.size + list_size + listed_size(f) <= max_body;
   }
   void add(const planned_file& f) {
     files.push_back(&f);
@@ -60,7 +63,7 @@ struct planned_batch {
   }
 };
 
-/// A node of an earlier release lacks the route, and a reverse proxy may refuse the size of the body.
+/// A node of an earlier release lacks the route, and a reverse proxy may refuse it.
 bool refuses_batches(const error& e) {
   return e.code == errc::not_found || e.code == errc::too_large || e.code == errc::protocol;
 }
@@ -97,15 +100,24 @@ result<std::vector<planned_file>> sync_sender::copy(const std::vector<planned_fi
 
 result<std::uint64_t> sync_sender::remove(const std::vector<std::string>& paths) {
   std::uint64_t removed = 0;
+  auto at_once = removals_at_once;
   for (auto next = paths.begin(); next != paths.end();) {
+    const auto first = next;
     auto entries = json::array();
-    for (; next != paths.end() && entries.items.size() < removals_at_once; ++next)
+    for (; next != paths.end() && entries.items.size() < at_once; ++next)
       if (!spared_.contains(*next))
         entries.items.push_back(json::object({{"path", *next}}));
     if (entries.items.empty())
       break;
-    WEIR_TRY(const auto answer, post(node_, "/remove-many", json::object({{"entries", entries}}).dump()));
-    for (const auto& item : answer["items"].items)
+    const auto answer = post(node_, "/remove-many", json::object({{"entries", entries}}).dump());
+    if (!answer && json::is_body_limit(answer.error()) && entries.items.size() > 1) {
+      at_once = entries.items.size() / 2;
+      next = first;
+      continue;
+    }
+    if (!answer)
+      return answer.error();
+    for (const auto& item : (*answer)["items"].items)
       if (item["code"].text != "none")
         failures_.push_back(fail(errc_from_name(item["code"].text), item["message"].text, item["path"].text));
       else if (!item["path"].text.ends_with('/'))
@@ -124,11 +136,11 @@ status sync_sender::send(const std::vector<planned_file>& files) {
   for (const auto& f : files) {
     if (!outcome())
       break;
-    if (takes_batches_ && is_batchable(f)) {
-      if (!batch.has_room_for(f))
+    if (takes_batches_ && is_batchable(f) && f.size < max_body_) {
+      if (!batch.has_room_for(f, max_body_))
         flush();
       batch.add(f);
-    } else if (f.size <= min_part_size) {
+    } else if (f.size <= part_size()) {
       workers.add([this, &f](client& node) { send_alone(node, f); });
     } else {
       flush(); // small files do not wait for a long upload
@@ -144,14 +156,21 @@ void sync_sender::send_batch(client& node, const std::vector<const planned_file*
   std::vector<const planned_file*> alone;
   auto pending = files;
   const auto sent = with_retries([&] { return try_batch(node, pending, alone); });
-  for (const auto* f : pending)
-    record(*f, sent);
+  if (!sent && json::is_body_limit(sent.error())) {
+    const auto middle = pending.begin() + std::ssize(pending) / 2;
+    send_batch(node, {pending.begin(), middle});
+    send_batch(node, {middle, pending.end()});
+  } else {
+    for (const auto* f : pending)
+      record(*f, sent);
+  }
   for (const auto* f : alone)
     send_alone(node, *f);
 }
 
 /// After an outage it returns the error, and `pending` has the files to send again. That includes those that may be
-/// stored, because their only copy can be on a member that has failed.
+/// stored, because their only copy can be on a member that has failed. The same holds for several files that are
+/// together over a proxy's limit.
 status sync_sender::try_batch(client& node, std::vector<const planned_file*>& pending,
                               std::vector<const planned_file*>& alone) {
   std::vector<const planned_file*> listed;
@@ -177,6 +196,14 @@ status sync_sender::try_batch(client& node, std::vector<const planned_file*>& pe
   const auto line = list.end_array().take() + '\n';
   body.insert(body.begin(), line.begin(), line.end());
   const auto answer = node.put(route_ + "/batch?overwrite=1", body.size(), source_of(body));
+  if (!answer && json::is_body_limit(answer.error()) && adapt_to_refusal(body.size())) {
+    if (listed.size() == 1) {
+      alone.push_back(listed.front());
+      return {};
+    }
+    pending = std::move(listed);
+    return answer.error();
+  }
   if (!answer && refuses_batches(answer.error())) {
     if (!is_outage(answer.error()))
       takes_batches_ = false;
@@ -228,13 +255,31 @@ result<bytes> sync_sender::read_whole(const planned_file& f, live_reader& file) 
   return data;
 }
 
+std::uint64_t sync_sender::part_size() const {
+  return std::min(default_part_size, max_body_.load());
+}
+
+/// Keeps later bodies smaller than one that a proxy has refused. Returns false if that one was too small to go below.
+bool sync_sender::adapt_to_refusal(std::uint64_t body_size) {
+  if (body_size <= min_body_limit)
+    return false;
+  const std::lock_guard guard{mutex_};
+  max_body_ = std::min(max_body_.load(), std::bit_floor(body_size - 1));
+  return true;
+}
+
 void sync_sender::send_alone(client& node, const planned_file& f) {
+  std::uint64_t tried_size = 0;
   const auto attempt = [&]() -> status {
     auto current = f;
     WEIR_TRY(auto file, live_reader::open(current));
-    return current.size <= min_part_size ? send_whole(node, current, file) : send_in_parts(node, current, file);
+    tried_size = part_size();
+    return current.size <= tried_size ? send_whole(node, current, file) : send_in_parts(node, current, file);
   };
-  record(f, with_retries(attempt));
+  auto sent = with_retries(attempt);
+  while (!sent && json::is_body_limit(sent.error()) && part_size() < tried_size)
+    sent = with_retries(attempt);
+  record(f, sent);
 }
 
 status sync_sender::send_whole(client& node, const planned_file& f, live_reader& file) {
@@ -276,7 +321,9 @@ result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& 
   std::unordered_map<std::uint64_t, std::string> etags;
   for (const auto& part : earlier["parts"].items)
     etags[part["number"].u64().value_or(0)] = part["etag"].text;
-  const auto part_size = std::max(min_part_size, (f.size / max_parts / mebibyte + 1) * mebibyte);
+  auto size = part_size();
+  if (f.size / max_parts >= size) // also beyond a proxy's limit, which is known only roughly
+    size = (f.size / max_parts / mebibyte + 1) * mebibyte;
   std::uint64_t parts = 0;
   status sent; // the first error of a part, under `mutex_`
   auto parts_outcome = [this, &sent](const status& part = {}) {
@@ -285,7 +332,7 @@ result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& 
   };
   crew workers{node_, requests_at_once};
   while (!file.at_end() && outcome() && parts_outcome()) {
-    WEIR_TRY(auto data, file.read(part_size));
+    WEIR_TRY(auto data, file.read(size));
     md5_stream md5;
     if (etags.contains(++parts))
       md5.update(data);
@@ -339,7 +386,11 @@ status sync_sender::put(client& node, const std::string& target, bytes_view rest
     counted += size;
     return size;
   });
-  if (const std::lock_guard guard{mutex_}; !answer && is_disk_wait(answer.error())) { // they will be sent again
+  const bool is_over_limit = !answer && json::is_body_limit(answer.error());
+  if (is_over_limit)
+    adapt_to_refusal(rest.size());
+  if (is_over_limit || (!answer && is_disk_wait(answer.error()))) { // they will be sent again
+    const std::lock_guard guard{mutex_};
     sent_ -= counted;
     done_ -= counted;
   }

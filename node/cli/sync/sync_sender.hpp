@@ -37,6 +37,7 @@ private:
   result<json::value> post(client& node, const std::string& route, const std::string& body);
   status finish_reading(const planned_file& f, const live_reader& file);
   result<bytes> read_whole(const planned_file& f, live_reader& file);
+  std::uint64_t part_size() const;
   void send_alone(client& node, const planned_file& f);
   void send_batch(client& node, const std::vector<const planned_file*>& files);
   status try_batch(client& node, std::vector<const planned_file*>& pending, std::vector<const planned_file*>& alone);
@@ -45,6 +46,7 @@ private:
   status send_in_parts(client& node, const planned_file& f, live_reader& file);
   result<std::uint64_t> send_parts(client& node, const planned_file& f, live_reader& file, const std::string& upload);
   status put(client& node, const std::string& target, bytes_view rest);
+  bool adapt_to_refusal(std::uint64_t body_size);
   void count(std::uint64_t done, std::uint64_t sent);
   void record(const planned_file& f, const status& s);
   status outcome();
@@ -52,8 +54,9 @@ private:
   client& node_;
   const sync_target& target_;
   std::string route_;
-  std::atomic<bool> takes_batches_ = true; ///< until the node has refused one
-  std::mutex mutex_;                       ///< of the members below
+  std::atomic<bool> takes_batches_ = true;           ///< until the node has refused one
+  std::atomic<std::uint64_t> max_body_ = UINT64_MAX; ///< until a proxy has refused a request's size
+  std::mutex mutex_;                                 ///< of the members below
   progress& bar_;
   std::uint64_t done_ = 0, sent_ = 0, sent_files_ = 0;
   std::vector<error> failures_;
