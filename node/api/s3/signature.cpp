@@ -1,5 +1,6 @@
 #include "node/api/s3/signature.hpp"
 
+#include "adapters/http/guard.hpp"
 #include "adapters/http/retry_after.hpp"
 #include "adapters/s3/sigv4.hpp"
 #include "messages/types/base64.hpp"
@@ -171,6 +172,16 @@ result<clients::signed_request> signed_parts(const http::request& r, const claim
   return parts;
 }
 
+/// The signature covers the Host header, and the node cannot see which one the client has sent.
+std::string mismatch_text(const http::request& r) {
+  const std::string start = "The signature does not match the request. ";
+  if (!http::came_through_proxy(r))
+    return start + "Check the secret key, and that the endpoint's host is " + r.host + ", as the node received it.";
+  return start + "It came through a proxy, with the Host header " + r.host
+         + ". If that is not the endpoint's host and port, make the proxy pass Host unchanged (in nginx: "
+           "`proxy_set_header Host $http_host`). Otherwise check the secret key.";
+}
+
 } // namespace
 
 std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base) {
@@ -238,9 +249,7 @@ result<signature_chain> verify_signature(const http::request& r, const claimed_s
     return claimed.presigned ? fail(errc::forbidden, "The presigned URL has expired or is not valid yet.")
                              : refuse_as(errors::request_time_too_skewed,
                                          "The request's time differs from the node's by more than 15 minutes.");
-  auto mismatch = [] {
-    return fail(errc::signature, "The signature does not match the request. Check the secret key.");
-  };
+  auto mismatch = [&r] { return fail(errc::signature, mismatch_text(r)); };
   signature_chain chain{{}, claimed.time, claimed.scope, claimed.signature};
   if (claimed.version_2)
     return matches_v2(r, claimed, secret, host_bucket) ? result<signature_chain>{chain} : mismatch();
