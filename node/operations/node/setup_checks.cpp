@@ -216,6 +216,18 @@ setup_check check_services(const setup_facts& f) {
                        "Remove the cause that the error names. `weir debug services` and the log have more.");
 }
 
+bool is_on_real_network(const setup_facts& f) {
+  return !f.options.chain.empty() && !f.figures.network.starts_with("weir-devnet");
+}
+
+setup_check check_access(const setup_facts& f) {
+  if (needs_token(f.options, f.options.api))
+    return check_passed("Every request to the API needs a token.");
+  return check_warning("The API needs no token, so every local process can spend the node's funds. So can every "
+                       "visitor, if a proxy or a tunnel forwards to it.",
+                       "Start the node with --require-token, or behind a proxy with --tls-in-front.");
+}
+
 } // namespace
 
 std::string_view to_string(check_status status) {
@@ -224,8 +236,7 @@ std::string_view to_string(check_status status) {
 }
 
 bool public_url_is_unusable(const setup_facts& facts) {
-  const bool real = !facts.options.chain.empty() && !facts.figures.network.starts_with("weir-devnet");
-  return real && !facts.options.private_providers && is_local_url(facts.options.public_url);
+  return is_on_real_network(facts) && !facts.options.private_providers && is_local_url(facts.options.public_url);
 }
 
 std::vector<setup_check> check_setup(const setup_facts& facts) {
@@ -243,6 +254,8 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("providers", check_providers);
   add("backup", check_backup);
   add("services", check_services);
+  if (is_on_real_network(facts))
+    add("access", check_access);
   if (const auto note = http::unused_proxy_note(facts.options.chain); !note.empty())
     checks.push_back({"proxy", check_status::warning, note,
                       "Set `proxy` in the configuration to env or to the proxy's URL, or to none if none is needed."});
