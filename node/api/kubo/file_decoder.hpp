@@ -63,7 +63,7 @@ result<std::shared_ptr<file_decoder>> make_adder(const command& c, block_sink& s
 
 /// Decodes the request's body and ends when the blocks are durable. The decoder's output is held back as long as it is
 /// under 1 MiB, so that an error can have its own status and a client need not read while it sends. With `eager` it is
-/// sent as it comes. The caller sends the rest.
+/// sent as it comes. Behind a proxy, up to 16 MiB are held in any case. The caller sends the rest.
 task<nothing> import_files(const command& c, const std::shared_ptr<block_import>& blocks,
                            const std::shared_ptr<file_decoder>& decoder, bool eager);
 
