@@ -40,7 +40,7 @@ endif()
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME runtime)
 set(share "${CMAKE_INSTALL_DATADIR}")
 install(TARGETS weir)
-install(FILES weir.toml grafana.json prometheus-rules.yml DESTINATION "${share}/weir")
+install(FILES weir.toml grafana.json prometheus-rules.yml nginx.conf Caddyfile DESTINATION "${share}/weir")
 install(FILES sysusers.conf DESTINATION lib/sysusers.d RENAME weir.conf)
 install(FILES ../../LICENSE ../../LICENSE-APACHE ../../LICENSE-MIT ../../README.md ../../CONTRIBUTING.md ../../SECURITY.md
   TYPE DOC)
