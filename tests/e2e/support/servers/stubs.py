@@ -4,6 +4,7 @@ import http.server
 import json
 import socketserver
 import threading
+import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
 
@@ -74,7 +75,10 @@ def proxy(target, replies):
             if reply := replies.get(call["method"].removeprefix("Filecoin.")):
                 answer = json.dumps({"jsonrpc": "2.0", "id": call["id"], **reply}).encode()
             else:
-                answer = urllib.request.urlopen(target, body).read()
+                try:
+                    answer = urllib.request.urlopen(target, body).read()
+                except urllib.error.HTTPError as refusal:  # its body is a JSON-RPC error
+                    answer = refusal.read()
             self.send_response(200)
             self.send_header("Content-Length", str(len(answer)))
             self.end_headers()
