@@ -27,6 +27,9 @@ void connection::head_complete() {
     return refuse(code, checked.error());
   stage_ = message_done_ ? stage::complete : stage::body;
   deadline_ = loop::milliseconds{0};
+  // After a final response in place of this one, boto3 misreads the next response on the connection.
+  if (message_done_ && std::exchange(expects_continue_, false))
+    stream_.write_copy("HTTP/1.1 100 Continue\r\n\r\n");
   dispatch();
 }
 
@@ -101,7 +104,7 @@ status connection::fill_request(int& code) {
     code = 417;
     return fail(errc::unsupported, "Only Expect: 100-continue is supported.", std::string{*expect});
   }
-  expects_continue_ = expect && !http_1_0_ && r.has_body;
+  expects_continue_ = expect && !http_1_0_;
   return {};
 }
 

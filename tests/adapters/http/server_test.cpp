@@ -117,6 +117,15 @@ TEST_F(http_server, says_continue_when_the_handler_starts_to_read) {
   EXPECT_EQ(client.receive_until("abc"), "abc");
 }
 
+TEST_F(http_server, an_empty_body_gets_continue_too) {
+  serve();
+  raw_client client{port};
+  client.send(
+      "PUT /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nExpect: 100-continue\r\nConnection: close\r\n\r\n");
+  const auto answer = client.receive_all();
+  EXPECT_TRUE(answer.starts_with("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 ")) << answer;
+}
+
 TEST_F(http_server, a_refusal_instead_of_continue_closes) {
   serve();
   raw_client client{port};
