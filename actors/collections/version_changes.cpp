@@ -31,12 +31,8 @@ void apply_default_lock(const collection_policy& policy, collection_entry& entry
   auto lock = lock_of(entry.headers);
   if (lock.mode != lock_mode::none || policy.default_lock == lock_mode::none)
     return;
-  using namespace std::chrono;
-  const sys_time<milliseconds> written{milliseconds{entry.modified.value}};
-  const auto day = floor<days>(written);
-  const auto end = sys_days{year_month_day{day} + years{policy.lock_years}} + days{policy.lock_days} + (written - day);
   lock.mode = policy.default_lock;
-  lock.until = unix_ms{end.time_since_epoch().count()};
+  lock.until = default_lock_of(policy, entry.modified).until;
   set_lock(entry.headers, lock);
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 
 namespace weir::collections {
 
@@ -21,6 +22,7 @@ constexpr std::string_view mode_header = "x-amz-meta-mode";
 constexpr std::size_t version_id_digits = 16;
 constexpr std::uint32_t permission_bits = 07777, file_type_bits = 0170000;
 constexpr std::uint32_t regular_type = 0100000, folder_type = 0040000, symlink_type = 0120000;
+constexpr std::uint32_t fifo_type = 0010000, s3fs_symlink = symlink_type | 0777;
 
 template <class Number>
 std::optional<Number> header_number(std::string_view text, int base) {
@@ -44,6 +46,31 @@ void replace_header(std::vector<entry_header>& headers, std::string_view name, s
 bool is_tag_text(std::string_view text, std::ptrdiff_t max_characters) {
   return is_utf8(text) && std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; })
          && std::ranges::count_if(text, [](unsigned char c) { return (c & 0xc0) != 0x80; }) <= max_characters;
+}
+
+bool is_file_or_folder(std::uint32_t mode) {
+  const auto type = mode & ~permission_bits;
+  return type == regular_type || type == folder_type;
+}
+
+/// Reads `st_mode`, which rclone and Weir write in octal and s3fs in decimal. The file type tells the two apart. Modes
+/// of pipes, sockets and devices are ignored.
+std::optional<std::uint32_t> stored_mode(const std::vector<entry_header>& headers) {
+  const auto text = header_of(headers, mode_header);
+  if (const auto decimal = header_number<std::uint32_t>(text, 10); decimal && !text.starts_with('0')) {
+    const bool has_uid = !header_of(headers, "x-amz-meta-uid").empty(); // s3fs always writes it
+    // Older releases of s3fs leave the type out of a folder's mode.
+    const bool is_bare_folder = has_uid && *decimal <= permission_bits
+                                && header_of(headers, "content-type").starts_with("application/x-directory");
+    if (is_file_or_folder(*decimal) || *decimal == s3fs_symlink || is_bare_folder)
+      return decimal;
+    if (has_uid && (*decimal & ~permission_bits) == fifo_type)
+      return std::nullopt; // a pipe of s3fs, whose four digits would pass for permissions
+  }
+  const auto octal = header_number<std::uint32_t>(text, 8);
+  const bool is_known =
+      octal && (*octal <= permission_bits || is_file_or_folder(*octal) || (*octal & ~permission_bits) == symlink_type);
+  return is_known ? octal : std::nullopt;
 }
 
 } // namespace
@@ -136,6 +163,16 @@ version_lock lock_of(const std::vector<entry_header>& headers) {
   return lock;
 }
 
+version_lock default_lock_of(const collection_policy& policy, unix_ms written) {
+  if (policy.default_lock == lock_mode::none)
+    return {};
+  using namespace std::chrono;
+  const sys_time<milliseconds> start{milliseconds{written.value}};
+  const auto day = floor<days>(start);
+  const auto end = sys_days{year_month_day{day} + years{policy.lock_years}} + days{policy.lock_days} + (start - day);
+  return {policy.default_lock, unix_ms{end.time_since_epoch().count()}};
+}
+
 void set_lock(std::vector<entry_header>& headers, const version_lock& lock) {
   const auto until = std::to_string(lock.until.value);
   replace_header(headers, governance_header, lock.mode == lock_mode::governance ? until : "");
@@ -206,7 +243,7 @@ status check_tags(const std::vector<entry_tag>& tags, std::size_t max_count) {
 }
 
 file_mode mode_of(const std::vector<entry_header>& headers) {
-  const auto mode = header_number<std::uint32_t>(header_of(headers, mode_header), 8);
+  const auto mode = stored_mode(headers);
   if (!mode)
     return {};
   return {*mode & permission_bits, (*mode & file_type_bits) == symlink_type};
@@ -217,7 +254,9 @@ void set_mode(std::vector<entry_header>& headers, const file_mode& mode, bool is
     return;
   const auto type = is_folder ? folder_type : regular_type;
   const auto permissions = mode.permissions.value_or(0777) & permission_bits;
-  replace_header(headers, mode_header, digits_in_base((mode.symlink ? symlink_type : type) | permissions, 8));
+  const auto digits = digits_in_base((mode.symlink ? symlink_type : type) | permissions, 8);
+  const bool is_ambiguous = header_number<std::uint32_t>(digits, 10) == s3fs_symlink; // a folder with the mode 01471
+  replace_header(headers, mode_header, is_ambiguous ? "0" + digits : digits);
 }
 
 } // namespace weir::collections

@@ -7,6 +7,8 @@
 
 #include <numeric>
 
+#include <sys/stat.h>
+
 namespace weir::api::s3 {
 
 object_reader::object_reader(const s3_call& c, const collection_entry& entry, std::uint64_t offset,
@@ -62,6 +64,19 @@ void add_version_headers(const s3_call& c, const collections::found_version& fou
   add_lock_headers(found.entry, fields);
 }
 
+/// s3fs reads a mode as a decimal number, and takes a folder with an octal one for a file of an unknown type.
+void adapt_mode_to_client(const s3_call& c, const collection_entry& entry, http::headers& fields) {
+  if (!c.request().header("user-agent").value_or("").starts_with("s3fs/"))
+    return;
+  if (const auto mode = collections::mode_of(entry.headers); mode.permissions) {
+    const bool is_folder =
+        entry.path.ends_with('/') || collections::header_of(entry.headers, "content-type") == "application/x-directory";
+    const std::uint32_t file_type = mode.symlink ? S_IFLNK : S_IFREG;
+    const std::uint32_t type = is_folder ? S_IFDIR : file_type;
+    fields.set("x-amz-meta-mode", std::to_string(type | *mode.permissions));
+  }
+}
+
 http::headers object_headers(const s3_call& c, const collections::found_version& found, bool whole) {
   const auto& entry = found.entry;
   // An uploaded page must not run scripts on the node's host name, whose cookies it would share.
@@ -74,6 +89,7 @@ http::headers object_headers(const s3_call& c, const collections::found_version&
   for (const auto& header : entry.headers)
     if (!collections::is_internal_header(header) && !header.name.starts_with("x-amz-checksum-"))
       fields.add(header.name, header.value);
+  adapt_mode_to_client(c, entry, fields);
   const auto part = whole ? 0 : parse_unsigned(c.parameter("partNumber")).value_or(0);
   if (c.request().header("x-amz-checksum-mode") == "ENABLED" && (whole || part != 0))
     add_checksum_headers(entry, part, fields);
