@@ -70,6 +70,11 @@ task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q
     return fail(errc::forbidden, "Only the operator may create a key that can bypass governance retention.");
   if (q.append_only && (q.read_only || q.bypass_governance))
     return fail(errc::invalid_argument, "`appendOnly` cannot be combined with `readOnly` or `bypassGovernance`.");
+  if (q.allow_locks && !c.who.admin)
+    return fail(errc::forbidden, "Only the operator may allow an append-only key to set locks.");
+  if (q.allow_locks && !q.append_only)
+    return fail(errc::invalid_argument,
+                "`allowLocks` needs `appendOnly`. A key with full access can always set locks.");
   if (q.read_only && q.bypass_governance)
     return fail(errc::invalid_argument, "A read-only key cannot bypass governance retention.");
   const auto now = c.now();
@@ -78,8 +83,8 @@ task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), q.expires));
   auto access_key = "WEIR" + random_key_text(16);
   std::ranges::transform(access_key, access_key.begin(), [](char x) { return static_cast<char>(std::toupper(x)); });
-  const s3_key key{access_key, random_key_text(40), owner,        q.name, now, expires, q.read_only,
-                   q.bucket,   q.bypass_governance, q.append_only};
+  const s3_key key{access_key, random_key_text(40), owner,         q.name,       now, expires, q.read_only,
+                   q.bucket,   q.bypass_governance, q.append_only, q.allow_locks};
   const event created{event_kind::s3_key_created, access_key, owner, {records::fact("name", q.name)}};
   return store_bound(c, key, created_s3_key{{key}}, created, s3_keys_of, max_s3_keys, "S3 keys");
 }

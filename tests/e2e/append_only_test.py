@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Append-only keys. tests/rpc/authorization.hpp has the operations that they cannot call at all."""
+import datetime
 import pathlib
 
 from support.accounts.users import As, create, key_of
 from support.checks import refused, same
-from support.contents.versions import Files, prune, restart
+from support.contents.versions import DAY, Files, prune, restart
 from support.harness import devnet_node, run_tests, same_trees, weir, write_tree
 from support.node.s3 import S3_LISTENER, s3_client
 
@@ -96,6 +97,37 @@ def an_expiry_does_not_overwrite_a_protected_null_version(folder: pathlib.Path) 
             same(files.history("a"), history)
 
 
+def it_sets_no_lock_beyond_the_default(folder: pathlib.Path) -> None:
+    def retention(mode: str, days: int) -> dict[str, str]:
+        until = datetime.datetime.fromtimestamp(now / 1000 + days * DAY, datetime.UTC)
+        return {"x-amz-object-lock-mode": mode, "x-amz-object-lock-retain-until-date": f"{until:%Y-%m-%dT%H:%M:%SZ}"}
+
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _):
+        ann = create(api, "ann")
+        plain, trusted, full = (s3_client(node, api.post("/api/v1/s3/keys", {"owner": "ann", **rights}))
+                                for rights in ({"appendOnly": True}, {"appendOnly": True, "allowLocks": True}, {}))
+        refused(403, ann, "POST", "/s3/keys", {"appendOnly": True, "allowLocks": True})
+        refused(400, api, "POST", "/s3/keys", {"allowLocks": True})
+        files = Files(ann, objectLock=True, lockMode="governance", lockDays=30)
+        now = files.put("a", b"original")["modified"]
+        plain("PUT", "/made-up", headers={"x-amz-bucket-object-lock-enabled": "true"}).expect(200)
+        for path, lock in (("/made-up/b", retention("GOVERNANCE", 1)), ("/files/b", retention("GOVERNANCE", 31)),
+                           ("/files/b", retention("COMPLIANCE", 1)), ("/files/b", {"x-amz-object-lock-legal-hold": "ON"})):
+            for key, status in ((plain, 403), (trusted, 200)):
+                key("PUT", path, b"new", lock).expect(status)
+                key("PUT", path, headers={**lock, "x-amz-copy-source": "files/a"}).expect(status)
+                key("POST", path, headers=lock, uploads="").expect(status)
+        for lock in ({}, retention("GOVERNANCE", 29)):
+            plain("PUT", "/files/c", b"new", lock).expect(200)
+            same(plain("HEAD", "/files/c").headers["x-amz-object-lock-mode"], "GOVERNANCE")
+
+        # The rule also holds for a lock that is not in the request which stores the version.
+        [upload] = full("POST", "/files/d", headers=retention("COMPLIANCE", 365), uploads="").texts("UploadId")
+        etag = plain("PUT", "/files/d", b"part", partNumber=1, uploadId=upload).expect(200).headers["ETag"]
+        parts = f"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{etag}</ETag></Part></CompleteMultipartUpload>"
+        same(plain("POST", "/files/d", parts.encode(), uploadId=upload).texts("Code"), ["AccessDenied"])
+
+
 def sync_works_with_it(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         key, source = key_of(create(api, "ann"), level="append"), folder / "source"
@@ -113,4 +145,4 @@ def sync_works_with_it(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([it_adds_and_removes_no_version, it_writes_only_while_versions_are_on, no_rule_prunes_what_it_replaced_for_30_days,
-               an_expiry_does_not_overwrite_a_protected_null_version, sync_works_with_it])
+               an_expiry_does_not_overwrite_a_protected_null_version, it_sets_no_lock_beyond_the_default, sync_works_with_it])

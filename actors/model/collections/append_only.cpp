@@ -1,6 +1,7 @@
 #include "actors/model/collections/append_only.hpp"
 
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/credentials/credentials.hpp"
 
 #include <set>
 
@@ -18,6 +19,22 @@ status check_may_write(const caller& who, const records::reader& state, const co
 
 status check_may_remove_version(const caller& who) {
   return is_append_only(who) ? fail(errc::forbidden, "An append-only key cannot remove a version.") : status{};
+}
+
+status check_may_lock(const caller& who, const records::reader& state, const collection_id& id,
+                      const version_lock& lock, unix_ms written) {
+  if (!is_append_only(who) || (lock.mode == lock_mode::none && !lock.legal_hold))
+    return {};
+  WEIR_TRY(const auto policy, policy_of(state, id));
+  const auto limit = default_lock_of(policy, written);
+  if (!lock.legal_hold && lock.mode <= limit.mode && lock.until <= limit.until)
+    return {};
+  WEIR_TRY(const bool is_allowed, is_allowed_locks(who, state));
+  if (is_allowed)
+    return {};
+  return fail(errc::forbidden, "An append-only key cannot set a legal hold, or a retention that is longer or stricter "
+                               "than the collection's default. Leave the lock out, or ask the operator for a key with "
+                               "--allow-locks.");
 }
 
 status enforce_append_only(const caller& who, const records::reader& state, transaction_builder& t) {
@@ -42,8 +59,11 @@ status enforce_append_only(const caller& who, const records::reader& state, tran
       continue;
     const auto key = records::decode_key<records::table_of<collection_entry>::key_type>(m.key);
     written.insert(key ? std::get<0>(*key) : collection_id{});
-    if (key && m.value && with_history.contains(*key)) {
-      WEIR_TRY(auto entry, records::decode<collection_entry>(*m.value));
+    if (!key || !m.value)
+      continue;
+    WEIR_TRY(auto entry, records::decode<collection_entry>(*m.value));
+    WEIR_CHECK(check_may_lock(who, state, entry.collection, lock_of(entry.headers), entry.modified));
+    if (with_history.contains(*key)) {
       set_protects_previous(entry);
       m.value = records::encode(entry);
     }

@@ -85,6 +85,13 @@ result<std::string> bucket_limit_of(const caller& who, const records::reader& st
   return std::move(key->value.bucket);
 }
 
+result<bool> is_allowed_locks(const caller& who, const records::reader& state) {
+  if (!who.token_hash.starts_with(s3_key_prefix))
+    return false;
+  WEIR_TRY(const auto key, state.find<s3_key>(who.token_hash.substr(s3_key_prefix.size())));
+  return key && key->value.allow_locks;
+}
+
 std::string s3_key_credential(const std::string& access_key) {
   return std::string{s3_key_prefix} + access_key;
 }

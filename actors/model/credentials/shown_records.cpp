@@ -10,8 +10,9 @@ shown_records shown_credential_records() {
   return {
       show_fields<access_token>(
           {.names = "name owner admin created expires revoked instance scopes", .has_secret_key = true}),
-      show_fields<s3_key>({"accessKey owner name created expires readOnly bucket bypassGovernance appendOnly"},
-                          allow::account_reader, owns_s3_key),
+      show_fields<s3_key>(
+          {"accessKey owner name created expires readOnly bucket bypassGovernance appendOnly allowLocks"},
+          allow::account_reader, owns_s3_key),
   };
 }
 

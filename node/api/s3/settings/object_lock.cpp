@@ -1,5 +1,6 @@
 // Object lock: the default retention of a bucket, and the retention and legal hold of a version.
 #include "actors/collections/version_changes.hpp"
+#include "actors/model/collections/append_only.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/s3/settings.hpp"
 
@@ -81,6 +82,7 @@ result<collections::version_lock> requested_lock(const s3_call& c, const collect
   if (hold != "ON" && hold != "OFF")
     return fail(errc::invalid_argument, "x-amz-object-lock-legal-hold must be ON or OFF.");
   WEIR_CHECK(require_object_lock(c, into));
+  WEIR_CHECK(collections::check_may_lock(c.who, *c.newest(), into, lock, c.now()));
   WEIR_CHECK(collections::check_lock_limits(*c.newest(), c.who.owner, lock, c.now()));
   return lock;
 }
