@@ -168,6 +168,10 @@ std::optional<collection_entry> restamped(collection_entry entry, const copy_one
   return entry;
 }
 
+std::size_t max_references_for_restore(const caller& who) {
+  return is_append_only(who) ? max_entries_per_content : max_entries_after_restore;
+}
+
 task<collection_entry_view> on_copy_one(const request_context& c, const copy_one_request& q) {
   const auto r = c.newest();
   WEIR_TRY(const auto target, find_collection(c.who, *r, q.id));
@@ -200,7 +204,9 @@ task<collection_entry_view> on_copy_one(const request_context& c, const copy_one
       WEIR_CHECK(check_tags(*q.tags, max_entry_tags));
       set_tags(copy.headers, *q.tags);
     }
-    return put_entry(state, copy, q.condition, when);
+    const bool restores = from == into && q.source == q.path && !original.is_current();
+    return put_entry(state, copy, q.condition, when,
+                     restores ? max_references_for_restore(c.who) : max_entries_per_content);
   };
   return edit<collection_entry>(c, build).map(collection_entry_view::of);
 }
@@ -290,7 +296,7 @@ bool has_same_file(const collection_entry& current, const collection_entry& old)
 }
 
 result<transaction_builder> restore_path(const records::reader& r, const collection_id& id, const std::string& path,
-                                         const restore_folder_request& q, const change_time& when,
+                                         const restore_folder_request& q, const caller& who, const change_time& when,
                                          restored_entries& counts) {
   WEIR_TRY(const auto current, r.find<collection_entry>({id, path}));
   WEIR_TRY(auto wanted, version_to_restore(r, id, path, q.as_of));
@@ -302,11 +308,33 @@ result<transaction_builder> restore_path(const records::reader& r, const collect
     return transaction_builder{};
   ++counts.restored;
   set_lock(wanted->entry.headers, {}); // it stays with the version that had it
-  return put_entry(r, wanted->entry, {}, when);
+  return put_entry(r, wanted->entry, {}, when, max_references_for_restore(who));
 }
 
 struct restore_progress : restored_entries {
   std::string after; ///< the last path that is done; empty at the end
+  std::uint64_t failed = 0;
+  error first_failure{}; ///< its value is the path
+
+  void count(const std::string& path, const restored_entries& changes, const status& outcome) {
+    if (outcome) {
+      restored += changes.restored;
+      deleted += changes.deleted;
+    } else if (failed++ == 0) {
+      first_failure = fail(outcome.error().code, outcome.error().message, path);
+    }
+  }
+
+  /// A success means that every path was restored, so a failed one ends in an error, after the others are done.
+  result<restored_entries> outcome() const {
+    if (failed == 0)
+      return restored_entries{restored, deleted};
+    return fail(first_failure.code,
+                "The restore is incomplete: " + std::to_string(restored) + " restored, " + std::to_string(deleted)
+                    + " deleted, " + std::to_string(failed) + " failed. The first that failed is " + first_failure.value
+                    + ". " + first_failure.message,
+                first_failure.value);
+  }
 };
 
 task<restored_entries> on_restore_folder(const request_context& c, const restore_folder_request& q) {
@@ -327,14 +355,16 @@ task<restored_entries> on_restore_folder(const request_context& c, const restore
       WEIR_TRY(step.after, paths.next(step.after));
       if (step.after.empty())
         break;
-      WEIR_CHECK(batch.add(restore_path(batch, parent.id, step.after, q, when, step)));
+      restored_entries changes;
+      const auto added = batch.add(restore_path(batch, parent.id, step.after, q, c.who, when, changes));
+      step.count(step.after, changes, added);
     }
     return std::move(batch).take();
   };
   do {
     WEIR_AWAIT(done, edit<restore_progress>(c, build));
   } while (!done.after.empty());
-  co_return restored_entries{done.restored, done.deleted};
+  co_return done.outcome();
 }
 
 } // namespace

@@ -2,8 +2,8 @@
 """Restoring a folder inside its collection, and the cost of all that an owner keeps."""
 import pathlib
 
-from support.accounts.users import create
-from support.checks import refused, same
+from support.accounts.users import create, key_of
+from support.checks import problem_of, refused, same
 from support.contents.versions import Files
 from support.harness import check, devnet_node, run_tests, weir
 from support.polling import eventually
@@ -36,6 +36,23 @@ def a_folder_is_restored_as_new_versions(folder: pathlib.Path) -> None:
         refused(409, files.api, "POST", f"{files.route}/revert", {})
 
 
+def an_append_only_key_cannot_block_a_restore(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        ann = create(api, "ann")
+        files, key = Files(ann, versions=True), key_of(ann, level="append")
+        content = [files.put(path, path.encode())["content"] for path in "abc"][1]
+        Files(key, "junk", versions=True)
+        for start in range(0, 4095, 819):  # a content can have 4,096 paths
+            key.post("/api/v1/collections/junk/link-many", {"entries": [{"path": str(start + n), "content": content} for n in range(819)]})
+        key.request("DELETE", f"{files.base}/entries?all=1")
+        problem = problem_of(lambda: key.post(f"{files.base}/revert", {}))
+        same((problem["code"], problem["value"], files.paths()), ("too-large", "b", ["a", "c"]))
+        check("2 restored, 0 deleted, 1 failed" in problem["detail"], problem)
+        same((ann.post(f"{files.base}/revert", {})["restored"], files.read("b")), (1, b"b"))
+        oldest = files.versions(path="b", exact=1)[-1]["version"]
+        ann.post(f"{files.base}/copy-one", {"path": "b", "source": "b", "sourceVersion": oldest})
+
+
 def the_cost_is_divided_among_the_owners(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         ann, bob, idle = (create(api, name) for name in ("ann", "bob", "idle"))
@@ -50,4 +67,5 @@ def the_cost_is_divided_among_the_owners(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([a_folder_is_restored_as_new_versions, the_cost_is_divided_among_the_owners])
+    run_tests([an_append_only_key_cannot_block_a_restore,
+               a_folder_is_restored_as_new_versions, the_cost_is_divided_among_the_owners])
