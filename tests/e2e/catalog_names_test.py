@@ -5,6 +5,7 @@ import random
 import shutil
 from collections.abc import Callable
 
+from support.accounts.users import create
 from support.cluster.fixture import Cluster
 from support.harness import Api, check, devnet_node, run_tests, test_tree, weir, write_tree
 from support.node.faults import refused
@@ -191,6 +192,20 @@ def a_part_that_cannot_be_read_back_is_reported_and_written_again(folder: pathli
         archive.check_recovery()
 
 
+def users_share_one_read_back_in_an_hour(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--catalog") as cluster:
+        archive = Archive(cluster)
+        archive.store("plain")
+        archive.write()
+        ann, bob = create(archive.api, "ann"), create(archive.api, "bob")
+        first = ann.post("/api/v1/catalog/check")
+        check(first["parts"] > 0 and first["unreadable"] == 0, first)
+        for path in provider_files(cluster, archive.catalog()["pieces"][0]):
+            path.write_bytes(bytes(path.stat().st_size))
+        check([user.post("/api/v1/catalog/check") for user in (ann, bob)] == [first] * 2, "a user had the catalog read again")
+        check(archive.api.post("/api/v1/catalog/check")["unreadable"] == 1, "the operator got an earlier result")
+
+
 def a_base_spans_several_pieces(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, "--catalog", "--max-piece", "64KiB") as cluster:
         archive = Archive(cluster)
@@ -304,7 +319,8 @@ def a_folder_that_was_put_back_raises_the_alert(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([a_name_list_is_enough_for_new_files, renames_duplicates_and_deletions_need_the_catalog,
+    run_tests([users_share_one_read_back_in_an_hour,
+               a_name_list_is_enough_for_new_files, renames_duplicates_and_deletions_need_the_catalog,
                plain_data_and_a_renamed_content_need_the_catalog, only_an_encrypted_data_set_does_without_the_catalog,
                a_write_waits_for_the_budget, a_rescan_beside_another_history_needs_the_catalog,
                a_part_that_cannot_be_read_back_is_reported_and_written_again, a_base_spans_several_pieces,

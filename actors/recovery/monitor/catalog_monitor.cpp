@@ -139,18 +139,23 @@ private:
 
   void on_event(const event&) override { mark_at(read_back_item, current_epoch() + 1); }
 
-  task<catalog_reading> check(const request_context&, const check_catalog_request&) {
+  task<catalog_reading> check(const request_context& c, const check_catalog_request&) {
+    // The other callers share one reading in each period. Between those they get only the parts that are due.
+    const bool is_forced = c.who.admin || current_epoch() >= next_user_reading_;
+    if (is_forced && !c.who.admin)
+      next_user_reading_ = current_epoch() + monitor_period;
     // When a part fails, a recovery falls back on earlier ones, which have to be read too.
     catalog_reading outcome;
     for (bool is_settled = false; !is_settled;) {
-      is_requested_ = true;
+      is_requested_ = is_requested_ || is_forced;
       WEIR_AWAIT_CHECK(await_pass(read_back_item));
       const auto failed = static_cast<std::uint64_t>(
           std::ranges::count_if(readings_, [](const auto& entry) { return entry.second.problem.any(); }));
       is_settled = failed <= outcome.unreadable;
       outcome = {readings_.size(), failed};
     }
-    WEIR_AWAIT_CHECK(await_pass(watch_item));
+    if (is_forced)
+      WEIR_AWAIT_CHECK(await_pass(watch_item));
     co_return outcome;
   }
 
@@ -197,6 +202,7 @@ private:
   chain_actor chain_;
   fetcher_actor fetcher_;
   part_readings readings_;
+  epoch next_user_reading_ = no_epoch;
   bool is_requested_ = false, has_searched_ = false;
 };
 

@@ -160,7 +160,8 @@ operation catalog_check_operation() {
   return define<recovery::check_catalog_request>(
       "catalog.check", "POST /catalog/check", allow::reader,
       "Read the catalog back from its providers, and look for parts of other nodes.",
-      {.description = "The results are recorded, and decide which names count as recoverable."});
+      {.description = "The results are recorded, and decide which names count as recoverable. For callers other "
+                      "than the operator this happens once an hour in all; otherwise they get the latest results."});
 }
 
 } // namespace weir::api
