@@ -74,6 +74,31 @@ def a_client_that_knows_a_field_can_set_its_default(folder: pathlib.Path) -> Non
         finish(calls())
 
 
+def a_schema_without_reset_can_set_storage_to_inherit(folder: pathlib.Path) -> None:
+    async def storage_after(config: Any) -> str:
+        await session.instance.admin.setDefaultConfig(config)
+        storage = tenant.get("/config")["cold"]["storage"]
+        tenant.call("PUT", f"{tenant.base}/config", {"cold": CHOSEN})
+        return storage
+
+    async def calls() -> None:
+        nonlocal session
+        _connection, session = await open_session(node, schema_without(folder, "reset"), tenant.made["token"])
+        check(await storage_after({"cold": {"storage": "inherit"}}) == "inherit", "a new struct did not set it")
+        copy = (await session.instance.reading.getDefaultConfig()).config.as_builder()
+        check(await storage_after(copy) == "warm", "an unchanged copy did not keep it")
+        copy.cold.storage = "inherit"
+        check(await storage_after(copy) == "inherit", "an edited copy did not set it")
+        library = {"excludedMiners": [], "trustedMiners": [], "countryCodes": [], "address": "", "maxPrice": ""}
+        check(await storage_after({"cold": library}) == "warm", "the config of the old C++ client did not keep it")
+
+    session: Any = None
+    with devnet_node(folder) as (node, api, _):
+        tenant = Tenant(api)
+        tenant.call("PUT", f"{tenant.base}/config", {"cold": CHOSEN})
+        finish(calls())
+
+
 def a_push_that_is_forwarded_to_the_leader_keeps_them_too(folder: pathlib.Path) -> None:
     async def calls() -> None:
         _connection, session = await open_session(follower, schema_without(folder, "encryption", "storage", "reset"), tenant.made["token"])
@@ -91,4 +116,4 @@ def a_push_that_is_forwarded_to_the_leader_keeps_them_too(folder: pathlib.Path) 
 
 if __name__ == "__main__":
     run_tests([the_first_schema_keeps_encryption_and_storage, a_client_that_knows_a_field_can_set_its_default,
-               a_push_that_is_forwarded_to_the_leader_keeps_them_too])
+               a_schema_without_reset_can_set_storage_to_inherit, a_push_that_is_forwarded_to_the_leader_keeps_them_too])
