@@ -6,7 +6,11 @@
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
 
+#include <cerrno>
 #include <cstdlib>
+
+#include <fcntl.h>
+#include <sys/file.h>
 
 namespace weir {
 
@@ -42,8 +46,15 @@ result<node_options> read_default_access() {
   return options;
 }
 
-/// The node lists its addresses while it runs.
+bool is_folder_in_use(const std::filesystem::path& data) {
+  const auto lock = open_descriptor(data / "lock", O_RDONLY, 0);
+  return lock && ::flock(lock->get(), LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+}
+
+/// The node lists its addresses while it runs. After a crash the list stays, and another program may have the port.
 std::string listed_api(const node_options& options) {
+  if (!is_folder_in_use(options.data))
+    return {};
   const auto listed = read_small_file(std::filesystem::path{options.data} / "addresses.json");
   return json::parse(listed.value_or("")).value_or({})["api"].text;
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <numeric>
+#include <thread>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -86,6 +87,19 @@ status keep_private(const fs::path& root) {
   return {};
 }
 
+/// Sets errno if it fails. A command that asks whether a node runs holds a shared lock for an instant, which is waited
+/// out. A node's lock is exclusive.
+bool lock_exclusively(int fd) {
+  constexpr int max_tries = 1000;
+  for (int tries = 1; ::flock(fd, LOCK_EX | LOCK_NB) < 0; ++tries) {
+    if (errno != EWOULDBLOCK || tries == max_tries || ::flock(fd, LOCK_SH | LOCK_NB) < 0)
+      return false;
+    ::flock(fd, LOCK_UN);
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
+  return true;
+}
+
 result<file_descriptor> lock_folder(const fs::path& root) {
   auto path = root / "lock";
   auto opened = open_descriptor(path, O_RDWR | O_CREAT, 0644);
@@ -95,7 +109,7 @@ result<file_descriptor> lock_folder(const fs::path& root) {
                 "check` and `weir store export` can read it.",
                 root.string());
   WEIR_TRY(auto fd, std::move(opened));
-  if (::flock(fd.get(), LOCK_EX | LOCK_NB) < 0) {
+  if (!lock_exclusively(fd.get())) {
     if (errno != EWOULDBLOCK)
       return os_error(errno, "The data folder could not be locked", path);
     auto holder = read_small_file(path, 64).value_or("");
@@ -121,6 +135,7 @@ result<data_folder> data_folder::open(const fs::path& root) {
   WEIR_CHECK(check_is_ours(root));
   WEIR_CHECK(keep_private(root));
   WEIR_TRY(auto lock, lock_folder(root));
+  fs::remove(root / "addresses.json", problem); // left by a crash; commands trust it while the folder is locked
   fs::remove(root / "reserve", problem);
   data_folder folder{fs::absolute(root), std::move(lock)};
   WEIR_CHECK(folder.check_version());

@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import socket
 import subprocess
 import tomllib
 
@@ -63,6 +64,25 @@ def a_named_network_gets_warm_storage_and_a_token(folder: pathlib.Path) -> None:
         (node.folder / "admin-token").unlink()  # as after a recovery
         start_node(network, folder)
         as_owner(folder, "status")
+
+
+def after_a_crash_the_token_goes_to_no_other_server(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as network:
+        as_owner(folder, *init_words(network), "--yes", "--budget", "5USDFC")
+        node = start_node(network, folder)
+        node.kill()
+        with socket.create_server(("127.0.0.1", 0)) as other:
+            url = f"http://127.0.0.1:{other.getsockname()[1]}"
+            (node.folder / "addresses.json").write_text(json.dumps({"api": url}))  # as if it had taken the node's port
+            other.settimeout(DEADLINE)
+            with subprocess.Popen([WEIR, "collection", "ls", "--api", url], env=home_in(folder), stderr=subprocess.DEVNULL) as command:
+                with other.accept()[0] as connection:
+                    request = connection.recv(1 << 16).decode()
+                    command.kill()
+            check(request.startswith("GET") and (node.folder / "admin-token").read_text().strip() not in request, "it got the token")
+
+        check(node.start().wait_ready(), node.tail())
+        as_owner(folder, "collection", "ls")
 
 
 def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathlib.Path) -> None:
@@ -129,4 +149,4 @@ def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([a_named_network_gets_warm_storage_and_a_token, a_terminal_gets_the_price_the_offers_and_a_check_of_the_words,
-               arriving_usdfc_is_deposited_and_a_withdrawal_is_not])
+               after_a_crash_the_token_goes_to_no_other_server, arriving_usdfc_is_deposited_and_a_withdrawal_is_not])
