@@ -27,6 +27,11 @@ public:
     trusted_ = std::move(trusted);
     left_ = bytes_before;
   }
+  /// A read of more than `size` bytes waits for the promise of `admit`, which is given their number.
+  void before_reading_over(size_t size, std::function<kj::Promise<void>(size_t)> admit) {
+    large_size_ = size;
+    admit_ = std::move(admit);
+  }
 
   kj::Promise<size_t> read(void* buffer, size_t least, size_t most) override {
     return tryRead(buffer, least, most).then([least](size_t got) -> kj::Promise<size_t> {
@@ -80,8 +85,13 @@ private:
       return read_on(to, had, least, most);
     });
   }
-  /// Nothing is ahead any more, and `had` bytes are there. What is large goes where it belongs at once.
   kj::Promise<size_t> read_on(kj::byte* to, size_t had, size_t least, size_t most) {
+    if (!admit_ || least <= large_size_)
+      return read_inner(to, had, least, most);
+    return admit_(least).then([this, to, had, least, most] { return read_inner(to, had, least, most); });
+  }
+  /// Nothing is ahead any more, and `had` bytes are there. What is large goes where it belongs at once.
+  kj::Promise<size_t> read_inner(kj::byte* to, size_t had, size_t least, size_t most) {
     if (most - had >= ahead_.size())
       return inner_->tryRead(to + had, least - had, most - had).then([this, had](size_t got) {
         left_ -= std::min(left_, got);
@@ -108,6 +118,8 @@ private:
 
   kj::Own<kj::AsyncIoStream> inner_;
   std::function<bool()> crowded_, trusted_;
+  std::function<kj::Promise<void>(size_t)> admit_;
+  size_t large_size_ = 0;
   size_t left_ = 0; ///< that may be read before it is trusted
   kj::Own<kj::PromiseFulfiller<void>> waiting_;
   std::array<kj::byte, 4096> ahead_;

@@ -9,6 +9,7 @@
 #include "node/api/accounts/auth_server.hpp"
 #include "node/api/cluster/server.hpp"
 #include "node/api/cluster/sync.hpp"
+#include "node/api/core/body_budget.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/gateway/doors.hpp"
 #include "node/api/kubo/server.hpp"
@@ -183,6 +184,7 @@ void front::impl::furnish(const node_options& options) {
   if (!options.auth_url.empty())
     node.accounts->remote = std::make_unique<api::remote_auth>(node);
   node.summaries = std::make_shared<api::summary_cache>();
+  node.bodies = std::make_shared<api::body_budget>();
   node.instances = std::make_shared<api::instance_actors>();
   node.deal_feed =
       std::make_shared<ffs::deal_feed>([log = parts.records](revision after) { return log->read_log(after); });

@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/user_error.hpp"
+#include "node/api/core/body_budget.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/api/estuary/removal.hpp"
 #include "node/api/pinning/pin_objects.hpp"
@@ -50,15 +51,9 @@ task<http::response> serve_get(const http_call& c) {
   return json_response(200, get_pin_object(c, captured_id(c)));
 }
 
-task<std::string> read_pin_body(const http_call& c) {
-  constexpr std::size_t max_body = 64 << 10;
-  const task_promise<std::string> done;
-  c.x->read_all(max_body, done);
-  return done.get_task();
-}
-
 task<json::value> add_from_body(http_call c) {
-  WEIR_AWAIT(const auto text, read_pin_body(c));
+  constexpr std::size_t max_body = 64 << 10;
+  WEIR_AWAIT(const auto text, collect_body(c, c.x, max_body));
   WEIR_CO_TRY(const auto body, json::parse(text));
   WEIR_AWAIT(auto added, add_pin_object(c, body, captured_id(c), c.x->request().params.get("overwrite") == "true"));
   co_return added;

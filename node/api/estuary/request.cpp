@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/disk_wait.hpp"
 #include "messages/types/times.hpp"
+#include "node/api/core/body_budget.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 
@@ -128,9 +129,7 @@ task<json::value> with_numbers(const request& r, json::value document) {
 }
 
 task<std::string> read_body(const request& r, std::size_t limit) {
-  const task_promise<std::string> done;
-  r.x->read_all(limit, done);
-  return done.get_task();
+  return collect_body(r, r.x, limit);
 }
 
 void set(json::value& object, std::string_view name, const json::literal& content) {

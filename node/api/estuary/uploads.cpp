@@ -172,6 +172,7 @@ private:
 
   task<json::value> receive(const std::optional<std::string>& boundary) {
     WEIR_CO_CHECK(target("name")); // refuses a wrong collection before the body is sent
+    WEIR_AWAIT_CHECK(reserve_for_body(r_, r_.x, max_chunk, body_kind::stream));
     if (!boundary)
       WEIR_CO_CHECK(open(true));
     WEIR_AWAIT_CHECK(boundary ? receive_form(*boundary) : pump_->receive(r_.x));

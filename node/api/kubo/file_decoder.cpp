@@ -46,7 +46,7 @@ task<nothing> import_files(const command& c, const std::shared_ptr<block_import>
     c.send(std::exchange(decoder->output, {}));
     return response_drained(c.http.x);
   };
-  return import_body(c.http.x, blocks, decoder, between_parts);
+  return import_body(c.http, blocks, decoder, between_parts);
 }
 
 status run_import(const command& c, task<nothing> work) {

@@ -4,6 +4,7 @@
 #include "adapters/http/multipart.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/core/body_budget.hpp"
 #include "node/api/kubo/command.hpp"
 #include "node/api/kubo/options.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
@@ -250,7 +251,7 @@ status start(command& c, const access_rules& rules, const command_overrides& ove
     return boundary.error();
   if (!boundary || !request.has_body || definition->body == body_use::stream)
     return run_checked(*definition, c);
-  c.http.x->read_all(max_small_body, [c, definition, boundary](const result<std::string>& body) {
+  collect_body(c.http, c.http.x, max_small_body).then([c, definition, boundary](const result<std::string>& body) {
     if (const auto started = run_with_body(*definition, c, body ? files_in(*body, *boundary) : body); !started)
       c.fail(started.error());
   });

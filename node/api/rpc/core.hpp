@@ -149,6 +149,7 @@ struct connection_books {
   std::size_t watches = 0;
   std::size_t downloads = 0; ///< and uploads from a ByteSource
   std::size_t calls = 0;     ///< of generated methods
+  owner_id owner{};          ///< of the newest session; its budget holds the connection's messages
 
   /// errc::overloaded when it would hold more capabilities than it may with `more` of them.
   status room_for(std::size_t more) const {

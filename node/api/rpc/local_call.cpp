@@ -21,12 +21,12 @@ std::string range_header(byte_range range) {
 } // namespace
 
 task<schema::boxed> local_call::start(const api::context& c, const api::operation& op, schema::boxed request,
-                                      byte_range range) {
+                                      byte_range range, bool has_source) {
   WEIR_CHECK(status{outcome_});
   context_ = c;
   range_ = range;
   http::request head;
-  head.has_body = !op.consumes.empty();
+  head.has_body = has_source;
   head.verb = op.verb == "GET" ? http::method::get : http::method::post;
   if (range.offset != 0 || range.length != 0)
     head.fields.add("Range", range_header(range));

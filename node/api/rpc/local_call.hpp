@@ -21,8 +21,10 @@ struct byte_range {
 
 class local_call final : public http::exchange_transport, public std::enable_shared_from_this<local_call> {
 public:
-  /// Ends with the response. For a download it ends when the response has begun.
-  task<schema::boxed> start(const api::context& c, const api::operation& op, schema::boxed request, byte_range range);
+  /// Ends with the response. For a download it ends when the response has begun. Without `has_source` a body came in
+  /// the call's message, which already has its room in the budget for request bodies.
+  task<schema::boxed> start(const api::context& c, const api::operation& op, schema::boxed request, byte_range range,
+                            bool has_source);
   /// Instead of `start`: returns the exchange for a download that is not an operation.
   result<http::exchange_ptr> open_exchange();
   /// Passes the next part of an upload to the handler, and ends when that has taken it. One at a time.

@@ -43,9 +43,9 @@ public:
       range = {params_.get("offset").as<std::uint64_t>(), params_.get("length").as<std::uint64_t>()};
     const auto body = op_.consumes.empty() || has_source ? nullptr : to_chunk(params_.get("body").as<capnp::Data>());
 
-    auto response =
-        on_http_thread<schema::boxed>(session_->node(), [local = writer_.call(), c, op = &op_, request, range, body] {
-          auto started = local->start(c, *op, request, range);
+    auto response = on_http_thread<schema::boxed>(
+        session_->node(), [local = writer_.call(), c, op = &op_, request, range, body, has_source] {
+          auto started = local->start(c, *op, request, range, has_source);
           if (body)
             std::ignore = local->send(body, true);
           return started;
@@ -56,7 +56,7 @@ public:
       if (value.of != nullptr)
         write_struct(results(), *value.of, value.value.get());
     });
-    return has_source ? answered.exclusiveJoin(upload()) : kj::mv(answered);
+    return has_source ? answered.exclusiveJoin(upload_when_admitted()) : kj::mv(answered);
   }
 
 private:
@@ -71,6 +71,12 @@ private:
                   std::to_string(books->downloads), std::to_string(max_downloads));
     open_stream_.emplace(counter(books, &connection_books::downloads));
     return {};
+  }
+
+  /// Asks the source for nothing until the handler has room for the body and takes an empty first part.
+  kj::Promise<void> upload_when_admitted() {
+    auto start = [local = writer_.call()] { return local->send(std::make_shared<const bytes>(), false); };
+    return on_http_thread<nothing>(session_->node(), start).then([this](nothing) { return upload(); });
   }
 
   /// It ends only with an error, because the response ends the call.

@@ -4,6 +4,7 @@
 #include "adapters/rpc/paced_stream.hpp"
 #include "adapters/rpc/waker.hpp"
 #include "messages/support/log.hpp"
+#include "node/api/rpc/budgeted_messages.hpp"
 #include "node/api/rpc/capabilities.hpp"
 #include "node/api/rpc/doorkeeper.hpp"
 #include "node/api/rpc/listen.hpp"
@@ -45,8 +46,9 @@ capnp::ReaderOptions reader_options() {
 
 struct connection {
   connection(kj::Own<kj::AsyncIoStream> raw, books_ptr b)
-      : stream{kj::mv(raw)}, network{stream, capnp::rpc::twoparty::Side::SERVER, reader_options()}, books{std::move(b)},
-        system{capnp::makeRpcServer(network, make_entrance(books))} {
+      : stream{kj::mv(raw)}, messages{stream, b}, network{messages, capnp::rpc::twoparty::Side::SERVER,
+                                                          reader_options()},
+        books{std::move(b)}, system{capnp::makeRpcServer(network, make_entrance(books))} {
     system.setFlowLimit(flow_words);
     stream.pause_while([this] {
       return network.getCurrentQueueCount() > (books->authenticated ? crowded_count : stranger_count)
@@ -55,6 +57,7 @@ struct connection {
     stream.trust_when([this] { return books->authenticated; }, stranger_bytes);
   }
   paced_stream stream;
+  budgeted_messages messages;
   capnp::TwoPartyVatNetwork network;
   books_ptr books;
   capnp::RpcSystem<capnp::rpc::twoparty::VatId> system;

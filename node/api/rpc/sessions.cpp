@@ -34,6 +34,7 @@ kj::Promise<void> with_session(const books_ptr& books, const std::string& token,
                                const std::function<status(const session_ptr&)>& use) {
   auto admit = [books, token, use](const caller& who) {
     books->authenticated = true;
+    books->owner = who.owner;
     return answered(use(std::make_shared<session>(books, token, who)));
   };
   const auto& node = *books->node.node;

@@ -36,6 +36,10 @@ protected:
     if (closed_)
       return to_exception(fail(errc::precondition, "The file is closed."));
     const auto data = c.getParams().getData();
+    if (const auto reserved = reserve_buffer(pump_->size() + data.size()); !reserved) {
+      pump_->stop(reserved.error()); // so that the file cannot be closed without these bytes
+      return to_exception(reserved.error());
+    }
     auto begin = [&](const auto& slot) {
       pump_->write({data.begin(), data.size()});
       pump_->sent().then([slot](const result<nothing>& sent) { slot->set(sent); });
@@ -45,6 +49,7 @@ protected:
   kj::Promise<void> close(CloseContext c) override {
     if (std::exchange(closed_, true))
       return to_exception(fail(errc::precondition, "The file is closed."));
+    room_ = nullptr;
     auto begin = [&](const auto& slot) {
       file_.close(session_->context_for({}), pump_).then([slot](const result<imported_file>& f) { slot->set(f); });
     };
@@ -55,7 +60,17 @@ protected:
   }
 
 private:
+  /// Refuses instead of waiting, because the room may be held by files that the client closes only after this write.
+  status reserve_buffer(std::uint64_t file_size) {
+    const std::uint64_t needed = file_size > api::upload_pump::small_size ? max_chunk : api::upload_pump::small_size;
+    if (file_size <= api::body_budget::free_size || (room_ && room_->size() >= needed))
+      return {};
+    WEIR_TRY(room_, session_->world().bodies->try_reserve({session_->who().owner, needed, api::body_kind::stream}));
+    return {};
+  }
+
   api::upload_file file_;
+  api::body_budget::reservation_ptr room_;
   std::shared_ptr<api::upload_pump> pump_ = std::make_shared<api::upload_pump>();
   bool closed_ = false;
 };

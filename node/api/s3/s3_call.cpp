@@ -56,7 +56,7 @@ result<collection> s3_call::find_bucket(const records::reader& r, const std::str
 
 task<nothing> s3_call::read_xml(std::string_view root, bool with_checksum, pugi::xml_document& into) const {
   WEIR_CO_TRY(const auto payload, payload_reader::create(request(), payload_hash, chain, with_checksum, refuse_as));
-  WEIR_AWAIT(const auto body, collect_body(x, max_xml_body));
+  WEIR_AWAIT(const auto body, collect_body(*this, x, max_xml_body));
   std::string text;
   WEIR_CO_CHECK(payload->feed(as_bytes(body), [&](bytes_view piece) { text += as_text(piece); }));
   md5_stream md5;

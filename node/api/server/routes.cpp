@@ -1,4 +1,5 @@
 #include "node/api/core/routes.hpp"
+#include "node/api/core/body_budget.hpp"
 
 #include "actors/model/credentials/credentials.hpp"
 #include "node/api/accounts/login.hpp"
@@ -117,7 +118,7 @@ status start_operation(const operation& op, http_call c) {
     c.x->end();
   } else if (op.has_json_body()) {
     const auto limit = op.allowed.needs == access::role::anyone ? max_anonymous_body : max_json_body;
-    c.x->read_all(limit, [&op, c, input](const result<std::string>& body) mutable {
+    collect_body(c, c.x, limit).then([&op, c, input](const result<std::string>& body) mutable {
       const auto decoded = body ? read_body(op, *body, input) : body.error();
       const auto request = decoded ? input.finish() : decoded.error();
       if (!request)

@@ -39,7 +39,7 @@ task<stored_block> put(const http_call& c, const put_request& q) {
   cid_format format;
   WEIR_CO_TRY(format.codec, parse_codec(q.codec));
   WEIR_CO_TRY(format.hash, parse_hash(q.hash));
-  WEIR_AWAIT(auto body, collect_body(c.x, max_block_size));
+  WEIR_AWAIT(auto body, collect_body(c, c.x, max_block_size));
   const block_import blocks{c, q.mode()};
   const auto made = std::make_shared<stored_block>(stored_block{{}, body.size()});
   auto step = [&sink = blocks.sink(), format, body = std::move(body), made]() -> status {
@@ -63,7 +63,7 @@ struct imported_car {
 task<imported_car> import_car(const http_call& c, const import_request& q) {
   const auto blocks = std::make_shared<block_import>(c, q.mode());
   const auto car = std::make_shared<car_decoder>(blocks->sink());
-  return import_body(c.x, blocks, car).map([car](nothing) {
+  return import_body(c, blocks, car).map([car](nothing) {
     return imported_car{car->roots, car->blocks, car->block_bytes};
   });
 }

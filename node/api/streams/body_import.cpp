@@ -18,16 +18,17 @@ task<nothing> import_part(std::shared_ptr<block_import> blocks, std::shared_ptr<
 
 } // namespace
 
-task<nothing> import_body(http::exchange_ptr x, std::shared_ptr<block_import> blocks,
-                          std::shared_ptr<body_decoder> decoder, std::function<task<nothing>()> between_parts) {
+task<nothing> import_body(http_call c, std::shared_ptr<block_import> blocks, std::shared_ptr<body_decoder> decoder,
+                          std::function<task<nothing>()> between_parts) {
   constexpr std::size_t part_size = 2 << 20;
   // An empty first step refuses the import before the client sends its body.
   WEIR_AWAIT_CHECK(blocks->run([] { return status{}; }, false));
+  WEIR_AWAIT_CHECK(reserve_for_body(c, c.x, part_size, body_kind::stream));
   const auto pump = std::make_shared<upload_pump>(part_size, 1);
   pump->open(chunk_sink{[blocks, decoder, between_parts](chunk part) {
     return import_part(blocks, decoder, std::move(part), between_parts);
   }});
-  WEIR_AWAIT_CHECK(pump->receive(x));
+  WEIR_AWAIT_CHECK(pump->receive(c.x));
   WEIR_AWAIT_CHECK(pump->drained());
   auto finish = [decoder, rest = pump->take_rest()]() -> status {
     WEIR_CHECK(decoder->feed(*rest));

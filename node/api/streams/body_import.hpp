@@ -17,8 +17,8 @@ public:
 
 /// `decoder` writes to `blocks->sink()`. Between two parts it is idle, and the import waits for `between_parts`, which
 /// may be null. After a success it is idle and the blocks are durable. After an error it may still be running.
-task<nothing> import_body(http::exchange_ptr x, std::shared_ptr<block_import> blocks,
-                          std::shared_ptr<body_decoder> decoder, std::function<task<nothing>()> between_parts = {});
+task<nothing> import_body(http_call c, std::shared_ptr<block_import> blocks, std::shared_ptr<body_decoder> decoder,
+                          std::function<task<nothing>()> between_parts = {});
 
 /// Writes the verified blocks of one CAR after another.
 class car_decoder : public body_decoder {

@@ -301,8 +301,9 @@ task<nothing> send(http_call c, stream_request q) {
   if (!c.node->actors.retriever)
     co_return not_in_this_role<retriever_actor>();
   WEIR_CO_TRY(const auto place, admit_stream(c.who.owner));
-  WEIR_AWAIT(const auto body, collect_body(c.x, file_records::max_request_size));
+  WEIR_AWAIT(const auto body, collect_body(c, c.x, file_records::max_request_size));
   WEIR_CO_TRY(auto files, parse_files(as_bytes(body)));
+  c.x->attach(nullptr); // the download may take hours, and `place` limits its memory
   const context own{c.who, c.node, c.self};
   std::function<void(http::part_callback)> read;
   if (q.dataset.empty()) {

@@ -19,6 +19,13 @@ void object_upload::write(bytes_view data) {
     open_writer();
 }
 
+/// Beyond `small_size` the limit of writers applies.
+task<nothing> object_upload::receive(http::exchange_ptr x, std::function<status(bytes_view)> feed) {
+  WEIR_AWAIT_CHECK(reserve_for_body(context_, x, upload_pump::small_size));
+  WEIR_AWAIT_CHECK(pump_->receive(x, std::move(feed)));
+  co_return nothing{};
+}
+
 void object_upload::open_writer() {
   if (writer_)
     return;
@@ -92,7 +99,7 @@ status check_plain(const http_call& c) {
 /// Writes the request's body as it is.
 task<nothing> receive_plain(const http_call& c, object_upload& upload) {
   WEIR_CHECK(check_plain(c));
-  return upload.pump().receive(c.x, [&upload](bytes_view data) {
+  return upload.receive(c.x, [&upload](bytes_view data) {
     upload.write(data);
     return status{};
   });
@@ -125,7 +132,7 @@ task<collections::put_outcomes> put_batch(const http_call& c, const put_batch_re
   constexpr auto max_body = put_many_limits::max_list_bytes + 1 + put_many_limits::max_bytes;
   WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
   WEIR_CO_CHECK(check_plain(c));
-  WEIR_AWAIT(auto request, collect_body(c.x, max_body).map(parse_batch_body));
+  WEIR_AWAIT(auto request, collect_body(c, c.x, max_body).map(parse_batch_body));
   request.id = into.id.value;
   request.overwrite = q.overwrite;
   WEIR_AWAIT_RESULT(auto outcomes, c.ask(std::move(request)));

@@ -16,6 +16,8 @@ public:
   /// For a body that names its owner itself. Call it before the first `write`.
   void set_owner(owner_id owner) { owner_ = std::move(owner); }
   void write(bytes_view data);
+  /// `upload_pump::receive`, within the budget for request bodies.
+  task<nothing> receive(http::exchange_ptr x, std::function<status(bytes_view)> feed);
   /// The source of the bytes waits for it.
   upload_pump& pump() const { return *pump_; }
   md5_stream::digest md5() const { return md5_.current(); }

@@ -125,12 +125,6 @@ task<imported_file> upload_file::close(context c, std::shared_ptr<upload_pump> p
   co_return written ? std::move(closed) : written.error();
 }
 
-task<std::string> collect_body(const http::exchange_ptr& x, std::uint64_t limit) {
-  const task_promise<std::string> done;
-  x->read_all(limit, done);
-  return done.get_task();
-}
-
 task<nothing> response_drained(const http::exchange_ptr& x) {
   const task_promise<nothing> done;
   x->on_drain([done] { done(nothing{}); });

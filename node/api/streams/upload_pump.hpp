@@ -2,8 +2,7 @@
 // The flow control of every upload. The pump cuts bytes into chunks and keeps a limited number of them on their way to
 // a sink. Its memory does not depend on the size of the upload, as long as the source waits while it is `congested`.
 // It belongs to the thread of one transport.
-#include "adapters/http/exchange.hpp"
-#include "node/operations/core/context.hpp"
+#include "node/api/core/body_budget.hpp"
 
 #include <deque>
 
@@ -40,6 +39,7 @@ public:
 
   /// Reads a request's body and passes each piece to `feed`, which calls `write`. The default is `write` itself.
   /// It ends with the body, or with the first error of the client, `feed` or the sink. `feed` is not called after that.
+  /// The caller has used `reserve_for_body`.
   task<nothing> receive(const http::exchange_ptr& x, std::function<status(bytes_view)> feed = {});
 
 private:
@@ -76,8 +76,6 @@ struct upload_file {
   task<imported_file> close(context c, std::shared_ptr<upload_pump> pump) const;
 };
 
-/// The whole body of a request. errc::too_large beyond `limit`.
-task<std::string> collect_body(const http::exchange_ptr& x, std::uint64_t limit);
 /// Ends when the response's queue is empty. It never ends if the client has left.
 task<nothing> response_drained(const http::exchange_ptr& x);
 

@@ -32,6 +32,7 @@ task<imported_file> receive(const http_call& c, const upload_reference& q, std::
   if (const auto room = check_disk_room(*c.node, c.x->request().content_length.value_or(0));
       !room && room.error().code == errc::disk_full)
     co_return room.error();
+  WEIR_AWAIT_CHECK(reserve_for_body(c, c.x, max_chunk, body_kind::stream));
   WEIR_AWAIT(const auto ticket, c.ask(ask_time, contents, open_file{upload, std::move(path), car, root}));
   const upload_file file{upload, ticket.file};
   const auto pump = std::make_shared<upload_pump>();
@@ -101,7 +102,7 @@ task<stored_car> put_car(const http_call& c, const put_car_request& q) {
 task<empty_object> put_batch(const http_call& c, const upload_reference& q) {
   WEIR_CO_TRY(const auto upload, find_upload(c, q));
   WEIR_CO_CHECK(whole_and_plain(c));
-  WEIR_AWAIT(const auto body, collect_body(c.x, 2 * max_chunk));
+  WEIR_AWAIT(const auto body, collect_body(c, c.x, 2 * max_chunk));
   WEIR_CO_TRY(auto batch, batch_of(upload, body));
   WEIR_AWAIT_CHECK(c.ask(slow_ask_time, c.node->actors.content, std::move(batch)));
   co_return empty_object{};

@@ -125,6 +125,9 @@ private:
     WEIR_TRY(payload_, payload_reader::create(form, std::string{unsigned_payload}, {}, true, call_.refuse_as));
     WEIR_TRY(object_, requested_object(call_, into, {}, 0));
     upload_.set_owner(into.owner);
+    // The owner is known only now, in the middle of the body, so the upload cannot wait for its room.
+    WEIR_TRY(auto room, call_.node->bodies->try_reserve({into.owner, upload_pump::small_size}));
+    call_.x->attach(std::move(room));
     return {};
   }
 
@@ -170,7 +173,7 @@ task<nothing> post_object(s3_call& c) {
   object_upload upload{c, {}};
   form_reader form{c, upload, boundary};
   auto feed = [&form](bytes_view data) { return form.feed(data); };
-  WEIR_AWAIT_CHECK(upload.pump().receive(c.x, feed));
+  WEIR_AWAIT_CHECK(upload.receive(c.x, feed));
   WEIR_CO_TRY(auto object, form.finish());
   WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
   co_return respond_to_form(c, entry);
