@@ -44,6 +44,11 @@ class tree_builder : public std::enable_shared_from_this<tree_builder> {
 public:
   tree_builder(caf::actor_system& system, tree_parts parts, tree_options options)
       : system{system}, parts{std::move(parts)}, options{std::move(options)} {
+    // The leader's work reads, stores and evicts contents, and the leader has the role core. So in a cluster every
+    // member runs the actors of the role api, and that role only says which members clients should use.
+    this->options.api = this->options.api || clustered();
+    if (this->options.api)
+      multiparts = collections::multipart_store::open(this->parts.records, ledger);
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
     actors.shelf = shelf;
@@ -147,8 +152,6 @@ private:
     replication->network = parts.ipfs_network;
     auto& c = *replication->parts;
     c.pins = shared_pin_set{pin_set{parts.records, ledger, pin_copy{{}}}};
-    if (const auto settled = options.api ? status{} : c.pins->settle(); !settled) // otherwise the keeper does it
-      spdlog::error("pins: cannot release the blocks of unfinished pins: {}", to_string(settled.error()));
     c.own_store = make_own_store(env(), ledger, parts.ipfs_network);
     add("ipfs_connector", everywhere, c.connector, [this] { return spawn_ipfs_connector(system, env()); });
     for (std::size_t i = 0; i < c.informers.size(); ++i)
@@ -299,8 +302,7 @@ private:
   tree_options options;
   pin_copy pins{parts.pieces.parent_path() / "pins"};
   std::shared_ptr<block_ledger> ledger = std::make_shared<block_ledger>(parts.records, parts.blocks);
-  std::shared_ptr<collections::multipart_store> multiparts =
-      options.api ? collections::multipart_store::open(parts.records, ledger) : nullptr;
+  std::shared_ptr<collections::multipart_store> multiparts;
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
   tree actors;

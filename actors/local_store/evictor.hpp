@@ -9,6 +9,7 @@
 //
 // A start examines every set and every piece. What the gate holds back is tried again after a retrieval check, and
 // every hour. Its passes are those of the service, and run one at a time.
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/local_store/block_release.hpp"
 #include "actors/local_store/piece_eviction.hpp"
 #include "actors/local_store/store_parts.hpp"
@@ -18,6 +19,7 @@ namespace weir::local_store {
 
 /// Asks for a pass over the piece, or without one for a compaction.
 struct release_request {
+  static constexpr auto service = service_ids::local_store;
   using response = nothing;
   cid piece{};
 };

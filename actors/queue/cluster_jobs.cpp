@@ -113,20 +113,17 @@ status run_on_every_member(job_run& run) {
   return members.empty() ? status{fail(errc::precondition, "The cluster has no members.")} : status{};
 }
 
-/// The store check needs the role api, does not see a Kubo daemon, and leaves a damaged copy counted. In these cases
-/// the member also scrubs its copies.
+/// The store check does not see a Kubo daemon, and leaves a damaged copy counted. In these cases the member also scrubs
+/// its copies.
 void run_as_part(job_run& run, const std::function<void(const result<std::string>&)>& report) {
   using namespace member_jobs;
   run.report = [&run, report](const result<std::string>& outcome) {
-    const bool has_run = static_cast<bool>(run.services.keeper);
-    if (run.job.settings.kind != "check")
-      return report(has_run ? outcome : std::string{"Skipped, because it lacks the role api."});
-    if (outcome && !components_of(*run.d.cluster).kubo)
+    if (run.job.settings.kind != "check" || (outcome && !components_of(*run.d.cluster).kubo))
       return report(outcome);
     call_member(run, run.d.cluster->self, cluster::scrub_method, {},
-                [has_run, outcome, report](const result<std::string>& scrubbed) {
-                  const auto text = (has_run ? text_of(outcome) + " " : "") + text_of(scrubbed);
-                  report(scrubbed && (outcome || !has_run) ? result<std::string>{text} : fail(errc::corrupt, text));
+                [outcome, report](const result<std::string>& scrubbed) {
+                  const auto text = text_of(outcome) + " " + text_of(scrubbed);
+                  report(scrubbed && outcome ? result<std::string>{text} : fail(errc::corrupt, text));
                 });
   };
 }

@@ -171,7 +171,7 @@ constexpr auto all_settings = std::to_array<setting>({
      "a generated key file in the data folder",
      [](node_options& o, text t) { return into_path(o.wallet_key_file, t); }},
     {"role", "api|core|both",
-     "run only the uploading (api) or only the deal-making (core) actors; a working node needs both", "both",
+     "api takes clients and core makes deals; a single node needs both, and a cluster a core member", "both",
      [](node_options& o, text t) { return into_role(o.role, t); }},
     {"tls-in-front", "",
      "a TLS proxy is in front of --api and --gateway, so every request needs a token; required off "

@@ -53,7 +53,7 @@ result<json::value> viewer(const request& r, const records::reader& state) {
                     {"verified", false},
                     {"dealDuration", options.deals.duration},
                     {"fileStagingThreshold", options.buckets.threshold},
-                    {"contentAddingDisabled", !options.api},
+                    {"contentAddingDisabled", !r.node->actors.content},
                     {"dealMakingDisabled", !r.node->has_network() || accounts::is_deal_making_paused(state)},
                     {"uploadEndpoints", json::array({origin + "/content/add"})},
                     {"flags", 0}});

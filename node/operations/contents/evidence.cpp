@@ -1,10 +1,14 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/local_store/evictor.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "actors/model/verdict/explain.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"
+#include "node/operations/core/forwarding.hpp"
 #include "node/operations/summary/transfers_view.hpp"
 
 #include <algorithm>
@@ -111,11 +115,42 @@ struct content_proofs {
   }
 };
 
+/// The pieces whose files other members of the cluster have, and this one lacks.
+std::vector<cid> pieces_on_other_members(const context& c, const std::vector<placement>& places) {
+  std::vector<cid> pieces;
+  if (const auto shelf = c.node->actors.shelf.lock(); shelf && c.node->cluster)
+    for (const auto& place : places)
+      if (!shelf->has_file(place.piece)
+          && !holders_of(*c.node->cluster, *c.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
+        pieces.push_back(place.piece);
+  return pieces;
+}
+
+task<content_proofs> prove_on_leader(const context& c, content_request q) {
+  const auto request = schema::boxed::make(std::move(q));
+  WEIR_AWAIT(const auto response, run_on_leader(*find_operation(core_operations(), "contents.prove"), c, request));
+  co_return *response.get<content_proofs>();
+}
+
+/// A proof needs the piece files. A member without them leaves it to the leader, which copies those that it lacks.
 task<content_proofs> prove(const context& c, const content_request& q) {
   WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
   WEIR_CO_TRY(const auto known, places_of(*c.newest(), found.id));
-  WEIR_AWAIT(const auto proved, c.ask(slow_ask_time, c.node->actors.piece_prover, prove_content{found.id}));
-  const auto& places = known.readable();
+  const auto places = known.readable();
+  const auto absent = pieces_on_other_members(c, places);
+  if (c.node->cluster && !c.node->cluster->leading && (!absent.empty() || !c.node->actors.piece_prover)) {
+    WEIR_AWAIT(auto forwarded, prove_on_leader(c, q));
+    co_return forwarded;
+  }
+  for (const auto& id : absent) {
+    cluster::fetch_replica request;
+    request.object.root = id;
+    WEIR_AWAIT_CHECK(c.ask(slow_ask_time, c.node->cluster->replication->pieces, request));
+  }
+  WEIR_AWAIT_RESULT(auto outcome, c.ask(slow_ask_time, c.node->actors.piece_prover, prove_content{found.id}));
+  for (const auto& id : absent) // the evictor deletes the extra copy
+    c.node->actors.directory->notify(local_store::release_request{id});
+  WEIR_CO_TRY(const auto proved, std::move(outcome));
   if (proved->parts.size() != places.size())
     co_return fail(errc::conflict, "The content was repacked during the request. Try again.", found.id.value);
   content_proofs all{found.id};

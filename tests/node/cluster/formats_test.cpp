@@ -90,7 +90,8 @@ TEST(cluster_formats, forwarded_operations_keep_the_layout_of_each_level) {
   for (std::string name; file >> name;)
     std::getline(file, recorded[name]);
   auto all = api::core_operations();
-  std::erase_if(all, [](const auto& op) { return op.runs_on != actor_placement::leader_only; });
+  std::erase_if( // a proof is forwarded only by a member that lacks the piece
+      all, [](const auto& op) { return op.runs_on != actor_placement::leader_only && op.name != "contents.prove"; });
   all.push_back(api::hot_import_operation());
   for (const auto& op : all)
     EXPECT_EQ(fields_with_levels(op.request) + fields_with_levels(op.response), recorded[std::string{op.name}])
