@@ -10,8 +10,8 @@ constexpr std::size_t max_recent_hashes = 16'384;
 
 std::string greeting::encode() const {
   records::wire_writer out;
-  for (const auto number :
-       {head.value, level, session, index, newest.rev.value, newest.hash, confirmed.value, std::uint64_t{suspect}})
+  for (const auto number : {head.value, level, session, index, newest.rev.value, newest.hash, confirmed.value,
+                            std::uint64_t{suspect}, std::uint64_t{stalled}})
     out.number(number);
   return out.take();
 }
@@ -23,6 +23,7 @@ greeting greeting::decode(std::string_view data) {
        {&g.head.value, &g.level, &g.session, &g.index, &g.newest.rev.value, &g.newest.hash, &g.confirmed.value})
     *number = in.number();
   g.suspect = in.number() != 0;
+  g.stalled = in.number() != 0;
   g.level = std::max<std::uint64_t>(g.level, 1);
   return g;
 }

@@ -16,6 +16,7 @@ struct greeting {
   revision_hash newest;
   revision confirmed;   ///< a majority has the sender's hash up to this revision
   bool suspect = false; ///< the sender refuses writes because its hash differs
+  bool stalled = false; ///< the sender cannot apply the log
 
   std::string encode() const;
   /// Ignores what a later version appends.

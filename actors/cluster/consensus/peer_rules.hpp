@@ -27,15 +27,13 @@ inline status require_majority_without(const std::vector<peer_state>& peers, con
 
 /// An empty `wanted` selects any voter that is up. errc::precondition.
 inline result<member_id> choose_leader(const std::vector<peer_state>& peers, const member_id& wanted) {
-  int best = 0;
-  for (const auto& peer : peers)
-    best = std::max(best, peer.voter && peer.alive ? leader_rank(peer.member) : 0);
+  const bool needs_core =
+      std::ranges::any_of(peers, [](const peer_state& p) { return p.voter && p.alive && p.member.core; });
   const auto target = std::ranges::find_if(peers, [&](const peer_state& p) {
-    return p.voter && leader_rank(p.member) >= best && (wanted.empty() ? p.alive && !p.leader : p.member.id == wanted);
+    return p.voter && (p.member.core || !needs_core) && (wanted.empty() ? p.alive && !p.leader : p.member.id == wanted);
   });
   if (target == peers.end())
-    return fail(errc::precondition,
-                "The new leader must be a voter that is up and has the same roles as the present one.", wanted);
+    return fail(errc::precondition, "The new leader must be a voter that is up and has the role core.", wanted);
   return target->member.id;
 }
 

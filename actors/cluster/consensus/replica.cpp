@@ -97,6 +97,8 @@ void raft_replica::tick() {
   end_abstention();
   if (log_->state().is_leader)
     lead();
+  else
+    successors_ = {};
   expire_requests();
 }
 
@@ -159,18 +161,16 @@ void raft_replica::lead() {
     log_->reconfigure(ids);
     raise_level();
   }
-  if (options_.clock() - transferred_at_ < transfer_interval_ms)
-    return;
-  int best = self == members_.end() || apply_problem_ || suspect_since_ ? -1 : leader_rank(*self);
-  if (std::ranges::none_of(members_, [best](const member& m) { return leader_rank(m) > best; }))
-    return;
-  member_id successor;
-  for (const auto& peer : peers())
-    if (peer.voter && peer.alive && !peer.leader && leader_rank(peer.member) > best) {
-      best = leader_rank(peer.member);
-      successor = peer.member.id;
-    }
-  if (!successor.empty())
+  std::vector<member> voters;
+  for (auto& peer : peers())
+    if (peer.voter && peer.alive && peer.member.id != options_.self && !peers_[peer.member.id].last.stalled)
+      voters.push_back(std::move(peer.member));
+  const bool can_lead = self != members_.end() && !apply_problem_ && !suspect_since_;
+  static const ability_reports no_reports;
+  const auto reports = options_.abilities ? options_.abilities() : nullptr;
+  const auto now = options_.clock();
+  const auto successor = successors_.choose(can_lead ? &*self : nullptr, voters, reports ? *reports : no_reports, now);
+  if (!successor.empty() && now - transferred_at_ >= transfer_interval_ms)
     hand_over(successor);
 }
 

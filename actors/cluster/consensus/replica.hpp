@@ -6,6 +6,7 @@
 // at most once. If the member applies an entry of a later term first, the proposal is lost for certain and is sent
 // again.
 #include "actors/cluster/consensus/hash_comparison.hpp"
+#include "actors/cluster/consensus/successor_choice.hpp"
 #include "messages/actors/consensus.hpp"
 
 #include <deque>
@@ -26,6 +27,8 @@ struct replica_options {
   // Each of these two is answered with one call of `raft_replica::applied`, later.
   std::function<void(apply_job)> apply;
   std::function<void(const member_id& from)> copy_journal;
+  /// May be null, or return null. The leadership then follows the roles only.
+  std::function<std::shared_ptr<const ability_reports>()> abilities;
 
   /// This member may have lost entries that it had acknowledged, so it takes no part in elections until it has caught
   /// up.
@@ -163,16 +166,12 @@ private:
   std::uint64_t last_own_entry_ = 0;                ///< the last index that holds no proposal of another member
   std::map<std::uint64_t, std::uint64_t> accepted_; ///< the last sequence of each session in this term
   std::deque<proposal> to_append_;
+  successor_choice successors_;
 };
 
 /// The first byte of a frame between two replicas.
 namespace frame_kind {
 inline constexpr char raft = 'r', proposal = 'p', greeting = 'g', transfer = 't';
-}
-
-/// Leader-only actors need the core role, and some need both. The leader hands over to a member of a higher rank.
-inline int leader_rank(const member& m) {
-  return (m.core ? 2 : 0) + (m.api ? 1 : 0);
 }
 
 /// Makes the transaction fail with errc::not_leader once another leader has committed its fence.

@@ -18,6 +18,7 @@ greeting raft_replica::own_greeting() const {
   greeting own{head_, options_.level, options_.session};
   hashes_.describe(own);
   own.suspect = suspect_since_.has_value();
+  own.stalled = apply_problem_.has_value();
   return own;
 }
 

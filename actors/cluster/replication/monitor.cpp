@@ -23,6 +23,12 @@ using time_point = caf::actor_clock::time_point;
 
 constexpr const char* heartbeat_method = "PeerMonitor.LogMetric";
 constexpr std::size_t max_alerts = 1000, max_metrics = 32;
+/// A chain node that stays this far behind that of another member for this long has lost its network.
+constexpr std::uint64_t max_head_lag = 10;
+constexpr std::chrono::seconds max_head_lag_time{10};
+/// These are listed only when they are asked for by name.
+constexpr std::array<std::string_view, 5> internal_metrics{metrics::revision, metrics::lag, metrics::followed,
+                                                           metrics::abilities, metrics::head};
 
 struct heartbeat {
   static constexpr std::uint32_t version = 1;
@@ -66,12 +72,44 @@ struct monitor_state {
     if (const auto late = now - std::exchange(ticked, now) - interval(); late > interval())
       for (auto& [id, p] : peers)
         p.heard = std::min(now, p.heard + late);
+    measure_abilities();
     for (const auto& [id, p] : peers)
       send_heartbeat(id, true);
     if (const auto& chain = d.world.chain)
       d.cluster->leading ? chain->follow_self() : chain->follow_leader(no_epoch);
     evaluate();
     run_after(self, d.commits.timer, interval(), [this] { tick(); });
+  }
+
+  /// A devnet can pass many epochs at once, so a member that follows one is not behind while its head moves.
+  bool has_current_chain(const chain_view& chain, std::uint64_t head) {
+    const auto is_ahead = [head](const auto& entry) {
+      return entry.second.report.responsive && entry.second.report.number(metrics::head) > head + max_head_lag;
+    };
+    const auto now = self->clock().now();
+    const bool has_moved = std::exchange(last_head, head) != head;
+    if (std::ranges::none_of(peers, is_ahead) || (has_moved && chain.is_simulated()))
+      caught_up_at = now;
+    return chain.is_receiving_heads() && now - caught_up_at < max_head_lag_time;
+  }
+
+  void measure_abilities() {
+    const auto& id = d.cluster->self;
+    const auto& chain = d.world.chain;
+    const auto head = static_cast<std::uint64_t>(
+        chain && chain->is_receiving_heads() ? std::max<std::int64_t>(chain->evidence().head.value, 0) : 0);
+    log(id, {metrics::head, id, std::to_string(head), {}});
+    own.has_chain = chain && has_current_chain(*chain, head);
+    own.can_write = d.records().last_commit() && d.records().last_local_write()
+                    && peers[id].report.number(metrics::free_space, 1) > 0;
+    log(id, {metrics::abilities, id, own.text(), {}});
+  }
+
+  /// The other members learn of a change at once, because they may be waiting for one that sees the source.
+  void note_sources(const metric& m) {
+    auto sources = member_abilities::parse(m.value).sources;
+    if (std::exchange(own.sources, sources) != sources)
+      publish({metrics::abilities, d.cluster->self, own.text(), {}});
   }
 
   /// Heartbeats carry the last values, so a slow informer never makes this member look dead.
@@ -148,6 +186,7 @@ struct monitor_state {
 
   void evaluate() {
     member_reports reports;
+    auto abilities = std::make_shared<ability_reports>();
     const auto now = self->clock().now();
     for (auto& [id, p] : peers) {
       auto& r = p.report;
@@ -163,7 +202,10 @@ struct monitor_state {
           alert(id, r);
       }
       reports.emplace(id, r);
+      if (r.responsive)
+        abilities->emplace(id, member_abilities::parse(value_of(r.metrics, metrics::abilities)));
     }
+    d.cluster->abilities.store(std::move(abilities));
     components_of(*d.cluster).publish(std::move(reports));
     (void)d.directory->ask(self, members_reported::service, {}, members_reported{}); // the next report repeats it
   }
@@ -181,8 +223,7 @@ struct monitor_state {
       auto all = p.report.metrics;
       all.push_back({metrics::ping, std::to_string(p.report.received.value)});
       for (const auto& m : all)
-        if (wanted.empty() ? m.name != metrics::revision && m.name != metrics::lag && m.name != metrics::followed
-                           : m.name == wanted)
+        if (wanted.empty() ? std::ranges::count(internal_metrics, m.name) == 0 : m.name == wanted)
           found.items.push_back({m.name, id, m.value, p.report.received, p.report.responsive});
     }
     return found;
@@ -192,7 +233,9 @@ struct monitor_state {
   monitor_impl::pointer self;
   domain d;
   std::string incarnation;
-  time_point ticked;
+  time_point ticked, caught_up_at;
+  std::uint64_t last_head = 0;
+  member_abilities own;
   std::map<member_id, peer> peers; ///< including this member
   std::deque<metric> alerts;
 };
@@ -202,17 +245,20 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
   auto& state = self->state;
   state.d = std::move(d);
   state.incarnation = state.d.world.uuid();
-  state.ticked = self->clock().now();
+  state.ticked = state.caught_up_at = self->clock().now();
   caf::anon_send(state.d.cluster->peers,
                  register_method{heartbeat_method, call_policy::members, caf::actor_cast<peer_handler>(self)});
   state.add_peer(state.d.cluster->self);
+  state.measure_abilities(); // a heartbeat without them would be taken for one of an earlier release
   for (const auto& m : state.d.look()->list<member>().value_or({}))
     state.add_peer(m.value.id);
   state.tick();
   return {
       [self](atom::create, const member_id& id) { self->state.add_peer(id); },
       [self](atom::remove, const member_id& id) { self->state.peers.erase(id); },
-      [self](atom::log_metric, const metric& m) { self->state.log(m.peer, m); },
+      [self](atom::log_metric, const metric& m) {
+        m.name == metrics::sources ? self->state.note_sources(m) : self->state.log(m.peer, m);
+      },
       [self](atom::broadcast, const metric& m) { self->state.publish(m); },
       [self](atom::list, const std::string& wanted) { return self->state.latest(wanted); },
       [self](atom::alerts) {

@@ -124,6 +124,7 @@ struct cluster_runtime::state {
     made.options.clock = monotonic_ms;
     made.options.wall = wall_clock;
     made.options.abstains = is_copy;
+    made.options.abilities = [this] { return context->abilities.load(); };
     made.make_log = [self = context->self, log_folder, session, timeout] {
       return make_raft_log(
           {self, records::make_synced_map(log_folder), monotonic_ms, session, static_cast<unsigned>(timeout)});
