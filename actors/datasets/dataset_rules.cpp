@@ -1,5 +1,6 @@
 #include "actors/datasets/dataset_rules.hpp"
 
+#include "actors/datasets/source_monitor.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
@@ -66,8 +67,14 @@ dataset_rules::dataset_rules(service_options options, std::shared_ptr<const data
 }
 
 task<std::string> dataset_rules::check_source(const std::string& path) const {
-  return run_blocking(pool_lane::file,
-                      [backends = backends_, path] { return allowed_dataset_source(*backends, path); });
+  return run_blocking(pool_lane::file, [d = env(), backends = backends_, path]() -> result<std::string> {
+    auto own = allowed_dataset_source(*backends, path);
+    if (own || !d.cluster || own.error().code == errc::invalid_argument)
+      return own;
+    if (auto found = find_source_on_members(d, path, false))
+      return *std::move(found);
+    return own;
+  });
 }
 
 task<dataset> dataset_rules::create(const request_context& c, const new_dataset_request& q) {
@@ -129,12 +136,13 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
 task<bool> dataset_rules::is_source_missing(const request_context& c, const source_missing_request& q) {
   if (is_remote_source(q.path))
     return false;
-  return c.run_blocking(pool_lane::file, [backends = backends_, path = q.path, clustered = env().cluster != nullptr] {
+  return c.run_blocking(pool_lane::file, [backends = backends_, path = q.path, d = env()] {
     if (const auto allowed = allowed_source(*backends, path);
-        !allowed && allowed.error().code == errc::forbidden && clustered)
+        !allowed && allowed.error().code == errc::forbidden && d.cluster)
       return false;
     std::error_code code;
-    return !std::filesystem::is_directory(path, code) || std::filesystem::is_empty(path, code);
+    return (!std::filesystem::is_directory(path, code) || std::filesystem::is_empty(path, code))
+           && !(d.cluster && find_source_on_members(d, path, true));
   });
 }
 

@@ -11,10 +11,9 @@ class dataset_rules : public service {
 protected:
   dataset_rules(service_options options, std::shared_ptr<const dataset_backends> backends);
 
-  /// `allowed_dataset_source`, on the pool.
-  task<std::string> check_source(const std::string& path) const;
-
 private:
+  /// `allowed_dataset_source`, on the pool. In a cluster it is enough that a core member has the source.
+  task<std::string> check_source(const std::string& path) const;
   task<dataset> create(const request_context& c, const new_dataset_request& q);
   task<dataset> rescan(const request_context& c, const rescan_dataset_request& q);
   task<bool> is_source_missing(const request_context& c, const source_missing_request& q);

@@ -3,6 +3,7 @@
 #include "actors/datasets/dataset_rules.hpp"
 #include "actors/datasets/first_of.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/source_watcher.hpp"
 #include "actors/datasets/step_planner.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
@@ -74,11 +75,15 @@ private:
       return {};
     planner_.cluster = env().cluster;
     remove_unfinished_cars(*parts_.shelf);
-    if (env().cluster)
+    if (env().cluster) {
       list_server_ = spawn_list_server(self()->system(), env(), parts_.lists);
+      sources_.emplace(*this, parts_.backends);
+    }
     cluster::when_caught_up(self(), env(), [this] {
       started_ = true;
       mark_all();
+      if (sources_)
+        run_detached("watching the sources", sources_->run());
     });
     return {};
   }
@@ -133,12 +138,8 @@ private:
     const auto set = newest()->get<dataset>(id);
     const bool is_active = set && set->value.state == dataset_state::active;
     bool may_work = set && (parts_.workers > 0 || set->value.state == dataset_state::removed);
-    if (may_work && env().cluster && set->value.state != dataset_state::removed) {
-      WEIR_AWAIT_RESULT(const auto source, check_source(set->value.path));
-      if (!source && source.error().code == errc::overloaded)
-        co_return source.error();
-      may_work = source.ok();
-    }
+    if (sources_ && set && set->value.state != dataset_state::removed)
+      may_work = sources_->may_prepare(set->value) && may_work;
     planner_.work[id].may_work = may_work;
     mark_workers();
     if (may_work)
@@ -146,7 +147,7 @@ private:
     const auto leases = leases_of(*newest(), id);
     for (const auto& lease : leases)
       if (env().cluster && lease.member == env().cluster->self && !planner_.is_in_use({id, lease.step}))
-        WEIR_AWAIT_CHECK(drop_lease({id, lease.step}));
+        WEIR_AWAIT_CHECK(drop_lease({id, lease.step}, true));
     if (is_active)
       WEIR_AWAIT_CHECK(check_stalled(*set));
     co_return nothing{};
@@ -209,7 +210,7 @@ private:
     if (env().cluster && outcome && step->step == preparation_step::generating)
       std::ignore = release_when_copied(key);
     else if (env().cluster && !keeps_lease)
-      WEIR_AWAIT_CHECK(drop_lease(key));
+      WEIR_AWAIT_CHECK(drop_lease(key, !outcome && !sources_->may_prepare(step->set)));
     if (outcome || outcome.error().code == errc::cancelled)
       co_return nothing{};
     auto why = outcome.error();
@@ -231,15 +232,23 @@ private:
     });
   }
 
-  /// A lease that stays after an error is this member's to take again.
-  task<nothing> drop_lease(const lease_key& key) const {
-    return commit([this, key](const records::reader& state) { return release_lease(*env().cluster, state, key); });
+  /// A lease that stays after an error is this member's to take again. The other members' workers have passed the step,
+  /// so one that is `left_to_others` needs an event.
+  task<nothing> drop_lease(const lease_key& key, bool left_to_others = false) const {
+    return commit([this, key, left_to_others](const records::reader& state) {
+      auto t = release_lease(*env().cluster, state, key);
+      const auto set = state.get<dataset>(std::get<0>(key));
+      if (left_to_others && t && !t->empty() && set && set->value.state == dataset_state::active)
+        update_dataset(*set, set->value, event_kind::dataset_changed, *t);
+      return t;
+    });
   }
 
   task<nothing> run_step(task_ptr step) {
     if (step->set.problem.code == errc::precondition)
       WEIR_AWAIT_CHECK(commit(record_stall(step->set.id, {})));
-    const task_environment environment{env(), parts_.shelf, parts_.lists, parts_.backends};
+    const task_environment environment{env(), parts_.shelf, parts_.lists, parts_.backends,
+                                       sources_ ? sources_->monitor() : nullptr};
     WEIR_AWAIT(auto build,
                run_blocking(pool_lane::transfer, [step, environment] { return run_task(*step, environment); }));
     WEIR_AWAIT_CHECK(commit(std::move(build)));
@@ -255,6 +264,11 @@ private:
     auto& w = planner_.work[step->set.id];
     w.started_until.clear();
     w.scan = std::make_shared<open_scan>();
+    if (sources_ && step->step != preparation_step::removing && sources_->leaves_to_others(step->set, why)) {
+      w.may_work = false;
+      mark(step->set.id);
+      co_return nothing{};
+    }
     const bool retry = why.code == errc::internal || why.code == errc::changed;
     if (why.code == errc::cancelled || (retry && ++w.failed_attempts < max_attempts))
       co_return nothing{};
@@ -332,6 +346,7 @@ private:
   bool started_ = false;
   std::map<lease_key, task_promise<nothing>> waiting_for_change_;
   cluster::peer_handler list_server_;
+  std::optional<source_watcher> sources_; ///< on a core member of a cluster
 };
 
 } // namespace preparing

@@ -4,6 +4,7 @@
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/source_monitor.hpp"
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
@@ -107,6 +108,7 @@ status task_runner::open_scanner() {
   open = {std::nullopt, set_.scan, set_.next_generation};
   WEIR_CHECK(make_folder(env_.folder, 0700));
   WEIR_CHECK(make_folder(lists_, 0700));
+  WEIR_CHECK(env_.sources ? env_.sources->confirm(set_, {}) : status{});
   WEIR_TRY(open.remote, open_source());
   const scan_options source{set_.path,
                             lists_,
@@ -163,6 +165,7 @@ result<build_transaction> task_runner::scan() {
     auto chunk = open.scanner->next([this] { return check(); });
     if (!chunk || !chunk->next)
       open.scanner.reset();
+    WEIR_CHECK(check_reads(env_.sources.get(), set_, chunk));
     if (!chunk && chunks.empty())
       return chunk.error();
     if (!chunk)
@@ -231,8 +234,12 @@ result<build_transaction> task_runner::generate() {
   const auto expected = task_.planned.bytes + task_.planned.files * disk_account::file_overhead;
   WEIR_TRY(const auto room, env_.shelf->ledger().disk().reserve(disk_use::copy, expected, {file}));
   WEIR_TRY(const auto remote, open_source());
-  WEIR_TRY(auto output,
-           generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote}));
+  auto generated = generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote});
+  if (const auto read = check_reads(env_.sources.get(), set_, generated); !read) {
+    std::ignore = remove_file(file); // the next start removes it otherwise
+    return read.error();
+  }
+  WEIR_TRY(auto output, std::move(generated));
   WEIR_TRY(const auto discard, release_gate(env_.d, *env_.d.look()).generated_car(set_.id, output.is_empty));
   const bool keep = !discard.permit;
   const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals

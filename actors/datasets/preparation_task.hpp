@@ -11,6 +11,8 @@
 
 namespace weir::datasets {
 
+class source_monitor;
+
 /// A scan that continues from step to step without listing its folders again.
 struct open_scan {
   std::optional<datasets::scanner> scanner;
@@ -36,6 +38,7 @@ struct task_environment {
   std::shared_ptr<piece_shelf> shelf;
   std::filesystem::path folder;                       ///< has one folder of file lists for each data set
   std::shared_ptr<const dataset_backends> backends{}; ///< may be null
+  std::shared_ptr<source_monitor> sources{};          ///< null on a node that is alone
 };
 
 /// Blocks until the step is done. errc::cancelled within milliseconds of `task.cancelled`.
