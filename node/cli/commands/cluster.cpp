@@ -18,6 +18,10 @@ std::string member_state_cell(const json::value& member) {
   std::string state = member["leader"].boolean() ? "leader" : member["alive"].boolean() ? "up" : "down";
   if (!member["voter"].boolean())
     state += ", no vote";
+  for (const auto& lacking : member["lacks"].items)
+    state += ", no " + lacking.text;
+  for (const auto& name : member["missingSources"].items)
+    state += ", no source of " + name.text;
   return member["draining"].boolean() ? state + ", draining" : state;
 }
 

@@ -3,6 +3,7 @@
 #include "actors/collections/due_removals.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/cluster/context.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "node/operations/core/operation.hpp"
 
 namespace weir::api::member_ops {
@@ -12,6 +13,7 @@ struct member_view {
   bool is_self = false;
   std::string role;
   schema::map<std::string> tags, urls;
+  std::vector<std::string> lacks{}, missing_sources{};
 
   static member_view of(const context& c, const cluster::peer_state& state) {
     const auto& m = state.member;
@@ -20,7 +22,21 @@ struct member_view {
       view.tags.emplace_back(name, value);
     for (const auto& [name, value] : m.urls)
       view.urls.emplace_back(name, value);
+    if (const auto can = cluster::abilities_of(*c.node->cluster, m.id))
+      view.add_abilities(c, *can);
     return view;
+  }
+
+  void add_abilities(const context& c, const cluster::member_abilities& can) {
+    if (!can.has_chain && c.node->has_network())
+      lacks.emplace_back("chain");
+    if (!can.can_write)
+      lacks.emplace_back("disk");
+    if (std::ranges::all_of(can.sources, [](const auto& source) { return source.second; }))
+      return;
+    for (const auto& set : c.newest()->list<dataset>().value_or({}))
+      if (cluster::source_access_of(*c.node->cluster, state.member.id, set.value.id) == cluster::source_access::missing)
+        missing_sources.push_back(set.value.name);
   }
 
   void describe(schema::builder& f) {
@@ -38,6 +54,8 @@ struct member_view {
     f("urls", urls, "Of its listeners, named as in addresses.json.");
     f("version", state.member.software);
     f("joined", state.member.joined);
+    f("lacks", lacks, "What it reports as unusable now: chain, disk or both.");
+    f("missingSources", missing_sources, "The data sets whose source this core member does not see.");
   }
 };
 

@@ -10,6 +10,7 @@
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/conditions/run_conditions.hpp"
+#include "node/operations/conditions/unassigned_work.hpp"
 #include "storage/records/other_databases.hpp"
 #include "storage/support/write_probe.hpp"
 
@@ -190,6 +191,8 @@ std::vector<condition> cluster_conditions(const services& node, const cluster_su
   if (!survey.has_majority)
     add(no_majority, "majority", errc::no_quorum,
         "This member hears no majority of the cluster, so it accepts no writes.");
+  else
+    std::ranges::move(find_unassigned_work(node), std::back_inserter(found));
   const auto is_down = [](const member_survey& m) { return m.state == "failed" || m.state == "silent"; };
   if (const auto down = names_of_members(survey, is_down); !down.empty())
     add(std::ranges::count(survey.members, "failed", &member_survey::state) > 0 ? member_failed : member_silent,

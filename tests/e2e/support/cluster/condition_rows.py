@@ -36,6 +36,13 @@ def a_member_stays_down(rig: Rig) -> Steps:
     other.restart()
 
 
+@row("work-unassigned", "warning", chain=False)
+def no_member_has_the_role_core(rig: Rig) -> Steps:
+    rig.start_cluster(1, "--role", "api")
+    yield
+    rig.cluster.add("--role", "core", "--metric-interval", "100ms")
+
+
 @row("member-lagging", "warning", chain=False)
 def a_member_cannot_apply_the_log(rig: Rig) -> Steps:
     *_, other = rig.start_cluster(3)
