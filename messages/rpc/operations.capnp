@@ -1346,6 +1346,16 @@ struct Change @0xa1c9cf87f59be2bf {
   key @1 :Text;
 }
 
+struct CheaperStorage @0xb00061713fa92f7a {
+  storage @0 :Text; # One of: inherit, market, warm.
+  copies @1 :UInt64;
+  uploadBytes @2 :UInt64;
+  cost @3 :Text; # Of market deals, in attoFIL, without gas.
+  rent @4 :Text; # Of warm copies, in attoUSDFC per month.
+  fees @5 :Text; # Of warm copies, in attoUSDFC, once.
+  breakEvenFilPrice @6 :Text; # The price of one FIL, in attoUSDFC, at which both kinds cost the same.
+}
+
 struct CidConfig @0xa8c54e31900d4695 {
   hot @0 :HotConfig;
   cold @1 :ColdConfig;
@@ -1540,6 +1550,8 @@ struct ClusterMember @0x8e2e8869e05eba42 {
   urls @10 :List(ClusterMemberUrls); # Of its listeners, named as in addresses.json.
   version @11 :Text;
   joined @12 :Int64;
+  lacks @13 :List(Text); # What it reports as unusable now: chain, disk or both.
+  missingSources @14 :List(Text); # The data sets whose source this core member does not see.
 }
 
 struct ClusterMemberTags @0xf5aebfe51829c4c9 {
@@ -3217,6 +3229,7 @@ struct Estimate @0xfbb8b693403a5e94 {
   providers @11 :List(EstimateProviders);
   problem @12 :Problem;
   warm @13 :WarmEstimate; # What the warm copies cost. `cost` and `budget` do not include them.
+  cheaper @14 :CheaperStorage; # The other kind of storage, if it costs less over `duration` at `filPrice`.
 }
 
 struct EstimateBudget @0xfe2e40251b204cc8 {
@@ -3242,6 +3255,9 @@ struct EstimateRequest @0xa809a0c96155faad {
   excludeProviders @6 :Text; # Never use these providers, separated by commas.
   encryption @7 :Text; # Estimate for encrypted or for plain pieces. The default follows the settings. One of: inherit, on, off.
   storage @8 :Text; # Estimate for this kind of copies. The default follows the settings. One of: inherit, market, warm.
+  fileSizes @9 :Text; # How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.
+  dataset @10 :Text; # Estimate for replicating the CARs of the data set with this id or name.
+  filPrice @11 :Text; # The price of one FIL in USDFC, to compare the two kinds of storage. The default is 1.
 }
 
 struct Event @0xe4de22ed17fa27e4 {
@@ -4528,6 +4544,7 @@ struct NewS3Key @0xb8e31640ad2cc43a {
   bucket @7 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance @8 :Bool;
   appendOnly @9 :Bool;
+  allowLocks @10 :Bool;
 }
 
 struct NextStep @0x86334ce6b2bb41c6 {
@@ -4933,6 +4950,8 @@ struct Provider @0x99509e9df0c6c2a7 {
   serviceUrl @30 :Text;
   endorsed @31 :Bool;
   indexesIpfs @32 :Bool;
+  lacksHttpRetrieval @33 :Bool;
+  incidentAt @34 :Int64 = -1;
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -5004,6 +5023,8 @@ struct ProviderWithSelections @0xb6a8e018bffb40bb {
   indexesIpfs @31 :Bool;
   operator @32 :Text; # The lowest id among the providers that the same operator runs.
   lastSelections @33 :List(Selection); # The last 20 selections that considered the provider.
+  lacksHttpRetrieval @34 :Bool;
+  incidentAt @35 :Int64 = -1;
 }
 
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
@@ -5098,6 +5119,8 @@ struct ProvidersRecord @0x9aa1f346209c54fb {
   serviceUrl @29 :Text;
   endorsed @30 :Bool;
   indexesIpfs @31 :Bool;
+  lacksHttpRetrieval @32 :Bool;
+  incidentAt @33 :Int64 = -1;
 }
 
 struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {
@@ -5749,6 +5772,7 @@ struct S3Key @0xdf2fdc0d0853a3eb {
   bucket @6 :Text; # The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance @7 :Bool;
   appendOnly @8 :Bool;
+  allowLocks @9 :Bool;
 }
 
 struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
@@ -5759,6 +5783,7 @@ struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
   bucket @4 :Text; # Limit the key to the bucket with this name, which need not exist yet.
   bypassGovernance @5 :Bool; # Allow the key to bypass governance retention, lift legal holds and shorten the default retention.
   appendOnly @6 :Bool; # Allow only reading, and adding files and delete markers to collections that keep versions.
+  allowLocks @7 :Bool; # Allow an append-only key to set legal holds, and retentions beyond the bucket's default. Operator only.
 }
 
 struct S3KeysListRequest @0xd83f739ff08982fd {

@@ -123,6 +123,16 @@ export type Change = {
   record: Record<string, unknown> | null
 }
 
+export type CheaperStorage = {
+  storage: Storage
+  copies: number
+  uploadBytes: number
+  cost: string // Of market deals, in attoFIL, without gas.
+  rent: string // Of warm copies, in attoUSDFC per month.
+  fees: string // Of warm copies, in attoUSDFC, once.
+  breakEvenFilPrice: string // The price of one FIL, in attoUSDFC, at which both kinds cost the same.
+}
+
 export type CidConfig = {
   hot: HotConfig
   cold: ColdConfig
@@ -230,6 +240,8 @@ export type ClusterMember = {
   urls: Record<string, string> // Of its listeners, named as in addresses.json.
   version: string
   joined: number
+  lacks: string[] // What it reports as unusable now: chain, disk or both.
+  missingSources: string[] // The data sets whose source this core member does not see.
 }
 
 export type ClusterPin = {
@@ -949,6 +961,7 @@ export type Estimate = {
   }[]
   problem: Problem | null
   warm?: WarmEstimate // What the warm copies cost. `cost` and `budget` do not include them.
+  cheaper?: CheaperStorage // The other kind of storage, if it costs less over `duration` at `filPrice`.
 }
 
 export type Event = {
@@ -1450,6 +1463,7 @@ export type NewS3Key = {
   bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance: boolean
   appendOnly: boolean
+  allowLocks: boolean
   secretKey: string // Shown only once.
 }
 
@@ -1715,6 +1729,8 @@ export type Provider = {
   serviceUrl: string
   endorsed: boolean
   indexesIpfs: boolean
+  lacksHttpRetrieval: boolean
+  incidentAt: number
   operator: string // The lowest id among the providers that the same operator runs.
 }
 
@@ -1766,6 +1782,8 @@ export type ProviderWithSelections = {
   serviceUrl: string
   endorsed: boolean
   indexesIpfs: boolean
+  lacksHttpRetrieval: boolean
+  incidentAt: number
   operator: string // The lowest id among the providers that the same operator runs.
   lastSelections: Selection[] // The last 20 selections that considered the provider.
 }
@@ -1997,6 +2015,7 @@ export type S3Key = {
   bucket: string // The only bucket that the key reaches. Empty is all of the owner's.
   bypassGovernance: boolean
   appendOnly: boolean
+  allowLocks: boolean
 }
 
 export type Scheduler = {
