@@ -9,20 +9,14 @@
 #include "node/cli/commands/file_sender.hpp"
 #include "node/cli/sync/request_bodies.hpp"
 #include "node/support/problem.hpp"
-#include "storage/hash/md5.hpp"
-#include "storage/import/extra_attributes.hpp"
 
 #include <bit>
-#include <unordered_map>
 
 namespace weir::cli::folder_sync {
 
 namespace {
 
-constexpr std::uint64_t mebibyte = 1 << 20;
-constexpr std::uint64_t default_part_size = 8 * mebibyte, min_body_limit = 16 << 10;
-constexpr std::uint64_t max_parts = 10'000;
-constexpr std::size_t requests_at_once = 4;
+constexpr std::uint64_t default_part_size = 8 << 20, min_body_limit = 16 << 10;
 constexpr std::size_t removals_at_once = 500;
 
 /// Whether every other file would fail in the same way.
@@ -293,88 +287,6 @@ status sync_sender::send_whole(client& node, const planned_file& f, live_reader&
                          {"attributes", f.attributes},
                          {"overwrite", "1"}};
   return put(node, route_ + "/data" + query_text(parameters), data);
-}
-
-/// The id of an earlier upload of this version of the file, or of a new one.
-result<std::string> sync_sender::find_upload(client& node, const planned_file& f) {
-  std::string id;
-  WEIR_CHECK(node.each(route_ + "/uploads", {{"prefix", f.path}}, [&](const json::value& upload) {
-    if (upload["path"].text == f.path && upload["metadata"]["x-amz-meta-mtime"].text == f.mtime)
-      id = upload["id"].text;
-    return id.empty();
-  }));
-  if (!id.empty())
-    return id;
-  auto body = entry_body(f);
-  member_at(body, "size") = json::scalar(f.size);
-  auto made = node.send("POST", route_ + "/uploads", body.dump());
-  if (!made && made.error().code == errc::invalid_argument) // a node of an earlier release does not know `size`
-    made = node.send("POST", route_ + "/uploads", entry_body(f).dump());
-  return made ? result<std::string>{(*made)["id"].text} : made.error();
-}
-
-/// Sends the parts that the upload lacks, and returns the number of all.
-result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& f, live_reader& file,
-                                              const std::string& upload) {
-  const auto at_path = query_text({{"path", f.path}});
-  WEIR_TRY(const auto earlier, node.get(upload + at_path));
-  std::unordered_map<std::uint64_t, std::string> etags;
-  for (const auto& part : earlier["parts"].items)
-    etags[part["number"].u64().value_or(0)] = part["etag"].text;
-  auto size = part_size();
-  if (f.size / max_parts >= size) // also beyond a proxy's limit, which is known only roughly
-    size = (f.size / max_parts / mebibyte + 1) * mebibyte;
-  std::uint64_t parts = 0;
-  status sent; // the first error of a part, under `mutex_`
-  auto parts_outcome = [this, &sent](const status& part = {}) {
-    const std::lock_guard guard{mutex_};
-    return sent = sent ? part : sent;
-  };
-  crew workers{node_, requests_at_once};
-  while (!file.at_end() && outcome() && parts_outcome()) {
-    WEIR_TRY(auto data, file.read(size));
-    md5_stream md5;
-    if (etags.contains(++parts))
-      md5.update(data);
-    auto target = std::string{upload}.append("/parts/").append(std::to_string(parts)).append(at_path);
-    if (etags[parts] == to_hex(md5.current()))
-      count(data.size(), 0);
-    else
-      workers.add([this, &parts_outcome, target = std::move(target), data = std::move(data)](client& own) {
-        (void)parts_outcome(when_room([&] { return put(own, target, data); }));
-      });
-  }
-  workers.finish();
-  if (!sent)
-    return sent.error();
-  WEIR_CHECK(outcome());
-  WEIR_CHECK(finish_reading(f, file));
-  return parts;
-}
-
-status sync_sender::send_in_parts(client& node, const planned_file& f, live_reader& file) {
-  WEIR_TRY(const auto id, find_upload(node, f));
-  const auto upload = route_ + "/uploads/" + coded(id), at_path = query_text({{"path", f.path}});
-  const auto parts = send_parts(node, f, file, upload);
-  // No later run would resume a changed file, and the parts of one that does not fit would keep the disk full.
-  if (!parts
-      && (parts.error().code == errc::changed
-          || (parts.error().code == errc::disk_full && parts.error().limit.empty())))
-    (void)node.send("DELETE", upload + at_path);
-  if (!parts && parts.error().code == errc::not_found)
-    return fail(errc::unreachable, "The node that had the parts of a file no longer serves this upload.", f.path);
-  if (!parts)
-    return parts.error();
-  auto body = json::object({{"overwrite", true}, {"parts", *parts}});
-  if (f.displaces)
-    member_at(body, "displace") = json::scalar(true);
-  WEIR_TRY(const auto entry, node.send("POST", upload + "/complete" + at_path, body.dump()));
-  // A resumed upload has the metadata of its start.
-  if (f.mode
-      && (entry["mode"].u64() != std::uint64_t{*f.mode}
-          || entry["metadata"][extra_attributes_header].text != f.attributes))
-    WEIR_CHECK(node.send("POST", route_ + "/copy-one", copy_body(f, f.path, entry["etag"].text)));
-  return {};
 }
 
 status sync_sender::put(client& node, const std::string& target, bytes_view rest) {

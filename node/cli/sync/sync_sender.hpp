@@ -31,6 +31,7 @@ public:
 
 private:
   using live_reader = weir::folder_sync::live_reader;
+  static constexpr std::size_t requests_at_once = 4;
 
   status with_retries(const std::function<status()>& attempt);
   status when_room(const std::function<status()>& attempt);
