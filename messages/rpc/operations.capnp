@@ -641,7 +641,7 @@ interface FilesApi @0xf985f6f531a8f8e6 {
   # Export a DAG as a CAR.
   # `files.export`. For any caller. An FFS token needs the scope `read`.
   archive @5 (request :FilesArchiveRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
-  # Download folders or a selection of files as a tar archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the connection is cut.
+  # Download folders or a selection of files as a tar archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the archive ends as an invalid one, and the connection is cut.
   # `files.archive`. For any caller. An FFS token needs the scope `read`.
   batch @6 (request :FilesBatchRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download many small files at once. The response has a record for each file, in any order: its zero-based position in the request and its size as unsigned LEB128 varints, then its bytes. It leaves out what is not a readable file of at most 64 KiB, and the remaining files after 1 MiB or after eight failed reads. Request those with `files.download`, which gives the reason for a failure.

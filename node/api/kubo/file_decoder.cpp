@@ -36,7 +36,7 @@ status file_decoder::add_root(const cid& root) {
 task<nothing> import_files(const command& c, const std::shared_ptr<block_import>& blocks,
                            const std::shared_ptr<file_decoder>& decoder, bool eager) {
   constexpr std::size_t max_held_output = 1 << 20, max_held_for_proxy = 16 << 20;
-  // nginx and Caddy stop passing the request's body on when the response begins.
+  // nginx can stop passing the request's body on once the response has begun.
   const auto held = http::came_through_proxy(c.http.x->request()) ? max_held_for_proxy : eager ? 1 : max_held_output;
   WEIR_TRY(const auto boundary, http::multipart_boundary(c.http.x->request().header("Content-Type").value_or("")));
   decoder->set_boundary(boundary);
