@@ -13,13 +13,13 @@ const browserPaths = [process.env.CHROMIUM, '/usr/bin/chromium-headless-shell', 
 
 export const browserPath = browserPaths.find((p) => p && existsSync(p))
 
-export async function launch() {
+export async function launch(...more) {
   return chromium.launch({
     executablePath: browserPath,
     headless: true,
     timeout: patience,
     // A page lives for a second or two, which is too short for optimized scripts to repay their compilation.
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-dev-shm-usage', '--js-flags=--no-opt'],
+    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-dev-shm-usage', '--js-flags=--no-opt', ...more],
   })
 }
 

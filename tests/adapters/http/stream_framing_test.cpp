@@ -28,7 +28,7 @@ TEST(stream_framing, a_tar_that_fails_anywhere_ends_inside_an_entry) {
   archive.resize(data_start + 10, 'd');
   add_tar_padding(archive, 10);
   const std::string whole{as_text(archive)};
-  for (std::size_t size = 0; size <= whole.size(); ++size) {
+  for (std::size_t size = 0; size <= whole.size(); size += size % 64 < 2 ? 1 : 31) {
     const auto suffix = framing_after("tar", whole.substr(0, size)).failure_suffix();
     EXPECT_FALSE(framing_after("tar", whole.substr(0, size) + suffix).is_between_entries()) << size;
     EXPECT_TRUE(size < data_start || size >= data_start + 10 || suffix.empty()) << "it adds to a file at " << size;

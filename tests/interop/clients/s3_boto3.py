@@ -28,7 +28,8 @@ for key in keys:
     s3.put_object(Bucket="boto", Key=key, Body=key.encode(), Metadata={"colour": "dark  red"}, ChecksumAlgorithm="SHA256")
     read = s3.get_object(Bucket="boto", Key=key, ChecksumMode="ENABLED")
     assert read["Body"].read() == key.encode() and read["ChecksumSHA256"], read
-    assert read["Metadata"]["colour"] == "dark  red" and read["Metadata"]["cid"].startswith("bafk"), read
+    metadata = {name.lower() if "--any-case" in sys.argv else name: value for name, value in read["Metadata"].items()}
+    assert metadata["colour"] == "dark  red" and metadata["cid"].startswith("bafk"), read
 for listing, member in (("list_objects", "Contents"), ("list_objects_v2", "Contents"), ("list_object_versions", "Versions")):
     pages = s3.get_paginator(listing).paginate(Bucket="boto", PaginationConfig={"PageSize": 2})
     assert [item["Key"] for page in pages for item in page[member]] == keys, listing
