@@ -311,6 +311,16 @@ result<transaction_builder> restore_path(const records::reader& r, const collect
   return put_entry(r, wanted->entry, {}, when, max_references_for_restore(who));
 }
 
+/// The edit queue charges a whole transaction, so one path that does not fit would fail all others with it.
+result<transaction_builder> within_quota(const request_context& c, const records::reader& state, const owner_id& owner,
+                                         result<transaction_builder> change) {
+  if (change && !change->empty() && !accounts::is_operator(owner)) {
+    auto probe = *change;
+    WEIR_CHECK(accounts::charge(state, c.env().records(), probe));
+  }
+  return change;
+}
+
 struct restore_progress : restored_entries {
   std::string after; ///< the last path that is done; empty at the end
   std::uint64_t failed = 0;
@@ -356,7 +366,8 @@ task<restored_entries> on_restore_folder(const request_context& c, const restore
       if (step.after.empty())
         break;
       restored_entries changes;
-      const auto added = batch.add(restore_path(batch, parent.id, step.after, q, c.who, when, changes));
+      const auto added = batch.add(
+          within_quota(c, batch, parent.owner, restore_path(batch, parent.id, step.after, q, c.who, when, changes)));
       step.count(step.after, changes, added);
     }
     return std::move(batch).take();

@@ -53,6 +53,17 @@ def an_append_only_key_cannot_block_a_restore(folder: pathlib.Path) -> None:
         ann.post(f"{files.base}/copy-one", {"path": "b", "source": "b", "sourceVersion": oldest})
 
 
+def a_path_beyond_the_quota_holds_back_no_other(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (_, api, _):
+        files, long_path = Files(create(api, "ann"), versions=True), "b" * 1000  # only a long entry counts in the quota
+        for path in ("a", long_path, "c"):
+            files.put(path, path.encode())
+            files.delete(path)
+        api.request("PATCH", "/api/v1/users/ann", {"quota": api.get("/api/v1/users/ann")["usedBytes"] + 100})
+        problem = problem_of(lambda: files.api.post(f"{files.base}/revert", {}))
+        same((problem["code"], files.paths()), ("disk-full", ["a", "c"]))
+
+
 def the_cost_is_divided_among_the_owners(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         ann, bob, idle = (create(api, name) for name in ("ann", "bob", "idle"))
@@ -67,5 +78,5 @@ def the_cost_is_divided_among_the_owners(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([an_append_only_key_cannot_block_a_restore,
+    run_tests([an_append_only_key_cannot_block_a_restore, a_path_beyond_the_quota_holds_back_no_other,
                a_folder_is_restored_as_new_versions, the_cost_is_divided_among_the_owners])
