@@ -11,7 +11,7 @@ from collections.abc import Callable
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
 from support.harness import check
-from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, LastingItem, change_collection
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
 from support.model.properties import NOTICE
