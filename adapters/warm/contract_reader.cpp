@@ -18,6 +18,7 @@ constexpr std::uint64_t mainnet_chain_id = 314;
 constexpr std::chrono::hours contracts_lifetime{1};
 constexpr std::uint64_t contract_page_size = 100, max_periods_per_request = 64;
 constexpr std::size_t max_listed_providers = 1'000, max_listed_sets = 100'000, max_listed_pieces = 1'000'000;
+constexpr std::size_t max_version_size = 32;
 constexpr int max_set_walks = 4;
 
 /// The two addresses that cannot be asked for. Every chain but mainnet is taken to have Calibration's, as the devnet
@@ -30,21 +31,6 @@ constexpr deployment mainnet_deployment{"0x8408502033C418E1bbC97cE9ac48E5528F371
                                         "0x59eFa2e8324E1551d46010d7B0B140eE2F5c726b"};
 constexpr deployment test_deployment{"0x02925630df557F957f70E112bA06e50965417CA0",
                                      "0xAA2f7CfC7ecAc616EC9C1f6d700fAd19087FAC84"};
-
-/// Decodes a reply that has one value.
-template <auto Read>
-auto only(bytes_view reply) -> result<decltype((ethereum::abi_reader{reply}.*Read)(0))> {
-  const ethereum::abi_reader in{reply};
-  auto value = (in.*Read)(0);
-  WEIR_CHECK(in.check());
-  return value;
-}
-constexpr auto only_word = &only<&ethereum::abi_reader::word>;
-constexpr auto only_number = &only<&ethereum::abi_reader::u64>;
-constexpr auto only_flag = &only<&ethereum::abi_reader::boolean>;
-constexpr auto only_address = &only<&ethereum::abi_reader::address>;
-constexpr auto only_text = &only<&ethereum::abi_reader::text>;
-constexpr auto only_ids = &only<&ethereum::abi_reader::u64s>;
 
 error unexpected_reply(std::string_view signature, const error& why) {
   return fail(errc::protocol,
@@ -74,10 +60,6 @@ error translated(error e) {
 
 error too_many(const char* what, std::size_t limit) {
   return fail(errc::too_large, std::string{"The chain lists too many "} + what + ".", {}, std::to_string(limit));
-}
-
-bool lists_id(const id_list& ids, std::uint64_t id) {
-  return std::ranges::find(ids, id) != ids.end();
 }
 
 } // namespace
@@ -146,14 +128,17 @@ result<contracts> contract_reader::discover() {
   const auto version = only_text(version_reply);
   if (!version)
     return unexpected_reply("VERSION()", version.error());
-  found.version = untrusted_text(*version, 32);
-  found.is_known_version = found.version.starts_with("1.3.") || found.version.starts_with("1.4.");
+  found.version = untrusted_text(*version, max_version_size);
+  const bool has_view_contract = found.version.starts_with("1.3.") || found.version.starts_with("1.4.");
+  found.is_known_version = has_view_contract || found.version.starts_with("1.5.") || found.version.starts_with("1.6.");
 
-  const std::pair<contract, const char*> getters[] = {{&contracts::view, "viewContractAddress()"},
-                                                      {&contracts::verifier, "pdpVerifierAddress()"},
-                                                      {&contracts::payments, "paymentsContractAddress()"},
-                                                      {&contracts::registry, "serviceProviderRegistry()"},
-                                                      {&contracts::token, "usdfcTokenAddress()"}};
+  std::vector<std::pair<contract, const char*>> getters{{&contracts::verifier, "pdpVerifierAddress()"},
+                                                        {&contracts::payments, "paymentsContractAddress()"},
+                                                        {&contracts::registry, "serviceProviderRegistry()"},
+                                                        {&contracts::token, "usdfcTokenAddress()"}};
+  found.view = found.service; // from 1.5 on the service has the views, and upgrades no longer replace the view contract
+  if (has_view_contract || !call_address(found.service, "getPDPConfig()", {}, no_epoch))
+    getters.emplace_back(&contracts::view, "viewContractAddress()");
   for (const auto& [member, signature] : getters) {
     WEIR_TRY(const auto reply, call_address(found.service, signature, {}, no_epoch));
     const auto target = only_address(reply);
@@ -184,6 +169,13 @@ result<contracts> contract_reader::read(const get_contracts& request) {
 }
 
 result<price_list> contract_reader::read(const get_prices&) {
+  WEIR_TRY(const auto known, read(get_contracts{}));
+  if (known.view == known.service) { // no failing view contract shows an upgrade
+    WEIR_TRY(const auto version, call(&contracts::service, "VERSION()", {}, only_text));
+    if (untrusted_text(version, max_version_size) != known.version)
+      if (const auto fresh = read(get_contracts{.refresh = true}); !fresh)
+        return fresh.error();
+  }
   return call(&contracts::view, "getPriceList()", {}, decode_price_list);
 }
 
@@ -214,7 +206,7 @@ result<std::vector<provider_info>> contract_reader::read(const list_providers&) 
       continue; // the service can approve an id that is not registered
     WEIR_TRY(auto provider, std::move(found));
     provider.approved = true;
-    provider.endorsed = lists_id(endorsed, id);
+    provider.endorsed = std::ranges::count(endorsed, id) > 0;
     providers.push_back(std::move(provider));
   }
   return providers;
@@ -224,7 +216,7 @@ result<provider_info> contract_reader::read(const get_provider& request) {
   WEIR_TRY(auto provider, registry_entry(request.id));
   WEIR_TRY(provider.approved, call(&contracts::view, "isProviderApproved(uint256)", {request.id}, only_flag));
   WEIR_TRY(const auto endorsed, call(&contracts::endorsements, "getProviderIds()", {}, only_ids));
-  provider.endorsed = lists_id(endorsed, request.id);
+  provider.endorsed = std::ranges::count(endorsed, request.id) > 0;
   return provider;
 }
 
@@ -334,7 +326,7 @@ result<piece_state> contract_reader::read(const get_piece& request) {
     WEIR_TRY(state.challenged, std::move(challenged));
   }
   WEIR_TRY(const auto removals, scheduled_removals(request.set, request.at));
-  state.removal_scheduled = lists_id(removals, request.id);
+  state.removal_scheduled = std::ranges::count(removals, request.id) > 0;
   return state;
 }
 

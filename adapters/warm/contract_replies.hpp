@@ -2,6 +2,7 @@
 // Decodes what the Warm Storage contracts return. Each function is named after its result; the error is
 // errc::malformed.
 #include "messages/types/warm.hpp"
+#include "storage/ethereum/abi.hpp"
 
 namespace weir::warm {
 
@@ -13,6 +14,21 @@ std::string checked_service_url(std::string_view text);
 
 /// At most `never`.
 epoch saturated_epoch(const uint256& number);
+
+/// Decodes a reply that has one value.
+template <auto Read>
+auto only(bytes_view reply) -> result<decltype((ethereum::abi_reader{reply}.*Read)(0))> {
+  const ethereum::abi_reader in{reply};
+  auto value = (in.*Read)(0);
+  WEIR_CHECK(in.check());
+  return value;
+}
+inline constexpr auto only_word = &only<&ethereum::abi_reader::word>;
+inline constexpr auto only_number = &only<&ethereum::abi_reader::u64>;
+inline constexpr auto only_flag = &only<&ethereum::abi_reader::boolean>;
+inline constexpr auto only_address = &only<&ethereum::abi_reader::address>;
+inline constexpr auto only_text = &only<&ethereum::abi_reader::text>;
+inline constexpr auto only_ids = &only<&ethereum::abi_reader::u64s>;
 
 /// `getPriceList`
 result<price_list> decode_price_list(bytes_view reply);

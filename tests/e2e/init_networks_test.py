@@ -45,6 +45,7 @@ def a_named_network_gets_warm_storage_and_a_token(folder: pathlib.Path) -> None:
                                   env=home_in(folder), timeout=DEADLINE, check=False)
         check(done.returncode == 0 and (folder / "words").stat().st_mode & 0o777 == 0o600, f"{done}")
         check(all(text in done.stderr for text in ("warm", "keep-free", "5 USDFC a month for each TiB", "for gas, to 0x")), done.stderr)
+        check("changes below 28.0 MiB wait for others, which keeps their uploads to 0.048 USDFC" in done.stderr, done.stderr)
         written = tomllib.loads((folder / ".config/weir/config.toml").read_text())
         check([written.get(name) for name in ("storage", "keep-free", "require-token", "auto-deposit", "chain-rate")]
               == ["warm", "20GiB", True, None, None], f"{written}")

@@ -66,7 +66,7 @@ def the_first_screen_shows_real_output(folder: pathlib.Path) -> None:
     """An ellipsis stands for any text."""
     [block] = blocks_of(section("README.md", "Weir"), "console")
     with Cluster(folder, 0) as network, Terminal(folder / "ann") as terminal:
-        WarmDevnet(network.control, "").upgrade(contracts="1.4.0")
+        WarmDevnet(network.control, "").upgrade(contracts="1.6.0")
         for command, printed in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", block, re.MULTILINE):
             shown = terminal.paste(on_devnet(command, network), INIT_ANSWERS).replace(str(folder), "/home")
             parts = (re.escape(" ".join(part.split())) for part in printed.split("…"))

@@ -128,13 +128,13 @@ def a_set_with_many_removed_ids_is_listed_recovered_and_succeeded(folder: pathli
         check(report["deals"] == 3, f"{report}")
 
 
-def copies_outlast_the_upgrade_to_contracts_1_4(folder: pathlib.Path) -> None:
+def copies_outlast_the_upgrade_to_contracts_1_6(folder: pathlib.Path) -> None:
     with batch_site(folder) as site:
         contents = site.intend("before")
         site.await_safe(*contents)
-        weir(site.api, "devnet", "contracts", "1.4.0", "--control", site.cluster.devnet.addresses["control"])
+        weir(site.api, "devnet", "contracts", "1.6.0", "--control", site.cluster.devnet.addresses["control"])
         account = site.account()
-        check((account["contractVersion"], int(account["setPrice"])) == ("1.4.0", 12 * 10**16), f"{account}")
+        check((account["contractVersion"], int(account["setPrice"])) == ("1.6.0", 12 * 10**16), f"{account}")
         contents += site.intend("after")
         site.check_stored_once(contents)
         for content in contents:
@@ -142,11 +142,11 @@ def copies_outlast_the_upgrade_to_contracts_1_4(folder: pathlib.Path) -> None:
         site.await_no_rent()
         site.await_safe(*site.intend("in a new set"))
         payer, = site.net.state()["accounts"]
-        check(int(payer["funds"]) - int(payer["available"]) > 59 * 10**16, f"the reserve is not locked: {payer}")
+        check(int(payer["funds"]) - int(payer["available"]) > 58 * 10**16, f"the reserve is not locked: {payer}")
 
 
 if __name__ == "__main__":
     run_tests([many_pieces_take_few_calls_and_keep_to_the_limits, a_batch_survives_each_crash_and_a_reorganization,
                a_new_leader_finishes_a_batch, a_restored_node_that_forms_other_batches_adds_nothing_twice,
                a_permission_that_lands_late_displaces_a_batch_without_loss, a_blocked_node_waits_and_keeps_its_copy,
-               a_set_with_many_removed_ids_is_listed_recovered_and_succeeded, copies_outlast_the_upgrade_to_contracts_1_4])
+               a_set_with_many_removed_ids_is_listed_recovered_and_succeeded, copies_outlast_the_upgrade_to_contracts_1_6])

@@ -273,17 +273,18 @@ result<warm_network::owner_messages> warm_network::upgrade(const json::value& ch
   const auto& service = contracts::addresses().service;
   owner_messages messages;
   auto version = state().version;
-  std::optional prices{state().prices};
+  auto prices = state().prices;
   if (changes.has("contracts")) {
     version = changes["contracts"].text;
-    prices = contracts::prices_of_release(version);
-    if (!prices)
+    const auto release = contracts::find_release(version);
+    if (!release)
       return fail(errc::invalid_argument, "The devnet does not have this release of the contracts.", version,
-                  "1.3.1 or 1.4.0");
+                  contracts::release_names);
+    prices = release->prices;
     messages.push_back(contract_message(service, "devnetInstallRelease(string)", {ethereum::abi_value::text(version)}));
   }
-  WEIR_TRY(const auto per_tib, upgraded_price(changes["tibPrice"], prices->per_tib_month));
-  WEIR_TRY(const auto per_set, upgraded_price(changes["setPrice"], prices->per_set_month));
+  WEIR_TRY(const auto per_tib, upgraded_price(changes["tibPrice"], prices.per_tib_month));
+  WEIR_TRY(const auto per_set, upgraded_price(changes["setPrice"], prices.per_set_month));
   const auto shown = ethereum::abi_value::text(changes.has("version") ? changes["version"].text : version);
   messages.push_back(contract_message(service, "devnetUpgrade(string,uint256,uint256)", {shown, per_tib, per_set}));
   return messages;

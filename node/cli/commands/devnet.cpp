@@ -69,9 +69,10 @@ std::vector<command> devnet_commands() {
        "",
        warm_storage_state,
        {control}},
-      api_command("devnet contracts VERSION", "POST /devnet/warm contracts", "1.4.0",
+      api_command("devnet contracts VERSION", "POST /devnet/warm contracts", "1.6.0",
                   as_line("the Warm Storage contracts are now {0}"), {control})
-          .with_summary("Switch the devnet's Warm Storage contracts and their prices to release 1.3.1 or 1.4.0."),
+          .with_summary(
+              "Switch the devnet's Warm Storage contracts and their prices to a release from 1.3.1 to 1.6.0."),
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "

@@ -1,8 +1,11 @@
 #include "node/cli/setup/networks.hpp"
 
+#include "actors/model/warm/costs.hpp"
 #include "actors/model/warm/payer.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "adapters/http/outbound.hpp"
 #include "messages/types/safe_text.hpp"
+#include "messages/types/units.hpp"
 #include "node/runtime/recovery/remote_sources.hpp"
 #include "storage/support/file.hpp"
 
@@ -53,6 +56,21 @@ std::string price_text(const warm::price_list& prices) {
          + ". One USDFC is about one US dollar on mainnet.";
 }
 
+/// What `warm-wait` does at these prices: which changes wait, and the most that their fees can cost.
+std::string waiting_text(const warm::price_list& prices, epoch_delta wait) {
+  constexpr std::uint64_t mib = 1 << 20, max_size = std::uint64_t{1} << 40;
+  const auto fee = warm::addition_fees(prices, 1);
+  std::uint64_t waits = 0, goes = max_size / mib;
+  while (goes - waits > 1) {
+    const auto middle = (waits + goes) / 2;
+    (warm::exceeds_year_of_rent(prices, fee, middle * mib) ? waits : goes) = middle;
+  }
+  const auto monthly =
+      (fee * token_amount{default_warm_copies * warm::epochs_per_month}).divided_by(static_cast<std::uint64_t>(wait));
+  return "At these fees, changes below " + size_text(goes * mib) + " wait for others, which keeps their uploads to "
+         + warm::rounded_usdfc_text(monthly) + " a month.";
+}
+
 } // namespace
 
 const named_network* find_network(std::string_view name) {
@@ -68,7 +86,8 @@ status show_warm_prices(context& c, const node_options& options, const named_net
       return fail(errc::wrong_network, "The endpoint belongs to " + std::string{other.name} + ", not to "
                                            + std::string{expected->name} + ". Correct --chain or --network.");
   if (facts && facts->prices)
-    c.note(price_text(*facts->prices));
+    c.note(price_text(*facts->prices) + " "
+           + waiting_text(*facts->prices, std::max(options.archive.warm_wait, warm::bucket_delay)));
   else
     c.note("warning: the prices cannot be read. "
            + redact_secrets((facts ? facts->prices.error() : facts.error()).message)

@@ -80,6 +80,17 @@ TEST_F(warm_reader, reports_a_chain_without_the_api_or_the_contract) {
   EXPECT_TRUE(reader.read(get_contracts{true})->is_known_version);
 }
 
+TEST_F(warm_reader, reads_the_views_from_the_service_since_release_1_5) {
+  reverts("viewContractAddress()", "FunctionNotFound(bytes4)");
+  for (const char* version : {"1.5.0", "1.6.0", "1.7.0"}) {
+    returns("VERSION()", {abi_value::text(version)});
+    const auto found = reader.read(get_contracts{true});
+    ASSERT_TRUE(found);
+    EXPECT_EQ(found->view, found->service);
+    EXPECT_EQ(found->is_known_version, version != std::string_view{"1.7.0"});
+  }
+}
+
 TEST_F(warm_reader, looks_up_the_view_contract_again_after_it_fails) {
   EXPECT_TRUE(reader.read(get_contracts{})->is_known_version);
   returns("viewContractAddress()", {eth_address{{2}}});

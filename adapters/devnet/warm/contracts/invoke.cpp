@@ -62,6 +62,8 @@ call_result invoke(shared_state& state, const block_context& block, const eth_ad
     return {{}, revert{}};
   std::copy_n(call_data.begin(), selector.size(), selector.begin());
   const auto* method = methods->find(selector);
+  if (method == nullptr && to == addresses().service && state->serves_views)
+    method = methods_at(*state, state->view_address())->find(selector);
   if (method == nullptr)
     return {{}, revert{}};
   const abi_reader in{call_data.subspan(selector.size())};

@@ -40,10 +40,12 @@ abi_values upgrade_service(frame& f, const abi_reader& in) {
 
 abi_values install_release(frame& f, const abi_reader& in) {
   require_owner(f);
-  const auto prices = prices_of_release(in.text(0));
-  if (!prices)
+  const auto release = find_release(in.text(0));
+  if (!release)
     revert_saying("The devnet does not have this release.");
-  f.state.edit().prices = *prices;
+  auto& state = f.state.edit();
+  state.prices = release->prices;
+  state.serves_views = release->serves_views;
   return {};
 }
 

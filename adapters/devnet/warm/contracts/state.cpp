@@ -41,6 +41,20 @@ warm::price_list initial_prices() {
           .lockup_epochs = warm::epochs_per_month};
 }
 
+/// Since 1.4.0.
+warm::price_list current_prices() {
+  return {.per_tib_month = micro(2'500'000),
+          .per_set_month = micro(120'000),
+          .create_fee = micro(25'000),
+          .add_fee = micro(8'000),
+          .add_fee_per_piece = micro(3'000),
+          .removal_fee = micro(7'000),
+          .termination_fee = micro(6'000),
+          .reserve = micro(500'000),
+          .reserve_threshold = micro(25'000),
+          .lockup_epochs = warm::epochs_per_month};
+}
+
 } // namespace
 
 bool data_set::is_proven(std::uint64_t period) const {
@@ -72,15 +86,12 @@ const contract_addresses& addresses() {
   return all;
 }
 
-std::optional<warm::price_list> prices_of_release(std::string_view version) {
-  auto prices = initial_prices();
-  if (version == "1.4.0") { // FilOz states these two. The other prices of that release are not known.
-    prices.per_set_month = micro(120'000);
-    prices.reserve = micro(500'000);
-  } else if (version != "1.3.1") {
-    return std::nullopt;
-  }
-  return prices;
+std::optional<service_release> find_release(std::string_view version) {
+  if (version == "1.3.1")
+    return service_release{initial_prices(), false};
+  if (version == "1.4.0" || version == "1.5.0" || version == "1.6.0")
+    return service_release{current_prices(), version != "1.4.0"};
+  return std::nullopt;
 }
 
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods) {

@@ -109,6 +109,7 @@ struct contract_state {
   std::string version;
   std::uint8_t upgrades = 0; ///< the view contract's address depends on it
   warm::price_list prices;
+  bool serves_views = false; ///< the service also has the methods of the view contract
 
   std::map<eth_address, token_amount> balances;
   std::map<address_pair, token_amount> token_allowances; ///< by owner and spender
@@ -140,8 +141,13 @@ struct contract_addresses {
 };
 const contract_addresses& addresses();
 
-/// The prices of a release of the service: "1.3.1" or "1.4.0".
-std::optional<warm::price_list> prices_of_release(std::string_view version);
+/// What differs between the releases of the service, as far as a client can tell.
+struct service_release {
+  warm::price_list prices;
+  bool serves_views = false;
+};
+inline constexpr const char* release_names = "1.3.1, 1.4.0, 1.5.0 or 1.6.0";
+std::optional<service_release> find_release(std::string_view version);
 
 /// Registers the providers with ids from 1. All but the last are approved, and the first two are endorsed.
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods);
