@@ -9,6 +9,7 @@
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/belongings.hpp"
+#include "storage/records/copy_evidence.hpp"
 
 #include <algorithm>
 
@@ -39,8 +40,8 @@ void note_landing(deal& d, const landing& at, const set_observation& seen) {
 class copy_judge {
 public:
   copy_judge(const records::reader& state, const set_observation& seen, const deal_policy& policy, bool is_unpaid,
-             transaction_builder& t)
-      : state_{state}, seen_{seen}, policy_{policy}, is_unpaid_{is_unpaid}, t_{t} {}
+             bool has_set_proof, transaction_builder& t)
+      : state_{state}, seen_{seen}, policy_{policy}, is_unpaid_{is_unpaid}, has_set_proof_{has_set_proof}, t_{t} {}
 
   status judge(const stored<deal>& before) {
     before_ = &before.value;
@@ -52,7 +53,10 @@ public:
       d_.warm.covered_from = std::min(d_.warm.covered_from, seen_.now);
     if (seen_.listing && d_.warm.data_set == seen_.data_set && seen_.data_set != 0)
       WEIR_CHECK(apply_listing(*seen_.listing));
-    if (records::encode(d_) != records::encode(before.value))
+    auto unwritten = before.value; // as it will be read after `record_proof`
+    if (has_set_proof_ && records::follows_set_proof(unwritten))
+      unwritten.warm.proven_at = d_.warm.proven_at;
+    if (records::encode(d_) != records::encode(unwritten))
       t_.update(before, d_);
     return {};
   }
@@ -182,7 +186,7 @@ private:
   const records::reader& state_;
   const set_observation& seen_;
   const deal_policy& policy_;
-  bool is_unpaid_;
+  bool is_unpaid_, has_set_proof_;
   transaction_builder& t_;
   const deal* before_ = nullptr;
   deal d_;
@@ -217,7 +221,8 @@ result<transaction_builder> judge_copies(const records::reader& state, const set
                                          std::span<const deal_uuid> ids, const deal_policy& policy) {
   transaction_builder t;
   WEIR_TRY(const bool is_unpaid, is_account_in_debt(state));
-  copy_judge judge{state, seen, policy, is_unpaid, t};
+  WEIR_TRY(const auto proof, state.find<records::set_proof>(seen.set));
+  copy_judge judge{state, seen, policy, is_unpaid, proof.has_value(), t};
   for (const auto& id : ids) {
     WEIR_TRY(const auto found, state.find<deal>(id));
     if (found)
@@ -225,6 +230,14 @@ result<transaction_builder> judge_copies(const records::reader& state, const set
   }
   if (judge.paid().added_pieces != 0)
     return with_fees(state, seen.set, judge.paid(), seen.now, std::move(t));
+  return t;
+}
+
+result<transaction_builder> record_proof(const records::reader& state, const set_observation& seen) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, state.find<records::set_proof>(seen.set));
+  if (seen.listing && seen.listing->proven_at > (before ? before->value.proven_at : no_epoch))
+    t.put(records::set_proof{seen.set, seen.listing->proven_at});
   return t;
 }
 

@@ -50,6 +50,9 @@ struct set_observation {
 result<transaction_builder> judge_copies(const records::reader& state, const set_observation& seen,
                                          std::span<const deal_uuid> ids, const deal_policy& policy);
 
+/// Stores the last proof once for all healthy copies of the set. Commit it after `judge_copies` has marked the others.
+result<transaction_builder> record_proof(const records::reader& state, const set_observation& seen);
+
 /// Gives a listed piece that no deal claims to the deal that was given up for it, or to a new deal if the node wants
 /// copies of that piece. The transaction is empty if neither applies. `is_pending` is set if a deal is about to claim
 /// it.

@@ -203,6 +203,8 @@ private:
       if (!seen->landings.empty())
         crash_point("warm.observed");
     }
+    const auto prove = [seen](const records::reader& state) { return record_proof(state, *seen); };
+    WEIR_AWAIT_CHECK(commit(prove));
     co_return nothing{};
   }
 

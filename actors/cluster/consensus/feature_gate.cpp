@@ -267,7 +267,8 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
 bool writes_derived_record(const mutation& m) {
   return m.value
          && (m.table == table_id::piece_risks || m.table == table_id::source_failures
-             || m.table == table_id::catalog_checks || m.table == table_id::fee_charges);
+             || m.table == table_id::catalog_checks || m.table == table_id::fee_charges
+             || m.table == table_id::set_proofs);
 }
 
 error needs_upgrade(const std::string& what) {

@@ -6,6 +6,7 @@
 #include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/belongings.hpp"
+#include "storage/records/copy_evidence.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -207,6 +208,15 @@ struct health_update {
     return {};
   }
 
+  /// Whether a `passed_check` can stand for the change, so that the deal need not be written.
+  result<bool> is_repeated_pass(deal old, const deal& d) const {
+    if (!records::follows_passed_check(old))
+      return false;
+    old.checked_at = d.checked_at;
+    WEIR_TRY(const auto proof, state.find<records::set_proof>(d.warm.set));
+    return proof && records::encode(old) == records::encode(d);
+  }
+
   status write(const deal& d) {
     auto health = [](const deal& x) {
       return std::tuple{x.checked_at == no_epoch, x.check_problem.any(), x.faulty_since,
@@ -218,7 +228,11 @@ struct health_update {
     bool new_alert = d.alert.any() && d.alert.message != old.alert.message;
     if (!changed && !new_alert && old.checked_at == d.checked_at)
       return {};
-    made.update(before, d);
+    WEIR_TRY(const bool has_passed_again, is_repeated_pass(old, d));
+    if (has_passed_again)
+      made.put(records::passed_check{d.warm.data_set, d.warm.piece_id, d.checked_at});
+    else
+      made.update(before, d);
     if (new_alert)
       return emit(event_kind::deal_unhealthy, d, fact("writtenOff", d.written_off), d.alert.message);
     if (!changed)

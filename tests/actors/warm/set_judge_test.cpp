@@ -1,6 +1,7 @@
 // What the chain can show of a data set, and what its records become.
 #include "actors/warm/set_judge.hpp"
 
+#include "actors/model/checks/copy_health.hpp"
 #include "tests/actors/warm/warm_fixture.hpp"
 
 namespace weir::test {
@@ -68,6 +69,47 @@ TEST_F(warm_set_judge, a_missing_proof_is_a_fault_until_the_next_one) {
   EXPECT_EQ(judged(d).faulty_since, now);
   listing.unproven_since = no_epoch;
   EXPECT_EQ(judged(d).faulty_since, no_epoch);
+}
+
+TEST_F(warm_set_judge, a_proof_is_stored_once_and_dates_only_the_copies_that_it_covers) {
+  const auto d = add_copy(1);
+  const auto prove = [&] {
+    listing.proven_at = seen.now = seen.now + period;
+    judged(d);
+    apply(warm::record_proof(*store->snapshot(), seen));
+    return store->snapshot()->get<deal>(d.uuid).value_or({});
+  };
+  listing.pieces[0] = d.warm.piece;
+  const auto first = prove(), second = prove();
+  EXPECT_EQ(first.value.warm.proven_at, now + period);
+  EXPECT_EQ(second.value.warm.proven_at, now + 2 * period);
+  EXPECT_EQ(second.rev, first.rev);
+  listing.pieces.clear();
+  EXPECT_EQ(prove().value.warm.proven_at, now + 2 * period);
+  listing.vanished = {d.uuid};
+  EXPECT_EQ(prove().value.warm.proven_at, now + 2 * period);
+}
+
+TEST_F(warm_set_judge, only_a_check_with_a_new_result_writes_the_deal) {
+  const auto d = add_copy(1);
+  const auto check = [&](epoch_delta days, const problem& outcome) {
+    check_round round{held.cid, {}, now + days * epochs_per_day};
+    round.results[d.uuid].retrieval = outcome;
+    apply(record_checks(*store->snapshot(), round, {}));
+    const auto after = store->snapshot()->get<deal>(d.uuid).value_or({});
+    EXPECT_EQ(after.value.checked_at, round.now);
+    return after.rev;
+  };
+  const auto unshared = check(1, {});
+  const auto written = check(2, {});
+  EXPECT_NE(written, unshared) << "as in a cluster with older members, which has no record of the proof";
+  listing.proven_at = now;
+  seen.listing = listing;
+  apply(warm::record_proof(*store->snapshot(), seen));
+  EXPECT_EQ(check(3, {}), written);
+  const auto failed = check(4, {errc::timeout, "No answer."});
+  EXPECT_NE(failed, written);
+  EXPECT_NE(check(5, {}), failed);
 }
 
 TEST_F(warm_set_judge, a_piece_that_has_left_its_set_is_faulty_at_once_and_lost_when_that_is_final) {

@@ -25,8 +25,8 @@ export interface RecordSpec<T> {
 
 const usualPace = 250
 
-/** A risk changes the verdicts of many records without a write to any of them. */
-const changesVerdicts = (t: Transaction) => t.events.some((e) => e.kind.startsWith('risk.'))
+/** A risk changes the verdicts of many records without a write to any of them, and a set's proof the dates of its copies. */
+const changesOthers = (t: Transaction) => t.events.some((e) => e.kind.startsWith('risk.') || e.kind === 'warm.set')
 
 class LiveRecord<T> {
   readonly state: Signal<Loaded<T>> = signal({ value: null, error: null, loading: true })
@@ -44,7 +44,7 @@ class LiveRecord<T> {
     this.forget = onReturn(() => this.state.peek().error, again)
     if (at.peek() !== null) return
     this.release = onTransaction((t: Transaction) => {
-      if (changesVerdicts(t) || t.changes?.some((c) => this.spec.concerns(c, this.state.peek().value))) again()
+      if (changesOthers(t) || t.changes?.some((c) => this.spec.concerns(c, this.state.peek().value))) again()
     })
   }
 
