@@ -22,6 +22,7 @@ public:
     serve(&bucket_creator::close);
     serve(&bucket_creator::remove);
     serve(&bucket_creator::flush);
+    serve(&bucket_creator::carry_overflow);
   }
 
 private:
@@ -80,6 +81,13 @@ private:
       return fail(errc::precondition, "The node has not seen the chain yet, so it cannot close a bucket.");
     needs_scan_ = true; // the events of the newest contents may still be on their way
     return await_pass(assignment_item);
+  }
+
+  task<nothing> carry_overflow(const request_context&, const carry_overflow_request& q) {
+    const draft_step step = [&q](bucket_draft& draft) { return draft.carry_overflow(q.from, q.contents); };
+    WEIR_AWAIT_CHECK(commit_draft(step, false));
+    mark(schedule_item);
+    co_return nothing{};
   }
 
   bool enqueue(std::string key) {

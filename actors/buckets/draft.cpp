@@ -2,6 +2,7 @@
 
 #include "actors/content/upload.hpp"
 #include "actors/model/accounts/limits.hpp"
+#include "actors/model/buckets/succession.hpp"
 #include "actors/model/buckets/warm_wait.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/options.hpp"
@@ -107,8 +108,12 @@ result<bucket_draft::draft*> bucket_draft::look(const bucket_id& id) {
 
 bucket_draft::draft& bucket_draft::make(const create_bucket& spec) {
   auto b = new_bucket(spec, set_.policy, bucket_id{set_.uuid()}, set_.now, set_.time);
-  made_.say(event_kind::bucket_created, b.id.value, b.owner, {fact("name", b.name), fact("threshold", b.threshold)});
   changed_[name_of(b)] = {b.id, b.due_at};
+  return add_draft(std::move(b));
+}
+
+bucket_draft::draft& bucket_draft::add_draft(bucket b) {
+  made_.say(event_kind::bucket_created, b.id.value, b.owner, {fact("name", b.name), fact("threshold", b.threshold)});
   auto id = b.id;
   return drafts_.emplace(id, draft{std::nullopt, std::move(b), false, false}).first->second;
 }
@@ -197,6 +202,7 @@ result<content> bucket_draft::add_to(draft& d, content c, std::uint64_t count, s
   d.own = c.terms.own;
   c.bucket = d.after.id;
   WEIR_CHECK(decide_storage(c, d.after));
+  d.is_warm = c.providers.is_warm();
   c.providers = combine(d.after.providers, std::move(c.providers));
   WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d.after.encryption));
   // If the cluster cannot store the decision yet, the processor holds the bucket back until it can.
@@ -298,7 +304,8 @@ result<bucket> bucket_draft::close(const close_bucket& which) {
     return fail(errc::precondition, "The bucket is closed and accepts no more contents.",
                 std::string{to_string(b.ready)});
   WEIR_CHECK(assign_late(b));
-  if (b.count == 0)
+  WEIR_TRY(const bool will_have_contents, b.count != 0 ? result<bool>{true} : awaits_overflow(state_, b));
+  if (!will_have_contents)
     return fail(errc::precondition, "The bucket is empty, so there is nothing to pack.", b.name);
   settle(*d, bucket_ready::closed);
   b.allow_padding |= which.allow_padding; // after the successor was made
@@ -329,18 +336,23 @@ status bucket_draft::look_at_time(std::size_t limit) {
   return {};
 }
 
-/// A ready bucket takes no more contents. A dedicated one gets its successor
-/// at once, so that its owner sees where the next contents go; the global one
-/// when the next content comes.
-void bucket_draft::settle(draft& d, bucket_ready why) {
-  if (why == bucket_ready::open || d.after.ready != bucket_ready::open)
-    return;
+void bucket_draft::mark_ready(draft& d, bucket_ready why) {
   make_ready(d.after, why, set_.now);
   made_.say(event_kind::bucket_ready, d.after.id.value, d.after.owner,
             {fact("why", std::string{to_string(why)}), fact("size", d.after.size), fact("count", d.after.count)});
+}
+
+/// A ready bucket takes no more contents. A dedicated one gets its successor at once, so that its owner sees where the
+/// next contents go. So does a global one that may overflow, so that its successor can be closed before that arrives.
+void bucket_draft::settle(draft& d, bucket_ready why) {
+  if (why == bucket_ready::open || d.after.ready != bucket_ready::open)
+    return;
+  mark_ready(d, why);
   changed_[name_of(d.after)] = std::nullopt;
   if (!d.after.global() && !d.own)
     make(successor_of(d.after));
+  else if (d.after.global() && why == bucket_ready::size && !d.is_warm)
+    make({});
 }
 
 result<transaction_builder> bucket_draft::take(open_buckets::changes& changed) && {

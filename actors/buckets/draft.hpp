@@ -44,6 +44,8 @@ public:
   result<bucket> close(const close_bucket& which);
   /// Closes a named bucket, even an empty one, and opens no successor. errc::precondition for any other.
   result<bucket> remove(const bucket_id& id);
+  /// Moves those of `contents` that still wait in the full bucket to its target (actors/model/buckets/succession.hpp).
+  status carry_overflow(const bucket_id& from, std::span<const content_id> contents);
   /// Marks what age or schedule make ready, at most `limit` buckets.
   status look_at_time(std::size_t limit);
 
@@ -55,10 +57,15 @@ private:
     std::optional<stored<bucket>> before; ///< none: it is new
     bucket after;
     bool filled = false;
-    bool own = false; ///< of one content with terms of its own
+    bool own = false;     ///< of one content with terms of its own
+    bool is_warm = false; ///< the content that was added last
   };
   result<draft*> look(const bucket_id& id);
   draft& make(const create_bucket& spec);
+  draft& add_draft(bucket b);
+  void mark_ready(draft& d, bucket_ready why);
+  result<draft*> open_successor_of(const bucket& b);
+  draft* continue_closed(draft& closed);
   result<draft*> bucket_for(const content& c);
   result<draft*> node_bucket_for(const content& c);
   status assign_set(const records::content_set& set);

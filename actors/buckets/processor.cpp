@@ -1,5 +1,6 @@
 #include "actors/buckets/processor.hpp"
 
+#include "actors/model/buckets/succession.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/bucket_packing.hpp"
@@ -53,7 +54,7 @@ result<bucket_survey> survey_bucket(const records::reader& state, const archive_
 class bucket_processor final : public service {
 public:
   bucket_processor(piece_builder_actor builder, bool awaits_asks)
-      : service{{.events = {event_kind::bucket_ready},
+      : service{{.events = {event_kind::bucket_ready, event_kind::bucket_complete, event_kind::bucket_problem},
                  .parallel = 2,
                  .retries = {std::chrono::seconds{5}, std::chrono::minutes{10}},
                  .contents = content_events::per_set}},
@@ -69,13 +70,24 @@ private:
     });
   }
 
-  void on_event(const event& e) override { mark(e.subject); }
+  void on_event(const event& e) override {
+    if (e.kind == event_kind::bucket_ready)
+      mark(e.subject);
+    else
+      for (const auto& id : std::exchange(awaiting_overflow_, {}))
+        mark(id);
+  }
 
   task<nothing> reconcile(const std::string& key) override {
     const bucket_id id{key};
     WEIR_CO_TRY(const auto b, newest()->find<bucket>(id));
     if (!b || b->value.state == bucket_state::complete || b->value.ready == bucket_ready::open)
       co_return nothing{};
+    WEIR_CO_TRY(const bool must_wait, awaits_overflow(*newest(), b->value));
+    if (must_wait) {
+      awaiting_overflow_.insert(key);
+      co_return nothing{};
+    }
     crash_point("bucket.ready");
     WEIR_AWAIT_RESULT(auto packed, pack_in_turn(id));
     // With errc::shutting_down, the builder has died and is being restarted.
@@ -101,6 +113,7 @@ private:
     WEIR_AWAIT_CHECK(mark_encrypted(id, waiting.unmarked));
     WEIR_AWAIT(auto built, build(id, std::move(waiting.contents)));
     release_freed_pages();
+    WEIR_AWAIT_CHECK(carry_overflow(id, std::exchange(built.overflow, {})));
     if (built.refused.empty())
       WEIR_AWAIT_CHECK(complete(id, std::move(built), std::move(waiting.order)));
     else
@@ -156,6 +169,18 @@ private:
     co_return none;
   }
 
+  /// This comes before the placements, so that a bucket that is packed again after a crash gives the same full pieces.
+  task<nothing> carry_overflow(const bucket_id& id, std::vector<content_id> contents) {
+    for (std::span rest{contents}; !rest.empty();) {
+      const auto next = rest.first(std::min(rest.size(), records::max_contents_per_transaction));
+      const carry_overflow_request request{id, {next.begin(), next.end()}};
+      WEIR_AWAIT_CHECK(ask(request));
+      crash_point("bucket.overflow");
+      rest = rest.subspan(next.size());
+    }
+    co_return nothing{};
+  }
+
   task<nothing> retry_without(const bucket_id& id, const std::vector<unpackable>& refused) {
     for (const auto& each : refused) {
       WEIR_CO_TRY(const auto c, newest()->find<content>(each.content));
@@ -195,6 +220,7 @@ private:
 
   piece_builder_actor builder_;
   bool awaits_asks_;
+  std::set<std::string> awaiting_overflow_; ///< closed buckets whose full predecessors are not packed yet
   task<nothing> last_turn_{nothing{}};
 };
 

@@ -1,5 +1,6 @@
 #include "actors/pieces/bucket_packing.hpp"
 
+#include "actors/model/buckets/succession.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/pieces/packed_before.hpp"
 #include "actors/pieces/repacker.hpp"
@@ -181,18 +182,25 @@ result<built_pieces> pack_bucket(const packing_context& context, build_pieces or
   built_pieces all;
   auto room = max_contents_with_joined - std::min(order.contents.size() + order.ids.size(), max_contents_with_joined);
   WEIR_TRY(auto groups, sort_contents(context, order, all));
+  WEIR_TRY(const auto source, context.state.find<bucket>(order.bucket));
+  WEIR_TRY(const auto target, source ? find_overflow_target(context.state, source->value) : overflow_target{});
   for (auto& group : groups) {
+    const auto options_for = [&](std::uint32_t copies) {
+      auto options = context.sizer.for_packing(group.terms, copies);
+      options.may_overflow = target.exists && !options.dense;
+      return options;
+    };
     const auto own_count = group.contents.size();
     const auto own_copies = group.copies;
     WEIR_CHECK(add_waiting_contents(context, order.bucket, all, room, group));
     build_pieces part{order.bucket, std::move(group.contents), std::move(group.ids)};
-    auto made = pack_distinct(context, part, context.sizer.for_packing(group.terms, group.copies), all);
+    auto made = pack_distinct(context, part, options_for(group.copies), all);
     if (made)
       WEIR_CHECK(refuse_other_providers(context.state, all, *made));
     // A content of a waiting piece that cannot be packed must not hold up the bucket.
     if (part.contents.size() > own_count && (!made || !made->refused.empty())) {
       part.contents.resize(own_count);
-      made = pack_distinct(context, part, context.sizer.for_packing(group.terms, own_copies), all);
+      made = pack_distinct(context, part, options_for(own_copies), all);
       if (made)
         WEIR_CHECK(refuse_other_providers(context.state, all, *made));
     }

@@ -160,6 +160,7 @@ void join(built_pieces& all, built_pieces more) {
     all.placements.swap(more.placements);
   std::move(more.placements.begin(), more.placements.end(), std::back_inserter(all.placements));
   std::move(more.claims.begin(), more.claims.end(), std::back_inserter(all.claims));
+  std::ranges::move(more.overflow, std::back_inserter(all.overflow));
 }
 
 } // namespace weir

@@ -2,6 +2,7 @@
 
 #include "actors/holdings/disk_account.hpp"
 #include "actors/member_copies/dag_copy.hpp"
+#include "actors/model/buckets/succession.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/by_copies.hpp"
 #include "actors/model/pieces/encrypted_plan.hpp"
@@ -83,7 +84,9 @@ struct piece_packer::job {
   snapshot state{};
   std::optional<name_lister> names{}; ///< set for encrypted pieces
   std::set<packing_settings> distinct_settings{};
-  std::vector<const packing_settings*> settings{}; ///< by the content's number
+  std::vector<const packing_settings*> settings{};  ///< by the content's number
+  std::vector<std::optional<std::int64_t>> ranks{}; ///< by the content's number, if contents may wait
+  epoch now = no_epoch;
   built_pieces out{};
 
   /// Visits the order's contents in pages. The flag says that they were read from `state`.
@@ -114,6 +117,11 @@ struct piece_packer::job {
     const auto& providers = is_from_state ? order.contents.at(0).providers : c.providers;
     planned.number = static_cast<std::uint32_t>(settings.size());
     settings.push_back(&*distinct_settings.insert({c.owner, c.copies, c.terms.own, c.allow_padding, providers}).first);
+    if (options.may_overflow) { // a repair does not wait, and neither does a content that has waited long enough
+      const bool may_wait = c.bucket == order.bucket && c.state == content_state::in_bucket
+                            && now < first_assignment_of(c).at + bucket_max_age;
+      ranks.push_back(may_wait ? std::optional<std::int64_t>{c.created.value} : std::nullopt);
+    }
     if (!names)
       return indexed.first;
     const auto room = room_for_names(planned, options);
@@ -133,6 +141,19 @@ struct piece_packer::job {
     for (const auto& c : contents)
       copies[c.content] = settings[c.number]->copies;
     return by_copies(std::move(contents), copies, options);
+  }
+
+  /// Lists the contents that are left out in `out`.
+  result<std::vector<planned_piece>> plan(std::vector<content_blocks> contents) {
+    piece_overflow overflow{[this](std::uint32_t number) { return ranks[number]; }};
+    WEIR_TRY(auto pieces,
+             names ? plan_encrypted_pieces(std::move(contents), options, options.may_overflow ? &overflow : nullptr)
+                   : plan_pieces(std::move(contents), options));
+    if (!names && options.may_overflow)
+      pieces = without_overflow(std::move(pieces), options, overflow);
+    for (auto& part : overflow.left_out)
+      out.overflow.push_back(std::move(part.content));
+    return pieces;
   }
 };
 
@@ -249,6 +270,7 @@ result<piece> piece_packer::make_piece(const planned_piece& plan, const written_
   p.payload_size = written.payload_size;
   p.bucket = work.order.bucket;
   p.segments = static_cast<std::uint32_t>(plan.size());
+  p.segment_bytes = plan.size() > 1 ? payload_size_of(plan) : 0;
   p.created_at = domain_.clock->now();
   p.created = domain_.world.wall();
   p.copies = 0;
@@ -325,6 +347,7 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     return fail(errc::precondition, "Encryption needs the node's seed, and there is none.");
   cluster::temporary_blocks from_members{domain_, shelf_.ledger()};
   job work{order, options, from_members};
+  work.now = domain_.clock->now();
   if (encrypt) {
     auto spool = shelf_.unfinished(bucket_id{order.bucket.value + ".names"});
     WEIR_TRY(work.names, name_lister::create(domain_, order.bucket, std::move(spool)));
@@ -338,7 +361,7 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     return std::move(work.out);
   std::vector<planned_piece> plans;
   for (auto& together : work.split_by_copies(std::move(contents))) {
-    WEIR_TRY(auto plan, (encrypt ? plan_encrypted_pieces : plan_pieces)(std::move(together), options));
+    WEIR_TRY(auto plan, work.plan(std::move(together)));
     std::ranges::move(plan, std::back_inserter(plans));
   }
   work.end_phase();

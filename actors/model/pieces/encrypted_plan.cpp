@@ -33,6 +33,22 @@ bool fits_plain_car(const plain_measure& measure, std::uint64_t room) {
   return measure.plain_size() <= room && name_list_overhead + measure.names <= encrypted::max_name_list_size;
 }
 
+/// Fills the largest pieces one after the other.
+std::vector<item_indexes> fill_encrypted(std::span<const plain_measure> items, const piece_options& options) {
+  const auto room = encrypted::max_plain_size(options.max_piece);
+  std::vector<item_indexes> full;
+  plain_measure used;
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    if (full.empty() || !fits_plain_car(used + items[i], room)) {
+      full.emplace_back();
+      used = {};
+    }
+    used = used + items[i];
+    full.back().push_back(i);
+  }
+  return full;
+}
+
 /// Appends the piece, or several if they save a provider at least `worth_a_piece`.
 void divide_encrypted(item_indexes whole, std::span<const plain_measure> items, const piece_options& options,
                       std::vector<item_indexes>& out) {
@@ -69,7 +85,7 @@ public:
   encrypted_planner(std::vector<content_blocks> contents, const piece_options& options)
       : contents_{std::move(contents)}, options_{options}, room_{encrypted::max_plain_size(options.max_piece)} {}
 
-  std::vector<planned_piece> plan() {
+  std::vector<planned_piece> plan(piece_overflow* overflow) {
     std::vector<std::uint32_t> by_root(contents_.size());
     std::iota(by_root.begin(), by_root.end(), 0U);
     const auto root_of = [this](std::size_t i) -> const cid& { return contents_[i].root; };
@@ -79,6 +95,8 @@ public:
     for (std::size_t i = 0; i < contents_.size(); ++i)
       if (const positions twins{std::ranges::equal_range(by_root, root_of(i), {}, root_of)}; twins[0] == i)
         cut_with_twins(twins);
+    if (overflow != nullptr)
+      leave_out(*overflow);
     std::vector<planned_piece> pieces;
     for (const auto& chosen : distribute_encrypted(std::exchange(measures_, {}), options_))
       pieces.emplace_back().push_back(merge(chosen));
@@ -123,6 +141,26 @@ private:
     }
     for (auto i = first; i < items_.size(); ++i)
       items_[i].parts = static_cast<std::uint32_t>(items_.size() - first);
+  }
+
+  void leave_out(piece_overflow& overflow) {
+    const auto rank_of = [&](std::uint32_t i) -> std::optional<std::int64_t> {
+      const auto rank_of_twin = [&](std::uint32_t twin) { return overflow.rank_of(contents_[twin].number); };
+      // A missing rank is the lowest.
+      return items_[i].parts == 1 ? rank_of_twin(std::ranges::min(items_[i].twins, {}, rank_of_twin)) : std::nullopt;
+    };
+    const auto waits = choose_encrypted_overflow(measures_, rank_of, options_);
+    std::size_t kept = 0;
+    for (std::size_t i = 0; i < items_.size(); ++i)
+      if (waits[i]) {
+        for (const auto twin : items_[i].twins)
+          overflow.left_out.push_back({contents_[twin].content, 0, 1, {}, contents_[twin].number});
+      } else {
+        items_[kept] = items_[i];
+        measures_[kept++] = measures_[i];
+      }
+    items_.resize(kept);
+    measures_.resize(kept);
   }
 
   planned_segment merge(const item_indexes& chosen) {
@@ -205,20 +243,33 @@ std::vector<cid> header_roots(const planned_segment& car) {
 }
 
 std::vector<item_indexes> distribute_encrypted(std::span<const plain_measure> items, const piece_options& options) {
-  const auto room = encrypted::max_plain_size(options.max_piece);
-  std::vector<item_indexes> full, pieces;
-  plain_measure used;
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    if (full.empty() || !fits_plain_car(used + items[i], room)) {
-      full.emplace_back();
-      used = {};
-    }
-    used = used + items[i];
-    full.back().push_back(i);
-  }
-  for (auto& each : full)
+  std::vector<item_indexes> pieces;
+  for (auto& each : fill_encrypted(items, options))
     divide_encrypted(std::move(each), items, options, pieces);
   return pieces;
+}
+
+/// The piece keeps room for a part of the catalog, which would otherwise need a piece of its own: as much as the names
+/// take, and 1/128 of the piece.
+std::vector<bool> choose_encrypted_overflow(std::span<const plain_measure> items, const waiting_rank& rank_of,
+                                            const piece_options& options, bool has_other_pieces) {
+  const auto pieces = fill_encrypted(items, options);
+  if (pieces.empty())
+    return {};
+  overflowing_piece last{{}, 0, pieces.size() == 1 && !has_other_pieces, [&options](std::uint64_t size, std::size_t) {
+                           return plain_measure{.frames = size + size / 128}.padded_size(options);
+                         }};
+  plain_measure total;
+  for (const auto i : pieces.back()) {
+    const auto& item = items[i];
+    total = total + item;
+    last.items.push_back(
+        {item.roots + item.frames + item.offsets + 2 * item.names, rank_of(static_cast<std::uint32_t>(i))});
+  }
+  last.padded_size = total.padded_size(options);
+  auto waits = choose_overflow(last, options);
+  waits.insert(waits.begin(), pieces.back().front(), false);
+  return waits;
 }
 
 std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents,
@@ -240,10 +291,10 @@ std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& 
 }
 
 result<std::vector<planned_piece>> plan_encrypted_pieces(std::vector<content_blocks> contents,
-                                                         const piece_options& options) {
+                                                         const piece_options& options, piece_overflow* overflow) {
   if (auto refused = too_large_to_encrypt(contents, options); !refused.empty())
     return std::move(refused[0].why);
-  return encrypted_planner{std::move(contents), options}.plan();
+  return encrypted_planner{std::move(contents), options}.plan(overflow);
 }
 
 } // namespace weir

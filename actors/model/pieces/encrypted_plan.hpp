@@ -2,7 +2,7 @@
 // Plans encrypted pieces. Each has one segment, the plain CAR, which all its contents share. That CAR also has to hold
 // its block offsets, its name list and the directory of its attachments, and to fit the piece once it is encrypted.
 // Pure arithmetic.
-#include "actors/model/pieces/plan.hpp"
+#include "actors/model/pieces/overflow.hpp"
 
 #include <span>
 
@@ -41,11 +41,17 @@ std::vector<cid> header_roots(const planned_segment& car);
 std::vector<std::vector<std::size_t>> distribute_encrypted(std::span<const plain_measure> items,
                                                            const piece_options& options);
 
+/// Flags the items that wait for the next bucket. `rank_of` takes an item's index. `has_other_pieces`: the plan has
+/// full pieces besides those of these items.
+std::vector<bool> choose_encrypted_overflow(std::span<const plain_measure> items, const waiting_rank& rank_of,
+                                            const piece_options& options, bool has_other_pieces = false);
+
 /// The contents with a block that does not fit the largest encrypted piece.
 std::vector<unpackable> too_large_to_encrypt(const std::vector<content_blocks>& contents, const piece_options& options);
 
 /// Each piece has its contents in the given order. errc::too_large for a content of `too_large_to_encrypt`.
 result<std::vector<planned_piece>> plan_encrypted_pieces(std::vector<content_blocks> contents,
-                                                         const piece_options& options);
+                                                         const piece_options& options,
+                                                         piece_overflow* overflow = nullptr);
 
 } // namespace weir

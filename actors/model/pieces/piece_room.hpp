@@ -16,10 +16,10 @@ public:
   bool would_fit(const planned_segment& more, std::uint64_t most) const;
   /// Of the piece, padded bytes.
   std::uint64_t size() const { return size_for(padded_, count_); }
-
-private:
+  /// Of a piece of `count` other segments with `padded` bytes in all.
   std::uint64_t size_for(std::uint64_t padded, std::size_t count) const;
 
+private:
   piece_options options_;
   std::uint64_t padded_ = 0; ///< of all segments
   std::size_t count_ = 0;

@@ -77,7 +77,7 @@ private:
     WEIR_TRY(now_, c_.node().get(path_));
     if (node_.away()) { // what was shown since is no longer so
       station_.clear();
-      told_ = false;
+      bucket_.clear();
     }
     node_.reached();
     for (const auto& piece : now_["pieces"].items)
@@ -111,11 +111,11 @@ private:
     return false;
   }
 
-  /// Once: it may take days.
+  /// Once for each bucket: it may take days. A content that is left over from a full bucket is packed at once.
   void say_what_it_waits_for() {
-    if (std::exchange(told_, true))
+    if (std::exchange(bucket_, now_["bucket"].text) == now_["bucket"].text)
       return;
-    if (now_["storage"].text != "warm" || !flush_warm_buckets(c_, id_))
+    if ((now_["storage"].text != "warm" && !now_["allowPadding"].boolean()) || !flush_warm_buckets(c_, id_))
       bar_.show("waiting for the bucket to close; `weir bucket close " + now_["bucket"].text + "` packs it now");
   }
 
@@ -129,7 +129,7 @@ private:
   content_state wanted_;
   std::set<std::string> subjects_;
   std::string station_, detail_;
-  bool told_ = false;
+  std::string bucket_; ///< the last one that it was seen in
 };
 
 } // namespace

@@ -142,11 +142,19 @@ bool has_running_backup(context& c, const resolved_name& name) {
   });
 }
 
+/// Whether a full bucket is being packed. It can leave contents to its successor, which a flush then closes.
+bool has_full_bucket(context& c) {
+  const auto buckets = c.node().get("/buckets?state=init&limit=1000").value_or({});
+  return std::ranges::any_of(buckets["items"].items, [](const json::value& b) {
+    return b["ready"].text == "size" && b["problem"]["code"].text == "none";
+  });
+}
+
 /// Returns the verdict once it is safe, or cannot become safe by waiting.
 result<std::string> await_verdict(context& c) {
   patience restarts{[&](const std::string& text) { c.note(text); }};
   std::string shown;
-  bool has_awaited_run = false;
+  bool has_awaited_run = false, may_get_overflow = true;
   WEIR_TRY(const auto target, resolve_name(c, c.argument(0), {.whole_name = true, .quiet = true}));
   const auto check = [&]() -> result<std::optional<std::string>> {
     WEIR_TRY(const auto node, c.node().get("/node"));
@@ -169,6 +177,10 @@ result<std::string> await_verdict(context& c) {
     if (shown.empty())
       c.note(std::string{"Waiting until it is safe. `weir explain` shows what for"}
              + (flush_warm_buckets(c) ? "." : ", and `weir bucket close global` packs it now."));
+    if (may_get_overflow && !has_full_bucket(c)) {
+      may_get_overflow = false;
+      flush_warm_buckets(c);
+    }
     const auto& problem = summary["problem"]["message"].text;
     const auto state = "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem);
     if (std::exchange(shown, state) != state)

@@ -3,6 +3,7 @@
 #include "actors/buckets/requests.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/buckets/rules.hpp"
+#include "actors/model/buckets/succession.hpp"
 #include "actors/model/buckets/warm_wait.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "node/operations/contents/uploads.hpp"
@@ -121,12 +122,19 @@ struct flush_response {
 };
 
 result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::reader& r, const std::string& id) {
-  if (id.empty())
-    return waiting_warm_buckets(r, who.admin ? owner_id{} : who.owner);
+  if (id.empty()) {
+    const auto owner = who.admin ? owner_id{} : who.owner;
+    WEIR_TRY(auto found, waiting_warm_buckets(r, owner));
+    WEIR_TRY(const auto with_overflow, buckets_with_only_overflow(r, owner));
+    found.insert(found.end(), with_overflow.begin(), with_overflow.end());
+    return found;
+  }
   WEIR_TRY(const auto waiting, find_content(who, r, id));
   WEIR_TRY(const auto b, r.find<bucket>(waiting.bucket));
-  const bool waits =
-      waiting.state == content_state::in_bucket && waiting.providers.is_warm() && b && b->value.every == 0;
+  if (!b || waiting.state != content_state::in_bucket)
+    return std::vector<bucket>{};
+  WEIR_TRY(const bool waits,
+           waiting.providers.is_warm() ? result<bool>{b->value.every == 0} : is_overflow(r, b->value, waiting));
   return waits ? std::vector{b->value} : std::vector<bucket>{};
 }
 
@@ -165,8 +173,10 @@ operations table() {
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
       define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
           .owned_by(service_ids::bucket_creator),
-      define<flush>("buckets.flush", "POST /buckets/flush", allow::writer,
-                    "Pack the warm buckets in which your contents wait for more data. A schedule still applies.")
+      define<flush>(
+          "buckets.flush", "POST /buckets/flush", allow::writer,
+          "Pack the warm buckets in which your contents wait for more data. A schedule still applies.",
+          {.description = "It also packs a market bucket if all your contents in it were left over from a full one."})
           .owned_by(service_ids::bucket_creator),
       define<remove>("buckets.remove", "DELETE /buckets/{id}", allow::writer,
                      "Close a bucket and open no successor. Its contents stay, and are packed now.")

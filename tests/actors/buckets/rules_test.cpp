@@ -33,6 +33,18 @@ TEST_F(bucket_rules, over_the_size_it_is_ready_and_a_late_content_goes_to_the_su
   EXPECT_EQ(bucket_of(late).state, bucket_state::init);
 }
 
+TEST_F(bucket_rules, the_content_that_would_double_the_piece_goes_to_the_successor_with_its_age) {
+  const auto early = upload("early", random_bytes(10));
+  const auto due_at = bucket_of(early).due_at;
+  pass(100);
+  const auto large = upload("large", random_bytes(250'000));
+  EXPECT_EQ(get<content>(large.id).state, content_state::packed);
+  EXPECT_EQ(all<piece>().at(0).padded_size, 256U << 10);
+  EXPECT_EQ(bucket_of(large).ready, bucket_ready::size);
+  EXPECT_EQ(bucket_of(early).id, open_global().id);
+  EXPECT_EQ(open_global().due_at, due_at);
+}
+
 TEST_F(bucket_rules, after_two_days_it_is_ready_whatever_its_size) {
   auto c = upload("small", random_bytes(10));
   pass(bucket_max_age - 1);
