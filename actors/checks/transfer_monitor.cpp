@@ -38,7 +38,7 @@ std::uint64_t count_to_record(const transfer_progress& t) {
 }
 
 bool was_delivered(const deal& d) {
-  return d.bytes_served >= d.padded_size / 128 * 127 || std::ranges::any_of(d.life, [](const moment& m) {
+  return d.bytes_served >= d.transfer_size() || std::ranges::any_of(d.life, [](const moment& m) {
            auto state = static_cast<deal_state>(m.state);
            return state >= deal_state::published && state <= deal_state::active;
          });
@@ -202,7 +202,7 @@ struct transfer_monitor_state {
         deals, [&](const deal& x) { return x.provider == before.value.provider && was_our_failure(x); });
     const bool at_fault = !w.is_damaged && !had_damaged_file && !w.interrupted && last_progress > w.progress_at;
     auto after = before.value;
-    after.bytes_served = count_to_record({after.padded_size / 128 * 127, w.served});
+    after.bytes_served = count_to_record({after.transfer_size(), w.served});
     after.transfer_stalled = true;
     after.problem = {errc::timeout, "The download stalled for an hour after " + std::to_string(w.served)
                                         + " bytes, so its token was revoked."

@@ -1,6 +1,7 @@
 #include "actors/datasets/preparation_leases.hpp"
 
 #include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/deals/upkeep_forecast.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 
 namespace weir::datasets {
@@ -34,7 +35,7 @@ result<transaction_builder> register_car(const cluster_context& cluster, const r
     WEIR_CHECK(cluster::report_gained(cluster, state, id, "generated", t));
   else
     WEIR_CHECK(cluster::replicate(
-        cluster, state, {.id = id, .root = piece_id, .size = p->value.file_size(), .reason = "generated"}, true, t));
+        cluster, state, {.id = id, .root = piece_id, .size = room_to_fetch(p->value), .reason = "generated"}, true, t));
   return t;
 }
 

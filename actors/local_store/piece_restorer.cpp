@@ -11,7 +11,6 @@
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/records/content_groups.hpp"
-#include "storage/support/sparse_file.hpp"
 
 namespace weir::local_store {
 
@@ -199,8 +198,6 @@ task<nothing> piece_restorer::restore_former_pieces(attempt& x) {
 task<nothing> piece_restorer::attach(piece p, bool is_new_file) {
   const auto id = p.cid;
   WEIR_AWAIT_CHECK(parts_.run([p, is_new_file](const domain& d, piece_shelf& shelf) -> status {
-    if (is_new_file && !p.encrypted) // a download has written the padding out
-      std::ignore = free_zero_runs(shelf.path_of(p.cid), p.segments > 1 ? 0 : p.payload_size);
     if (datasets::is_unindexed_piece(*d.look(), p.cid))
       return {};
     WEIR_CHECK(shelf.put_up(p.cid, is_new_file));

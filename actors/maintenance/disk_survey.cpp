@@ -5,6 +5,7 @@
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
+#include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
@@ -176,7 +177,7 @@ result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece
       return;
     const auto object = state.get<cluster::replicated_object>(cluster::piece_object(p.value.cid));
     if (object && std::ranges::count(object->value.allocations, member) > 0)
-      size += object->value.size;
+      size += room_to_fetch(p.value);
   }));
   return size;
 }
@@ -238,7 +239,7 @@ result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& st
     if (p.state == piece_state::retired || end == ends.end())
       return;
     const bool is_fetched = (!p.local || (offloads && p.copies != 0)) && !datasets::has_car_source(state, p.cid);
-    demands.push_back({is_fetched ? room_to_fetch(p) : 0, p.unpadded_size() * (p.copies + (is_fetched ? 1 : 0)),
+    demands.push_back({is_fetched ? room_to_fetch(p) : 0, transfer_size_of(p) * (p.copies + (is_fetched ? 1 : 0)),
                        p.copies != 0 || replicated.contains(p.cid) ? end->second : no_epoch});
   }));
   return demands;

@@ -1,10 +1,12 @@
 #include "actors/member_copies/member_reads.hpp"
 
+#include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/service/ask.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/sparse_file.hpp"
 
 #include <caf/event_based_actor.hpp>
 
@@ -106,7 +108,7 @@ private:
   void on_reply(const std::string& body) override {
     if (body.size() != range.length)
       return done(fail(errc::corrupt, "The member's piece file is truncated."));
-    if (const auto written = write_all(file.get(), as_bytes(body), path); !written)
+    if (const auto written = write_sparse_at(file.get(), as_bytes(body), range.offset, path); !written)
       return done(written);
     range.offset += range.length;
     ask();
@@ -188,10 +190,12 @@ void copy_piece_from_member(caf::scheduled_actor* self, const domain& d, const m
   auto file = open_descriptor(into, O_WRONLY | O_CREAT | O_TRUNC);
   if (!file)
     return done(file.error());
+  if (const auto sized = cut_file(file->get(), wanted.file_size(), into); !sized)
+    return done(sized);
   const auto copy = std::make_shared<member_piece_copy>(self, d);
   copy->from = from;
   copy->range.id = wanted.cid;
-  copy->size = wanted.file_size();
+  copy->size = !wanted.encrypted && is_one_car(wanted) ? wanted.payload_size : wanted.file_size();
   copy->path = into;
   copy->file = *std::move(file);
   copy->done = done;

@@ -1,6 +1,7 @@
 #include "actors/member_copies/piece_copies.hpp"
 
 #include "actors/member_copies/release_check.hpp"
+#include "actors/model/deals/upkeep_forecast.hpp"
 #include "actors/model/replicas/allocation.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/support/request.hpp"
@@ -21,7 +22,7 @@ status replicate_piece(const cluster_context& cluster, const records::reader& st
   const auto id = piece_object(p.cid);
   if (is_replicated(state, id))
     return {};
-  return replicate(cluster, state, {.id = id, .root = p.cid, .size = p.file_size(), .reason = "packed"}, true, t);
+  return replicate(cluster, state, {.id = id, .root = p.cid, .size = room_to_fetch(p), .reason = "packed"}, true, t);
 }
 
 bool has_acknowledged_copies(const domain& d, const cid& piece_id) {

@@ -74,6 +74,7 @@ struct host_state {
       return shown.error();
     WEIR_TRY(const auto p, d.look()->find<piece>(shown->piece));
     WEIR_TRY(auto hosted, p && p->value.encrypted ? host_encrypted(p->value) : host_plain(shown->piece));
+    hosted.size = std::min(hosted.size, shown->transfer_size()); // Boost refuses any other than the proposal's
     if (shown->state <= deal_state::proposed)
       meter->open(*shown); // the provider can be quicker than the transfer monitor
     hosted.report = [services = d.directory, files = shelf, meter = meter, id = shown->piece,

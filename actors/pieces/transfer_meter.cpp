@@ -32,7 +32,7 @@ void transfer_meter::transfer::add_range(std::uint64_t begin, std::uint64_t end)
 
 void transfer_meter::open(const deal& d) {
   auto mark = records_->local_find(completed_table, d.uuid.value);
-  transfer t{{d.padded_size / 128 * 127, d.bytes_served}};
+  transfer t{{d.transfer_size(), d.bytes_served}};
   // The mark is not synced, so the count in the record backs it up. An unreadable mark is taken to be there.
   t.begun = !mark || mark->has_value();
   t.reached_end = t.gave_last_byte = !mark || (mark->has_value() && **mark != begun_mark) || t.served >= t.size;

@@ -2,6 +2,7 @@
 
 #include "adapters/retrieval/refusal.hpp"
 #include "messages/support/retry.hpp"
+#include "storage/support/sparse_file.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -44,6 +45,7 @@ struct download::range_call {
   std::uint64_t begin = 0;
   status problem;
   bool busy = false; ///< the host answered 429 or 5xx
+  std::optional<std::uint64_t> served_size;
 };
 
 std::shared_ptr<download> download::start(loop::uv_loop& loop, http::client& client, download_request what,
@@ -135,10 +137,15 @@ void download::fetch(std::uint64_t chunk) {
   if (what_.pace)
     r.pace = [c, pace = what_.pace](std::size_t size) { return c->problem ? pace(size) : loop::milliseconds{0}; };
   http::call_events events;
-  events.head = [c, url = what_.url, pauses = what_.pauses](const http::client_head& h) {
+  events.head = [c, url = what_.url, pauses = what_.pauses, size = what_.size,
+                 expects = what_.expects](const http::client_head& h) {
     if (pauses)
       pauses->note(url, h.status, h.fields);
-    if (h.status != 206)
+    c->served_size = size_in_answer(h);
+    if (expects == served_file::exactly_size && c->served_size.value_or(size) != size)
+      c->problem = fail(errc::changed, "The server's file does not have the expected size.",
+                        std::to_string(c->served_size.value_or(size)), std::to_string(size));
+    else if (h.status != 206)
       c->problem = refused_range(h.status, url);
     c->busy = h.status == 429 || h.status >= 500;
   };
@@ -158,7 +165,7 @@ void download::on_data(range_call& c, bytes_view data) {
     c.problem = fail(errc::protocol, "The server sent more bytes than requested.", what_.url);
     return;
   }
-  if (auto s = write_all_at(part_.get(), data, c.at, part_path_); !s) {
+  if (auto s = write_sparse_at(part_.get(), data, c.at, part_path_); !s) {
     c.problem = s;
     return;
   }
@@ -169,10 +176,27 @@ void download::on_data(range_call& c, bytes_view data) {
     loop_.post([self = shared_from_this()] { self->cancel(); });
 }
 
+/// Completes the call's chunk, and all that begin after the end of the server's file. Cutting the file there discards
+/// what an earlier run has written.
+status download::fill_with_zeros(range_call& c) {
+  const auto end = c.served_size.value_or(what_.size);
+  WEIR_CHECK(cut_file(part_.get(), end, part_path_));
+  WEIR_CHECK(cut_file(part_.get(), what_.size, part_path_));
+  c.at = c.end;
+  set_present(c.chunk, length_of(c.chunk));
+  for (auto next = missing_.lower_bound((end + what_.chunk - 1) / what_.chunk); next != missing_.end();
+       next = missing_.erase(next))
+    set_present(*next, length_of(*next));
+  return {};
+}
+
 void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s) {
   running_.erase(chunk);
   if (over_ || !outcome_ || breaking_off_)
     return;
+  if (what_.expects == served_file::may_lack_zeros && c->served_size && c->at >= *c->served_size
+      && (s || c->at == c->begin) && continues_with_zeros(*c->served_size, what_.size))
+    s = fill_with_zeros(*c);
   if (s && c->at != c->end)
     s = fail(errc::protocol, "The server sent fewer bytes than requested.", what_.url);
   if (s) {

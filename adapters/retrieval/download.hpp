@@ -20,6 +20,13 @@
 
 namespace weir::retrieval {
 
+/// What the size of the server's file must be.
+enum class served_file : std::uint8_t {
+  at_least_size,
+  exactly_size,   ///< any other ends the download with errc::changed
+  may_lack_zeros, ///< a piece; see `continues_with_zeros`
+};
+
 struct download_request {
   std::string url;
   http::headers fields;
@@ -35,6 +42,7 @@ struct download_request {
   /// If set, no range starts before a Retry-After has passed. One of more than a minute fails the download.
   std::shared_ptr<http::retry_after_gate> pauses = {};
   decltype(http::client_request::pace) pace = {}; ///< for the bytes of the file
+  served_file expects = served_file::at_least_size;
 };
 
 /// Loop thread only, but for `received`.
@@ -66,6 +74,7 @@ private:
   void pause_for(loop::milliseconds time);
   void fetch(std::uint64_t chunk);
   void on_data(range_call& c, bytes_view data);
+  status fill_with_zeros(range_call& c);
   void on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s);
   void sync_then_mark(bool last);
   void finish(status s);

@@ -147,10 +147,12 @@ struct fetcher_state {
     r.max_body = error_text_limit;
     r.connect_timeout = options.connect_timeout;
     const auto http_status = std::make_shared<int>(0);
+    const auto served_size = std::make_shared<std::uint64_t>(UINT64_MAX);
     const std::weak_ptr<trip> weak = t;
     http::call_events events;
-    events.head = [http_status, url, gate = pauses](const http::client_head& head) {
+    events.head = [http_status, served_size, url, gate = pauses](const http::client_head& head) {
       *http_status = head.status;
+      *served_size = size_in_answer(head).value_or(UINT64_MAX);
       gate->note(url, head.status, head.fields);
     };
     events.data = [weak, http_status](bytes_view data) {
@@ -160,10 +162,14 @@ struct fetcher_state {
     r.pace = [http_status, from = what.from.provider](std::size_t size) {
       return *http_status == 206 ? download_meter::of_process().add(from, size) : loop::milliseconds{0};
     };
-    events.done = [this, weak, http_status, what, answer = promise, url, before](const status& how) mutable {
+    events.done = [this, weak, http_status, served_size, what, answer = promise, url,
+                   before](const status& how) mutable {
       const auto own = weak.lock();
       if (!own || !running.contains(own))
         return; // the actor has ended, and with it `this`
+      if (how && what.offset + own->received.size() >= *served_size
+          && continues_with_zeros(*served_size, what.offset + what.length))
+        own->received.resize(what.length);
       const bool is_complete = own->received.size() == what.length;
       if (how && is_complete) {
         running.erase(own);
@@ -205,6 +211,7 @@ struct fetcher_state {
     download_request r;
     r.url = t->bases[t->next++] + "/piece/" + what.piece.text();
     r.size = what.size;
+    r.expects = served_file::may_lack_zeros;
     r.into = what.into;
     r.parallel = options.parallel;
     r.busy_pause = options.busy_pause;

@@ -1,6 +1,8 @@
 #include "adapters/retrieval/refusal.hpp"
 
+#include "adapters/http/ranges.hpp"
 #include "messages/types/result.hpp"
+#include "messages/types/units.hpp"
 
 namespace weir::retrieval {
 
@@ -13,6 +15,16 @@ error refused_range(int http_status, const std::string& url) {
   if (http_status == 429 || http_status >= 500)
     return fail(errc::unreachable, "The server is temporarily unavailable.", value);
   return fail(errc::protocol, "The server did not return the requested range.", value);
+}
+
+std::optional<std::uint64_t> size_in_answer(const http::client_head& head) {
+  constexpr std::string_view unsatisfied = "bytes */";
+  const auto field = head.fields.get("Content-Range").value_or("");
+  if (head.status == 416 && field.starts_with(unsatisfied))
+    if (const auto size = parse_number(field.substr(unsatisfied.size())))
+      return *size;
+  const auto range = http::parse_content_range(field);
+  return head.status == 206 && range ? range->total : std::nullopt;
 }
 
 } // namespace weir::retrieval

@@ -224,7 +224,7 @@ def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
         cluster.members.append(member.restart())
         weir(member.api, "collection", "create", "photos", "--copies", 1)
         (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 46 * MIB))
-        weir(member.api, "sync", source, "photos", "--encrypt")  # a copy of a plain piece would need its padded size
+        weir(member.api, "sync", source, "photos")  # plain pieces, whose padded size is over twice that of their data
         check(cluster.leader() is not member and "No space left" not in member.log.read_text(), member.tail())
         weir(member.api, "get", "photos", "-o", folder / "back")
         check(same_trees(source, folder / "back"), "the files differ")

@@ -2,6 +2,7 @@
 // is made only when its download can begin.
 #include "actors/deals/maker/maker_state.hpp"
 
+#include "actors/model/deals/transfer_size.hpp"
 #include <algorithm>
 
 namespace weir {
@@ -17,7 +18,7 @@ task<std::uint32_t> deal_maker::request_turn(target_plan& p, std::uint32_t count
   const request_downloads request{
       item_of(p.key),
       p.key.piece,
-      {transfer_kind::download, p.what.unpadded_size(), count, rank, std::min(max_download_time, until_sealing)}};
+      {transfer_kind::download, transfer_size_of(p.what), count, rank, std::min(max_download_time, until_sealing)}};
   queued.insert(p.key);
   WEIR_AWAIT(const auto granted, ask(request));
   p.stays_queued = granted == 0;

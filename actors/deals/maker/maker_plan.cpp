@@ -2,6 +2,7 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/providers/select.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -158,6 +159,8 @@ void deal_maker::draft_intents(target_plan& p, const collateral_bounds& collater
     intent.keep_unsealed = p.key.own.value.empty() || p.terms.fast_retrieval;
     if (!is_hosted_here(p))
       intent.transfer_token.clear();
+    else if (const auto size = transfer_size_of(p.what); size < p.what.unpadded_size())
+      intent.short_transfer = size;
     set_apart(intent, p.present);
     auto same = std::find_if(renew.begin(), renew.end(), [&](const deal& x) { return x.provider == to.id; });
     if (same == renew.end())

@@ -230,8 +230,8 @@ task<proposal_sender::delivery_outcome> proposal_sender::after_silence(delivery&
 
 proposal_parcel proposal_sender::parcel_of(const deal& x, const bytes& signature) const {
   proposal_parcel parcel{
-      endpoint_of(x.provider),  x, signature, cid_of(x.label), parts_.piece_url(x.piece), x.transfer_token,
-      x.padded_size / 128 * 127};
+      endpoint_of(x.provider), x, signature, cid_of(x.label), parts_.piece_url(x.piece), x.transfer_token,
+      x.transfer_size()};
   address_parcel(owner_.newest(), parcel);
   return parcel;
 }

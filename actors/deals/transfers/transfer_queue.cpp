@@ -81,7 +81,7 @@ private:
     sender_.start_attempts();
     if (env().cluster)
       for (const auto& id : std::set{downloads_})
-        if (const auto x = newest()->get<deal>(id); !x || x->value.bytes_served >= x->value.padded_size / 128 * 127)
+        if (const auto x = newest()->get<deal>(id); !x || x->value.bytes_served >= x->value.transfer_size())
           remove(id.value);
     if (!downloads_.empty() || !targets_.empty() || !uploads_.empty())
       mark(link_item);
@@ -135,7 +135,7 @@ private:
       const auto served = parts_.meter->progress(x.uuid).value_or(transfer_progress{}).served;
       const auto limit =
           std::min(max_download_time, std::chrono::seconds{(x.start - x.created_at) * epoch_seconds / 2});
-      schedule_.add_running(x.uuid.value, {transfer_kind::download, x.padded_size / 128 * 127, 1, {}, limit}, served);
+      schedule_.add_running(x.uuid.value, {transfer_kind::download, x.transfer_size(), 1, {}, limit}, served);
     }
     if (x.state == deal_state::intended)
       sender_.begin(x, may_have_arrived);

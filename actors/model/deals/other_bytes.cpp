@@ -55,7 +55,7 @@ bool was_our_failure(const deal& d) {
 
 /// The file is verified after a read has failed, so the provider can give up before the damage is known.
 bool has_failed_by_damage(const deal& d, epoch damaged_at) {
-  const bool was_downloading = !d.transfer_token.empty() && d.bytes_served < d.padded_size / 128 * 127;
+  const bool was_downloading = !d.transfer_token.empty() && d.bytes_served < d.transfer_size();
   return d.state == deal_state::failed && was_downloading && d.problem.code != errc::cancelled && !d.life.empty()
          && !finds_other_bytes(d.problem.message) && damaged_at >= d.created_at
          && damaged_at - d.life.back().at <= epochs_per_day;

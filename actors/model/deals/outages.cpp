@@ -15,7 +15,7 @@ result<transaction_builder> end_market_deal(const records::reader& state, const 
                                             const deal_policy& policy, deal_moment at) {
   WEIR_TRY(const auto before, state.get<deal>(id));
   auto after = before.value;
-  const bool lacks_piece = !after.transfer_token.empty() && after.bytes_served < after.padded_size / 128 * 127;
+  const bool lacks_piece = !after.transfer_token.empty() && after.bytes_served < after.transfer_size();
   const bool needs_node = after.state == deal_state::intended || (after.state == deal_state::proposed && lacks_piece);
   if (how != deal_state::failed || !needs_node || !was_offline_since(world, after.created))
     return end_deal(state, id, how, why, policy, at);

@@ -1,6 +1,7 @@
 #include "actors/model/deals/upkeep_forecast.hpp"
 
 #include "messages/types/units.hpp"
+#include "storage/pieces/aggregate.hpp"
 
 #include <algorithm>
 
@@ -57,7 +58,10 @@ problem find_late_renewals(const std::vector<upkeep_demand>& demands, const upke
 std::uint64_t room_to_fetch(const piece& p) {
   if (p.encrypted)
     return p.file_size();
-  return p.providers.is_warm() && p.segments <= 1 ? p.payload_size : p.unpadded_size();
+  if (p.segment_bytes != 0)
+    return p.segment_bytes;
+  const auto index_size = p.segments > 1 ? p.segments * index_entry_size : 0;
+  return p.payload_size == 0 ? p.unpadded_size() : std::min(p.payload_size + index_size, p.unpadded_size());
 }
 
 upkeep_forecast forecast_upkeep(std::vector<upkeep_demand> demands, const upkeep_capacity& capacity, epoch now,

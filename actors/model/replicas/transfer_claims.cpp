@@ -45,7 +45,7 @@ result<bool> serves_alone(const cluster_context& cluster, const records::reader&
 
 result<bool> was_interrupted(const records::reader& state, const deal& before) {
   WEIR_TRY(const auto elected, state.find<leader>(records::table_of<leader>::key()));
-  const bool lacks_piece = !before.transfer_token.empty() && before.bytes_served < before.padded_size / 128 * 127;
+  const bool lacks_piece = !before.transfer_token.empty() && before.bytes_served < before.transfer_size();
   if (!elected || before.state > deal_state::proposed || (before.state == deal_state::proposed && !lacks_piece))
     return false;
   if (elected->value.since > before.created)

@@ -76,8 +76,8 @@ std::string wrong_for_ask(const filecoin::deal_proposal& p, const behaviour& b) 
   return {};
 }
 
-/// The padded size of what is transferred must be the piece's, to the byte.
-std::string wrong_transfer(const filecoin::mk12::deal_params& p) {
+/// Curio requires that the transfer pads to the size of the piece. Boost does not check its size, and adds any zeros.
+std::string wrong_transfer(const filecoin::mk12::deal_params& p, bool is_boost) {
   if (p.offline)
     return "offline deals are not allowed on this provider";
   if (p.data.type == "libp2p")
@@ -87,9 +87,9 @@ std::string wrong_transfer(const filecoin::mk12::deal_params& p) {
   std::uint64_t padded = 128;
   while (padded / 128 * 127 < p.data.size && padded < (std::uint64_t{1} << 60))
     padded *= 2;
-  if (p.data.size == 0 || padded != p.proposal.proposal.padded_size)
-    return "piece size mismatch: transfer of " + std::to_string(p.data.size) + " bytes pads to "
-           + std::to_string(padded) + ", proposal has " + std::to_string(p.proposal.proposal.padded_size);
+  if (p.data.size == 0 || (!is_boost && padded != p.proposal.proposal.padded_size))
+    return "deal proposal piece size " + std::to_string(p.proposal.proposal.padded_size)
+           + " doesn't match padded piece size " + std::to_string(padded);
   if (auto source = parse_transfer(p.data.params); !source)
     return source.error().message;
   return {};
@@ -118,7 +118,7 @@ std::string refusal(const filecoin::mk12::deal_params& p, const chain_facts& fac
     return "failed validation: " + why;
   if (!b.refuse.empty())
     return b.refuse;
-  return p.offline && b.offline_deals ? std::string{} : wrong_transfer(p);
+  return p.offline && b.offline_deals ? std::string{} : wrong_transfer(p, b.boost);
 }
 
 result<transfer_source> parse_transfer(bytes_view params) {

@@ -61,6 +61,7 @@ void provider::start_download(const provider_deal& d) {
   for (auto& [name, value] : source->headers)
     r.fields.add(name, value);
   r.size = d.params.data.size;
+  r.expects = now().boost ? retrieval::served_file::exactly_size : retrieval::served_file::at_least_size;
   r.into = piece_path(d.proposal().piece);
   if (now().disconnect)
     r.break_off_after = r.size / 2;
@@ -100,6 +101,10 @@ void provider::downloaded(const uuid& id, status s) {
     check_commp(*d);
     update_activity();
     return;
+  }
+  if (s.error().code == errc::changed) {
+    move(*d, deal_step::failed, "deal size mismatch: head: " + s.error().value + ", dealInfo: " + s.error().limit);
+    return update_activity();
   }
   auto failures = ++download_failures_[id];
   spdlog::info("devnet {}: download for deal {}: {}", options_.name, filecoin::mk12::to_text(id), to_string(s.error()));
@@ -141,9 +146,12 @@ void provider::checked(const uuid& id, status s) {
   if (s && now().wrong_commp)
     s = fail(errc::corrupt, "commp mismatch: expected " + d->proposal().piece.text() + ", got a different commP");
   if (!s && s.error().code != errc::corrupt)
-    return;                  // the file went meanwhile: the next wake starts over
-  if (std::error_code ec; s) // the piece is served with its zeros, also if the data ended with the CAR
-    std::filesystem::resize_file(piece_path(d->proposal().piece), unpadded_size_of(d->proposal().padded_size), ec);
+    return; // the file went meanwhile: the next wake starts over
+  // Boost serves a piece with the zeros that it has added, and Curio only the bytes that it was given.
+  const auto file = piece_path(d->proposal().piece);
+  const auto whole = unpadded_size_of(d->proposal().padded_size);
+  if (std::error_code ec; s && (now().boost || std::filesystem::file_size(file, ec) <= whole / 2))
+    std::filesystem::resize_file(file, whole, ec);
   if (s)
     move(*d, deal_step::verified);
   else

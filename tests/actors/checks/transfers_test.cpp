@@ -20,7 +20,7 @@ struct transfers : promise {
       download(nth(n), 0, size());
   }
   deal nth(std::size_t n) const { return all<deal>().at(n); }
-  std::uint64_t size() const { return all<piece>().at(0).unpadded_size(); }
+  std::uint64_t size() const { return nth(0).transfer_size(); }
   result<hosted_piece> connect(const deal& d) {
     return ask<hosted_piece>(domain_tree.piece_host, piece_access{d.piece, d.transfer_token});
   }

@@ -296,8 +296,8 @@ TEST_F(contents, a_piece_is_given_to_whoever_shows_the_token_of_a_live_deal) {
   auto d = all<deal>().at(0);
   auto given = ask<hosted_piece>(domain_tree.piece_host, piece_access{d.piece, d.transfer_token});
   ASSERT_TRUE(given);
-  EXPECT_EQ(given->size, d.padded_size / 128 * 127);
-  EXPECT_EQ(std::filesystem::file_size(given->path), given->size);
+  EXPECT_EQ(given->size, get<piece>(d.piece).payload_size) << "the provider adds the zeros";
+  EXPECT_EQ(std::filesystem::file_size(given->path), d.padded_size / 128 * 127);
   auto wrong = ask<hosted_piece>(domain_tree.piece_host, piece_access{d.piece, "guess"});
   EXPECT_EQ(wrong.error().code, errc::unauthenticated);
   auto empty = ask<hosted_piece>(domain_tree.piece_host, piece_access{d.piece, ""});

@@ -70,7 +70,10 @@ TEST_F(provider_test, proposals_are_refused_in_curios_words) {
   EXPECT_EQ(refusal_of(offline), "offline deals are not allowed on this provider");
   auto longer = d;
   longer.data.size *= 2;
-  EXPECT_THAT(refusal_of(longer), StartsWith("piece size mismatch"));
+  EXPECT_THAT(refusal_of(longer), HasSubstr("doesn't match padded piece size"));
+  auto half = d;
+  half.data.size = d.proposal.proposal.padded_size / 256 * 127;
+  EXPECT_THAT(refusal_of(half), HasSubstr("doesn't match padded piece size"));
   auto libp2p = d;
   libp2p.data.type = "libp2p";
   EXPECT_EQ(refusal_of(libp2p), "libp2p URLs are not supported by this provider");

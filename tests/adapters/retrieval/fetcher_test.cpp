@@ -116,6 +116,19 @@ TEST_F(fetcher, a_range_is_exactly_what_was_asked_for) {
   EXPECT_EQ(**got, bytes(piece.begin() + 1234567, piece.begin() + 1234567 + 4096));
 }
 
+TEST_F(fetcher, a_piece_that_is_served_without_its_zeros_is_completed) {
+  const auto size = 2 * piece.size() - 2;
+  auto padded = piece;
+  padded.resize(size);
+  for (const auto offset : {piece.size() - 50, piece.size(), size - 100}) {
+    const auto got = range(offset, 100);
+    ASSERT_TRUE(got.ok()) << to_string(got.error());
+    EXPECT_EQ(**got, to_bytes(bytes_view{padded}.subspan(offset, 100)));
+  }
+  ASSERT_TRUE(ask<nothing>(actor, fetch_piece{here, piece_id, size, dir / "p"}).ok());
+  EXPECT_TRUE(*read_small_file(dir / "p", 1 << 26) == as_text(padded));
+}
+
 TEST_F(fetcher, nothing_is_requested_before_a_retry_after_has_passed) {
   busy_for = 1;
   retry_after = 3000;
@@ -127,8 +140,7 @@ TEST_F(fetcher, nothing_is_requested_before_a_retry_after_has_passed) {
 
 TEST_F(fetcher, every_way_to_fail_has_its_code) {
   EXPECT_EQ(range(0, 100, *cid::parse("bafkqaaa")).error().code, errc::not_found);
-  EXPECT_EQ(range(piece.size(), 100).error().code, errc::protocol);      // 416
-  EXPECT_EQ(range(piece.size() - 50, 100).error().code, errc::protocol); // shorter than asked
+  EXPECT_EQ(range(2 * piece.size(), 100).error().code, errc::protocol); // 416, and no piece is sent that short
   EXPECT_EQ(range(0, 0).error().code, errc::too_large);
   EXPECT_EQ(range(0, (12 << 20) + 1).error().code, errc::too_large);
   ignores_ranges = true;
