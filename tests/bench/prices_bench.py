@@ -42,7 +42,8 @@ def photos_run(folder: pathlib.Path, number: int) -> dict[str, float]:
         close_global(api)
         await_safe(api, 600)
         full = [b for b in api.everything("/api/v1/buckets") if b["ready"] == "size"]
-        stored = sum(c["size"] for c in api.everything("/api/v1/contents") if c["bucket"] in {b["id"] for b in full})
+        photos = [c for c in api.everything("/api/v1/contents") if c["owner"] != "weir/catalog"]
+        stored = sum(c["size"] for c in photos if any(c["pieces"][0] in b["pieces"] for b in full))
         deals = paid_deals(api)
         of_full = [deal for deal in deals if any(deal["piece"] in b["pieces"] for b in full)]
         check(len(of_full) == COPIES * sum(len(b["pieces"]) for b in full), "a piece lacks deals")

@@ -39,7 +39,7 @@ def a_small_file_on_the_real_profile_is_estimated_and_waits(folder):
     with devnet_node(folder, "--devnet-profile", "real") as (_, api, _):
         [estimate] = weir(api, "estimate", folder / "note")
         check(estimate["paddedSize"] == 16 << 30 and estimate["paddingPercent"] == 99, estimate)
-        check(estimate["uploadBytes"] == 6 * (16 << 30) // 128 * 127 and estimate["needsApproval"], estimate)
+        check(estimate["uploadBytes"] == 6 * ((8 << 30) // 128 * 127 + 1) and estimate["needsApproval"], estimate)
         asks = [int(p["price"]) for p in estimate["providers"]]
         check(len(asks) == 6 and int(estimate["cost"]) == sum(asks) * 16 * 519 * 2880, estimate)
         [large] = weir(api, "estimate", "--size", "100TiB", "--copies", "2")

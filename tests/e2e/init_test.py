@@ -71,6 +71,7 @@ def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> N
     check(written["heartbeat"] == "https://monitor.invalid/ping" and done.stderr.count("heartbeat?") == 2, f"{done}")
     check(written["keep-free"] == "20GiB" and done.stderr.count("larger than the disk?") == 2, f"{done}")
     check(f"Send FIL to {made['address']}" in done.stderr, done.stderr)
+    check(re.search(r"The price of 6 copies is [\d.]+ FIL for each TiB.*How much", done.stderr, re.DOTALL), done.stderr)
 
 
 def init_gives_warm_storage_its_own_budget_and_address(folder: pathlib.Path) -> None:

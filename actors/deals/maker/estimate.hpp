@@ -1,8 +1,10 @@
 #pragma once
 // What storing contents would cost at the recorded asks. Uses the rules of packing and selection, with CAR sizes
 // derived from each content's `dag_size` and `blocks` instead of its bytes. Gas is not included.
+#include "actors/deals/maker/estimated_pieces.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/pieces/bucket_packing.hpp"
+#include "messages/types/datasets.hpp"
 
 #include <span>
 
@@ -17,7 +19,7 @@ struct cost_estimate {
   std::uint64_t pieces = 0;
   std::uint64_t padded_size = 0;  ///< of one copy of all pieces
   std::uint64_t padding = 0;      ///< zeros in one copy, unpadded bytes
-  std::uint64_t upload_bytes = 0; ///< that the chosen providers download
+  std::uint64_t upload_bytes = 0; ///< that the node sends. Warm providers pull further copies from each other.
   token_amount cost;              ///< of the chosen providers, for the whole duration
   std::map<address, share> providers;
   bool needs_approval = false;
@@ -32,6 +34,8 @@ struct estimate_settings {
   selection_limits limits;
   deal_policy policy;
   epoch now;
+  bucket_policy buckets{};
+  bool assumes_warm_providers = false; ///< prices warm copies without choosing their providers
 };
 
 result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
@@ -41,7 +45,13 @@ result<cost_estimate> estimate_cost(const records::reader& state, const std::vec
 result<cost_estimate> estimate_batches(const records::reader& state, std::span<const std::vector<content>> batches,
                                        const estimate_settings& settings);
 
-/// Approximates the content that `size` bytes in `files` files become.
-content content_of_size(std::uint64_t size, std::uint64_t files);
+/// For files that are stored as separate contents, with the choices and copies of `like`.
+result<cost_estimate> estimate_files(const records::reader& state, const content& like, std::vector<file_class> files,
+                                     const estimate_settings& settings);
+
+/// For the CARs of a data set and of its index, with the providers and copies of `like`. errc::precondition while no
+/// CAR is planned.
+result<cost_estimate> estimate_dataset(const records::reader& state, const content& like, const dataset& set,
+                                       const estimate_settings& settings);
 
 } // namespace weir

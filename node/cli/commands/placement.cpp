@@ -6,7 +6,9 @@
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/tree_walk.hpp"
 
+#include <cmath>
 #include <filesystem>
+#include <map>
 
 namespace weir::cli {
 
@@ -16,9 +18,42 @@ query size_query(const json::value& size, std::uint64_t files) {
   return {{"size", size.string()}, {"files", std::to_string(std::max<std::uint64_t>(files, 1))}};
 }
 
-result<query> stored_subject(context& c) {
+/// Sorts files into classes of an eighth of an octave. A segment is padded to a power of two, so no class spans one.
+class file_size_classes {
+public:
+  void add(std::uint64_t size) {
+    constexpr double car_overhead = 128;
+    const auto padded = (static_cast<double>(size) + car_overhead) * 128 / 127;
+    auto& [bytes, count] = classes_[static_cast<int>(std::log2(padded) * 8)];
+    bytes += size;
+    ++count;
+  }
+
+  query as_query() const {
+    std::uint64_t size = 0, files = 0;
+    std::string pairs;
+    for (const auto& [number, sums] : classes_) {
+      size += sums.first;
+      files += sums.second;
+      pairs.append(pairs.empty() ? "" : ",").append(std::to_string(sums.first / sums.second));
+      pairs.append(":").append(std::to_string(sums.second));
+    }
+    query made{{"size", std::to_string(size)}, {"files", std::to_string(std::max<std::uint64_t>(files, 1))}};
+    if (classes_.size() > 1)
+      made.emplace_back("fileSizes", pairs);
+    return made;
+  }
+
+private:
+  std::map<int, std::pair<std::uint64_t, std::uint64_t>> classes_; ///< bytes and files
+};
+
+/// Without `is_detailed`, it uses only the parameters that every release knows.
+result<query> stored_subject(context& c, bool is_detailed) {
   WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true}));
   const auto& summary = name.answer["summary"];
+  if (name.kind == "dataset" && name.path.empty() && is_detailed)
+    return query{{"dataset", name.id}};
   if (name.kind == "collection" || (name.kind == "dataset" && name.path.empty()))
     return size_query(summary["size"], summary["files"].u64().value_or(1));
   if (name.path.empty() && (name.kind == "content" || name.kind == "cid"))
@@ -30,7 +65,7 @@ result<query> stored_subject(context& c) {
 }
 
 /// A path that exists takes precedence over stored data of the same name.
-result<query> estimate_subject(context& c) {
+result<query> estimate_subject(context& c, bool is_detailed) {
   const auto& g = c.given();
   if (g.arguments.size() + (g.has("size") ? 1 : 0) + (g.has("bucket") ? 1 : 0) != 1)
     return fail(errc::usage, "Give exactly one of a path, a name, --size and --bucket.");
@@ -42,23 +77,45 @@ result<query> estimate_subject(context& c) {
   }
   std::error_code unreadable;
   if (!std::filesystem::exists(c.argument(0), unreadable))
-    return stored_subject(c);
-  std::uint64_t size = 0, files = 0;
-  WEIR_CHECK(walk_tree(c.argument(0), [&](const found_file& f) {
-    size += f.size;
-    ++files;
+    return stored_subject(c, is_detailed);
+  file_size_classes classes;
+  WEIR_CHECK(walk_tree(c.argument(0), [&classes](const found_file& f) {
+    classes.add(f.size);
     return status{};
   }));
-  return query{{"size", std::to_string(size)}, {"files", std::to_string(std::max<std::uint64_t>(files, 1))}};
+  auto subject = classes.as_query();
+  if (!is_detailed)
+    std::erase_if(subject, [](const auto& parameter) { return parameter.first == "fileSizes"; });
+  return subject;
 }
 
-result<int> run_estimate(context& c, api_request request) {
-  WEIR_TRY(auto subject, estimate_subject(c));
-  request.parameters.insert(request.parameters.end(), subject.begin(), subject.end());
-  return with_printer(print_estimate)(c, request);
+result<int> run_estimate(context& c, const api_request& request) {
+  const auto run = [&](bool is_detailed) -> result<int> {
+    WEIR_TRY(auto subject, estimate_subject(c, is_detailed));
+    auto complete = request;
+    complete.parameters.insert(complete.parameters.end(), subject.begin(), subject.end());
+    return with_printer(print_estimate)(c, complete);
+  };
+  auto outcome = run(true);
+  // A cluster refuses the newer parameters until all of its members know them.
+  return !outcome && outcome.error().code == errc::no_quorum ? run(false) : outcome;
 }
 
 } // namespace
+
+std::string duration_of(const json::value& estimate) {
+  return epochs_text(estimate["duration"].i64().value_or(0));
+}
+
+std::string cheaper_storage_text(const json::value& estimate) {
+  const auto& other = estimate["cheaper"];
+  const bool is_warm = other["storage"].text == "warm";
+  const auto price = is_warm ? usdfc_of(other["rent"]) + " a month and " + usdfc_of(other["fees"]) + " once"
+                             : fil_of(other["cost"]) + " for " + duration_of(estimate);
+  return fill("`--storage {storage}` is cheaper while one FIL costs ", other) + (is_warm ? "more than " : "less than ")
+         + usdfc_of(other["breakEvenFilPrice"]) + ": " + price
+         + fill(", with {copies} copies and {uploadBytes:size} of upload.", other);
+}
 
 void print_estimate(context& c, const json::value& e) {
   for (const char* pattern :
@@ -67,7 +124,7 @@ void print_estimate(context& c, const json::value& e) {
     c.line(fill(pattern, e));
   const bool has_market_cost = !e.has("warm") || e["cost"].text != "0";
   if (has_market_cost)
-    c.line("cost      " + fil_of(e["cost"]) + " for " + epochs_text(e["duration"].i64().value_or(0)) + ", without gas");
+    c.line("cost      " + fil_of(e["cost"]) + " for " + duration_of(e) + ", without gas");
   if (e.has("warm"))
     c.line("rent      " + usdfc_of(e["warm"]["rent"]) + " a month");
   if (e["warm"].has("locked") && e["warm"]["locked"].text != "0") {
@@ -82,12 +139,15 @@ void print_estimate(context& c, const json::value& e) {
     c.line(fill("budget    {remaining:fil} of {limit:fil} left", e["budget"]));
   if (e["needsApproval"].boolean())
     c.line("A piece would be over 90 % padding and wait for `weir piece approve`. Add more data, or --allow-padding.");
+  if (e.has("cheaper"))
+    c.line(cheaper_storage_text(e));
   if (e.has("problem"))
     c.line(e["problem"]["message"].text);
 }
 
 command estimate_command() {
-  return api_command("estimate [PATH|NAME]", "estimate files cid -", "photos --copies 3", run_estimate,
+  return api_command("estimate [PATH|NAME]", "estimate files cid fileSizes dataset -", "photos --copies 3",
+                     run_estimate,
                      {{"bucket", "BUCKET", "estimate what closing this bucket would cost", false, {}, not_sent},
                       providers_option,
                       exclude_providers_option,

@@ -15,4 +15,9 @@ result<std::string> find_open_bucket(context& c, const std::string& name);
 void print_estimate(context& c, const json::value& e);
 command estimate_command();
 
+/// The duration of the deals of an estimate, in words.
+std::string duration_of(const json::value& estimate);
+/// A sentence on the `cheaper` member of an estimate.
+std::string cheaper_storage_text(const json::value& estimate);
+
 } // namespace weir::cli

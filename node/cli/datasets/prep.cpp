@@ -89,14 +89,33 @@ result<int> watch(context& c, const std::string& id) {
   return set["state"].text == "completed" ? 0 : 1;
 }
 
+/// A deal costs the same however full its piece is, and most CARs end just above their minimum size.
+void note_fuller_cars(context& c, const json::value& set) {
+  constexpr std::uint64_t kib = 1024;
+  const auto deal_size = set["dealSize"].u64().value_or(0), min_size = set["minSize"].u64().value_or(0);
+  const auto fuller = deal_size / 100 * 95;
+  if (min_size <= deal_size / 2 || min_size > fuller / 10 * 9)
+    return;
+  const auto unit = deal_size >= kib * kib * kib ? kib * kib : kib;
+  const auto as_option = [unit](std::uint64_t size) {
+    return std::to_string(size / unit) + (unit == kib ? "KiB" : "MiB");
+  };
+  c.note("CARs are closed at " + std::to_string((min_size * 100 + deal_size / 2) / deal_size)
+         + " % of the deal size, and the rest is paid for as padding. `--min-size " + as_option(fuller) + " --max-size "
+         + as_option(deal_size / 100 * 97) + "` would save up to "
+         + std::to_string(((fuller - min_size) * 100 + fuller / 2) / fuller) + " % of the cost, and split more files.");
+}
+
 /// Prints `accepted`, or the status if that is empty. With --watch, follows the preparation instead.
-api_output then_watch(std::string accepted) {
-  return [accepted = std::move(accepted)](context& c, api_request request) -> result<int> {
+api_output then_watch(std::string accepted, bool is_new = false) {
+  return [accepted = std::move(accepted), is_new](context& c, api_request request) -> result<int> {
     if (std::error_code code; !c.given().get("path").empty() && !c.given().get("path").starts_with("s3://"))
       member_at(request.body, "path") = json_string(std::filesystem::absolute(c.given().get("path"), code).string());
     WEIR_TRY(const auto set, request.send(c));
     if (!c.json() && !accepted.empty())
       c.line(fill(accepted, set));
+    if (!c.json() && is_new)
+      note_fuller_cars(c, set);
     if (c.given().has("watch"))
       return watch(c, set["id"].text);
     if (c.json() || accepted.empty())
@@ -199,7 +218,7 @@ std::vector<command> preparation_commands() {
       "deal_preparation_service",
       {
           api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
-                      prep::then_watch("Accepted. dataset-id: {id}"), {encrypt_option, no_encrypt_option, watch}),
+                      prep::then_watch("Accepted. dataset-id: {id}", true), {encrypt_option, no_encrypt_option, watch}),
           api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},

@@ -2,6 +2,7 @@
 
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/setup/market_price.hpp"
 #include "node/cli/setup/questions.hpp"
 
 namespace weir::cli {
@@ -70,7 +71,16 @@ status add_market_budget(context& c, const std::string& network, init_choices& a
   const question budget{"budget", "How much may deals cost? Give AMOUNT/DURATION, such as 10FIL/30d, or none.",
                         is_real ? "" : "none", is_real,
                         [](const std::string& answer) { return try_setting("budget", answer); }};
-  WEIR_TRY(const auto answer, answer_to(c, budget));
+  std::string answer; // as for warm storage, an option is checked before the chain is asked
+  if (c.given().has("budget") || !is_interactive(c)) {
+    WEIR_TRY(answer, answer_to(c, budget));
+  }
+  WEIR_TRY(const auto options, options_so_far(c, all.settings));
+  if (!options.chain.empty() && is_interactive(c)) // a script would wait for a price that nobody reads
+    show_market_price(c, options);
+  if (answer.empty()) {
+    WEIR_TRY(answer, answer_to(c, budget));
+  }
   all.settings.emplace_back("budget", answer);
   return {};
 }

@@ -14,7 +14,7 @@ struct init_choices {
   bool makes_offers = false; ///< the optional steps are offered at the terminal
 };
 
-/// Writes nothing. For warm storage it asks the chain for the prices.
+/// Writes nothing. It asks the chain for the prices of warm storage, and at a terminal providers for theirs.
 result<init_choices> choose_settings(context& c, const std::filesystem::path& data);
 
 } // namespace weir::cli

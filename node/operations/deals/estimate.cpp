@@ -4,12 +4,15 @@
 #include "actors/buckets/processor.hpp"
 #include "actors/model/budgets/budget.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/funds.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/pieces/repacker.hpp"
+#include "messages/types/units.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/deals/buckets.hpp"
@@ -19,6 +22,40 @@ namespace weir::api::estimate_ops {
 
 /// How long an estimate waits for providers that were never asked.
 constexpr std::chrono::seconds first_ask_timeout{30};
+
+/// What an estimate is for. With `files` or `set`, the only content has their size and the choices for them.
+struct subject {
+  std::shared_ptr<const std::vector<std::vector<content>>> batches;
+  std::vector<file_class> files{};
+  std::optional<dataset> set{};
+
+  const content& first() const { return batches->front().front(); }
+};
+
+result<std::vector<file_class>> files_of(const estimate_request& q) {
+  if (q.file_sizes.empty()) {
+    const auto size = *q.size / q.files, larger = *q.size % q.files;
+    return std::vector<file_class>{{size, q.files - larger}, {size + 1, larger}};
+  }
+  const auto invalid =
+      fail(errc::invalid_argument,
+           "`fileSizes` must have up to 512 pairs BYTES:COUNT, separated by commas, for 1 to 2^32 files "
+           "that are not larger than `size` in all.");
+  std::vector<file_class> files;
+  std::uint64_t bytes_left = *q.size, files_left = 1ULL << 32;
+  for (const auto& pair : split_provider_list(q.file_sizes)) {
+    const auto colon = std::min(pair.find(':'), pair.size());
+    const auto size = parse_number(pair.substr(0, colon));
+    const auto count = parse_number(pair.substr(std::min(colon + 1, pair.size())));
+    if (!size || !count || *count == 0 || *count > files_left || *size > bytes_left / *count
+        || files.size() == max_file_classes)
+      return invalid;
+    bytes_left -= *size * *count;
+    files_left -= *count;
+    files.push_back({*size, *count});
+  }
+  return files;
+}
 
 result<std::vector<content>> by_cid(const caller& who, const records::reader& state, std::string_view text) {
   WEIR_TRY(const auto root, cid::parse(text));
@@ -57,14 +94,28 @@ result<std::vector<content>> by_bucket(const caller& who, const records::reader&
   return contents;
 }
 
-result<std::vector<content>> contents_of(const context& c, const estimate_request& q, const records::reader& state) {
+result<subject> subject_of(const context& c, const estimate_request& q, const records::reader& state) {
   const auto& who = c.who;
   const auto* archive = c.node->actors.archive.get();
-  if (int{q.size.has_value()} + int{q.cid.has_value()} + int{!q.bucket.empty()} != 1)
-    return fail(errc::invalid_argument, "Give exactly one of `size`, `cid` and `bucket`.");
-  WEIR_TRY(auto contents, q.size  ? std::vector{content_of_size(*q.size, q.files)}
-                          : q.cid ? by_cid(who, state, *q.cid)
-                                  : by_bucket(who, state, archive, q.bucket));
+  if (int{q.size.has_value()} + int{q.cid.has_value()} + int{!q.bucket.empty()} + int{!q.dataset.empty()} != 1)
+    return fail(errc::invalid_argument, "Give exactly one of `size`, `cid`, `bucket` and `dataset`.");
+  if (!q.size && !q.file_sizes.empty())
+    return fail(errc::invalid_argument, "`fileSizes` goes only with `size`.");
+  subject found;
+  std::vector<content> contents(1);
+  if (q.size) {
+    WEIR_TRY(found.files, files_of(q));
+    contents[0].size = *q.size;
+  } else if (!q.dataset.empty()) {
+    auto set = datasets::find_dataset(state, q.dataset);
+    if (set ? !who.sees(set->value.owner) : set.error().code == errc::not_found)
+      return no_such("data set", q.dataset);
+    WEIR_TRY(auto record, std::move(set));
+    contents[0].size = record.value.bytes;
+    found.set = std::move(record.value);
+  } else {
+    WEIR_TRY(contents, q.cid ? by_cid(who, state, *q.cid) : by_bucket(who, state, archive, q.bucket));
+  }
   WEIR_TRY(const auto filter, parse_provider_filter(split_provider_list(q.providers), split_provider_list(q.excluded)));
   for (auto& each : contents) {
     WEIR_TRY(const bool encrypt, resolves_to_encryption(state, archive, first_choice(q.encryption, each.encryption)));
@@ -76,7 +127,10 @@ result<std::vector<content>> contents_of(const context& c, const estimate_reques
     is_warm ? warm::make_warm(each.providers, each.copies) : void(each.providers.storage = storage_choice::market);
     each.copies = q.copies.value_or(filter.only.empty() ? each.copies : default_copies_for(each.providers));
   }
-  return contents;
+  const auto batches = std::make_shared<std::vector<std::vector<content>>>();
+  batches->push_back(std::move(contents));
+  found.batches = batches;
+  return found;
 }
 
 /// What the copies add to the budget of their owner, who pays the monthly price only of sets beyond the usual ones.
@@ -113,12 +167,18 @@ status add_warm_estimate(const context& c, const records::reader& state, estimat
   return {};
 }
 
-result<estimate_view> compute(const context& c, std::span<const std::vector<content>> batches,
-                              const estimate_settings& settings) {
+result<cost_estimate> cost_of(const records::reader& state, const subject& what, const estimate_settings& settings) {
+  if (what.set)
+    return estimate_dataset(state, what.first(), *what.set, settings);
+  return what.files.empty() ? estimate_batches(state, *what.batches, settings)
+                            : estimate_files(state, what.first(), what.files, settings);
+}
+
+result<estimate_view> compute(const context& c, const subject& what, const estimate_settings& settings) {
   const auto state = c.newest();
-  WEIR_TRY(auto cost, estimate_batches(*state, batches, settings));
+  WEIR_TRY(auto cost, cost_of(*state, what, settings));
   estimate_view view{std::move(cost)};
-  for (const auto& contents : batches)
+  for (const auto& contents : *what.batches)
     for (const auto& each : contents)
       view.size += each.size;
   view.duration = settings.policy.duration;
@@ -151,37 +211,96 @@ status require_asks(const context& c) {
   return {};
 }
 
+estimate_settings settings_for(const context& c) {
+  const auto options = tree_settings(c.node->options, c.node->figures().network);
+  return {options.pieces, options.limits, options.deals, c.current_epoch(), options.buckets};
+}
+
 /// Goes through the selector first, which answers at once unless providers have yet to be asked.
-task<estimate_view> estimate_packing(const context& c,
-                                     std::shared_ptr<const std::vector<std::vector<content>>> batches) {
+task<estimate_view> estimate_subject(const context& c, subject what) {
   WEIR_CO_CHECK(require_asks(c));
-  const auto& first = batches->front().front();
+  const auto& first = what.first();
   const selection_request request{{}, 0, first.copies, {}, false, terms_for(first.providers)};
   const auto has_warm = [](const std::vector<content>& batch) { return std::ranges::any_of(batch, warm::is_warm); };
-  if (std::ranges::any_of(*batches, has_warm)) {
+  if (std::ranges::any_of(*what.batches, has_warm)) {
     WEIR_AWAIT_CHECK(c.ask(warm::read_account{.from_chain = true, .with_providers = true}));
   }
   if (!warm::is_warm(first)) {
     WEIR_AWAIT_RESULT(std::ignore, c.ask(select_providers{request, first_ask_timeout}));
   }
-  const auto options = tree_settings(c.node->options, c.node->figures().network);
-  const estimate_settings settings{options.pieces, options.limits, options.deals, c.current_epoch()};
-  auto work = [c, batches, settings] { return compute(c, *batches, settings); };
+  auto work = [c, what, settings = settings_for(c)] { return compute(c, what, settings); };
   WEIR_AWAIT_RESULT(auto view, c.run_blocking(pool_lane::read, std::move(work)));
   co_return view;
 }
 
+task<estimate_view> estimate_packing(const context& c,
+                                     std::shared_ptr<const std::vector<std::vector<content>>> batches) {
+  return estimate_subject(c, {std::move(batches)});
+}
+
+/// Compares what both kinds cost for the duration of a market deal. `fil_price` is in attoUSDFC.
+std::optional<cheaper_storage> if_cheaper(const estimate_view& chosen, const cost_estimate& other,
+                                          const token_amount& fil_price) {
+  constexpr std::uint64_t nano = 1'000'000'000;
+  const bool is_other_warm = other.rent.has_value();
+  const cost_estimate& in_market = is_other_warm ? chosen : other;
+  const cost_estimate& in_warm = is_other_warm ? other : chosen;
+  if (chosen.problem.any() || other.problem.any() || !in_warm.rent)
+    return std::nullopt;
+  const auto warm_total = warm::prorated(*in_warm.rent, chosen.duration) + in_warm.fees;
+  const auto market_total = (in_market.cost * fil_price).divided_by(nano * nano);
+  if (is_other_warm ? warm_total >= market_total : market_total >= warm_total)
+    return std::nullopt;
+  // A divisor has 64 bits, so both sides of the quotient lose their last digits.
+  auto dividend = warm_total * token_amount{nano * nano}, divisor = in_market.cost;
+  while (divisor > token_amount{nano * nano}) {
+    dividend = dividend.divided_by(10);
+    divisor = divisor.divided_by(10);
+  }
+  const auto break_even = dividend.divided_by(std::max<std::uint64_t>(1, parse_number(divisor.decimal()).value_or(1)));
+  return cheaper_storage{is_other_warm ? storage_choice::warm : storage_choice::market,
+                         other.copies,
+                         other.upload_bytes,
+                         other.cost,
+                         other.rent.value_or(token_amount{}),
+                         other.fees,
+                         break_even};
+}
+
+/// Contacts no provider. Warm copies have one price, and market deals are priced at the asks that are recorded.
+task<cost_estimate> estimate_other_kind(const context& c, estimate_request q, bool as_warm) {
+  q.storage = as_warm ? storage_choice::warm : storage_choice::market;
+  WEIR_CO_TRY(auto what, subject_of(c, q, *c.newest()));
+  WEIR_CO_TRY(const auto account, c.newest()->find<warm::account_record>(warm::account_record::key));
+  if (as_warm && (!account || c.current_epoch() - account->value.read_at > epochs_per_day)) {
+    WEIR_AWAIT_CHECK(c.ask(warm::read_account{.from_chain = true}));
+  }
+  auto settings = settings_for(c);
+  settings.assumes_warm_providers = true;
+  auto work = [state = c.newest(), what = std::move(what), settings] { return cost_of(*state, what, settings); };
+  WEIR_AWAIT_RESULT(auto cost, c.run_blocking(pool_lane::read, std::move(work)));
+  co_return cost;
+}
+
 task<estimate_view> estimate(const context& c, const estimate_request& q) {
-  WEIR_CHECK(require_asks(c));
-  const auto batches = std::make_shared<std::vector<std::vector<content>>>(1);
-  WEIR_TRY(batches->front(), contents_of(c, q, *c.newest()));
-  return estimate_packing(c, batches);
+  WEIR_CO_CHECK(require_asks(c));
+  const auto fil_price = warm::parse_usdfc(q.fil_price.empty() ? "1 USDFC" : q.fil_price);
+  if (!fil_price || fil_price->negative())
+    co_return fail(errc::invalid_argument, "`filPrice` must be an amount such as 2.5USDFC.", q.fil_price);
+  WEIR_CO_TRY(const auto what, subject_of(c, q, *c.newest()));
+  WEIR_AWAIT(auto view, estimate_subject(c, what));
+  if (!q.bucket.empty() || !what.first().providers.only.empty()) // these have one kind of storage
+    co_return view;
+  WEIR_AWAIT_RESULT(const auto other, estimate_other_kind(c, q, !view.rent));
+  if (other) // a chain may lack the contracts
+    view.cheaper = if_cheaper(view, *other, *fil_price);
+  co_return view;
 }
 
 operations table() {
   return {define<estimate>("estimate", "GET /estimate", allow::reader,
                            "Estimate the cost, padding and upload volume at today's asks.",
-                           {.description = "Give exactly one of `size`, `cid` and `bucket`."})
+                           {.description = "Give exactly one of `size`, `cid`, `bucket` and `dataset`."})
               .owned_by(service_ids::miner_selector)};
 }
 

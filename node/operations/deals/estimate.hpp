@@ -105,7 +105,7 @@ struct estimate_request {
       "How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.")
         .since(6);
     f("dataset", dataset, "Estimate for replicating the CARs of the data set with this id or name.").since(6);
-    f("filPrice", fil_price, "The price of one FIL in USDFC, to compare the two kinds of storage. The default is 1.")
+    f("filPrice", fil_price, "The price of one FIL, to compare the two kinds of storage. The default is 1USDFC.")
         .since(6);
   }
 };

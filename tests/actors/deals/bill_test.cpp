@@ -267,7 +267,7 @@ TEST_F(bill, the_estimate_is_what_the_deals_then_cost) {
   live(12);
   std::uint64_t uploaded = 0;
   for (const auto& d : all<deal>())
-    uploaded += d.padded_size / 128 * 127;
+    uploaded += d.transfer_size();
   EXPECT_EQ(estimate->pieces, all<piece>().size());
   EXPECT_EQ(estimate->upload_bytes, uploaded);
   EXPECT_EQ(estimate->cost, total_price());
