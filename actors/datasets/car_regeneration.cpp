@@ -3,6 +3,7 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
@@ -122,12 +123,17 @@ result<written_index> write_dataset_index(const task_environment& env, const dat
 }
 
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
-                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
-                                       const std::optional<release_permit>& discard, const interruption& check) {
+                                       const std::filesystem::path& file, const generated_car& made,
+                                       std::uint64_t min_piece, const std::optional<release_permit>& discard,
+                                       const interruption& check) {
+  const auto& car = made.car;
+  const auto lists = made.is_empty ? std::filesystem::path{} : env.folder / options.dataset;
+  if (discard && !made.is_empty)
+    save_outline(env.shelf->ledger().disk(), lists, made, file);
   if (options.is_encrypted()) {
     const auto encryptor = car_encryptor::create(env.d, *env.shelf, check);
     if (encryptor)
-      return encryptor->store(file, car, min_piece, !discard);
+      return encryptor->store(file, car, min_piece, !discard, lists);
     (void)remove_file(file);
     return encryptor.error();
   }

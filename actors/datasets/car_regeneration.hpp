@@ -24,9 +24,11 @@ result<std::vector<catalog_car>> generated_cars(const task_environment& env, con
 result<written_index> write_dataset_index(const task_environment& env, const dataset& set,
                                           std::vector<catalog_car> cars, block_sink& sink, const interruption& check);
 /// Computes the piece of a new CAR. The file becomes the piece's, or is deleted if there is a permit to `discard` it.
+/// Its outline is then saved.
 result<stored_car> store_generated_car(const task_environment& env, const dataset_options& options,
-                                       const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
-                                       const std::optional<release_permit>& discard, const interruption& check);
+                                       const std::filesystem::path& file, const generated_car& made,
+                                       std::uint64_t min_piece, const std::optional<release_permit>& discard,
+                                       const interruption& check);
 /// Nothing for a plain data set. CARs that one of its indexes already has keep their pieces.
 result<std::optional<car_encryptor>> index_encryptor(const task_environment& env, const dataset& set,
                                                      const interruption& check);

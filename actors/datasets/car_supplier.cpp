@@ -3,10 +3,12 @@
 #include "actors/datasets/car_files.hpp"
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/member_copies/member_reads.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
@@ -31,7 +33,7 @@ namespace datasets::supplying {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t cached_cars = 2;
+constexpr std::size_t cached_cars = 2, max_copied_outlines = 4096;
 
 struct car_supplier {
   domain d;
@@ -39,6 +41,7 @@ struct car_supplier {
   fs::path lists;
   std::shared_ptr<const dataset_backends> backends;
   std::deque<fs::path> cache{};
+  std::set<cid> copied_outlines{};
   std::optional<status> source_read{}; ///< the outcome, if the last request has read a source
 
   fs::path cache_folder() const { return lists / "cache"; }
@@ -92,7 +95,7 @@ struct car_supplier {
   }
 
   /// The manifest serves as the plan. Times are not compared, because the piece CID decides.
-  result<commitment> generate(const dataset& set, const dataset_content& mark, const fs::path& to) const {
+  result<generated_car> generate(const dataset& set, const dataset_content& mark, const fs::path& to) const {
     WEIR_TRY(const auto generations, generations_of(*d.look(), set.id));
     generation_options options{set.path, lists / set.id, false, [this](std::uint64_t) { return check(); }};
     options.any_version = true;
@@ -100,16 +103,66 @@ struct car_supplier {
     for (const auto& [g, written] : generations)
       if (g.content == mark.content) {
         WEIR_CHECK(fetch_list(d, lists, set.id, g.manifest));
-        WEIR_TRY(const auto made, generate_car(g.manifest, to, options));
-        return made.car.commp;
+        return generate_car(g.manifest, to, options);
       }
     return fail(errc::not_found, "The data set no longer has this CAR.", set.name);
   }
 
   status produce(const piece& p, const dataset_content& mark, const fs::path& to) const {
     WEIR_TRY(const auto set, d.look()->find<dataset>(mark.dataset));
-    WEIR_TRY(const auto commp, set ? generate(set->value, mark, to) : copy(*d.look(), p, mark, to));
-    return verify(p, commp, to);
+    if (!set) {
+      WEIR_TRY(const auto commp, copy(*d.look(), p, mark, to));
+      return verify(p, commp, to);
+    }
+    WEIR_TRY(const auto made, generate(set->value, mark, to));
+    WEIR_CHECK(verify(p, made.car.commp, to));
+    if (has_outline(p))
+      return {};
+    save_outline(shelf->ledger().disk(), lists / mark.dataset, made, to);
+    if (p.encrypted)
+      save_cid_list(shelf->ledger().disk(), lists / mark.dataset, p.root, cid_list_in(to.parent_path(), p.cid));
+    return {};
+  }
+
+  bool has_outline(const piece& p) const {
+    return open_source_car(*d.look(), {lists, backends, piece_keys_of(d), d.stopping}, p, car_form::exported).ok();
+  }
+
+  /// Returns whether this node has the outline afterwards. A copy that has proved damaged is not taken again.
+  bool copy_outline_from_members(const piece& p) {
+    if (copied_outlines.erase(p.cid) != 0)
+      return false;
+    if (copied_outlines.size() == max_copied_outlines)
+      copied_outlines.clear();
+    const auto state = d.look();
+    for (const auto& mark : sources_of_piece(*state, p.cid).value_or({})) {
+      const auto fetch = [&](const cid& root) {
+        return fetch_outline(d, shelf->ledger().disk(), lists, mark.dataset, root).ok();
+      };
+      const auto car = state->get<content>(mark.content);
+      if (car && state->get<dataset>(mark.dataset) && fetch(car->value.cid) && (!p.encrypted || fetch(p.root))) {
+        copied_outlines.insert(p.cid);
+        return has_outline(p);
+      }
+    }
+    return false;
+  }
+
+  /// Generates the CAR only if no member has its outline. It stays in the cache only if the outline cannot be saved.
+  result<supplied_car> supply_in_ranges(const piece& p) {
+    if (has_outline(p) || (d.cluster && copy_outline_from_members(p)))
+      return supplied_car{};
+    WEIR_TRY(const auto file, cached(p, false));
+    if (!has_outline(p))
+      return supplied_car{file.string()};
+    cache.pop_back();
+    WEIR_CHECK(remove_cached(file));
+    return supplied_car{};
+  }
+
+  static status remove_cached(const fs::path& file) {
+    WEIR_CHECK(remove_file(file));
+    return remove_file(file.string() + ".cids");
   }
 
   status copy_from_member(const piece& p, const cluster::member_id& from, const fs::path& to) const {
@@ -149,10 +202,8 @@ struct car_supplier {
     if (std::error_code code; std::erase(cache, path) == 0 || !fs::exists(path, code)) {
       WEIR_CHECK(make_folder(lists, 0700));
       WEIR_CHECK(make_folder(cache_folder(), 0700));
-      for (; cache.size() >= cached_cars; cache.pop_front()) {
-        WEIR_CHECK(remove_file(cache.front()));
-        WEIR_CHECK(remove_file(cache.front().string() + ".cids"));
-      }
+      for (; cache.size() >= cached_cars; cache.pop_front())
+        WEIR_CHECK(remove_cached(cache.front()));
       WEIR_CHECK(produce_from_any(p, path, regenerate));
     }
     cache.push_back(path);
@@ -186,10 +237,20 @@ struct car_supplier {
       source_read = status{};
   }
 
+  /// Whether this member does not see a source of the CAR that another member may see.
+  bool is_source_elsewhere(const cid& piece_id) const {
+    const auto state = d.look();
+    const auto is_elsewhere = [&](const dataset_content& mark) {
+      return cluster::source_access_of(*d.cluster, d.cluster->self, mark.dataset) == cluster::source_access::missing
+             && !cluster::members_with_source(*d.cluster, *state, mark.dataset).empty();
+    };
+    return d.cluster && std::ranges::any_of(sources_of_piece(*state, piece_id).value_or({}), is_elsewhere);
+  }
+
   /// A follower may lack a source that the leader has. So it only reports a failure, and the leader then tries itself.
   void record_source(caf::scheduled_actor* self, const cid& piece_id) {
     const auto outcome = std::exchange(source_read, std::nullopt);
-    if (!outcome)
+    if (!outcome || (!outcome->ok() && is_source_elsewhere(piece_id)))
       return;
     const auto follower = !outcome->ok() && d.cluster && !d.cluster->leading ? d.cluster->self : std::string{};
     const auto build = [piece_id, outcome, follower](const records::reader& newest) -> result<transaction_builder> {
@@ -210,6 +271,8 @@ struct car_supplier {
     WEIR_TRY(const bool is_stored, ensure_stored_car({d, shelf, lists, backends}, p.value, wanted.keep));
     if (is_stored)
       return supplied_car{path.string()};
+    if (wanted.in_ranges)
+      return supply_in_ranges(p.value);
     if (!wanted.keep) {
       WEIR_TRY(const auto file, cached(p.value, wanted.regenerate));
       return supplied_car{file.string()};

@@ -3,9 +3,10 @@
 // replicated from where they are. A CAR is handed out only if it has the recorded piece CID. One request runs at a
 // time.
 //
-// in:  supply_car, inspect_car
-// out: files in the folder of pieces, or in a cache of two CARs; whether a source still gives its CAR
-// Survives a restart: nothing; the cache is emptied.
+// in:  supply_car, inspect_car, report_source_error
+// out: files in the folder of pieces, or in a cache of two CARs; the outlines of source_cars.hpp, with which ranges are
+//      read without this actor; whether a source still gives its CAR
+// Survives a restart: the outlines. The cache is emptied.
 
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"

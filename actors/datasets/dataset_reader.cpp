@@ -2,6 +2,7 @@
 
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
@@ -12,6 +13,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/ask.hpp"
+#include "actors/support/service/blocking_pool.hpp"
 #include "actors/support/timer.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/varint.hpp"
@@ -109,21 +111,48 @@ struct reader_state {
     answer.deliver(chunk{std::make_shared<bytes>(std::move(data))});
   }
 
-  /// The supplier keeps the last two CARs, so the following ranges cost no second generation.
-  void read_supplied(const read_ptr& r, chunk_promise answer) {
-    self->request(parts.supplier, supply_timeout, supply_car{r->piece})
-        .then(
-            [this, r, answer](const supplied_car& car) mutable {
-              if (auto data = read_local(*r, car.path))
-                deliver(r, *std::move(data), answer);
-              else if (data.error().code == errc::not_found) // other CARs have displaced it
-                read_supplied(r, answer);
-              else
-                answer.deliver(to_caf(data.error()));
-            },
-            [answer](const caf::error& e) mutable {
-              answer.deliver(to_caf(fail(errc::unreachable, from_caf(e).message)));
-            });
+  /// The reader of the last CAR is kept, because the next file is usually in it too.
+  result<outer_car_reader> source_car(const cid& piece_id) {
+    auto key = piece_id.text();
+    for (const auto& mark : sources_of_piece(*d.look(), piece_id).value_or({}))
+      key += mark.dataset;
+    if (key != source_key) {
+      WEIR_TRY(const auto p, d.look()->get<piece>(piece_id));
+      WEIR_TRY(source_reader, open_source_car(*d.look(), {parts.lists, parts.backends, {}, d.stopping, parts.supplier},
+                                              p.value, car_form::plain));
+      source_key = std::move(key);
+    }
+    return source_reader;
+  }
+
+  /// Reads the next range of a CAR that the node does not keep.
+  task<bytes> read_from_source(read_ptr r) {
+    auto car = source_car(r->piece);
+    while (!car) {
+      const supply_car request{.piece = r->piece, .in_ranges = true};
+      WEIR_AWAIT(const auto supplied, ask_actor(self, supply_timeout, parts.supplier, request));
+      if (supplied.path.empty()) {
+        WEIR_CO_TRY(car, source_car(r->piece));
+      } else if (auto data = read_local(*r, supplied.path); data || data.error().code != errc::not_found) {
+        co_return data; // otherwise other CARs have displaced it from the supplier's cache
+      }
+    }
+    const auto read_range = [reader = *car, range = r->reader->wanted()] { return reader(range.offset, range.length); };
+    WEIR_AWAIT_RESULT(const auto data, d.pool->run(self, {pool_lane::transfer}, read_range));
+    if (!data) {
+      source_key.clear();
+      co_return data.error();
+    }
+    co_return r->reader->accept(*data);
+  }
+
+  void read_supplied(const read_ptr& r, const chunk_promise& answer) {
+    read_from_source(r).then([this, r, to = answer](const result<bytes>& data) mutable {
+      if (data)
+        deliver(r, *data, to);
+      else
+        to.deliver(to_caf(fail(errc::unreachable, data.error().message, data.error().value)));
+    });
   }
 
   result<bytes> read_local(const part_read& r, const std::filesystem::path& path) {
@@ -251,6 +280,8 @@ struct reader_state {
   dataset_reader_parts parts;
   bytes buffer;
   plan_context plans;
+  std::string source_key; ///< the piece and the data sets that `source_reader` reads
+  outer_car_reader source_reader;
   cid counted_piece;
   std::set<address> counted; ///< the providers whose success with that piece is recorded
 };

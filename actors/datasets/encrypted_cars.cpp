@@ -1,5 +1,6 @@
 #include "actors/datasets/encrypted_cars.hpp"
 
+#include "actors/datasets/source_cars.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "storage/encrypted/piece_writer.hpp"
@@ -92,10 +93,12 @@ result<stored_car> car_encryptor::store_files(const std::filesystem::path& file,
 }
 
 result<stored_car> car_encryptor::store(const std::filesystem::path& file, const built_car& car,
-                                        std::uint64_t min_piece, bool keep) const {
+                                        std::uint64_t min_piece, bool keep, const std::filesystem::path& lists) const {
   const std::filesystem::path cid_list = file.string() + "-list";
   auto made = store_files(file, car, min_piece, keep, cid_list);
   (void)remove_file(file);
+  if (made && !keep && !lists.empty())
+    save_cid_list(shelf_->ledger().disk(), lists, made->outer_root, cid_list);
   (void)remove_file(cid_list);
   if (made && keep)
     shelf_->note_good(made->piece, true);

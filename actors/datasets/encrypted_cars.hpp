@@ -23,8 +23,9 @@ public:
   status reuse_pieces_of(const records::reader& state, const content_id& id);
 
   /// Makes `file` the pack of a piece of at least `min_piece`. It is deleted after an error, or without `keep`.
+  /// In that case the CID list is saved for the data set whose folder is `lists`, unless that is empty.
   result<stored_car> store(const std::filesystem::path& file, const built_car& car, std::uint64_t min_piece,
-                           bool keep = true) const;
+                           bool keep = true, const std::filesystem::path& lists = {}) const;
 
 private:
   car_encryptor(piece_shelf& shelf, seed_keys current, piece_keys keys, std::function<status()> check)

@@ -1,6 +1,7 @@
 #include "actors/datasets/list_exchange.hpp"
 
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/support/prepare.hpp"
@@ -22,6 +23,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* get_method = "dataset.list.get";
 constexpr const char* put_method = "dataset.list.put";
+constexpr const char* outline_method = "dataset.outline.get"; ///< `list` is the root that names the file
 /// A shorter part is the last one.
 constexpr std::size_t part_size = 4U << 20U;
 
@@ -47,8 +49,7 @@ bool is_uuid_text(const std::string& text) {
   return text.size() == 36 && text.find_first_not_of("0123456789abcdef-") == std::string::npos;
 }
 
-result<std::string> read_list_part(const fs::path& folder, const list_part& part) {
-  const auto path = list_path(folder / part.dataset, part.list);
+result<std::string> read_file_part(const fs::path& path, const list_part& part) {
   WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
   WEIR_TRY(const auto size, [&]() -> result<std::uint64_t> {
     std::error_code failed;
@@ -58,6 +59,10 @@ result<std::string> read_list_part(const fs::path& folder, const list_part& part
   bytes data(std::min<std::uint64_t>(part_size, size - std::min(size, part.offset)));
   WEIR_TRY(const auto got, read_at(file.get(), data, part.offset, path));
   return std::string{as_text(data).substr(0, got)};
+}
+
+result<std::string> read_list_part(const fs::path& folder, const list_part& part) {
+  return read_file_part(list_path(folder / part.dataset, part.list), part);
 }
 
 /// The last part verifies the list and gives it its name.
@@ -104,6 +109,8 @@ result<cluster::peer_reply> serve_list(const fs::path& folder, const cluster::pe
   cluster::peer_reply reply;
   if (call.method == get_method) {
     WEIR_TRY(reply.body, read_list_part(folder, part));
+  } else if (call.method == outline_method) {
+    WEIR_TRY(reply.body, read_file_part(outline_path(folder / part.dataset, part.list), part));
   } else {
     WEIR_CHECK(write_list_part(folder, part));
   }
@@ -113,7 +120,7 @@ result<cluster::peer_reply> serve_list(const fs::path& folder, const cluster::pe
 cluster::peer_handler::behavior_type list_server(cluster::peer_handler::pointer self, const domain& d,
                                                  const fs::path& folder) {
   prepare(self);
-  for (const auto* method : {get_method, put_method})
+  for (const auto* method : {get_method, put_method, outline_method})
     self->send(d.cluster->peers,
                cluster::register_method{method, cluster::call_policy::members, cluster::peer_handler{self}});
   return {[self, pool = d.pool, folder](const cluster::peer_request& call) {
@@ -144,6 +151,21 @@ status replace_list(const domain& d, const std::filesystem::path& folder, const 
   return fail(errc::unreachable, "No member that is up has this file list of the data set.", list.text());
 }
 
+status fetch_outline(const domain& d, disk_account& disk, const std::filesystem::path& folder,
+                     const std::string& dataset_id, const cid& root) {
+  WEIR_CHECK(make_folder(folder, 0700));
+  WEIR_CHECK(make_folder(folder / dataset_id, 0700));
+  for (const auto& peer : other_core_members(*d.cluster, *d.look())) {
+    const auto next = [&](std::uint64_t offset) {
+      const exchange::list_part part{dataset_id, root, offset, d.world.uuid()};
+      return cluster::call_member(d, peer, exchange::outline_method, records::encode(part));
+    };
+    if (save_outline_file(disk, folder / dataset_id, root, next))
+      return {};
+  }
+  return fail(errc::unreachable, "No member that is up has the outline of this CAR.", root.text());
+}
+
 status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
                   const cid& list) {
   if (!d.cluster)
@@ -168,7 +190,8 @@ status mirror_lists(const domain& d, const std::filesystem::path& folder) {
       std::filesystem::remove_all(path, code);
   status all; // a list that is missing does not hold up other data sets
   for (const auto& [set, written] : state->list<dataset>().value_or({}))
-    if (set.state == dataset_state::completed)
+    if (set.state == dataset_state::completed) {
+      remove_unused_outlines(*state, folder / set.id, set.id);
       for (const auto& [g, revision] : generations_of(*state, set.id).value_or({})) {
         if (const auto fetched = fetch_list(d, folder, set.id, g.manifest); !fetched) {
           all = fetched;
@@ -177,6 +200,7 @@ status mirror_lists(const domain& d, const std::filesystem::path& folder) {
         if (g.plan != g.manifest) // the manifest replaces the plan
           std::filesystem::remove(list_path(folder / set.id, g.plan), code);
       }
+    }
   return all;
 }
 

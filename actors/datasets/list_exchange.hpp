@@ -8,6 +8,10 @@
 
 #include <filesystem>
 
+namespace weir {
+class disk_account;
+}
+
 namespace weir::datasets {
 
 /// errc::unreachable if neither this member nor one that is up has the list.
@@ -15,6 +19,9 @@ status fetch_list(const domain& d, const std::filesystem::path& folder, const st
 /// Fetches the list even if this member has a file of it, which is then replaced.
 status replace_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
                     const cid& list);
+/// Copies a file of source_cars.hpp, which its reader verifies. Only for a member. errc::unreachable.
+status fetch_outline(const domain& d, disk_account& disk, const std::filesystem::path& folder,
+                     const std::string& dataset_id, const cid& root);
 /// errc::unreachable if fewer than --ack-replicas members have it then, although more are up.
 status share_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id, const cid& list);
 /// Fetches the manifests of all completed data sets, and deletes their plans and the lists of removed data sets.

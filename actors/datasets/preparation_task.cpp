@@ -4,6 +4,7 @@
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/datasets/source_monitor.hpp"
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
@@ -244,7 +245,7 @@ result<build_transaction> task_runner::generate() {
   const bool keep = !discard.permit;
   const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals
   WEIR_TRY(auto car,
-           store_generated_car(env_, options_, file, output.car, min_size, discard.permit, [this] { return check(); }));
+           store_generated_car(env_, options_, file, output, min_size, discard.permit, [this] { return check(); }));
   if (car.piece_size > set_.deal_size)
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
@@ -328,6 +329,7 @@ result<build_transaction> task_runner::index() {
     return fail(errc::precondition, "The source has nothing to store. Add files and run `weir prep rescan`.",
                 set_.path);
   remove_other_lists(generated);
+  remove_unused_outlines(*env_.d.look(), lists_, set_.id);
   const bool replaces_damaged = has_damaged_index();
   WEIR_TRY(auto encryptor, index_encryptor(env_, set_, [this] { return check(); }));
   car_series series{*env_.shelf, set_.max_size, min_piece(), std::move(encryptor)};

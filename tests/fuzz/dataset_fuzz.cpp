@@ -1,5 +1,7 @@
-// The input is an entry of a file list, and the root block of an index whose files are read from the input too.
+// The input is an entry of a file list, a page of an outline, and the root block of an index whose files are read from
+// the input too.
 #include "storage/blocks/memory_blocks.hpp"
+#include "storage/datasets/car_outline.hpp"
 #include "storage/datasets/index_reader.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/hash/block_cid.hpp"
@@ -27,6 +29,10 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     fuzz::require(*datasets::decode_entry(datasets::encode_entry(*entry)) == *entry);
 
   const bytes_view block{data, size};
+  std::uint64_t end = 0;
+  for (const auto& segment : datasets::decode_outline_page(block, 0).value_or({}))
+    fuzz::require(segment.at == std::exchange(end, segment.end()) && segment.at <= end);
+
   const auto root = *cid_of({.codec = codec::dag_cbor}, block);
   memory_blocks blocks;
   if (!blocks.put(root, block))

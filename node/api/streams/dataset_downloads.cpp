@@ -1,6 +1,7 @@
 #include "node/api/streams/dataset_downloads.hpp"
 
 #include "actors/datasets/car_supplier.hpp"
+#include "actors/datasets/source_cars.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
@@ -150,6 +151,14 @@ status send_car_file(services& node, const http::exchange_ptr& x, const std::str
   return {};
 }
 
+/// Sends the CAR that `read` generates. It is the outer one if the piece is encrypted.
+void send_generated_car(services& node, const http::exchange_ptr& x, const piece& p, outer_car_reader read, bool pad,
+                        bool is_for_provider, const loop::file_observer& observer) {
+  const auto size = pad ? datasets::download_size(p.payload_size, p.padded_size) : p.payload_size;
+  const auto etag = http::entity_tag(p.cid.text() + (size == p.payload_size ? ".car" : ""));
+  send_generated(node, x, {std::string{car_type}, etag, size, std::move(read), observer, is_for_provider});
+}
+
 /// Sends the outer CAR, which is generated from the plain one at `path`.
 status send_encrypted_car(services& node, const http::exchange_ptr& x, const std::string& path, const piece& p,
                           bool pad, bool is_for_provider, const loop::file_observer& observer) {
@@ -165,10 +174,35 @@ status send_encrypted_car(services& node, const http::exchange_ptr& x, const std
       datasets::note_car_state(path, false); // the next request has the supplier generate it again
     return data;
   };
-  const auto size = pad ? datasets::download_size(p.payload_size, p.padded_size) : p.payload_size;
-  const auto etag = http::entity_tag(p.cid.text() + (size == p.payload_size ? ".car" : ""));
-  send_generated(node, x, {std::string{car_type}, etag, size, generate, observer, is_for_provider});
+  send_generated_car(node, x, p, generate, pad, is_for_provider, observer);
   return {};
+}
+
+/// Either a file, or a reader of the CAR's source.
+struct opened_car {
+  std::string path;
+  outer_car_reader read{};
+};
+
+/// Asks the supplier only if the CAR cannot be read from its source at once, because it serves one request at a time.
+task<opened_car> open_unverified_car(services& node, piece p, bool has_file) {
+  const datasets::source_car_parts parts{std::filesystem::path{node.options.data} / "datasets", node.dataset_sources,
+                                         piece_keys_of(node.commits.records, node.actors.archive), node.actors.stopping,
+                                         node.actors.car_supplier};
+  const auto open = [store = node.commits.records, parts, p] {
+    return datasets::open_source_car(*store->snapshot(), parts, p, datasets::car_form::exported);
+  };
+  if (!has_file) {
+    WEIR_AWAIT_RESULT(const auto known, node.actors.pool->run(node.self, {pool_lane::file}, open));
+    if (known)
+      co_return opened_car{{}, *known};
+  }
+  const supply_car request{.piece = p.cid, .in_ranges = true};
+  WEIR_AWAIT(const auto supplied, ask_actor(node.self, supply_timeout, node.actors.car_supplier, request));
+  if (!supplied.path.empty())
+    co_return opened_car{supplied.path};
+  WEIR_AWAIT(const auto read, node.actors.pool->run(node.self, {pool_lane::file}, open));
+  co_return opened_car{{}, read};
 }
 
 bool needs_member_copy(services& node, const cid& piece_id, const std::filesystem::path& path) {
@@ -204,7 +238,7 @@ loop::file_observer with_claim(loop::file_observer observer, piece_claim claim) 
   };
 }
 
-/// The supplier first verifies a CAR that is not known to be intact, and generates one that the node does not keep.
+/// The supplier first verifies a CAR that is not known to be intact. One that is not kept is read from its source.
 /// A member of a cluster first copies a CAR that only others have.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad, bool is_for_provider,
               const loop::file_observer& observer) {
@@ -224,13 +258,17 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
     return copy_from_members(node, place.piece).then([send, path, x](const result<piece_claim>& claim) {
       claim ? send(path.string(), *claim) : x->respond(http::response::problem(claim.error()));
     });
-  if (std::error_code code;
-      datasets::known_car_state(path) == true || !node.actors.car_supplier
-      || (!std::filesystem::exists(path, code) && !datasets::has_car_source(*node.newest(), place.piece)))
+  std::error_code code;
+  const bool has_file = std::filesystem::exists(path, code);
+  if (datasets::known_car_state(path) == true || !node.actors.car_supplier
+      || (!has_file && !datasets::has_car_source(*node.newest(), place.piece)))
     return send(path.string());
-  node.self->request(node.actors.car_supplier, supply_timeout, supply_car{place.piece})
-      .then([send](const supplied_car& car) { send(car.path); },
-            [x](const caf::error& e) { x->respond(http::response::problem(from_caf(e))); });
+  open_unverified_car(node, record->value, has_file)
+      .then([&node, x, send, p = record->value, pad, is_for_provider, observer](const result<opened_car>& car) {
+        if (!car)
+          return x->respond(http::response::problem(car.error()));
+        car->read ? send_generated_car(node, x, p, car->read, pad, is_for_provider, observer) : send(car->path);
+      });
 }
 
 struct car_request : dataset_request {
