@@ -1,5 +1,6 @@
 #include "actors/datasets/dataset_rules.hpp"
 
+#include "actors/datasets/piece_list_requests.hpp"
 #include "actors/datasets/source_monitor.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
@@ -62,6 +63,7 @@ dataset_rules::dataset_rules(service_options options, std::shared_ptr<const data
   serve(&dataset_rules::create);
   serve(&change_dataset);
   serve(&remove_dataset);
+  serve_piece_list_requests(*this);
   serve(&dataset_rules::rescan);
   serve(&dataset_rules::is_source_missing);
 }

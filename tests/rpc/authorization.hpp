@@ -278,6 +278,9 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/datasets/{id}/generations", "ruo"},
     {"GET /api/v1/datasets/{id}/generations/{index}/files", "ruo"},
     {"GET /api/v1/datasets/{id}/skipped", "ruo"},
+    {"GET /api/v1/datasets/{id}/piece-list", "ruo"},
+    {"POST /api/v1/datasets/{id}/piece-list", "o"},
+    {"DELETE /api/v1/datasets/{id}/piece-list", "o"},
     {"GET /api/v1/datasets/{id}/files", "ruo"},
     {"GET /api/v1/datasets/{id}/entry", "ruo"},
     {"GET /api/v1/datasets/{id}/data/{path*}", "ruo"},
@@ -382,6 +385,7 @@ inline constexpr access_row piece_rows[] = {
     {"GET /health", "*"},
     {"GET /piece/{cid}", ""},
     {"GET /{car}", ""},
+    {"GET /piece-list/{dataset}/{scan}", ""},
 };
 
 /// Of the remote API. An FFS instance's capabilities exist for the operator by Manager.open.

@@ -3,6 +3,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_options.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/datasets/piece_lists.hpp"
 
 #include <algorithm>
 #include <map>
@@ -90,6 +91,7 @@ result<transaction_builder> remove_records(const release_permit& permit, const r
     if (options)
       t.remove(*options);
     WEIR_CHECK(state.each<skipped_path>([&t](const stored<skipped_path>& s) { t.erase(s.value); }, own));
+    WEIR_CHECK(state.each<piece_list>([&t](const stored<piece_list>& list) { t.erase(list.value); }, own));
     t.remove(*set);
   }
   contents.erase(content_id{});

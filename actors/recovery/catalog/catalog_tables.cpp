@@ -86,7 +86,7 @@ public:
   result<bool> counts(const mutation& m) {
     using enum table_id;
     if (m.table == records::table_of<entry_version>::id || m.table == records::table_of<collection_policy>::id
-        || m.table == records::table_of<collection_document>::id)
+        || m.table == records::table_of<collection_document>::id || m.table == piece_lists)
       return differs(m, [](const std::string& value) { return result<std::string>{value}; });
     switch (m.table) {
     case wallets:

@@ -48,7 +48,8 @@ operations other_listener_operations() {
       make_operation("gateway.name.path", "GET /ipns/{name}/{path*}", allow::reader, "Read a path below a name.",
                      gateway, schema::type_of<gateway_request<true, true>>(), nullptr, nullptr),
       make_operation("pieces.download", "GET /piece/{cid}", allow::anyone, "Download a piece, as a provider does.",
-                     {.description = "Needs the transfer token of a deal for this piece. Supports Range.",
+                     {.description = "Needs the transfer token of a deal for this piece, unless the piece is on a "
+                                     "piece list that a data set serves. Supports Range.",
                       .produces = "application/piece",
                       .prefix = "",
                       .listener = "pieces"},

@@ -9,6 +9,7 @@
 #include "node/api/gateway/network_reader.hpp"
 #include "node/api/streams/dataset_downloads.hpp"
 #include "node/api/streams/generated_download.hpp"
+#include "node/api/streams/piece_lists.hpp"
 #include "node/operations/core/step_reader.hpp"
 #include "node/operations/core/token_uses.hpp"
 #include "node/operations/routing/routing_services.hpp"
@@ -121,7 +122,12 @@ http::handler gateway_handler(services& node, access_rules rules) {
 http::router pieces_routes(services& node, const piece_host_actor& host) {
   http::router routes;
   routes.add("GET", "/health", health);
-  routes.add("GET", "/piece/{cid}", [&node, host](const http::exchange_ptr& x) { serve_piece(node, host, x); });
+  routes.add("GET", "/piece/{cid}", [&node, host](const http::exchange_ptr& x) {
+    const auto for_deal = [&node, host, x] { serve_piece(node, host, x); };
+    const auto id = cid::parse(x->request().capture("cid"));
+    id&& bearer_of(x->request()).empty() ? host_listed_piece(node, x, *id, for_deal) : for_deal();
+  });
+  routes.add("GET", "/piece-list/{dataset}/{scan}", [&node](const http::exchange_ptr& x) { host_piece_list(node, x); });
   routes.add("GET", "/{car}", [&node, host](const http::exchange_ptr& x) { host_car(node, host, x); });
   return routes;
 }

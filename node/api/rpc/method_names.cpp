@@ -39,6 +39,7 @@ std::span<const method_exception> method_exceptions() {
       {"gateway.", "foreign protocol"},
       {"pieces.car", "foreign protocol"}, // the transfers of storage providers
       {"pieces.download", "foreign protocol"},
+      {"pieces.pieceList", "foreign protocol"},
   });
   return all;
 }

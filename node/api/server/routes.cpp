@@ -10,6 +10,7 @@
 #include "node/api/streams/file_batch.hpp"
 #include "node/api/streams/file_stream.hpp"
 #include "node/api/streams/object_upload.hpp"
+#include "node/api/streams/piece_lists.hpp"
 #include "node/api/streams/shared_files.hpp"
 #include "node/api/streams/swarm_watch.hpp"
 #include "node/operations/core/call.hpp"
@@ -157,7 +158,8 @@ const operations& all_operations() {
           ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
           monitoring_operations(), block_stream_operations(), dataset_download_operations(),
           singularity_preparation_operations(), shared_file_operations(), singularity_replication_operations(),
-          archive_operations(), file_batch_operations(), file_stream_operations(), other_listener_operations()})
+          archive_operations(), file_batch_operations(), file_stream_operations(), other_listener_operations(),
+          piece_list_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

@@ -364,6 +364,10 @@ void host_car(services& node, const piece_host_actor& host, const http::exchange
     x->respond(http::response::problem(started.error()));
 }
 
+void send_padded_car(services& node, const http::exchange_ptr& x, const placement& place) {
+  dataset_download_ops::send_car(node, x, place, true, true, {});
+}
+
 operations dataset_download_operations() {
   namespace ops = dataset_download_ops;
   return {

@@ -1,4 +1,5 @@
 // weir prep and weir search.
+#include "adapters/json/build.hpp"
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
@@ -58,6 +59,8 @@ void print_status(context& c, const json::value& set) {
     c.line("earlier  /ipfs/" + index.text);
   if (set.has("ipns"))
     c.line(fill("name     /ipns/{ipns}", set));
+  for (const auto& path : set["pieceLists"].items)
+    c.line("serves   " + path.text + " and its pieces, to anyone");
   if (set.has("publicationProblem"))
     c.line(fill("problem  {publicationProblem}", set));
 }
@@ -208,6 +211,30 @@ result<int> export_cars(context& c) {
   return 0;
 }
 
+result<int> piece_list(context& c) {
+  const auto path = "/datasets/" + coded(c.argument(0)) + "/piece-list";
+  if (c.given().has("serve") && c.given().has("withdraw"))
+    return fail(errc::usage, "--serve cannot be combined with --withdraw.");
+  if (c.given().has("withdraw")) {
+    WEIR_CHECK(c.node().send("DELETE", path));
+    return c.print(json::object({{"withdrawn", true}}), "The piece lists and their pieces are no longer served.");
+  }
+  if (!c.given().has("serve")) {
+    WEIR_CHECK(c.node().download(path, [&c](bytes_view data) {
+      c.out() << as_text(data);
+      return status{};
+    }));
+    return 0;
+  }
+  WEIR_TRY(const auto list, c.node().send("POST", path));
+  c.print(list, list["url"].text);
+  c.note(fill("Anyone can now download this list and its {pieces} pieces. A deal pays for {size:size}.", list));
+  if (list["url"].text.find(":7777/") == std::string::npos)
+    c.note("Providers download from port 7777 of the list's host by default. Forward that port to the pieces listener, "
+           "or tell them yours.");
+  return 0;
+}
+
 } // namespace prep_commands
 
 std::vector<command> preparation_commands() {
@@ -258,6 +285,12 @@ std::vector<command> preparation_commands() {
             {"for-deals", "",
              "also copy the index, and add zeros to a CAR of at most half its piece, as providers require"},
             force_option}},
+          {"prep piece-list DATASET",
+           "Print the piece list of a data set for Filecoin's Cold Storage, as the PoRep market's client reads it.",
+           "survey --serve",
+           prep::piece_list,
+           {{"serve", "", "let anyone download the list and its pieces from the pieces listener, and print its URL"},
+            {"withdraw", "", "stop serving all lists of the data set"}}},
           api_command("prep workers", "datasets.workers", ""),
           api_command("search DATASET [PATTERN]", "datasets.files q recursive", "survey '*.fits'",
                       as_table(entry_columns))

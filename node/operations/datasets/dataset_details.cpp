@@ -1,6 +1,7 @@
 #include "node/operations/datasets/dataset_details.hpp"
 
 #include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/datasets/piece_lists.hpp"
 #include "node/operations/core/evidence.hpp"
 
 namespace weir::api {
@@ -16,6 +17,9 @@ result<dataset_details> read_dataset_details(const snapshot& state, const std::s
   dataset_details found{set, publication ? publication->value : dataset_publication{}, options};
   for (const auto& car : cars)
     found.index_cars.push_back({car});
+  WEIR_TRY(const auto lists, datasets::piece_lists_of(*state, set.id));
+  for (const auto& list : lists)
+    found.piece_lists.push_back(list.path());
   if (set.scan == 1 || set.state == dataset_state::active) // a running preparation is read after every CAR
     return found;
   WEIR_TRY(const auto indexes, datasets::indexes_of(*state, set.id));
@@ -48,6 +52,7 @@ void dataset_details::describe(schema::builder& f) {
   f("encryption", options.encryption, "With `on`, providers and exports get only ciphertext.");
   f("earlierIndexes", earlier_indexes, "The indexes that rescans have replaced, oldest first. Empty during a scan.");
   f("sourceMissing", source_missing, "The source folder is gone or empty.");
+  f("pieceLists", piece_lists, "The paths of the piece lists that the pieces listener serves to anyone.");
 }
 
 task<dataset_details> get_dataset(const context& c, const get_dataset_request& q) {

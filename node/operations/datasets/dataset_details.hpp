@@ -15,6 +15,7 @@ struct dataset_details : assessed_dataset {
   std::vector<index_car_view> index_cars{};
   std::vector<cid> earlier_indexes{};
   bool source_missing = false;
+  std::vector<std::string> piece_lists{};
 
   void describe(schema::builder& f);
 };

@@ -1,9 +1,12 @@
 // The operations on the preparation of data sets.
 #include "node/operations/datasets/preparations.hpp"
 
+#include "actors/datasets/piece_list_requests.hpp"
 #include "actors/replication/dataset_publisher.hpp"
+#include "messages/actors/dataset_backends.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
+#include "node/config/singularity.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/datasets/dataset_details.hpp"
 
@@ -126,6 +129,14 @@ result<page<skipped_path>> skipped(const context& c, const dataset_rows_request&
   return found;
 }
 
+task<datasets::served_piece_list> serve_piece_list(const context& c, const datasets::serve_piece_list_request& q) {
+  WEIR_CHECK(require_enabled(is_service_enabled(c.node->options, "http_hosting_service"), "http_hosting_service"));
+  return c.ask(q).map([&c](datasets::served_piece_list list) {
+    list.url = c.node->dataset_sources->pieces_url + list.path;
+    return list;
+  });
+}
+
 operations table() {
   return {
       define<datasets::new_dataset_request>("datasets.create", "POST /datasets", allow::admin,
@@ -147,6 +158,12 @@ operations table() {
           .owned_by(service_ids::dataset_publisher),
       define<skipped>("datasets.skipped", "GET /datasets/{id}/skipped", allow::reader,
                       "List the first 10,000 paths that the current scan left out."),
+      define<serve_piece_list>(
+          "datasets.pieceList.serve", "POST /datasets/{id}/piece-list", allow::admin,
+          "Let anyone download the current piece list of a data set, and its pieces.",
+          {.description = "For Filecoin's Cold Storage. After a rescan, the list keeps its pieces and its URL."}),
+      define<datasets::withdraw_piece_lists_request>("datasets.pieceList.withdraw", "DELETE /datasets/{id}/piece-list",
+                                                     allow::admin, "Stop serving all piece lists of a data set."),
       define<datasets::list_workers_request>("datasets.workers", "GET /preparation-workers", allow::admin,
                                              "Show what each preparation worker is doing."),
   };

@@ -24,7 +24,7 @@ std::map<std::string, std::string> unwatched_tables() {
        "pin-expiries serial-numbers numbered-objects content-versions replica-batches batched-contents"},
       {"its changes are events of its collection", "collection-policies collection-documents entry-versions sync-runs"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
-      {"`datasets.pieceLists` shows it, after the event `dataset.changed`", "piece-lists"},
+      {"`datasets.get` shows it, after the event `dataset.changed`", "piece-lists"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
       {"the deals show it", "set-proofs passed-checks"},
       {"it is the node's accounting", "quota-shares pin-claims deal-charges fee-charges provider-usage version-totals"},
