@@ -2,6 +2,7 @@
 
 #include "actors/collections/entries.hpp"
 #include "actors/folder_sync/target_name.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 
@@ -52,6 +53,8 @@ task<job_view> put(const request_context& c, const put_job_request& q) {
       return fail(errc::forbidden, "Only the operator may change this job.");
     WEIR_CHECK(check_not_configured(c, plain_origin(known), member_of(known), known));
     WEIR_CHECK(check_folder_target(newest, wanted));
+    if (wanted.settings.kind == "rescan" && wanted.by_operator && !wanted.settings.source.empty())
+      WEIR_CHECK(datasets::find_dataset(newest, wanted.settings.source));
     auto placed = wanted;
     if (has_member) {
       WEIR_TRY(const auto member, folder_member(c, newest, q, known));
@@ -164,12 +167,14 @@ void job_view::describe(schema::builder& f) {
 
 void put_job_request::describe(schema::builder& f) {
   job_request::describe(f);
-  f("kind", settings.kind, "What the job does. The default is its name.").one_of("gc check backup offload pin folder");
+  f("kind", settings.kind, "What the job does. The default is its name.")
+      .one_of("gc check backup offload pin folder rescan");
   f("every", settings.every, "The time from the end of one run to the next.").in(schema::unit::seconds);
   f("at", settings.at, "Run daily at this time, as HH:MM in the node's time zone.");
   f("on", settings.on, "Run after each event of this name, such as piece.placed.");
   f("retries", settings.retries, "How often a failed run is repeated. The default is 3.").range(0, 10);
-  f("source", settings.source, "For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node.");
+  f("source", settings.source,
+    "For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node. For rescan, a data set.");
   f("target", settings.target, "For backup, a folder of the node. For folder, the name of a collection.");
   f("keep", settings.keep, "The backups (default 7) or pinned versions (default 1) to keep.").range(0, 1000);
   f("olderThan", settings.older_than, "Offload only contents of at least this age.").in(schema::unit::seconds);

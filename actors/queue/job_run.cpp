@@ -56,9 +56,9 @@ struct run_state {
 status start(job_run& run) {
   if (run.d.cluster && !run.report && runs_on_every_member(run.job))
     return run_on_every_member(run);
-  const std::map<std::string_view, status (*)(job_run&)> kinds{{"gc", run_gc},         {"check", run_check},
-                                                               {"backup", run_backup}, {"offload", run_offload},
-                                                               {"pin", run_pin},       {"folder", run_folder}};
+  const std::map<std::string_view, status (*)(job_run&)> kinds{
+      {"gc", run_gc},   {"check", run_check},   {"backup", run_backup}, {"offload", run_offload},
+      {"pin", run_pin}, {"folder", run_folder}, {"rescan", run_rescan}};
   const auto found = kinds.find(run.job.settings.kind);
   return found == kinds.end() ? fail(errc::unsupported, "This version does not know the job's kind.")
                               : found->second(run);

@@ -49,6 +49,7 @@ status run_backup(job_run& run);
 status run_offload(job_run& run);
 status run_pin(job_run& run);
 status run_folder(job_run& run);
+status run_rescan(job_run& run);
 
 /// Starts the last run of the job. Setting `cancelled` and sending an exit message stops it.
 caf::actor spawn_job_run(caf::actor_system& system, const domain& d, const job_services& services, const queue_job& job,

@@ -138,6 +138,10 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
     record->mount_points.clear();
     record->has_all_mount_points = record->thinned = false;
   }
+  // An older leader would fail every run.
+  if constexpr (std::same_as<R, queue::queue_job>)
+    if (record->settings.kind == "rescan")
+      return false;
   // An older member would describe an append-only key as a full one.
   if constexpr (std::same_as<R, access_token>)
     if (level < 5 && record->scopes == append_scopes)

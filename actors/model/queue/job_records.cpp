@@ -54,7 +54,7 @@ void schedule_next(queue_job& job, unix_ms now, unix_ms since) {
 }
 
 status check_kind_settings(const job_settings& s) {
-  const bool has_source = s.kind == "pin" || s.kind == "folder";
+  const bool has_source = s.kind == "pin" || s.kind == "folder" || s.kind == "rescan";
   for (const auto& [name, given, allowed] : {std::tuple{"source", !s.source.empty(), has_source},
                                              {"target", !s.target.empty(), s.kind == "backup" || s.kind == "folder"},
                                              {"keep", s.keep != 0, s.kind == "backup" || s.kind == "pin"},
@@ -76,6 +76,9 @@ status check_kind_settings(const job_settings& s) {
   if (s.kind == "folder" && (!s.source.starts_with('/') || s.target.empty()))
     return fail(errc::invalid_argument,
                 "A folder job needs an absolute path as `source`, and a collection as `target`.");
+  if (s.kind == "rescan" && s.on.starts_with("dataset."))
+    return fail(errc::invalid_argument, "A rescan job cannot run on an event of data sets, because it causes them.",
+                s.on);
   if (s.kind == "backup" && !s.target.empty() && !s.target.starts_with('/'))
     return fail(errc::invalid_argument, "`target` must be an absolute path.", s.target);
   if (s.exclude.size() > 256 || std::ranges::any_of(s.exclude, [](const auto& text) { return text.size() > 1024; }))
@@ -108,8 +111,8 @@ status check_job(const queue_job& job) {
   if (job.name.empty() || job.name.size() > 64
       || job.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
     return fail(errc::invalid_argument, "A job's name must have 1 to 64 of a-z, 0-9 and -.", job.name.substr(0, 100));
-  if (std::ranges::count(std::array{"gc", "check", "backup", "offload", "pin", "folder"}, s.kind) == 0)
-    return fail(errc::invalid_argument, "`kind` must be gc, check, backup, offload, pin or folder.",
+  if (std::ranges::count(std::array{"gc", "check", "backup", "offload", "pin", "folder", "rescan"}, s.kind) == 0)
+    return fail(errc::invalid_argument, "`kind` must be gc, check, backup, offload, pin, folder or rescan.",
                 s.kind.substr(0, 100));
   if (!job.by_operator && s.kind != "offload" && s.kind != "pin")
     return fail(errc::forbidden, "Only the operator may have a job of this kind.", s.kind);

@@ -18,7 +18,7 @@ import { duration } from '../../words/time'
 import { askNewBackup } from '../collections/backup'
 
 const kinds: Record<string, string> = {
-  pin: 'Pin a name', offload: 'Offload contents', folder: 'Watch a folder', backup: 'Back up the records', check: 'Check the store', gc: 'Collect garbage',
+  pin: 'Pin a name', offload: 'Offload contents', folder: 'Watch a folder', rescan: 'Rescan a data set', backup: 'Back up the records', check: 'Check the store', gc: 'Collect garbage',
 }
 
 const pathOf = (job: QueueJob, action = '') => `/queue/jobs/${job.name}${action}?owner=${encodeURIComponent(job.owner)}`
@@ -59,6 +59,7 @@ function JobForm({ job }: { job?: QueueJob }) {
       {!job && <Field label="Name" name="name" hint="Letters, digits and hyphens" required />}
       <Select label="Kind" name="kind" options={offered} onChange={setKind} />
       {kind === 'pin' && <Field label="IPNS name or DNSLink domain" name="source" value={job?.source} required />}
+      {kind === 'rescan' && <Field label="Data set" name="source" value={job?.source} required />}
       {kind === 'folder' && <FolderFields job={job} />}
       {kind === 'backup' && <Field label="Folder on the node" name="target" value={job?.target} hint="backups in the data folder" />}
       {(kind === 'pin' || kind === 'backup') && <Field label="Versions to keep" name="keep" value={job?.keep ? String(job.keep) : ''} hint={kind === 'pin' ? '1' : '7'} />}

@@ -1,0 +1,56 @@
+// The kind rescan: adds the new and changed files of a data set's source.
+#include "actors/datasets/dataset_requests.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
+#include "actors/queue/job_run.hpp"
+#include "actors/support/service/record_change.hpp"
+
+namespace weir::queue {
+
+namespace {
+
+/// Returns the data set as soon as it is not being prepared.
+task<dataset> await_preparation(job_run& run, std::string id) {
+  for (;;) {
+    auto state = run.d.look();
+    WEIR_CO_TRY(const auto set, datasets::find_dataset(*state, id));
+    if (set.value.state == dataset_state::paused)
+      co_return fail(errc::precondition, "The preparation is paused. Run `weir prep resume`, or pause this job.",
+                     set.value.name);
+    if (set.value.state != dataset_state::active)
+      co_return set.value;
+    const auto seen = std::exchange(state, {})->at();
+    WEIR_AWAIT_CHECK(await_record_change(run.self, run.d, table_id::datasets, records::encode_key(set.value.id), seen,
+                                         std::chrono::hours{1}));
+  }
+}
+
+/// A scan that is running may have passed a new file already, so the run waits for it and starts its own.
+task<std::string> rescan_dataset(job_run& run) {
+  WEIR_AWAIT(const auto before, await_preparation(run, run.job.settings.source));
+  const auto& services = *run.d.directory;
+  const datasets::source_missing_request check{before.path};
+  WEIR_AWAIT(const bool is_missing, services.ask(run.self, service_ids::datasets, {}, check));
+  if (is_missing) // the scan would find nothing new, and succeed
+    co_return fail(errc::not_found, "The source of the data set is gone or empty. Check that its disk is mounted.",
+                   before.path);
+  datasets::rescan_dataset_request request;
+  request.id = before.id;
+  WEIR_AWAIT_CHECK(services.ask(run.self, service_ids::datasets, {}, request));
+  WEIR_AWAIT(const auto after, await_preparation(run, before.id));
+  if (after.state == dataset_state::failed)
+    co_return fail(after.problem.code, after.problem.message);
+  const auto skipped = after.skipped == 0 ? "" : " Skipped " + std::to_string(after.skipped) + " paths.";
+  if (after.index == before.index)
+    co_return "Found nothing new." + skipped;
+  co_return "The data set now has " + std::to_string(after.files) + " files in " + std::to_string(after.generated)
+      + " CARs, and the index /ipfs/" + after.index.text() + "." + skipped;
+}
+
+} // namespace
+
+status run_rescan(job_run& run) {
+  rescan_dataset(run).then([&run](const result<std::string>& outcome) { run.finish(outcome); });
+  return {};
+}
+
+} // namespace weir::queue
