@@ -281,6 +281,8 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/datasets/{id}/piece-list", "ruo"},
     {"POST /api/v1/datasets/{id}/piece-list", "o"},
     {"DELETE /api/v1/datasets/{id}/piece-list", "o"},
+    {"GET /api/v1/s3-source/entries", "o"},
+    {"GET /api/v1/s3-source/data", "o"},
     {"GET /api/v1/datasets/{id}/files", "ruo"},
     {"GET /api/v1/datasets/{id}/entry", "ruo"},
     {"GET /api/v1/datasets/{id}/data/{path*}", "ruo"},

@@ -11,6 +11,7 @@
 #include "node/api/streams/file_stream.hpp"
 #include "node/api/streams/object_upload.hpp"
 #include "node/api/streams/piece_lists.hpp"
+#include "node/api/streams/s3_sources.hpp"
 #include "node/api/streams/shared_files.hpp"
 #include "node/api/streams/swarm_watch.hpp"
 #include "node/operations/core/call.hpp"
@@ -153,13 +154,16 @@ const operations& all_operations() {
   static const operations all = [] {
     auto found = core_operations();
     std::erase_if(found, is_login); // `login_operations` has them, with the client's address
-    for (const auto& group :
-         {upload_stream_operations(), object_stream_operations(), download_operations(), watch_operations(),
-          ffs_watch_operations(), swarm_watch_operations(), session_operations(), login_operations(),
-          monitoring_operations(), block_stream_operations(), dataset_download_operations(),
-          singularity_preparation_operations(), shared_file_operations(), singularity_replication_operations(),
-          archive_operations(), file_batch_operations(), file_stream_operations(), other_listener_operations(),
-          piece_list_operations()})
+    for (const auto& group : {upload_stream_operations(),    object_stream_operations(),
+                              download_operations(),         watch_operations(),
+                              ffs_watch_operations(),        swarm_watch_operations(),
+                              session_operations(),          login_operations(),
+                              monitoring_operations(),       block_stream_operations(),
+                              dataset_download_operations(), singularity_preparation_operations(),
+                              shared_file_operations(),      singularity_replication_operations(),
+                              archive_operations(),          file_batch_operations(),
+                              file_stream_operations(),      other_listener_operations(),
+                              piece_list_operations(),       s3_source_operations()})
       found.insert(found.end(), group.begin(), group.end());
     return found;
   }();

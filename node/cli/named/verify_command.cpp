@@ -1,4 +1,4 @@
-// verify: compares a local folder with what is stored.
+// verify: compares a local folder or an S3 prefix with what is stored.
 #include "adapters/json/build.hpp"
 #include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/path_filter.hpp"
@@ -6,9 +6,11 @@
 #include "node/cli/crew.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/named_tree.hpp"
+#include "node/cli/named/s3_source.hpp"
 #include "node/cli/tree_walk.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "storage/datasets/name_escape.hpp"
+#include "storage/datasets/remote_source.hpp"
 #include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
@@ -187,12 +189,11 @@ private:
       skipped += is_excluded ? 1 : 0;
       return is_excluded;
     };
-    WEIR_CHECK(walk_tree(
-        top, take,
-        [this](const error& e) {
-          add({e.value, "unreadable", e.message});
-        },
-        skip, [this](const std::string& path) { c_.note(data_folder_note(printable(path))); }, true));
+    const auto flaw = [this](const error& e) { add({e.value, "unreadable", e.message}); };
+    const auto note = [this](const std::string& path) { c_.note(data_folder_note(printable(path))); };
+    is_s3_ = datasets::is_remote_source(top);
+    WEIR_CHECK(is_s3_ ? walk_s3_source(c_.node(), top, take, flaw, skip)
+                      : walk_tree(top, take, flaw, skip, note, true));
     if (skipped > 0)
       c_.note("Excluded " + counted(skipped, "local path") + ", which may not be stored.");
     bar_.start("verifying", total);
@@ -219,6 +220,8 @@ private:
   }
 
   result<bool> is_equal(client& node, const tree_entry& entry, const found_file& file) {
+    if (is_s3_)
+      return is_same_object(node, reader_, entry, file, !c_.given().has("from"));
     if (entry.type == entry_type::file)
       return reader_.is_same_file(node, entry, file.disk_path, !c_.given().has("from"));
     WEIR_TRY(const auto target, reader_.link_target(node, entry));
@@ -254,7 +257,7 @@ private:
   std::string verdict_;
   const ignore_rules& excluded_;
   std::map<std::string, found_file> local_; ///< those that no stored entry has matched yet
-  bool is_local_folder_ = true;
+  bool is_local_folder_ = true, is_s3_ = false;
 
   std::mutex mutex_; ///< of the members below
   progress bar_;
@@ -316,7 +319,8 @@ result<int> run(context& c) {
 
 std::vector<command> verify_commands() {
   return {{"verify NAME[@TIME][/PATH] DIR",
-           "Compare a local folder or file with what is stored, and list the differences. The exit status is 0 only "
+           "Compare a local folder or file, or s3://BUCKET/PREFIX at the node's [dataset_s3], with what is stored, and "
+           "list the differences. The exit status is 0 only "
            "if every file is equal and safe and, with the catalog on, the seed words would recover its name. Modes and "
            "times are not compared.",
            "photos ~/Pictures",
