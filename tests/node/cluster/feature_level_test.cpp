@@ -2,6 +2,7 @@
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/queue/job_records.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/records/layout.hpp"
 #include "storage/records/transaction_builder.hpp"
@@ -69,6 +70,14 @@ TEST(feature_level, only_the_default_policy_loses_the_reading_of_its_duration) {
   auto of_node = records::transaction_builder{}.put(policy).take();
   EXPECT_FALSE(restrict_to_level(own, 2));
   EXPECT_TRUE(restrict_to_level(of_node, 2));
+}
+
+TEST(feature_level, a_rescan_job_waits_for_level_6) {
+  queue::queue_job job;
+  job.settings.kind = "rescan";
+  auto t = records::transaction_builder{}.put(job).take();
+  EXPECT_FALSE(restrict_to_level(t, 5));
+  EXPECT_TRUE(restrict_to_level(t, 6));
 }
 
 TEST(feature_level, a_url_template_waits_for_level_2) {
