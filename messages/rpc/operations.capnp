@@ -122,7 +122,7 @@ interface CatalogApi @0xf1d3c26374f98244 {
   # Store the changes that the catalog lacks now. Their piece is subject to the budget and to approval. If a recovery would prefer another node's history, this one's becomes the newest.
   # `catalog.write`. For the operator.
   check @2 () -> CatalogReading;
-  # Read the catalog back from its providers, and look for parts of other nodes. The results are recorded, and decide which names count as recoverable.
+  # Read the catalog back from its providers, and look for parts of other nodes. The results are recorded, and decide which names count as recoverable. For callers other than the operator this happens once an hour in all; otherwise they get the latest results.
   # `catalog.check`. For any caller. An FFS token needs the scope `read`.
 }
 
@@ -358,6 +358,21 @@ interface DatasetsApi @0xb179e3f0706f4b9a {
   car @13 (request :DatasetsCarRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download a CAR of a data set. Supports Range and ETag.
   # `datasets.car`. For any caller. An FFS token needs the scope `read`.
+  pieceListServe @14 (request :DatasetsPieceListServeRequest) -> ServedPieceList;
+  # Let anyone download the current piece list of a data set, and its pieces. For Filecoin's Cold Storage. After a rescan, the list keeps its pieces and its URL.
+  # `datasets.pieceList.serve`. For the operator.
+  pieceListWithdraw @15 (request :DatasetsPieceListWithdrawRequest);
+  # Stop serving all piece lists of a data set.
+  # `datasets.pieceList.withdraw`. For the operator.
+  pieceListGet @16 (request :DatasetsPieceListGetRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Export the piece list of a data set for Filecoin's Cold Storage. It is the manifest that the PoRep market's client reads.
+  # `datasets.pieceList.get`. For any caller. An FFS token needs the scope `read`.
+  s3SourceList @17 (request :DatasetsS3SourceListRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # List one folder of an S3 source, with the credentials in [dataset_s3]. Each line is a JSON object with `name`, `folder`, `size` and `version`.
+  # `datasets.s3Source.list`. For the operator.
+  s3SourceDownload @18 (request :DatasetsS3SourceDownloadRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
+  # Download an object of an S3 source. Supports Range.
+  # `datasets.s3Source.download`. For the operator.
 }
 
 interface DealsApi @0xb76bb125e516f92b {
@@ -2462,6 +2477,7 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   asOf @32 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it.
   risk @34 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
+  pieceLists @35 :List(Text); # The paths of the piece lists that the pieces listener serves to anyone.
 }
 
 struct DatasetDetailsIndexCars @0x8efc46efb832826d {
@@ -2650,6 +2666,18 @@ struct DatasetsListResult @0xc7f19617c7596f8b {
   revision @2 :UInt64;
 }
 
+struct DatasetsPieceListGetRequest @0x803f70b72cf7cc75 {
+  id @0 :Text; # The data set's name or id.
+}
+
+struct DatasetsPieceListServeRequest @0x982f80547f6106e8 {
+  id @0 :Text; # The data set's name or id.
+}
+
+struct DatasetsPieceListWithdrawRequest @0xf1d710ecf5c2068a {
+  id @0 :Text; # The data set's name or id.
+}
+
 struct DatasetsRecord @0xb06ce17998a74610 {
   id @0 :Text;
   name @1 :Text;
@@ -2681,6 +2709,18 @@ struct DatasetsRemoveRequest @0x9a116118bdbe7d18 {
 struct DatasetsRescanRequest @0xd55b380c4b48e4d3 {
   id @0 :Text; # The data set's name or id.
   forgetLost @1 :Bool; # Give up the CARs that are neither intact on the node nor with a provider. Their files leave the index unless the source still has them.
+}
+
+struct DatasetsS3SourceDownloadRequest @0xc09562acd6a324dc {
+  source @0 :Text; # Required. s3://BUCKET or s3://BUCKET/PREFIX.
+  path @1 :Text; # Below the source, escaped as in a data set.
+  size @2 :UInt64; # Required. From the listing.
+  version @3 :Int64; # From the listing. The download fails if the object has changed since.
+}
+
+struct DatasetsS3SourceListRequest @0xa23ce088006fee7a {
+  source @0 :Text; # Required. s3://BUCKET or s3://BUCKET/PREFIX.
+  path @1 :Text; # Below the source, escaped as in a data set.
 }
 
 struct DatasetsSkippedRequest @0x862884223b02a1dd {
@@ -5313,11 +5353,11 @@ struct QueueRunsResult @0x96b0124e167e6206 {
 struct QueueSetRequest @0x83b8bd60a68a477c {
   name @0 :Text; # The name of the job.
   owner @1 :Text; # The job belongs to this owner. Operator only.
-  kind @2 :Text; # What the job does. The default is its name. One of: gc, check, backup, offload, pin, folder.
+  kind @2 :Text; # What the job does. The default is its name. One of: gc, check, backup, offload, pin, folder, rescan.
   every @3 :UInt64; # The time from the end of one run to the next. In seconds.
   on @4 :Text; # Run after each event of this name, such as piece.placed.
   retries @5 :UInt64 = 3; # How often a failed run is repeated. The default is 3.
-  source @6 :Text; # For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node.
+  source @6 :Text; # For pin, an IPNS name or a DNSLink domain. For folder, a folder of the node. For rescan, a data set.
   target @7 :Text; # For backup, a folder of the node. For folder, the name of a collection.
   keep @8 :UInt64; # The backups (default 7) or pinned versions (default 1) to keep.
   olderThan @9 :UInt64; # Offload only contents of at least this age. In seconds.
@@ -5807,6 +5847,7 @@ struct S3KeysRecord @0x81b717401eda47de {
   bucket @6 :Text;
   bypassGovernance @7 :Bool;
   appendOnly @8 :Bool;
+  allowLocks @9 :Bool;
 }
 
 struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
@@ -5846,6 +5887,13 @@ struct Selection @0xc089bb7a80750f08 {
   wanted @2 :UInt64;
   chosen @3 :List(Text);
   rejections @4 :List(Rejection);
+}
+
+struct ServedPieceList @0xfbd3abd036cca1bb {
+  url @0 :Text; # Of the list, on the pieces listener of this node.
+  path @1 :Text; # The path of that URL.
+  pieces @2 :UInt64;
+  size @3 :UInt64; # The sum of the padded pieces, which a deal pays for.
 }
 
 struct ServicePinsRecord @0xcfa88a1185143ce7 {

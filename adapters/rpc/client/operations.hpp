@@ -722,6 +722,14 @@ public:
   template <class Fill = no_parameters>
   auto datasets_skipped(Fill fill = {}) { return call(api().getDatasets().skippedRequest(), fill); }
 
+  /// Let anyone download the current piece list of a data set, and its pieces.
+  template <class Fill = no_parameters>
+  auto datasets_piece_list_serve(Fill fill = {}) { return call(api().getDatasets().pieceListServeRequest(), fill); }
+
+  /// Stop serving all piece lists of a data set.
+  template <class Fill = no_parameters>
+  auto datasets_piece_list_withdraw(Fill fill = {}) { return call(api().getDatasets().pieceListWithdrawRequest(), fill); }
+
   /// Show what each preparation worker is doing.
   template <class Fill = no_parameters>
   auto datasets_workers(Fill fill = {}) { return call(api().getDatasets().workersRequest(), fill); }
@@ -1261,6 +1269,18 @@ public:
   /// Download up to 32,768 files in one response.
   template <class Fill = no_parameters>
   auto files_stream(Fill fill = {}) { return call(api().getFiles().streamRequest(), fill); }
+
+  /// Export the piece list of a data set for Filecoin's Cold Storage.
+  template <class Fill = no_parameters>
+  auto datasets_piece_list_get(Fill fill = {}) { return call(api().getDatasets().pieceListGetRequest(), fill); }
+
+  /// List one folder of an S3 source, with the credentials in [dataset_s3].
+  template <class Fill = no_parameters>
+  auto datasets_s3_source_list(Fill fill = {}) { return call(api().getDatasets().s3SourceListRequest(), fill); }
+
+  /// Download an object of an S3 source.
+  template <class Fill = no_parameters>
+  auto datasets_s3_source_download(Fill fill = {}) { return call(api().getDatasets().s3SourceDownloadRequest(), fill); }
 };
 
 } // namespace weir::client

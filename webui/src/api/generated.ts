@@ -699,6 +699,7 @@ export type DatasetDetails = {
   encryption: Encryption // With `on`, providers and exports get only ciphertext.
   earlierIndexes: string[] // The indexes that rescans have replaced, oldest first. Empty during a scan.
   sourceMissing: boolean // The source folder is gone or empty.
+  pieceLists: string[] // The paths of the piece lists that the pieces listener serves to anyone.
 }
 
 export type DatasetEntry = {
@@ -2053,6 +2054,13 @@ export type Selection = {
   wanted: number
   chosen: string[]
   rejections: Rejection[]
+}
+
+export type ServedPieceList = {
+  url: string // Of the list, on the pieces listener of this node.
+  path: string // The path of that URL.
+  pieces: number
+  size: number // The sum of the padded pieces, which a deal pays for.
 }
 
 export type ServiceStatus = {
