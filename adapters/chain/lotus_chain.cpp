@@ -68,7 +68,11 @@ struct chain_actor_state {
                      .longest_lag = o.longest_lag,
                      .landmark = o.landmark,
                      .keep_landmark = o.keep_landmark};
-    feed_events events{[this](head_changes heads) { tell(heads); },
+    on_network_name = o.on_network_name;
+    feed_events events{[this](head_changes heads) {
+                         request_network_name();
+                         tell(heads);
+                       },
                        [this](chain_health health) {
                          if (health.problem.code != errc::none)
                            spdlog::warn("chain: {}", to_string(health.problem));
@@ -77,6 +81,14 @@ struct chain_actor_state {
     feed = std::make_unique<head_feed>(loop, client, *rpc, std::move(how), std::move(events));
     if (o.start_warm)
       warm_client = o.start_warm(std::bind_front(&chain_actor_state::call_same_chain, this));
+  }
+
+  /// The answer arrives before the listeners, which start with the first head, have an address of a provider.
+  void request_network_name() {
+    if (const auto done = std::exchange(on_network_name, nullptr))
+      rpc->call(network_name_call(), [done](const result<json_ptr>& got) {
+        done(got ? decoding([&] { return read_network_name(**got); }).value_or({}) : std::string{});
+      });
   }
 
   /// Like `ask_surely`: a contract's state decides about payments.
@@ -247,7 +259,8 @@ struct chain_actor_state {
   pointer self;
   std::vector<chain_listener> listeners;
   bool started = false, datacap_ended = false;
-  std::unique_ptr<sector_faults> faults; // outlives the calls that rpc ends
+  std::function<void(const std::string&)> on_network_name; // until it is requested
+  std::unique_ptr<sector_faults> faults;                   // outlives the calls that rpc ends
   std::unique_ptr<rpc_client> rpc;
   std::unique_ptr<market_history> history;
   std::unique_ptr<head_feed> feed;             // uses rpc, so it goes first

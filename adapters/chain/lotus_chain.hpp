@@ -26,6 +26,8 @@ struct chain_options {
   std::function<void(const tipset&)> keep_landmark; ///< called now and then, for the next run; must be quick
   /// Without it, the requests of messages/actors/warm.hpp fail with errc::unsupported.
   std::function<std::shared_ptr<warm_extension>(rpc_function)> start_warm = {};
+  /// Gets the network's name, or an empty one if the node refuses it. It is requested once, with the first head.
+  std::function<void(const std::string&)> on_network_name = {};
 };
 
 /// `client` lives on the host's loop and outlives the actor.

@@ -29,6 +29,13 @@ constexpr std::chrono::seconds balance_time{20};
 constexpr std::chrono::seconds chain_end{10};
 constexpr std::chrono::seconds devnet_answer{5}, devnet_propose{10};
 
+/// A chain that has not answered yet is `unknown`. One that does not name itself is `real`.
+enum class chain_kind : std::uint8_t { unknown, real, devnet };
+
+chain_kind kind_of_chain(std::string_view name) {
+  return name.starts_with(devnet_networks) ? chain_kind::devnet : chain_kind::real;
+}
+
 token_amount whole_fil(std::uint64_t n) {
   return token_amount{n} * token_amount{1'000'000'000'000'000'000ull};
 }
@@ -40,7 +47,8 @@ struct network::parts {
   caf::actor_system& system;
   std::unique_ptr<devnet::devnet> net;
   std::string rpc;
-  std::shared_ptr<std::atomic<bool>> real = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<std::atomic<chain_kind>> kind = std::make_shared<std::atomic<chain_kind>>(chain_kind::unknown);
+  std::function<bool()> public_providers_only;
   loop::uv_loop loop{"net"};
   std::unique_ptr<loop::host> host;
   std::unique_ptr<http::client> client;
@@ -49,6 +57,11 @@ struct network::parts {
   std::unique_ptr<deals::boost_client> boost;
 
   void open(const node_options& options) {
+    if (options.devnet)
+      *kind = chain_kind::devnet;
+    public_providers_only = [inside = options.private_providers, known = kind] {
+      return !inside && *known != chain_kind::devnet;
+    };
     loop.start();
     host = std::make_unique<loop::host>(system, loop);
     auto guarded = [this](std::function<bool()> public_only) {
@@ -56,7 +69,7 @@ struct network::parts {
     };
     client = guarded({});
     strangers = guarded([inside = options.private_webhooks] { return !inside; });
-    providers = guarded([inside = options.private_providers, is_real = real] { return !inside && *is_real; });
+    providers = guarded(public_providers_only);
   }
 };
 
@@ -89,11 +102,17 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     chain.landmark = read_landmark(data);
     chain.keep_landmark = [data](const tipset& final) { write_landmark(data, final); };
     // Until it is known whose clock it goes by, no chain lags.
-    chain.wall_clock = [real = p.real] { return *real ? wall_clock().value / 1000 : std::int64_t{0}; };
+    chain.wall_clock = [kind = p.kind] {
+      return *kind == chain_kind::real ? wall_clock().value / 1000 : std::int64_t{0};
+    };
+    chain.on_network_name = [kind = p.kind](const std::string& name) {
+      auto unknown = chain_kind::unknown; // the folder's network outranks the endpoint's word
+      kind->compare_exchange_strong(unknown, kind_of_chain(name));
+    };
   }
   chain.calls_per_minute = options.chain_rate;
   p.rpc = chain.url;
-  auto public_only = [inside = options.private_providers, real = p.real] { return !inside && *real; };
+  const auto& public_only = p.public_providers_only;
   warm::provider_options warm_providers{.transport = {.public_only = public_only}};
   if (options.devnet)
     warm_providers.query_timeout = warm_providers.submit_timeout = devnet_propose;
@@ -141,11 +160,12 @@ result<tipset> network::genesis(std::chrono::milliseconds time) const {
 }
 
 void network::know_name(std::string_view name) {
-  *parts_->real = !name.empty() && !name.starts_with(devnet_networks);
+  if (!name.empty())
+    *parts_->kind = kind_of_chain(name);
 }
 
 bool network::is_real() const {
-  return *parts_->real;
+  return *parts_->kind != chain_kind::devnet;
 }
 
 status network::fund_warm(const address& payer) const {

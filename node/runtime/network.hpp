@@ -28,8 +28,8 @@ public:
   result<tipset> genesis(std::chrono::milliseconds time) const;
   /// What the chain calls itself; empty while nobody knows.
   void know_name(std::string_view name);
-  /// It is known to be no devnet. Then it goes by the wall's clock, and so can lag behind it, and its providers are
-  /// called at public addresses only, unless the operator allows others.
+  /// True until the chain is known to be a devnet. The providers of a real network are called at public addresses only,
+  /// unless the operator allows others.
   bool is_real() const;
   /// Devnet only: coins for an address that has few.
   status fund(const address& who) const;
