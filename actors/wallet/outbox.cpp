@@ -127,6 +127,7 @@ result<transaction_builder> mark_landed(const records::reader& state, const std:
     m.cid = receipt.message.empty() ? m.cid : receipt.message;
     m.exit_code = receipt.exit_code;
     m.landed_at = receipt.height;
+    m.problem = {};
     if (!good)
       m.problem = {errc::chain_error,
                    "The message failed on chain with exit code " + std::to_string(receipt.exit_code) + "."};
@@ -147,6 +148,17 @@ result<transaction_builder> mark_lost(const records::reader& state, const std::s
       return false;
     m.state = message_state::failed;
     m.problem = {errc::chain_error, why};
+    return true;
+  });
+}
+
+result<transaction_builder> mark_settled(const records::reader& state, const std::string& id) {
+  return change_open(state, id, event_kind::message_sent, [](chain_message& m) {
+    if (m.state == message_state::landed || is_settled_message(m))
+      return false;
+    m.state = message_state::sent;
+    m.problem = {errc::outcome_unknown, "The message's nonce is used, so it has probably landed. The chain node does "
+                                        "not look back far enough to find its receipt."};
     return true;
   });
 }

@@ -48,6 +48,11 @@ cid signed_cid_of(const chain_message& m);
 result<transaction_builder> mark_taken_back(const records::reader& state, const std::string& id);
 /// It can never land: no chain node has it, or another message took its nonce.
 result<transaction_builder> mark_lost(const records::reader& state, const std::string& id, const std::string& why);
+/// Its nonce is used for good, but the chain node does not find the message. It is never pushed again.
+result<transaction_builder> mark_settled(const records::reader& state, const std::string& id);
+inline bool is_settled_message(const chain_message& m) {
+  return m.state == message_state::sent && m.problem.code == errc::outcome_unknown;
+}
 
 /// Messages that are not known to have landed for good or failed, and what waits to be signed.
 result<std::vector<chain_message>> open_messages(const records::reader& state, epoch finalized);

@@ -42,7 +42,7 @@ status wallet_service::start(const records::reader& state) {
     if (waits_for_signature(m))
       awaiting[m.to] = m.id;
     else
-      open.try_emplace(m.id, pending{m});
+      open.try_emplace(m.id, pending{.message = m, .settled = is_settled_message(m)});
   return deals;
 }
 

@@ -9,6 +9,8 @@ namespace weir {
 namespace {
 
 constexpr unsigned ticks_to_push_again = 10;
+/// A settled message is searched as often as the others for this many ticks, and then once a day.
+constexpr unsigned ticks_of_frequent_search = 120;
 
 } // namespace
 
@@ -42,7 +44,10 @@ void wallet_service::on_tick(epoch) {
 bool wallet_service::is_due(pending& m, epoch finalized) {
   if (m.landed())
     return finalized != no_epoch && m.unheard++ % ticks_to_push_again == 0;
-  return !m.settled || ++m.unheard % ticks_to_push_again == 0;
+  if (!m.settled)
+    return true;
+  ++m.unheard;
+  return m.unheard % (m.unheard <= ticks_of_frequent_search ? ticks_to_push_again : unsigned{epochs_per_day}) == 0;
 }
 
 void wallet_service::look_for_landed() {
@@ -76,8 +81,9 @@ task<nothing> wallet_service::follow_message(std::string id) {
     WEIR_AWAIT_CHECK(record_receipt(m, **receipt));
   } else if (!receipt && fate_in(receipt.error()) == message_fate::replaced) {
     WEIR_AWAIT_CHECK(m.landed() ? record_revert(m) : nonce_used(m, receipt.error(), final));
-  } else if (m.message.state == message_state::intended || m.used_at != no_epoch || m.landed()
-             || ++m.unheard % ticks_to_push_again == 0) {
+  } else if (!m.settled
+             && (m.message.state == message_state::intended || m.used_at != no_epoch || m.landed()
+                 || ++m.unheard % ticks_to_push_again == 0)) {
     // The pool may have dropped it, or never had it. The chain recognizes the same bytes.
     WEIR_AWAIT(const auto pushed, push(m, final));
     if (pushed.is_pooled)
@@ -141,7 +147,8 @@ task<wallet_service::push_outcome> wallet_service::try_push(pending& m, bool fin
     co_return outcome;
   }
   const auto& why = answer.error();
-  spdlog::warn("message {} could not be pushed: {}", m.message.cid.text(), to_string(why));
+  if (!m.known || fate != message_fate::used) // that is the usual answer for a message that has landed
+    spdlog::warn("message {} could not be pushed: {}", m.message.cid.text(), to_string(why));
   if (!m.known && fate != message_fate::unheard) {
     WEIR_AWAIT(outcome, after_first_refusal(m, why));
     co_return outcome;
@@ -173,14 +180,19 @@ task<wallet_service::push_outcome> wallet_service::after_first_refusal(pending& 
 }
 
 /// Mostly by itself: it was executed a moment ago, and is found soon. A chain node that looks back a short way only
-/// never finds it when it landed while this node was down; it stays `sent` then, and the address goes on.
+/// never finds it when it landed while this node was down; it stays `sent` then, is not pushed again, and the address
+/// goes on.
 task<nothing> wallet_service::nonce_used(pending& m, const error& why, bool final) {
   if (m.used_at == no_epoch)
     m.used_at = current_epoch();
   else if (final && fate_in(why) == message_fate::replaced)
     return record_loss(m.message.id, "Another message used its nonce: " + why.message);
-  else if (final && !std::exchange(m.settled, true))
+  else if (final && !std::exchange(m.settled, true)) {
+    m.unheard = 0;
     unblock(m.message.from);
+    const auto& id = m.message.id;
+    return commit_message(id, [id](const records::reader& state) { return mark_settled(state, id); });
+  }
   return nothing{};
 }
 

@@ -14,7 +14,7 @@ std::optional<chain_message> message_under_way(const records::reader& state, con
   std::optional<chain_message> found;
   auto seen = state.each<chain_message>([&](const stored<chain_message>& m) {
     bool open = m.value.state == message_state::intended || m.value.state == message_state::sent;
-    if (open && m.value.from == from && (!found || m.value.nonce < found->nonce))
+    if (open && !m.value.problem.any() && m.value.from == from && (!found || m.value.nonce < found->nonce))
       found = m.value;
   });
   return seen ? found : std::nullopt;

@@ -217,6 +217,27 @@ TEST_F(wallet_outbox, a_message_that_the_chain_node_cannot_find_any_more_is_not_
   EXPECT_EQ(chain->seen_messages.size(), 2u);
 }
 
+TEST_F(wallet_outbox, a_message_that_landed_beyond_the_look_back_is_not_pushed_again) {
+  chain->slow = true;
+  auto id = *send(own);
+  fell();
+  chain->execute();
+  chain->forgetful = true;
+  start();
+  chain->slow = false;
+  live(30);
+  const auto pushes = chain->pushed.size();
+  live(30);
+  restart();
+  live(30);
+  EXPECT_EQ(chain->pushed.size(), pushes);
+  EXPECT_EQ(message(id).problem.code, errc::outcome_unknown);
+  chain->forgetful = false;
+  live(12);
+  EXPECT_EQ(state_of(id), message_state::landed);
+  EXPECT_FALSE(message(id).problem.any());
+}
+
 TEST_F(wallet_outbox, a_payment_that_a_reorganisation_takes_back_is_made_again) {
   auto id = *send(own);
   live(1);
