@@ -218,7 +218,8 @@ void core::set_provider(const address& id, const std::vector<std::pair<std::stri
   auto before = changed->now();
   if (auto set = changed->set(changes); !set)
     return answer(set.error());
-  if (auto after = changed->now(); after.operator_name == before.operator_name && after.boost == before.boost)
+  if (auto after = changed->now();
+      after.operator_name == before.operator_name && after.boost == before.boost && after.websocket == before.websocket)
     return answer(node->head()->height());
   for (auto& p : providers)
     p->announce_again();

@@ -116,6 +116,11 @@ std::string refusal(const filecoin::mk12::deal_params& p, const chain_facts& fac
   }
   if (!why.empty())
     return "failed validation: " + why;
+  const auto earliest = facts.head + static_cast<epoch_delta>(b.seal_time), latest = earliest + 14 * epochs_per_day;
+  if (b.seal_time != 0 && proposal.start < earliest) // Boost's words, from node/modules/dealfilter.go
+    return "cannot seal a sector before " + number(proposal.start);
+  if (b.seal_time != 0 && !p.offline && proposal.start > latest)
+    return "deal start epoch is too far in the future: " + number(proposal.start) + " > " + number(latest);
   if (!b.refuse.empty())
     return b.refuse;
   return p.offline && b.offline_deals ? std::string{} : wrong_transfer(p, b.boost);

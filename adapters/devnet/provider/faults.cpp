@@ -43,6 +43,11 @@ const std::map<std::string, member, std::less<>>& keys() {
       {"paused", &behaviour::paused},
       {"queued", &behaviour::queued},
       {"ask-expiry", &behaviour::ask_expiry},
+      {"boost-defaults", &behaviour::boost_defaults},
+      {"http-retrieval", &behaviour::http_retrieval},
+      {"seal-time", &behaviour::seal_time},
+      {"fail-sealing", &behaviour::fail_sealing},
+      {"websocket", &behaviour::websocket},
   };
   return table;
 }
@@ -130,13 +135,35 @@ struct shower {
   }
 };
 
-} // namespace
-
-status set_behaviour(behaviour& b, std::string_view key, std::string_view value) {
+status set_one_key(behaviour& b, std::string_view key, std::string_view value) {
   auto found = keys().find(key);
   if (found == keys().end())
     return fail(errc::invalid_argument, "There is no provider setting with this name.", std::string{key}, known_keys());
   return std::visit(setter{b, value}, found->second);
+}
+
+/// Source: github.com/filecoin-project/boost, node/config/def.go and storagemarket/storedask/storedask.go. Switching
+/// them off leaves a Boost provider with that ask.
+void apply_boost_defaults(behaviour& b) {
+  b.http_retrieval = !b.boost_defaults;
+  b.seal_time = b.boost_defaults ? epochs_per_day : 0;
+  if (!b.boost_defaults)
+    return;
+  b.boost = true;
+  b.price = 50'000'000;
+  b.verified_price = 5'000'000;
+  b.min_piece = behaviour{}.min_piece;
+  b.max_piece = behaviour{}.max_piece;
+}
+
+} // namespace
+
+status set_behaviour(behaviour& b, std::string_view key, std::string_view value) {
+  const bool had_defaults = b.boost_defaults;
+  WEIR_CHECK(set_one_key(b, key, value));
+  if (b.boost_defaults != had_defaults)
+    apply_boost_defaults(b);
+  return {};
 }
 
 std::map<std::string, std::string> show_behaviour(const behaviour& b) {
@@ -159,7 +186,7 @@ result<behaviour> load_behaviour(const std::filesystem::path& file, behaviour b)
     auto equals = line.find('=');
     if (equals == std::string_view::npos)
       return fail(errc::corrupt, "The provider's settings file has a line without '='.", file.string());
-    WEIR_CHECK(set_behaviour(b, line.substr(0, equals), line.substr(equals + 1)));
+    WEIR_CHECK(set_one_key(b, line.substr(0, equals), line.substr(equals + 1)));
   }
   return b;
 }

@@ -43,10 +43,16 @@ struct behaviour {
   bool queued = false;              ///< starts no download
   epoch ask_expiry = no_epoch;      ///< the date of its ask, which it does not enforce
   bool offline_deals = false;       ///< accepts deals whose data is imported by hand
+  bool boost_defaults = false;      ///< downloads as Boost does: on a tick, after one HEAD, and for at most 24 hours
+  bool http_retrieval = true;       ///< off: serves no pieces, and with `boost` lists no HTTP transport
+  std::uint64_t seal_time = 0;      ///< refuses a start that is fewer epochs away, or over 14 days more; 0: none
+  bool fail_sealing = false;        ///< gives its published deals up with a fatal error
+  bool websocket = false;           ///< with `boost`, its only address on chain is a WebSocket
 };
 
 /// Sets one key, as listed by `behaviour_keys`. An empty value or "off" ends
 /// a fault. errc::invalid_argument names the keys or what the value must be.
+/// `boost-defaults` also sets the keys that Boost's default configuration decides.
 status set_behaviour(behaviour& b, std::string_view key, std::string_view value);
 /// All keys with their values as text.
 std::map<std::string, std::string> show_behaviour(const behaviour& b);

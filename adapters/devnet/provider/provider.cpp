@@ -73,6 +73,8 @@ void provider::stop() {
     downloads_.clear();
     for (auto& [id, d] : running)
       d->cancel();
+    for (auto& [id, call] : std::exchange(heads_, {}))
+      call->cancel();
   });
   if (server_)
     server_->stop();
@@ -137,7 +139,7 @@ provider_addresses provider::addresses() const {
   auto http = "/ip4/" + host.substr(0, colon) + "/tcp/" + host.substr(colon + 1) + "/http";
   std::lock_guard lock{mutex_};
   if (behaviour_.boost && !swarm_address_.empty())
-    return {swarm_peer_, http, swarm_address_};
+    return {swarm_peer_, http, behaviour_.websocket ? websocket_address_ : swarm_address_};
   return {filecoin::peer_id_text(options_.peer_id), http, {}};
 }
 
@@ -174,6 +176,9 @@ void provider::update_activity() {
       consider(d.proposal().start + 1);
     else if (!is_over(d.step) && d.step != deal_step::active)
       a.waiting = true;
+    if (const auto transfer = transfers_.find(id); transfer != transfers_.end())
+      consider(transfer->second.deadline);
+    a.waiting = a.waiting || (b.boost_defaults && d.step == deal_step::accepted && head_ <= d.since); // for its tick
     if (d.step == deal_step::active) {
       consider(d.proposal().end);
       active.push_back(

@@ -113,6 +113,12 @@ private:
     epoch sent = no_epoch;
   };
 
+  /// The download of a provider with `boost-defaults`. A restart begins it again.
+  struct boost_transfer {
+    epoch deadline = no_epoch;
+    bool has_size = false; ///< its HEAD request has succeeded
+  };
+
   /// 0 if the file names none.
   static std::uint16_t remembered_port(const std::filesystem::path& file);
   std::filesystem::path swarm_port_file() const { return options_.folder / "swarm-port"; }
@@ -120,6 +126,9 @@ private:
   // provider_boost.cpp
   status listen_libp2p();
   filecoin::mk12::status_response boost_status(const filecoin::mk12::status_request& request, const provider_deal& d);
+  bool may_download_as_boost(provider_deal& d);
+  void send_head(const provider_deal& d);
+  void on_head(const uuid& id, const std::string& failure);
 
   // provider_http.cpp, on the loop
   void add_routes();
@@ -187,11 +196,13 @@ private:
   std::atomic<bool> address_known_{false};
   std::set<uuid> in_hasher_;
   std::map<uuid, int> download_failures_;
+  std::map<uuid, boost_transfer> transfers_;
   std::size_t next_check_ = 0;
 
   // on the loop
   std::map<uuid, std::shared_ptr<retrieval::download>> downloads_;
   std::map<uuid, std::unique_ptr<loop::timer>> retries_;
+  std::map<uuid, http::call_ptr> heads_;
   std::vector<http::exchange_ptr> hung_;
   std::map<std::string, std::pair<std::int64_t, int>> rate_;
   http::router routes_;
@@ -208,7 +219,7 @@ private:
   std::set<cid> unsealed_;   ///< pieces of which a live deal asks for an unsealed copy
   std::size_t repeated_ = 0; ///< proposals that were sent again although they had been taken
   std::vector<active_deal> active_;
-  std::string swarm_address_, swarm_peer_;
+  std::string swarm_address_, websocket_address_, swarm_peer_;
   std::unique_ptr<libp2p::host> swarm_; ///< started when `boost` is first on
   job_thread thread_;
 };

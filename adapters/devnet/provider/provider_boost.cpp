@@ -54,12 +54,15 @@ bool drops_stream(const behaviour& settings, const libp2p::stream_ptr& stream) {
   return settings.offline || settings.hang;
 }
 
-bytes encode_transports(const provider_addresses& at) {
+bytes encode_transports(const provider_addresses& at, bool has_http) {
+  std::vector<std::pair<std::string, std::string>> transports{{"libp2p", at.swarm + "/p2p/" + at.peer}};
+  if (has_http)
+    transports.emplace_back("http", at.http);
   filecoin::cbor_writer out;
   out.map(1);
   out.text("Protocols");
-  out.array(2);
-  for (const auto& [name, text] : {std::pair{"libp2p", at.swarm + "/p2p/" + at.peer}, std::pair{"http", at.http}}) {
+  out.array(transports.size());
+  for (const auto& [name, text] : transports) {
     out.map(2);
     out.text("Name");
     out.text(name);
@@ -68,6 +71,19 @@ bytes encode_transports(const provider_addresses& at) {
     out.byte_string(filecoin::multiaddr::parse(text).value_or({}).data());
   }
   return out.take();
+}
+
+/// In Boost's words; empty if the download may begin.
+std::string failure_of_head(const result<http::client_response>& got, std::uint64_t size) {
+  if (!got)
+    return "failed to send HEAD http req: " + got.error().message;
+  if (got->status != 200)
+    return "http HEAD req failed: code: " + std::to_string(got->status);
+  const std::string length{got->fields.get("Content-Length").value_or("")};
+  if (length.empty())
+    return "can't determine deal size from the head request, no header";
+  return length == std::to_string(size) ? ""
+                                        : "deal size mismatch: head: " + length + ", dealInfo: " + std::to_string(size);
 }
 
 std::pair<const char*, const char*> boost_checkpoint(deal_step step) {
@@ -97,7 +113,8 @@ status provider::listen_libp2p() {
   auto start_at = [&](std::uint16_t port) -> result<std::unique_ptr<libp2p::host>> {
     libp2p::host_options settings;
     WEIR_TRY(auto address, filecoin::multiaddr::parse("/ip4/127.0.0.1/tcp/" + std::to_string(port)));
-    settings.listen = {address};
+    WEIR_TRY(auto websocket, filecoin::multiaddr::parse("/ip4/127.0.0.1/tcp/0/ws"));
+    settings.listen = {address, websocket};
     settings.agent = "weir-devnet-boost";
     return libp2p::host::start(self, std::move(settings));
   };
@@ -110,6 +127,7 @@ status provider::listen_libp2p() {
   {
     std::lock_guard lock{mutex_};
     swarm_address_ = bound.text();
+    websocket_address_ = swarm_->info().addresses.back().text();
     swarm_peer_ = self.id().text();
   }
 
@@ -136,8 +154,59 @@ status provider::listen_libp2p() {
   WEIR_CHECK(serve(request_kind::proposal, market(market_request::proposal)));
   WEIR_CHECK(serve(request_kind::status, market(market_request::status)));
   WEIR_CHECK(serve(request_kind::ask, market(market_request::ask)));
-  return serve(request_kind::transports,
-               [this](const libp2p::stream_ptr& stream) { stream->write(encode_transports(addresses())); });
+  return serve(request_kind::transports, [this](const libp2p::stream_ptr& stream) {
+    stream->write(encode_transports(addresses(), now().http_retrieval));
+  });
+}
+
+/// Source: storagemarket/transfer_limiter.go, whose tick is as long as an epoch, and deal_execution.go.
+bool provider::may_download_as_boost(provider_deal& d) {
+  if (head_ <= d.since)
+    return false;
+  const auto [transfer, is_new] = transfers_.try_emplace(d.params.id, boost_transfer{head_ + epochs_per_day});
+  if (is_new) {
+    send_head(d);
+  } else if (head_ >= transfer->second.deadline) {
+    loop_.post([this, id = d.params.id] {
+      if (const auto running = downloads_.find(id); running != downloads_.end())
+        std::shared_ptr {
+          running->second
+          } -> cancel();
+    });
+    move(d, deal_step::failed, "data-transfer failed: context deadline exceeded");
+    return false;
+  }
+  return transfer->second.has_size;
+}
+
+/// Boost never repeats this request. Source: transport/httptransport/http_transport.go.
+void provider::send_head(const provider_deal& d) {
+  const auto source = parse_transfer(d.params.data.params).value_or({});
+  http::client_request request{.verb = "HEAD", .url = source.url};
+  for (const auto& [name, value] : source.headers)
+    request.fields.add(name, value);
+  ++downloading_;
+  const auto on_response = [this, id = d.params.id,
+                            size = d.params.data.size](const result<http::client_response>& got) {
+    heads_.erase(id);
+    thread_.post([this, id, failure = failure_of_head(got, size)] { on_head(id, failure); });
+    --downloading_;
+  };
+  if (!loop_.post([this, id = d.params.id, request, on_response] { heads_[id] = client_.fetch(request, on_response); }))
+    --downloading_;
+}
+
+void provider::on_head(const uuid& id, const std::string& failure) {
+  auto* d = book_.find(id);
+  if (d == nullptr || d->step != deal_step::accepted)
+    return;
+  if (failure.empty()) {
+    transfers_[id].has_size = true;
+    want_bytes(*d);
+  } else {
+    move(*d, deal_step::failed, "data-transfer failed: " + failure);
+  }
+  update_activity();
 }
 
 void provider::close_libp2p() {

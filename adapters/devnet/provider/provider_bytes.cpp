@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::uint64_t first_retry_ms = 200, last_retry_ms = 15'000, curio_retry_ms = 1'000;
 constexpr int boost_max_downloads = 20; ///< Boost queues further ones
+constexpr std::uint64_t boost_min_parallel_size = 10 << 20;
 
 status compare_commp(const std::filesystem::path& file, const cid& piece, std::uint64_t padded_size,
                      const job_thread& thread) {
@@ -46,7 +47,7 @@ void provider::want_bytes(provider_deal& d) {
   std::error_code ec;
   if (std::filesystem::exists(piece_path(d.proposal().piece), ec))
     return check_commp(d);
-  if (now().queued)
+  if (now().queued || (now().boost_defaults && !d.params.offline && !may_download_as_boost(d)))
     return;
   if (!std::filesystem::exists(abandoned_mark(d.proposal().piece), ec))
     start_download(d);
@@ -65,6 +66,8 @@ void provider::start_download(const provider_deal& d) {
   r.into = piece_path(d.proposal().piece);
   if (now().disconnect)
     r.break_off_after = r.size / 2;
+  else if (now().boost_defaults && r.size < boost_min_parallel_size)
+    r.chunk = r.size;
   else if (now().boost) // five ranges at once, whatever the size
     r.chunk = std::min(r.chunk, r.size / r.parallel + 1);
   ++downloading_;
@@ -104,6 +107,10 @@ void provider::downloaded(const uuid& id, status s) {
   }
   if (s.error().code == errc::changed) {
     move(*d, deal_step::failed, "deal size mismatch: head: " + s.error().value + ", dealInfo: " + s.error().limit);
+    return update_activity();
+  }
+  if (now().boost_defaults && (s.error().code == errc::unauthenticated || s.error().code == errc::not_found)) {
+    move(*d, deal_step::failed, "data-transfer failed: http req failed: " + s.error().message);
     return update_activity();
   }
   auto failures = ++download_failures_[id];

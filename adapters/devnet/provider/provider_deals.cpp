@@ -64,6 +64,8 @@ void provider::move(provider_deal& d, deal_step to, std::string problem) {
     spdlog::info("devnet {}: deal {}: {}", options_.name, filecoin::mk12::to_text(d.params.id), d.problem);
   if (auto saved = book_.save(d); !saved)
     spdlog::error("devnet {}: {}", options_.name, to_string(saved.error()));
+  if (to != deal_step::accepted)
+    transfers_.erase(d.params.id);
   if (is_over(to))
     drop_piece(d.proposal().piece);
 }
@@ -98,6 +100,8 @@ void provider::seal(provider_deal& d) {
   }
   if (head_ > d.proposal().start)
     return move(d, deal_step::failed, "the deal's start epoch passed before its sector was sealed");
+  if (now().fail_sealing)
+    return move(d, deal_step::failed, "storage failed - sector failed to seal");
   if (now().never_seal || head_ < d.since + options_.seal_epochs)
     return;
   auto number = next_sector();

@@ -312,7 +312,8 @@ bool provider::serves(const cid& piece) const {
   std::error_code ec;
   bool here = std::filesystem::exists(piece_path(piece), ec);
   std::lock_guard lock{mutex_};
-  return here && behaviour_.unsealed && !behaviour_.faulty && (!options_.strict || unsealed_.contains(piece));
+  return here && behaviour_.unsealed && behaviour_.http_retrieval && !behaviour_.faulty
+         && (!options_.strict || unsealed_.contains(piece));
 }
 
 void provider::send_piece(const http::exchange_ptr& x, const cid& piece) {

@@ -76,10 +76,10 @@ std::vector<command> devnet_commands() {
       {"devnet set PROVIDER key=value…",
        "Change the settings of a devnet provider. Switches (on or off): boost, offline, hang, faulty, unsealed, "
        "never-publish, never-seal, wrong-commp, lose-answer, disconnect, hide-reasons, corrupt-retrieval, "
-       "short-retrieval, offline-deals, paused, queued. "
+       "short-retrieval, offline-deals, paused, queued, boost-defaults, http-retrieval, fail-sealing, websocket. "
        "Numbers: price and verified-price (attoFIL per GiB and epoch), min-piece and max-piece (bytes), slash-at and "
        "ask-expiry "
-       "(epoch), slow (ms), download-tries. "
+       "(epoch), slow (ms), seal-time (epochs), download-tries. "
        "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood). "
        "The warm providers, warm1 to warm6, have the switches approved, endorsed, silent, serve, corrupt-retrieval, "
        "offline, hang, refuse, lose-answer, paused, parking, lagging, no-pulls, fail-pulls and stall-pulls, and take "
