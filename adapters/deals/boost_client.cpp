@@ -31,8 +31,7 @@ std::optional<libp2p::peer_info> boost_peer(const std::vector<std::string>& mult
     if (!peer || peer->addresses.empty() || (found && found->id != peer->id))
       continue;
     const auto& address = peer->addresses.front();
-    const auto kind = libp2p::transport_of(address);
-    if (!libp2p::is_dialable(address) || kind == libp2p::transport_kind::websocket || libp2p::has_relay_part(address))
+    if (!libp2p::is_dialable(address) || libp2p::has_relay_part(address))
       continue;
     if (!found)
       found = libp2p::peer_info{peer->id, {}};

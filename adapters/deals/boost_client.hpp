@@ -10,8 +10,8 @@
 
 namespace weir::deals {
 
-/// The peer and its TCP and QUIC addresses among a provider's multiaddresses, which must end in /p2p/ID.
-/// A provider's WebSocket address is an HTTP endpoint.
+/// The peer and its TCP, QUIC and plain WebSocket addresses among a provider's multiaddresses, which must end in
+/// /p2p/ID. A WebSocket address is also an HTTP endpoint, as Curio's is.
 std::optional<libp2p::peer_info> boost_peer(const std::vector<std::string>& multiaddrs);
 
 class boost_client {

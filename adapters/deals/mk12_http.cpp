@@ -5,11 +5,21 @@
 #include "adapters/deals/mk12_messages.hpp"
 #include "storage/filecoin/multiaddr.hpp"
 
+#include <algorithm>
+
 namespace weir::deals {
 
 namespace {
 
 using libp2p::boost_deals::request_kind;
+
+/// Whether one of the addresses is HTTP itself, and not only that of a WebSocket.
+bool names_http(const std::vector<std::string>& multiaddrs) {
+  return std::ranges::any_of(multiaddrs, [](const std::string& text) {
+    return filecoin::base_urls({text}) && (text + "/").find("/ws/") == std::string::npos
+           && (text + "/").find("/wss/") == std::string::npos;
+  });
+}
 
 struct carrier_state {
   static constexpr const char* name = "mk12_http";
@@ -22,10 +32,12 @@ struct carrier_state {
     under_way = std::make_unique<errands>(client);
   }
 
-  /// Sends `body` and answers with what `read` makes of the provider's answer.
+  /// Sends `body` and answers with what `read` makes of the provider's answer. If that came over libp2p,
+  /// `after_libp2p` completes and delivers it.
   template <class T, class Read>
   caf::typed_response_promise<T> ask(const provider_endpoint& at, request_kind kind, errand what, result<bytes> body,
-                                     Read read) {
+                                     Read read,
+                                     std::function<void(T, caf::typed_response_promise<T>)> after_libp2p = {}) {
     auto promise = self->make_response_promise<T>();
     auto bases = filecoin::base_urls(at.multiaddrs);
     auto peer = options.boost ? boost_peer(at.multiaddrs) : std::nullopt;
@@ -46,15 +58,21 @@ struct carrier_state {
     what.bases = *std::move(bases);
     what.connect_timeout = options.connect_timeout;
     what.max_answer = options.max_answer;
+    const auto used_libp2p = std::make_shared<bool>(false);
     if (peer)
-      what.fallback = [boost = options.boost, to = *peer, kind, request = what.body,
-                       timeout = what.timeout](auto done) { boost->call(to, kind, request, timeout, std::move(done)); };
-    what.done = [promise, read](result<std::string> got) mutable {
+      what.fallback = [boost = options.boost, to = *peer, kind, request = what.body, timeout = what.timeout,
+                       used_libp2p](auto done) {
+        *used_libp2p = true;
+        boost->call(to, kind, request, timeout, std::move(done));
+      };
+    what.done = [promise, read, used_libp2p, after_libp2p](result<std::string> got) mutable {
       auto answer = got ? read(as_bytes(*got)) : result<T>{got.error()};
-      if (answer)
-        promise.deliver(*std::move(answer));
-      else
+      if (!answer)
         promise.deliver(to_caf(answer.error()));
+      else if (*used_libp2p && after_libp2p)
+        after_libp2p(*std::move(answer), promise);
+      else
+        promise.deliver(*std::move(answer));
     };
     under_way->send(std::move(what));
     return promise;
@@ -79,8 +97,27 @@ struct carrier_state {
   auto price(const get_ask& request) {
     errand what{.verb = "GET", .path = "/market/mk12/ask", .timeout = options.ask_timeout};
     auto provider = request.of.provider;
-    return ask<storage_ask>(request.of, request_kind::ask, std::move(what), encode_ask_request(provider),
-                            [provider](bytes_view body) { return read_ask_answer(body, provider); });
+    return ask<storage_ask>(
+        request.of, request_kind::ask, std::move(what), encode_ask_request(provider),
+        [provider](bytes_view body) { return read_ask_answer(body, provider); },
+        std::bind_front(&carrier_state::add_transports, this, request.of.multiaddrs));
+  }
+
+  /// Boost serves pieces over HTTP only if it runs booster-http, and then lists that among its transports.
+  void add_transports(const std::vector<std::string>& multiaddrs, storage_ask offer,
+                      caf::typed_response_promise<storage_ask> promise) const {
+    const auto peer = boost_peer(multiaddrs);
+    if (!peer || names_http(multiaddrs)) {
+      promise.deliver(std::move(offer));
+      return;
+    }
+    options.boost->retrieval_urls(*peer, options.ask_timeout,
+                                  [offer, promise](const result<std::vector<std::string>>& urls) mutable {
+                                    offer.has_http_retrieval = urls.ok();
+                                    if (!urls && urls.error().code != errc::unsupported)
+                                      offer.has_http_retrieval.reset();
+                                    promise.deliver(offer);
+                                  });
   }
 
   pointer self;

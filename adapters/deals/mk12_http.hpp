@@ -2,8 +2,8 @@
 // The deal carrier over plain HTTP, as Curio serves mk12:
 // POST <base>/market/mk12/store, GET …/status and …/ask, each with a CBOR
 // body. The base URLs come from the provider's multiaddresses and are tried in
-// turn until one answers. A provider with a peer id and a TCP or QUIC address is then
-// called over libp2p, as Boost serves mk12.
+// turn until one answers. A provider with a peer id and a TCP, QUIC or WebSocket address is then
+// called over libp2p, as Boost serves mk12. One that gives its ask that way is also asked for its retrieval transports.
 //
 // A proposal is never repeated here: once any of it went out and no verdict
 // came back (a 503, a lost connection, garbage), the answer is

@@ -46,9 +46,13 @@ provider with_ask(provider p, const storage_ask& ask, epoch now) {
   p.max_piece = ask.max_piece;
   // Boost never renews the date of its ask and does not enforce it, so an ask that was just served is valid.
   p.ask_expiry = ask.expiry <= now + epochs_per_day ? no_epoch : ask.expiry;
+  // If the request for its transports has failed, the last answer stands. Without one it has not qualified.
+  const bool has_answered_before = p.asked_at != no_epoch || p.deals_made > 0;
+  p.lacks_http_retrieval = !ask.has_http_retrieval.value_or(has_answered_before && !p.lacks_http_retrieval);
   p.asked_at = now;
   if (p.avoid_until <= now)
-    p.problem = {};
+    p.problem = p.lacks_http_retrieval ? problem{errc::unsupported, "The provider announces no retrieval over HTTP."}
+                                       : problem{};
   return p;
 }
 
@@ -64,6 +68,7 @@ provider learned_of(const provider& before, provider p, epoch now) {
   p.retrievals_ok = before.retrievals_ok;
   p.retrievals_failed = before.retrievals_failed;
   p.avoid_until = before.avoid_until;
+  p.incident_at = before.incident_at;
   p.checks_failing_since = before.checks_failing_since;
   p.check_failed_at = before.check_failed_at;
   p.country = before.country;
@@ -105,8 +110,9 @@ bool is_worth_keeping(const provider& before, const provider& now_known, epoch n
   bool asked_anew = before.asked_at == no_epoch || before.asked_at + seen_again <= now;
   bool expires = before.ask_expiry != now_known.ask_expiry
                  && (before.ask_expiry <= now + seen_again || now_known.ask_expiry < before.ask_expiry);
-  return asked_anew || expires || before.problem.message != now_known.problem.message
-         || moved(before.power, now_known.power) || moved(before.sectors_live, now_known.sectors_live)
+  return asked_anew || expires || before.lacks_http_retrieval != now_known.lacks_http_retrieval
+         || before.problem.message != now_known.problem.message || moved(before.power, now_known.power)
+         || moved(before.sectors_live, now_known.sectors_live)
          || moved(before.sectors_active, now_known.sectors_active);
 }
 
