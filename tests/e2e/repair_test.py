@@ -102,9 +102,7 @@ def a_bad_sector_during_a_repair_excludes_no_provider(folder: pathlib.Path) -> N
         rig.set_providers(holders[1:], unsealed="on")
         rig.until(lambda: spare in [deal["provider"] for deal in deals("active")], "the new copy", 10)
         check(all(deal["createdAt"] < failed["start"] for deal in deals("active")), "the provider was excluded until its deal's start")
-        # A provider may still publish a deal that was given up as stalled. The chain then refuses its successor, which does count.
-        refused = [deal for deal in deals("failed") if deal["provider"] == spare and "PublishStorageDeals" in deal["problem"]["message"]]
-        check(rig.api.get(f"/api/v1/providers/{spare}")["dealsFailed"] == len(refused), "the provider was blamed for the download")
+        check(rig.api.get(f"/api/v1/providers/{spare}")["dealsFailed"] == 0, "the provider was blamed")
 
 
 def a_bad_sector_in_the_only_copy_loses_only_its_own_file(folder: pathlib.Path) -> None:

@@ -12,10 +12,11 @@ namespace {
 
 constexpr epoch_delta pending_look_interval = 10;
 
-/// Its provider was silent, refused it or reported a failure, but has the signed proposal and can still publish it.
+/// Its provider was silent, refused it or reported a failure, or this node has abandoned its download. But the provider
+/// has the signed proposal and can still publish it.
 bool may_come_late(const deal& x) {
   return (x.state == deal_state::failed || x.state == deal_state::rejected) && x.id == deal_id{}
-         && (x.problem.code == errc::timeout || x.problem.code == errc::deal_rejected);
+         && (x.problem.code == errc::timeout || x.problem.code == errc::deal_rejected || x.transfer_stalled);
 }
 
 bool is_followed(const deal& x) {
@@ -182,6 +183,11 @@ task<nothing> deal_tracker::check_deal(const deal_uuid& id) {
   WEIR_AWAIT(const auto theirs, read_chain_deal(x));
   const auto v = judge(x, {theirs, head, finalized, deals[id].missing_since});
   WEIR_AWAIT_CHECK(is_good(v.state) ? commit_move(x, v, theirs) : commit_end(x, v));
+  // Only the provider can tell why a published deal is not being sealed.
+  const auto f = deals.find(id);
+  if (x.state == deal_state::published && v.state == x.state && !x.imported && f != deals.end()
+      && head >= f->second.next_hint)
+    run_detached(id.value, query_provider(x));
   co_return nothing{};
 }
 
@@ -229,6 +235,8 @@ task<nothing> deal_tracker::commit_move(const deal& x, const verdict& v, const s
 }
 
 task<nothing> deal_tracker::commit_end(const deal& x, verdict v) {
+  if (x.state == deal_state::published && v.why.any() && x.problem.any())
+    v.why.message += " " + x.problem.message;
   const auto build = [&](const records::reader& state) -> result<transaction_builder> {
     WEIR_TRY(auto current, state.get<deal>(x.uuid));
     if (current.value.id != x.id)

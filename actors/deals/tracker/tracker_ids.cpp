@@ -18,11 +18,14 @@ constexpr epoch_delta queued_after = 20, delay_interval = 60;
 /// Why a deal that is still open stands still, as far as its provider says. "Accepted" is Boost's checkpoint before the
 /// end of the download. Boost queues downloads, and reports a download that it gives up.
 problem delay_of(const deal& x, const provider_deal_status& s, epoch head) {
+  if (s.failed && x.state == deal_state::published)
+    return {errc::deal_rejected, "The provider has reported a failure after publishing the deal: " + s.message};
   if (!s.known || s.failed)
     return {};
   if (!s.message.empty())
     return {errc::overloaded, "The provider has paused the deal and can resume it until its start epoch: " + s.message};
-  if (s.status == "Accepted" && x.bytes_served == 0 && !x.transfer_token.empty() && head - x.created_at >= queued_after)
+  if (s.status == "Accepted" && x.state == deal_state::proposed && x.bytes_served == 0 && !x.transfer_token.empty()
+      && head - x.created_at >= queued_after)
     return {errc::overloaded, "The download is waiting in the provider's queue."};
   return {};
 }
@@ -138,9 +141,10 @@ task<nothing> deal_tracker::note_delay(const deal_uuid& uuid, const provider_dea
   if (!x || !deals.contains(uuid))
     return nothing{};
   const auto delay = delay_of(x->value, s, head);
-  if (delay.any())
+  if (delay.code == errc::overloaded)
     deals[uuid].next_hint = std::min(deals[uuid].next_hint, head + delay_interval);
-  if (!delay.any() && !is_delayed(x->value))
+  const bool has_resumed = x->value.state == deal_state::published && x->value.problem.any() && s.known;
+  if (!delay.any() && !is_delayed(x->value) && !has_resumed)
     return nothing{};
   return commit([uuid, delay](const records::reader& state) { return show_delay(state, uuid, delay); });
 }

@@ -77,6 +77,7 @@ result<transaction_builder> end_deal(const records::reader& state, const deal_uu
   after.problem = why;
   after.fate_unknown = false;
   reach(after, how, at.now, at.time);
+  after.problem.message += remedy_for(after, at.now);
   t.update(before, after);
   WEIR_CHECK(say_deal(state, t, event_of(how), after));
   if (how == deal_state::expired || why.code == errc::signature || why.code == errc::cancelled)
@@ -105,7 +106,8 @@ result<transaction_builder> show_delay(const records::reader& state, const deal_
   transaction_builder t;
   WEIR_TRY(auto before, state.get<deal>(id));
   auto after = before.value;
-  if (after.state != deal_state::proposed || after.fate_unknown || after.problem.message == delay.message)
+  const bool is_open = after.state == deal_state::proposed || after.state == deal_state::published;
+  if (!is_open || after.fate_unknown || after.problem.message == delay.message)
     return t;
   after.problem = delay;
   t.update(before, after);
@@ -126,7 +128,7 @@ result<transaction_builder> move_deal(const records::reader& state, const deal_u
     after.publish_message = facts.publish_message;
   bool moved = after.state != to;
   if (std::exchange(after.fate_unknown, false) || is_delayed(after) || after.state == deal_state::failed
-      || after.state == deal_state::rejected)
+      || after.state == deal_state::rejected || (moved && after.state == deal_state::published))
     after.problem = {};
   if (moved)
     reach(after, to, at.now, at.time);

@@ -147,7 +147,8 @@ bool asks_to_wait(std::string_view words) {
   for (std::string_view sign : {"retry in some time", "backpressure", "try again", "hourly", "limit reached"})
     if (words.find(sign) != std::string_view::npos)
       return true;
-  return false;
+  // Boost's staging area is full. A full disk ("no space left on device") is a failure.
+  return words.find("no space left") != std::string_view::npos && words.find("on device") == std::string_view::npos;
 }
 
 token_amount price_per_epoch(const token_amount& ask, std::uint64_t padded_size) {

@@ -16,4 +16,7 @@ status credit_provider(const records::reader& state, const address& id, epoch no
 status blame_provider(const records::reader& state, const deal& before, const deal& ended, const deal_policy& policy,
                       epoch now, transaction_builder& t);
 
+/// What to append to the provider's words if a setting of this node may have ended the deal; otherwise empty.
+std::string remedy_for(const deal& ended, epoch now);
+
 } // namespace weir
