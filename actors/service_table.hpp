@@ -115,7 +115,7 @@ WEIR_SERVICE(transfer_queue, makes_deals(),
              make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
 WEIR_SERVICE(deal_maker,     makes_deals(),
              make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits, actors.car_supplier},
-                             options.deals))
+                             options.deals, options.checks.scheduled))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
              make_deal_tracker({parts.chain, parts.carrier}, options.deals))
 

@@ -2,6 +2,7 @@
 
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/providers/approval.hpp"
+#include "actors/model/providers/bans.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
@@ -40,6 +41,15 @@ task<provider_view> commit_provider_country(const request_context& c, const set_
         return t;
       });
   return then_crash_point("provider.country_set", std::move(committed));
+}
+
+task<provider_view> commit_provider_unban(const request_context& c, const unban_provider& q) {
+  const auto build = [id = q.id](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_CHECK(find_provider(newest, id));
+    return lift_ban(newest, id.value);
+  };
+  WEIR_AWAIT_CHECK(c.commit(build));
+  co_return find_provider(*c.newest(), q.id);
 }
 
 task<nothing> commit_padding_approval(const request_context& c, const approve_padding& q) {
@@ -96,6 +106,7 @@ result<provider_view> find_provider(const records::reader& r, const schema::type
 std::shared_ptr<service> make_provider_service() {
   auto made = std::make_shared<service>();
   made->serve(commit_provider_country);
+  made->serve(commit_provider_unban);
   made->serve(commit_padding_approval);
   made->serve(commit_retrieval_server);
   made->serve(commit_server_heartbeat);

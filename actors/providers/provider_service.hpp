@@ -36,6 +36,13 @@ struct set_provider_country {
   }
 };
 
+struct unban_provider {
+  static constexpr auto service = service_ids::provider_settings;
+  using response = provider_view;
+  schema::typed_address id;
+  void describe(schema::builder& f) { f("addr", id, "Provider id, such as f01234.").required(); }
+};
+
 /// Lets a piece that is mostly padding get its deals.
 struct approve_padding {
   static constexpr auto service = service_ids::provider_settings;

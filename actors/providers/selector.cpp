@@ -51,7 +51,7 @@ private:
         continue;
       WEIR_CO_TRY(const auto all, recorded_providers());
       auto found = accounts::choose_unsuspended(*newest(), q.selection, all, options_.limits, current_epoch());
-      if (found.chosen.size() >= q.selection.wanted)
+      if (found.chosen.size() + found.deferred >= q.selection.wanted)
         co_return found;
       if (progress == discovery::running)
         continue;

@@ -24,6 +24,15 @@ void count_outcome(provider_usage& usage, const deal& d) {
   }
 }
 
+/// Whether the deal failed for a cause of this node's. The provider's record cannot tell if the replication has its own
+/// start delay, because the failure of a hurried deal is no incident either.
+bool was_excused(const records::reader& state, const replication& r, const deal& d) {
+  if (d.state != deal_state::failed || d.is_warm() || r.start_delay != 0)
+    return false;
+  const auto p = state.get<provider>(d.provider);
+  return p && p->value.incident_at < d.created_at;
+}
+
 /// Counts the outcomes that are new, and forgets the deals that no limit needs any more.
 result<provider_load> refresh_usage(const records::reader& state, const replication& r, provider_usage& usage,
                                     epoch now) {
@@ -39,7 +48,7 @@ result<provider_load> refresh_usage(const records::reader& state, const replicat
     const auto& d = found.value;
     const bool pending = awaits_bytes(d);
     const bool today = now - d.created_at < epochs_per_day && d.state != deal_state::rejected;
-    if (!pending && !std::exchange(recent.counted, true))
+    if (!pending && !std::exchange(recent.counted, true) && !was_excused(state, r, d))
       count_outcome(usage, d);
     load.pending += pending ? 1 : 0;
     load.bytes_today += today ? d.padded_size : 0;
@@ -51,10 +60,12 @@ result<provider_load> refresh_usage(const records::reader& state, const replicat
 
 } // namespace
 
-std::vector<address> provider_pool::limited(const replication& r, std::uint64_t piece_size, epoch now) const {
+std::vector<address> provider_pool::limited(const replication& r, std::uint64_t piece_size, epoch now,
+                                            epoch_delta max_back_off) const {
   std::vector<address> found;
   for (const auto& [id, load] : loads)
-    if (load.retry_at > now || (r.max_pending != 0 && load.pending >= r.max_pending)
+    if (load.rejected_at + std::min(load.back_off, max_back_off) > now
+        || (r.max_pending != 0 && load.pending >= r.max_pending)
         || (r.max_bytes_per_day != 0 && load.bytes_today != 0 && load.bytes_today + piece_size > r.max_bytes_per_day))
       found.push_back(id);
   return found;
@@ -70,6 +81,8 @@ result<provider_pool> load_provider_pool(const records::reader& state, const rep
   const auto named = wanted.named_providers();
   for (auto& candidate : ranked) {
     const bool is_named = std::ranges::find(named, candidate.metrics["provider"]) != named.end();
+    if (is_named)
+      pool.named.push_back(candidate.record.id);
     if (candidate.known && (is_named || candidate.record.reachable))
       pool.matching.push_back(std::move(candidate.record));
     else if (is_named)
@@ -80,8 +93,10 @@ result<provider_pool> load_provider_pool(const records::reader& state, const rep
                                         {records::encode_prefix(r.id), {}}));
   for (auto& usage : rows) {
     WEIR_TRY(auto load, refresh_usage(state, r, usage, now));
-    if (usage.rejections > 0)
-      load.retry_at = usage.rejected_at + avoid_time(usage.rejections, policy);
+    if (usage.rejections > 0) {
+      load.rejected_at = usage.rejected_at;
+      load.back_off = avoid_time(usage.rejections, policy);
+    }
     pool.loads[usage.provider] = load;
   }
   return pool;

@@ -12,17 +12,20 @@ namespace weir::datasets {
 struct provider_load {
   std::uint32_t pending = 0;
   std::uint64_t bytes_today = 0;
-  epoch retry_at = no_epoch;
+  epoch rejected_at = no_epoch;
+  epoch_delta back_off = 0; ///< from `rejected_at`
 };
 
 struct provider_pool {
   std::vector<provider> matching;
   std::vector<address> unknown; ///< are named by the criteria, but the node has not asked them yet
+  std::vector<address> named;   ///< all that the criteria name
   std::map<address, provider_load> loads;
   replication_limits limits;
 
   /// The providers that must not get a deal of this size now. The first deal of a day may exceed the daily limit.
-  std::vector<address> limited(const replication& r, std::uint64_t piece_size, epoch now) const;
+  std::vector<address> limited(const replication& r, std::uint64_t piece_size, epoch now,
+                               epoch_delta max_back_off) const;
 };
 
 result<provider_pool> load_provider_pool(const records::reader& state, const replication& r, const deal_policy& policy,

@@ -50,7 +50,7 @@ constexpr std::array kinds{
     event_info{deal_reverted, "deal.reverted", "A chain reorganization moved a deal to an earlier state."},
     event_info{deal_renewed, "deal.renewed", "A deal near its end got a successor."},
     event_info{provider_seen, "provider.seen", "A provider was discovered."},
-    event_info{provider_changed, "provider.changed", "The ask or the addresses of a provider changed."},
+    event_info{provider_changed, "provider.changed", "The ask, the addresses or the ban of a provider changed."},
     event_info{provider_lost, "provider.lost", "A provider does not answer."},
     event_info{provider_selected, "provider.selected", "Providers were chosen for a piece."},
     event_info{wallet_created, "wallet.created", "An address was added to the node."},

@@ -7,6 +7,7 @@
 #include "node/config/archive_settings.hpp"
 #include "node/config/auth_settings.hpp"
 #include "node/config/cluster_settings.hpp"
+#include "node/config/deal_settings.hpp"
 #include "node/config/heartbeat_settings.hpp"
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
@@ -284,8 +285,8 @@ constexpr auto all_settings = std::to_array<setting>({
 } // namespace
 
 std::span<const setting> settings() {
-  static const auto all =
-      with_access_settings(with_heartbeat_settings(with_reachability_settings(with_serving_settings(all_settings))));
+  static const auto all = with_access_settings(
+      with_heartbeat_settings(with_reachability_settings(with_serving_settings(with_deal_settings(all_settings)))));
   return all;
 }
 
@@ -328,6 +329,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(swarm_settings_in_force(o));
   out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
+  out.merge(deal_settings_in_force(o));
   out.merge(heartbeat_settings_in_force(o));
   out.merge(access_settings_in_force(o));
   out.merge(routing_settings_in_force(o));

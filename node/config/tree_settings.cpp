@@ -21,6 +21,9 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.accounts = {o.auth_url, o.auth_server};
   t.limits.only = o.providers;
   t.limits.excluded = o.exclude_providers;
+  if (o.start_delay > 0)
+    t.deals.start_delay = o.start_delay;
+  t.deals.trial_deals = static_cast<std::uint32_t>(o.trial_deals);
   t.deals.budget = {o.budget, o.budget_period};
   t.pieces.follow_asks = (o.devnet || !o.chain.empty()) && network != "weir-devnet";
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;

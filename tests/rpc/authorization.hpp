@@ -324,6 +324,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/providers", "ruo"},
     {"GET /api/v1/providers/{addr}", "ruo"},
     {"PATCH /api/v1/providers/{addr}", "o"},
+    {"POST /api/v1/providers/{addr}/unban", "o"},
     // FFS: the operator's
     {"GET /api/v1/ffs/instances", "o"},
     {"POST /api/v1/ffs/instances", "o"},

@@ -47,6 +47,7 @@ status deal_maker::start(const records::reader& state) {
   if (seen)
     seen = state.each<deal>([&](const stored<deal>& x) {
       note_renewal(x.value);
+      trials.note(x.value);
       if (awaits_bytes(x.value)) // its piece must be here, and an intent goes on
         mark_target({x.value.piece, x.value.content});
     });
@@ -75,7 +76,7 @@ std::vector<event_kind> deal_maker::kinds() {
   return {piece_built,          piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
           message_landed,       wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
           deal_published,       deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy,   payments_resumed,
-          warm_account_changed, deal_expired,   store_damaged,       store_repaired};
+          warm_account_changed, deal_expired,   store_damaged,       store_repaired, deal_checked};
 }
 
 void deal_maker::on_event(const event& e) {
@@ -102,7 +103,10 @@ void deal_maker::on_event(const event& e) {
   case payments_resumed:
   case warm_account_changed:
     return mark_waiting(false);
+  case deal_checked:
+    return note_trial(deal_uuid{e.subject});
   default: // the events of deals
+    note_trial(deal_uuid{e.subject});
     note_budget_event(e);
     wake_for_room();
   }
@@ -211,6 +215,10 @@ task<nothing> deal_maker::record_outcome(const target_plan& p, const plan_outcom
 void deal_maker::release_turn(const promise_key& key) {
   reserved.erase(key);
   payers.leave(key);
+  if (trials.release(key)) {
+    awaiting_trials.erase(key); // its own plan has just ended
+    end_trial_waits();
+  }
   if (!restoring.contains(key.piece))
     release_room(key);
   // A CAR that found no room after all ends the round, which the next event or tick starts again.
@@ -249,7 +257,9 @@ task<nothing> deal_maker::show_problem(const promise_key& key, const error& why)
   });
 }
 
-std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy) {
+std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy, bool checks_copies) {
+  if (!checks_copies)
+    policy.trial_deals = 0;
   return std::make_shared<deal_maker>(std::move(parts), policy);
 }
 

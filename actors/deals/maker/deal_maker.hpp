@@ -28,6 +28,7 @@ struct deal_maker_parts {
   car_supplier_actor supplier{}; ///< generates the CARs that the node does not keep; may be null
 };
 
-std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy);
+/// Without `checks_copies` no copy is read back, so new providers have no limit.
+std::shared_ptr<service> make_deal_maker(deal_maker_parts parts, deal_policy policy, bool checks_copies);
 
 } // namespace weir

@@ -14,7 +14,7 @@ constexpr std::chrono::minutes repack_timeout{24 * 60};
 /// Returns whether the piece was replaced by pieces that more providers take. A piece with copies that count keeps its
 /// size: repacking would pay for those copies again.
 task<bool> deal_maker::repack_for_providers(const target_plan& p) {
-  if (p.answer.chosen.size() >= p.plan.wanted || p.plan.lasting > 0 || p.replicated)
+  if (p.answer.chosen.size() + p.answer.deferred >= p.plan.wanted || p.plan.lasting > 0 || p.replicated)
     co_return false;
   WEIR_AWAIT_RESULT(const auto replaced, ask(repack_timeout, repacker, atom::start_v, p.key.piece, p.key.own.value));
   if (!replaced)

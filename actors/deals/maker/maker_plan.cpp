@@ -28,6 +28,7 @@ void add_own_words(selection_answer& answer, const std::vector<deal>& deals) {
 
 task<plan_outcome> deal_maker::make_plan(target_plan& p) {
   blocked_replicas.erase(p.key);
+  awaiting_trials.erase(p.key);
   for (auto& entry : awaiting_room)
     entry.second.remove(p.key);
   if (const auto exists = load_plan(p); !exists || !*exists) {
@@ -41,6 +42,7 @@ task<plan_outcome> deal_maker::make_plan(target_plan& p) {
     note_renewal(x);
     doubt_file(x);
   }
+  WEIR_AWAIT_CHECK(shorten_bans(p));
   WEIR_AWAIT(const auto unprepared, prepare_piece(p));
   if (unprepared)
     co_return *unprepared;
@@ -99,9 +101,7 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
     if (granted == 0)
       co_return wait_for_link();
   }
-  const selection_request request{p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, p.terms.verified,
-                                  p.terms,    p.plan.holders};
-  WEIR_AWAIT(p.answer, ask(select_providers{request}));
+  WEIR_AWAIT_CHECK(select_for(p));
   add_own_words(p.answer, deals_for(p.key.own, p.present));
   WEIR_AWAIT(const bool is_replaced, repack_for_providers(p));
   if (is_replaced) {
@@ -109,6 +109,10 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
     co_return plan_outcome::done();
   }
 
+  if (p.answer.chosen.empty() && p.answer.deferred > 0) {
+    blocked_replicas.insert(p.key); // news from the chain brings no check nearer
+    co_return plan_outcome::wait(trial_wait());
+  }
   if (p.answer.chosen.empty()) {
     note_obstacle(p, budgets::upkeep_reserve::obstacle::providers);
     const auto shortage = lack_of_providers(p.answer, p.plan.wanted, p.copies);
@@ -136,8 +140,9 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
   if (p.intents.empty())
     co_return wait_for_link();
   WEIR_AWAIT_CHECK(fund_intents(p));
+  warn_of_missing_retrieval(p);
   auto shortage = is_partial ? fail(errc::none) : p.over_budget; // the end of the delivery brings the next plan
-  if (!is_partial && shortage.code == errc::none && p.answer.chosen.size() < p.plan.wanted)
+  if (!is_partial && shortage.code == errc::none && p.answer.deferred == 0 && p.answer.chosen.size() < p.plan.wanted)
     shortage = lack_of_providers(p.answer, p.plan.wanted, p.copies);
   WEIR_AWAIT(auto outcome, commit_plan(p, shortage));
   co_return outcome;
@@ -200,6 +205,7 @@ task<plan_outcome> deal_maker::commit_plan(target_plan& p, error why) {
     if (!newest()->get<deal>(intent.uuid)) // the target changed while the plan waited for money
       co_return plan_again(p);
     note_renewal(intent);
+    note_trial(intent.uuid);
     begin_delivery(intent, false);
   }
   // A content with its own terms is retried by its job, unless a replication keeps it.

@@ -70,21 +70,27 @@ status deal_maker::apply_replication(target_plan& p) {
     return {};
   selection_request request{p.what.cid,  p.what.padded_size, p.plan.wanted, p.plan.exclude,
                             r->verified, c.value.terms,      p.plan.holders};
+  request.named = p.named = pool.named;
   WEIR_TRY(p.pad_to, better_piece_size(*state, p, request));
+  const auto trial = selection_for(p).trials;
+  request.trials = {{}, trial.overdue, trial.is_upkeep};
   request.wanted = static_cast<std::uint32_t>(pool.matching.size());
   const auto regardless = choose(request, pool.matching, parts.limits, now);
-  for (const auto& limited : pool.limited(*r, p.what.padded_size, now))
+  const auto max_back_off = p.plan.renew.empty() ? policy.avoid_most : max_ban_for_renewal(p);
+  for (const auto& limited : pool.limited(*r, p.what.padded_size, now, max_back_off))
     p.plan.exclude.push_back(limited);
   if (const auto queues = awaiting_room.find(id); p.upkeep == 0 && queues != awaiting_room.end())
     std::ranges::copy(queues->second.awaited_by_upkeep(), std::back_inserter(p.plan.exclude));
   request.wanted = p.plan.wanted;
   request.exclude = p.plan.exclude;
-  const auto available = choose(request, pool.matching, parts.limits, now).chosen.size();
+  request.trials = trial;
+  const auto answer = choose(request, pool.matching, parts.limits, now);
+  const auto available = answer.chosen.size();
 
   p.full.clear();
   for (const auto& eligible : regardless.chosen)
     p.full.push_back(eligible.id);
-  p.retry_at = now + (p.full.empty() ? blocked_retry : epochs_per_day);
+  p.retry_at = now + (p.full.empty() ? blocked_retry : std::min<epoch_delta>(epochs_per_day, max_back_off));
   for (const auto& match : pool.matching)
     if (match.avoid_until > now)
       p.retry_at = std::min(p.retry_at, match.avoid_until);
@@ -92,9 +98,10 @@ status deal_maker::apply_replication(target_plan& p) {
   for (const auto& match : pool.matching)
     p.terms.only.push_back(match.id);
   if (available == 0 && pool.unknown.empty())
-    p.blocked = why_blocked(p, regardless);
+    p.blocked = answer.deferred > 0 ? trial_wait() : why_blocked(p, regardless);
   else if (available > 0 && pool.unknown.empty())
-    p.plan.wanted = static_cast<std::uint32_t>(available); // the next plan reports what is still missing
+    p.plan.wanted =
+        static_cast<std::uint32_t>(available) + answer.deferred; // the next plan reports what is still missing
   return {};
 }
 
@@ -195,7 +202,7 @@ void deal_maker::wake_for_room(const std::string& replication_id) {
   const auto key = queues.take([&](const address& id, std::uint64_t size) {
     if (id.empty())
       return restoring.size() < max_restored_at_once;
-    const auto limited = pool.limited(r->value, size, current_epoch());
+    const auto limited = pool.limited(r->value, size, current_epoch(), policy.avoid_most);
     return std::ranges::find(limited, id) == limited.end();
   });
   if (!key)

@@ -7,6 +7,7 @@
 #include "actors/deals/maker/deal_maker.hpp"
 #include "actors/deals/maker/payers.hpp"
 #include "actors/deals/maker/piece_splitter.hpp"
+#include "actors/deals/maker/provider_trials.hpp"
 #include "actors/deals/maker/room_queues.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/budgets/piece_shares.hpp"
@@ -46,8 +47,9 @@ struct target_plan {
   bool split_tried = false;
   bool stays_queued = false; ///< it keeps its place or its turn in the transfer queue after this pass
   std::optional<stored<replication>> replicated;
-  error blocked{errc::none};   ///< why its replication can ask no provider now
-  std::vector<address> full{}; ///< the providers that it would ask if they had room
+  error blocked{errc::none};    ///< why its replication can ask no provider now
+  std::vector<address> full{};  ///< the providers that it would ask if they had room
+  std::vector<address> named{}; ///< by its replication's criteria
   epoch retry_at = no_epoch;
   std::uint64_t pad_to = 0; ///< a larger piece that more providers take
   bool lacks_approval = false, padding_allowed = false;
@@ -109,6 +111,17 @@ private:
   task<plan_outcome> commit_plan(target_plan& p, error why);
   plan_outcome plan_again(const target_plan& p);
   void note_renewal(const deal& x);
+
+  // new and banned providers: maker_providers.cpp
+  selection_request selection_for(const target_plan& p) const;
+  task<nothing> select_for(target_plan& p);
+  static error trial_wait();
+  void note_trial(const deal_uuid& id);
+  void end_trial_waits();
+  void warn_of_missing_retrieval(const target_plan& p);
+  /// The plan must have a deal to renew.
+  epoch_delta max_ban_for_renewal(const target_plan& p) const;
+  task<nothing> shorten_bans(const target_plan& p);
 
   // warm copies: maker_warm.cpp
   task<plan_outcome> plan_warm(target_plan& p);
@@ -203,6 +216,9 @@ private:
   std::tuple<std::string, revision, epoch> pool_key;
   std::set<deal_uuid> doubted;  ///< whose providers found other bytes, and what follows from that is done
   std::set<promise_key> queued; ///< that have a place or a turn in the transfer queue
+  provider_trials trials{policy.trial_deals};
+  std::set<promise_key> awaiting_trials; ///< planned again when a provider leaves its limit
+  std::set<address> warned_providers;    ///< that get deals without offering retrieval
 };
 
 } // namespace weir

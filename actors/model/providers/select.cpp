@@ -43,6 +43,18 @@ struct screening {
     return theirs.zero() || most < theirs ? most : theirs;
   }
 
+  /// A provider need not show that it gives data back if it was named, or if the deal keeps no unsealed copy.
+  bool must_qualify(const provider& p) const {
+    const auto& terms = wanted.terms;
+    const auto& named = datasets::replication_of(terms.round).empty() ? terms.only : wanted.named;
+    return (!terms.own || terms.fast_retrieval) && limits.only.empty() && !listed(named, p.id)
+           && !listed(terms.trusted, p.id);
+  }
+  bool is_at_trial_limit(const provider& p) const {
+    return (listed(wanted.trials.awaited, p.id) || listed(wanted.trials.overdue, p.id)) && must_qualify(p);
+  }
+  bool is_held_back(const provider& p) const { return !wanted.trials.is_upkeep && is_at_trial_limit(p); }
+
   /// Code none when it is eligible.
   rejection look(const provider& p) const {
     if (p.is_warm() != wanted.terms.warm)
@@ -68,7 +80,17 @@ struct screening {
     if (fails_checks(p, now) && p.check_failed_at - p.checks_failing_since >= epochs_per_day)
       return no(p, errc::precondition,
                 "The provider has failed its retrieval checks since epoch " + epoch_text(p.checks_failing_since) + ".");
-    return look_at_size(p);
+    if (p.lacks_http_retrieval && must_qualify(p))
+      return no(p, errc::unsupported,
+                "The provider announces no retrieval over HTTP, so its copies could not be read back. It gets deals "
+                "only where it is named.");
+    if (auto against = look_at_size(p); against.code != errc::none)
+      return against;
+    if (is_held_back(p) && listed(wanted.trials.overdue, p.id))
+      return no(p, errc::overloaded,
+                "The provider has returned none of its first copies, and gets no more until it does. Name it, or "
+                "raise --trial-deals.");
+    return no(p, errc::none, {});
   }
 
   /// What the owner wishes, or the scheduler that works for it.
@@ -121,6 +143,8 @@ struct screening {
       return trusts_a;
     if (fails_checks(a, now) != fails_checks(b, now))
       return fails_checks(b, now);
+    if (wanted.trials.is_upkeep && is_at_trial_limit(a) != is_at_trial_limit(b))
+      return is_at_trial_limit(b);
     if (a.endorsed != b.endorsed)
       return a.endorsed;
     if (wanted.terms.by_reputation && reputation(a, now) != reputation(b, now))
@@ -172,9 +196,16 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
           no(*p, errc::conflict,
              "The provider has the same operator as " + filecoin::to_text(held->second)
                  + " (same peer id, host, owner or worker), and only one copy per operator counts."));
-    } else if (answer.chosen.size() < wanted.wanted) {
+    } else if (answer.chosen.size() + answer.deferred < wanted.wanted) {
       holder_of.emplace(operators.of(p->id), p->id);
-      answer.chosen.push_back(*p);
+      if (screen.is_held_back(*p)) {
+        ++answer.deferred;
+        answer.rejections.push_back(
+            no(*p, errc::overloaded,
+               "The provider is new, and gets this deal once one of its copies has been read back."));
+      } else {
+        answer.chosen.push_back(*p);
+      }
     } else {
       answer.rejections.push_back(no(*p, errc::none, "The provider is eligible, but enough others ranked higher.",
                                      screen.price_of(*p).decimal()));
@@ -187,7 +218,8 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
 std::optional<error> too_large_for_all(const selection_answer& answer) {
   const rejection* roomiest = nullptr;
   for (auto& r : answer.rejections) {
-    if (r.code == errc::price_too_high || r.code == errc::conflict) // it would take the size
+    if (r.code == errc::price_too_high || r.code == errc::conflict
+        || r.code == errc::overloaded) // it would take the size
       return std::nullopt;
     bool more = roomiest == nullptr || roomiest->limit.size() < r.limit.size()
                 || (roomiest->limit.size() == r.limit.size() && roomiest->limit < r.limit);

@@ -74,6 +74,7 @@ std::vector<command> place_commands() {
            {"replace", "", "the deal is not on chain: fail it and make another; if it is there, you pay for both"}}),
       api_command("provider ls", "providers.list", "", provider_ls),
       api_command("provider show ADDRESS", "providers.get", "f01000"),
+      api_command("provider unban ADDRESS", "providers.unban", "f01000", as_line("{id} is not banned")),
   };
 }
 

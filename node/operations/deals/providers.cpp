@@ -110,6 +110,8 @@ operations table() {
                   "Show a provider and the last selections that considered it."),
       define<set_provider_country>("providers.change", "PATCH /providers/{addr}", allow::admin,
                                    "Set the country of a provider, which FFS configs can filter by."),
+      define<unban_provider>("providers.unban", "POST /providers/{addr}/unban", allow::admin,
+                             "Forget a provider's failed deals and checks, so that it can get deals again at once."),
   };
 }
 

@@ -185,6 +185,14 @@ setup_check check_providers(const setup_facts& f) {
     return check_warning("The providers' asks are not known yet.",
                          "The first round of asks can take many minutes on a real network. Check again later.");
   const auto found = (*f.providers)->chosen.size();
+  std::vector<std::string> unreadable;
+  for (const auto& p : (*f.providers)->chosen)
+    if (p.lacks_http_retrieval)
+      unreadable.push_back(filecoin::to_text(p.id));
+  if (!unreadable.empty())
+    return check_warning("These named providers announce no retrieval over HTTP, so their copies cannot be read back: "
+                             + join_with(unreadable, ", ") + ".",
+                         "Ask them to run booster-http, or remove them from --providers.");
   if (found >= default_copies)
     return check_passed("There are eligible providers of at least " + std::to_string(default_copies) + " operators.");
   const auto detail = "Operators with an eligible provider: " + std::to_string(found) + ". The default is "

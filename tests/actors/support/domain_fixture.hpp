@@ -22,6 +22,7 @@ inline tree_options without_background_checks() {
   tree_options options;
   options.checks.scheduled = false;
   options.transfers.stall_after = 0;
+  options.deals.trial_deals = 0; // tests publish and activate all their deals in one step
   return options;
 }
 
