@@ -3,38 +3,14 @@
 import contextlib
 import pathlib
 import random
-import socket
-import subprocess
-import urllib.parse
 
 from support.cluster.contents import await_six_deals
+from support.cluster.faults import ChainLink, add_without_mount
 from support.cluster.fixture import Cluster, Member
-from support.harness import Skipped, check, run_tests, weir, write_tree
+from support.harness import check, run_tests, weir, write_tree
 from support.polling import eventually
-from support.servers.delaying_proxy import DelayingProxy
 
 QUICK = ("--metric-interval", "200ms")
-
-
-class ChainLink(DelayingProxy):
-    """One member's way to the devnet."""
-
-    def __init__(self, rpc: str) -> None:
-        self.connections: list[socket.socket] = []
-        self.is_cut = False
-        super().__init__(0, urllib.parse.urlparse(rpc).port)
-        self.url = rpc.replace(f":{self.target_port}", f":{self.server_address[1]}")
-
-    def finish_request(self, request: socket.socket, client_address: tuple[str, int]) -> None:
-        self.connections.append(request)
-        if not self.is_cut:
-            super().finish_request(request, client_address)
-
-    def cut(self) -> None:
-        self.is_cut = True
-        for connection in self.connections:
-            with contextlib.suppress(OSError):
-                connection.shutdown(socket.SHUT_RDWR)
 
 
 def reported(member: Member, field: str) -> dict[str, list[str]]:
@@ -76,17 +52,6 @@ def a_full_leader_hands_over_and_takes_no_lease(folder: pathlib.Path) -> None:
         weir(full.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "128KiB", "--watch")
         workers = {car["worker"].split("/")[0] for car in full.api.everything("/api/v1/datasets/survey/generations")}
         check(workers == {other.name} and not unassigned(full), f"{workers} generated the CARs")
-
-
-def add_without_mount(cluster: Cluster, mount_point: pathlib.Path, then: str = "true") -> Member:
-    """Adds a member that finds an empty folder at `mount_point`, in which it first runs the command `then`."""
-    unshare = ["unshare", "--mount", "--map-root-user"]
-    if subprocess.run([*unshare, "true"], capture_output=True, check=False).returncode != 0:
-        raise Skipped("no mount namespaces")
-    member = cluster.node("unmounted", first_start=["--join", cluster.invite()])
-    member.arguments[:0] = [*unshare, "sh", "-c", f'mount -t tmpfs none "$0" && (cd "$0" && {then}) && exec "$@"', str(mount_point)]
-    cluster.members.append(member.restart())
-    return member
 
 
 def prepare_beside_a_missing_mount(folder: pathlib.Path, mount_point: str, then: str = "true") -> None:
