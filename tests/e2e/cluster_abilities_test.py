@@ -8,6 +8,7 @@ from support.cluster.contents import await_six_deals
 from support.cluster.faults import ChainLink, add_without_mount
 from support.cluster.fixture import Cluster, Member
 from support.harness import check, run_tests, weir, write_tree
+from support.node.signals import refusing_writes
 from support.polling import eventually
 
 QUICK = ("--metric-interval", "200ms")
@@ -52,6 +53,21 @@ def a_full_leader_hands_over_and_takes_no_lease(folder: pathlib.Path) -> None:
         weir(full.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "128KiB", "--watch")
         workers = {car["worker"].split("/")[0] for car in full.api.everything("/api/v1/datasets/survey/generations")}
         check(workers == {other.name} and not unassigned(full), f"{workers} generated the CARs")
+
+
+def a_member_that_cannot_write_is_no_successor(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *QUICK) as cluster:
+        link = ChainLink(rpc := cluster.options[-1])
+        del cluster.options[-2:]
+        leader = cluster.add("--chain", link.url)
+        stuck, able = sorted((cluster.add("--chain", rpc) for _ in range(2)), key=lambda member: member.id)
+        eventually(lambda: all(peer["voter"] for peer in leader.peers()["items"]), "the votes")
+        with refusing_writes(stuck):
+            leader.api.post("/api/v1/collections", {"name": "c"})
+            link.cut()
+            eventually(lambda: reported(able, "lacks").get(stuck.name) == ["disk"], "the report")
+            eventually(lambda: cluster.leader([leader, able]) is able, "the handover")
+        eventually(lambda: reported(able, "lacks") == {leader.name: ["chain"]}, "the recovery")
 
 
 def prepare_beside_a_missing_mount(folder: pathlib.Path, mount_point: str, then: str = "true") -> None:
@@ -119,6 +135,7 @@ def a_source_that_no_member_sees_is_a_condition(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_leader_that_loses_its_chain_hands_over, a_full_leader_hands_over_and_takes_no_lease,
+               a_member_that_cannot_write_is_no_successor,
                an_empty_mount_point_is_left_to_the_others, a_mount_point_with_a_stray_file_is_left_to_the_others,
                a_missing_mount_inside_the_source_is_left_to_the_others, a_worker_skips_no_file_that_another_member_can_read,
                a_source_that_no_member_sees_is_a_condition])

@@ -8,6 +8,7 @@ namespace {
 constexpr std::uint64_t greeting_interval_ms = 200, alive_ms = 2'000;
 constexpr std::uint64_t apply_retry_ms = 500, copy_without_leader_ms = 1'000, transfer_interval_ms = 1'000;
 constexpr std::uint64_t busy_apply_interval_ms = 25, busy_apply_entries = 16;
+constexpr std::uint64_t head_sample_interval_ms = 2'000;
 constexpr std::size_t max_apply_bytes = 1U << 20U;
 
 bool has_member(const std::vector<member>& members, const member_id& id) {
@@ -161,14 +162,20 @@ void raft_replica::lead() {
     log_->reconfigure(ids);
     raise_level();
   }
+  const auto now = options_.clock();
+  if (now - head_sampled_at_ >= head_sample_interval_ms) {
+    head_sampled_at_ = now;
+    required_head_ = std::exchange(sampled_head_, head_);
+  }
+  const bool can_lead = self != members_.end() && !apply_problem_ && !suspect_since_;
+  // A transfer to a member that does not keep up would fail, and each attempt holds up the writes.
+  const auto keeps_up = [&](const greeting& g) { return !g.stalled && (!can_lead || g.head >= required_head_); };
   std::vector<member> voters;
   for (auto& peer : peers())
-    if (peer.voter && peer.alive && peer.member.id != options_.self && !peers_[peer.member.id].last.stalled)
+    if (peer.voter && peer.alive && peer.member.id != options_.self && keeps_up(peers_[peer.member.id].last))
       voters.push_back(std::move(peer.member));
-  const bool can_lead = self != members_.end() && !apply_problem_ && !suspect_since_;
   static const ability_reports no_reports;
   const auto reports = options_.abilities ? options_.abilities() : nullptr;
-  const auto now = options_.clock();
   const auto successor = successors_.choose(can_lead ? &*self : nullptr, voters, reports ? *reports : no_reports, now);
   if (!successor.empty() && now - transferred_at_ >= transfer_interval_ms)
     hand_over(successor);

@@ -167,6 +167,8 @@ private:
   std::map<std::uint64_t, std::uint64_t> accepted_; ///< the last sequence of each session in this term
   std::deque<proposal> to_append_;
   successor_choice successors_;
+  revision sampled_head_, required_head_; ///< a successor needs the head of the sample before the last
+  std::uint64_t head_sampled_at_ = 0;
 };
 
 /// The first byte of a frame between two replicas.

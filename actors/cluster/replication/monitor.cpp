@@ -26,6 +26,7 @@ constexpr std::size_t max_alerts = 1000, max_metrics = 32;
 /// A chain node that stays this far behind that of another member for this long has lost its network.
 constexpr std::uint64_t max_head_lag = 10;
 constexpr std::chrono::seconds max_head_lag_time{10};
+constexpr std::chrono::seconds max_standstill{5};
 /// These are listed only when they are asked for by name.
 constexpr std::array<std::string_view, 5> internal_metrics{metrics::revision, metrics::lag, metrics::followed,
                                                            metrics::abilities, metrics::head};
@@ -93,6 +94,18 @@ struct monitor_state {
     return chain.is_receiving_heads() && now - caught_up_at < max_head_lag_time;
   }
 
+  /// A failed write of the Raft log shows only in that the records stand still while those of others are ahead.
+  bool applies_log() {
+    const auto head = d.records().head().value;
+    const auto is_ahead = [head](const auto& entry) {
+      return entry.second.report.responsive && entry.second.report.number(metrics::revision) > head;
+    };
+    const auto now = self->clock().now();
+    if (std::exchange(last_revision, head) != head || std::ranges::none_of(peers, is_ahead))
+      applied_at = now;
+    return now - applied_at < max_standstill;
+  }
+
   void measure_abilities() {
     const auto& id = d.cluster->self;
     const auto& chain = d.world.chain;
@@ -100,7 +113,7 @@ struct monitor_state {
         chain && chain->is_receiving_heads() ? std::max<std::int64_t>(chain->evidence().head.value, 0) : 0);
     log(id, {metrics::head, id, std::to_string(head), {}});
     own.has_chain = chain && has_current_chain(*chain, head);
-    own.can_write = d.records().last_commit() && d.records().last_local_write()
+    own.can_write = applies_log() && d.records().last_commit() && d.records().last_local_write()
                     && peers[id].report.number(metrics::free_space, 1) > 0;
     log(id, {metrics::abilities, id, own.text(), {}});
   }
@@ -233,8 +246,8 @@ struct monitor_state {
   monitor_impl::pointer self;
   domain d;
   std::string incarnation;
-  time_point ticked, caught_up_at;
-  std::uint64_t last_head = 0;
+  time_point ticked, caught_up_at, applied_at;
+  std::uint64_t last_head = 0, last_revision = 0;
   member_abilities own;
   std::map<member_id, peer> peers; ///< including this member
   std::deque<metric> alerts;
@@ -245,7 +258,7 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
   auto& state = self->state;
   state.d = std::move(d);
   state.incarnation = state.d.world.uuid();
-  state.ticked = state.caught_up_at = self->clock().now();
+  state.ticked = state.caught_up_at = state.applied_at = self->clock().now();
   caf::anon_send(state.d.cluster->peers,
                  register_method{heartbeat_method, call_policy::members, caf::actor_cast<peer_handler>(self)});
   state.add_peer(state.d.cluster->self);
