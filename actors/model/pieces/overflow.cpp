@@ -39,7 +39,8 @@ overflow_choice fill_half_piece(const overflowing_piece& last, std::span<const s
       return {};
     }
   }
-  made.fill = fill_ratio(size, last.padded_size_for(size, count));
+  // A tiny piece can be full too, but is not worth its deals.
+  made.fill = fill_ratio(size, std::max(last.padded_size_for(size, count), half / 2));
   return made;
 }
 
