@@ -98,7 +98,7 @@ interface BucketsApi @0xfe0a9ac2ea884e88 {
   # Close a bucket and open no successor. Its contents stay, and are packed now.
   # `buckets.remove`. For any caller. An FFS token needs the scope `store`.
   flush @1 (request :BucketsFlushRequest) -> FlushedBuckets;
-  # Pack the warm buckets in which your contents wait for more data. A schedule still applies.
+  # Pack the warm buckets in which your contents wait for more data. A schedule still applies. It also packs a market bucket if all your contents in it were left over from a full one.
   # `buckets.flush`. For any caller. An FFS token needs the scope `store`.
   list @2 (request :BucketsListRequest) -> BucketsListResult;
   # List your buckets and the global ones.
@@ -767,7 +767,7 @@ interface NodeApi @0x815829eb825007ca {
   # Show the bytes that were added, packed, proposed and activated over time.
   # `flow`. For any caller. An FFS token needs the scope `read`.
   estimate @4 (request :EstimateRequest) -> Estimate;
-  # Estimate the cost, padding and upload volume at today's asks. Give exactly one of `size`, `cid` and `bucket`.
+  # Estimate the cost, padding and upload volume at today's asks. Give exactly one of `size`, `cid`, `bucket` and `dataset`.
   # `estimate`. For any caller. An FFS token needs the scope `read`.
   resolve @5 (request :ResolveRequest) -> ResolvedName;
   # Find the content, collection, data set or FFS CID that a name means. An id wins over a name, and a name over a prefix. The error for an ambiguous name lists the candidates with their dates.
@@ -865,6 +865,9 @@ interface ProvidersApi @0xc21a989743a16c41 {
   get @9 (request :ProvidersGetRequest) -> ProviderWithSelections;
   # Show a provider and the last selections that considered it.
   # `providers.get`. For any caller. An FFS token needs the scope `read`.
+  unban @10 (request :ProvidersUnbanRequest) -> Provider;
+  # Forget a provider's failed deals and checks, so that it can get deals again at once.
+  # `providers.unban`. For the operator.
 }
 
 interface PublicApi @0xba7e11a971578b0f {
@@ -3297,7 +3300,7 @@ struct EstimateRequest @0xa809a0c96155faad {
   storage @8 :Text; # Estimate for this kind of copies. The default follows the settings. One of: inherit, market, warm.
   fileSizes @9 :Text; # How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.
   dataset @10 :Text; # Estimate for replicating the CARs of the data set with this id or name.
-  filPrice @11 :Text; # The price of one FIL in USDFC, to compare the two kinds of storage. The default is 1.
+  filPrice @11 :Text; # The price of one FIL, to compare the two kinds of storage. The default is 1USDFC.
 }
 
 struct Event @0xe4de22ed17fa27e4 {
@@ -5173,6 +5176,10 @@ struct ProvidersSourcesResult @0xc8928ad4d045c255 {
   items @0 :List(MetricSource);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct ProvidersUnbanRequest @0xaebf43b07b9a7e48 {
+  addr @0 :Text; # Required. Provider id, such as f01234.
 }
 
 struct PublicAddRequest @0x9ed2c3fba753beb2 {

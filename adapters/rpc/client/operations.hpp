@@ -394,6 +394,10 @@ public:
   template <class Fill = no_parameters>
   auto providers_change(Fill fill = {}) { return call(api().getProviders().changeRequest(), fill); }
 
+  /// Forget a provider's failed deals and checks, so that it can get deals again at once.
+  template <class Fill = no_parameters>
+  auto providers_unban(Fill fill = {}) { return call(api().getProviders().unbanRequest(), fill); }
+
   /// Show a provider's name, and whether it is suspended.
   template <class Fill = no_parameters>
   auto providers_profile(Fill fill = {}) { return call(api().getProviders().profileRequest(), fill); }
