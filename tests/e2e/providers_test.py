@@ -2,6 +2,7 @@
 """How providers qualify for deals, and what counts against them."""
 import contextlib
 import pathlib
+import urllib.error
 from collections.abc import Iterator
 
 from support.datasets.services import Answer, serving
@@ -208,7 +209,10 @@ def a_chain_without_a_name_is_a_real_network(folder: pathlib.Path) -> None:
             if method != "POST":
                 return 404, {}, b""
             known_only = body.replace(b"Filecoin.StateNetworkName", b"Filecoin.Unknown")
-            return 200, {}, Api(base).request("POST", "/rpc" + path, known_only, {"Content-Type": "application/json"}, raw=True)
+            try:
+                return 200, {}, Api(base).request("POST", "/rpc" + path, known_only, {"Content-Type": "application/json"}, raw=True)
+            except urllib.error.HTTPError as refusal:
+                return refusal.code, {}, refusal.read()
 
         with serving(handle) as endpoint:
             rig.cluster.options = []
