@@ -106,7 +106,8 @@ void provider::downloaded(const uuid& id, status s) {
     return;
   }
   if (s.error().code == errc::changed) {
-    move(*d, deal_step::failed, "deal size mismatch: head: " + s.error().value + ", dealInfo: " + s.error().limit);
+    move(*d, deal_step::failed,
+         "data-transfer failed: deal size mismatch: head: " + s.error().value + ", dealInfo: " + s.error().limit);
     return update_activity();
   }
   if (now().boost_defaults && (s.error().code == errc::unauthenticated || s.error().code == errc::not_found)) {
