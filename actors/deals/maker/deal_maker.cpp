@@ -215,10 +215,7 @@ task<nothing> deal_maker::record_outcome(const target_plan& p, const plan_outcom
 void deal_maker::release_turn(const promise_key& key) {
   reserved.erase(key);
   payers.leave(key);
-  if (trials.release(key)) {
-    awaiting_trials.erase(key); // its own plan has just ended
-    end_trial_waits();
-  }
+  trials.release(key);
   if (!restoring.contains(key.piece))
     release_room(key);
   // A CAR that found no room after all ends the round, which the next event or tick starts again.

@@ -200,6 +200,7 @@ task<plan_outcome> deal_maker::commit_plan(target_plan& p, error why) {
   count_spending(p);
   WEIR_CO_CHECK(committed);
   crash_point("deal.intended");
+  trials.release(p.key); // the intents count from here on
 
   for (const auto& intent : p.intents) {
     if (!newest()->get<deal>(intent.uuid)) // the target changed while the plan waited for money

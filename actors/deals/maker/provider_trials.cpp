@@ -28,7 +28,7 @@ bool provider_trials::note(const deal& x) {
   if (x.checked_at != no_epoch && !x.check_problem.any()) {
     proven_.insert(x.provider);
     trials_.erase(x.provider);
-    return was_full;
+    return true;
   }
   if (is_good(x.state) && x.keep_unsealed && !x.imported)
     t.deals[x.uuid] = check_expected_by(x);
@@ -43,14 +43,9 @@ void provider_trials::reserve(const budgets::promise_key& plan, const std::vecto
       trials_[p.id].plans.insert(plan);
 }
 
-bool provider_trials::release(const budgets::promise_key& plan) {
-  bool has_freed = false;
-  for (auto& [id, t] : trials_) {
-    const bool was_full = is_full(t);
+void provider_trials::release(const budgets::promise_key& plan) {
+  for (auto& [id, t] : trials_)
     t.plans.erase(plan);
-    has_freed = has_freed || (was_full && !is_full(t));
-  }
-  return has_freed;
 }
 
 trial_limits provider_trials::limits(const records::reader& state, epoch now) const {

@@ -15,12 +15,13 @@ public:
   /// A `max_deals` of 0 is no limit.
   explicit provider_trials(std::uint32_t max_deals) : max_deals_{max_deals} {}
 
-  /// Takes the present state of a deal. Returns whether its provider was at its limit, and no longer is.
+  /// Takes the present state of a deal. Returns whether its provider has just passed its first check, or has
+  /// come below its limit.
   bool note(const deal& x);
   /// Counts the deals that a plan is about to commit, so that the plans of other payers see them.
   void reserve(const budgets::promise_key& plan, const std::vector<provider>& chosen);
-  /// Returns whether that has taken a provider below its limit.
-  bool release(const budgets::promise_key& plan);
+  /// Wakes no other plan: two that wait for the link or for money would wake each other without end.
+  void release(const budgets::promise_key& plan);
 
   /// A provider is awaited while its first check can still come on time, unless it has failed a deal recently.
   trial_limits limits(const records::reader& state, epoch now) const;
