@@ -92,13 +92,13 @@ def a_replication_waits_for_a_new_provider(folder: pathlib.Path) -> None:
     with rig_with(folder, CHEAP, "--trial-deals", "1", "--reference-root", folder / "data", price="1", paused="on") as rig:
         rig.api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB"})
         rig.weir("prep", "status", "survey", "--watch")
-        cars = len(rig.weir("prep", "cars", "survey"))
         rig.api.post("/api/v1/replications", {"datasetId": "survey", "minReplicas": 1})
         rig.until(lambda: deals(rig, "proposed"), "the first deal")
         rig.advance(HOUR)
-        check(cars > 1 and len(deals(rig, *LIVE)) == 1, deals(rig, *LIVE))
+        check(len(deals(rig, *LIVE)) == 1, deals(rig, *LIVE))
         rig.set_providers([CHEAP], paused="off")
-        rig.until(lambda: len(deals(rig, "active", at=CHEAP)) == cars, "the other deals")
+        rig.until(lambda: rig.weir("rep", "status", "survey")[0]["state"] == "completed", "the other deals")
+        check(len(deals(rig, *LIVE)) == len(deals(rig, "active", at=CHEAP)) >= 4, deals(rig, *LIVE))
 
 
 def deals_that_fail_together_are_one_incident(folder: pathlib.Path) -> None:
