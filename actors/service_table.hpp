@@ -195,7 +195,7 @@ WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
 // Data sets
 WEIR_SERVICE(datasets,          true,
              datasets::make_preparation_service({shelf, parts.pieces.parent_path() / "datasets", backends(),
-                                                 options.core, options.prep_workers}))
+                                                 options.core, options.prep_workers, disk_settings().keep_free != 0}))
 WEIR_SERVICE(dataset_publisher, options.core && parts.datasets,
              datasets::make_dataset_publisher(shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
 WEIR_SERVICE(replicator,        makes_deals() && parts.datasets,

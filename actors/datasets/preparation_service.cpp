@@ -273,7 +273,10 @@ private:
     if (why.code == errc::cancelled || (retry && ++w.failed_attempts < max_attempts))
       co_return nothing{};
     const bool is_member_down = env().cluster && why.code == errc::unreachable && !is_remote_source(step->set.path);
-    const bool is_stall = is_member_down || why.code == errc::overloaded;
+    const bool awaits_offload = why.code == errc::disk_full && parts_.offloads;
+    if (awaits_offload)
+      why.message += " The preparation goes on when a replication has stored its CARs, or other space is free.";
+    const bool is_stall = is_member_down || awaits_offload || why.code == errc::overloaded;
     const build_transaction fail_dataset = [step, why](const records::reader& state) {
       return fail_task(state, *step, why);
     };

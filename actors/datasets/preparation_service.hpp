@@ -18,6 +18,7 @@ struct preparation_parts {
   std::shared_ptr<const dataset_backends> backends;
   bool core = true; ///< without this role, the service only answers requests
   std::size_t workers = 0;
+  bool offloads = false; ///< `keep-free` is in force, so a full disk only delays a preparation
 };
 
 std::shared_ptr<service> make_preparation_service(preparation_parts parts);

@@ -10,6 +10,7 @@
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/model/verdict/verdict.hpp"
 #include "messages/types/units.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -40,6 +41,14 @@ bool is_renewed_by_replication(const records::reader& state, const deal& x) {
     return false;
   const auto c = state.get<content>(x.content);
   return c && c->value.copies != 0 && c->value.terms.open && c->value.terms.renew_before != 0;
+}
+
+/// Whether it is a CAR of a data set's files that a replication keeps with providers. The index stays on the node.
+bool is_replicated_car(const records::reader& state, const content& c) {
+  if (c.copies == 0 || !c.terms.round.starts_with(datasets::replication_round))
+    return false;
+  const auto mark = datasets::managed_content(state, c.id).value_or({});
+  return mark && !mark->is_index;
 }
 
 class surveyor {
@@ -88,8 +97,12 @@ private:
 
   status add_local_file(const piece& p, std::uint64_t size) {
     bool is_safe = true;
-    const auto wants_copies = [&is_safe](const content_set& set, std::uint32_t) {
+    const auto wants_copies = [this, &is_safe](const content_set& set, std::uint32_t) {
       const auto& c = set.sample;
+      if (is_replicated_car(state_, c)) {
+        is_safe = is_safe && verdict_of(c) == data_verdict::safe;
+        return c.state != content_state::failed;
+      }
       is_safe = is_safe && queue::offload_policy{}.admits_set_of(c);
       return !c.terms.own && c.use == content_use::promise && c.state != content_state::failed;
     };
@@ -238,9 +251,10 @@ result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& st
     const auto end = ends.find(p.cid);
     if (p.state == piece_state::retired || end == ends.end())
       return;
-    const bool is_fetched = (!p.local || (offloads && p.copies != 0)) && !datasets::has_car_source(state, p.cid);
+    const bool is_renewed = p.copies != 0 || replicated.contains(p.cid);
+    const bool is_fetched = (!p.local || (offloads && is_renewed)) && !datasets::has_car_source(state, p.cid);
     demands.push_back({is_fetched ? room_to_fetch(p) : 0, transfer_size_of(p) * (p.copies + (is_fetched ? 1 : 0)),
-                       p.copies != 0 || replicated.contains(p.cid) ? end->second : no_epoch});
+                       is_renewed ? end->second : no_epoch});
   }));
   return demands;
 }

@@ -1,6 +1,7 @@
 #include "actors/replication/dataset_publisher.hpp"
 
 #include "actors/datasets/car_files.hpp"
+#include "actors/holdings/local_store_requests.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/ipfs/routing/name_service.hpp"
@@ -156,7 +157,20 @@ private:
     co_return nothing{};
   }
 
+  /// A stored CAR can be offloaded before its export. The claim keeps its file, and the export reports a failure.
+  task<std::shared_ptr<const void>> restore_if_offloaded(cid id) {
+    const auto p = newest()->get<piece>(id);
+    if (!p || p->value.local || has_car_source(*newest(), id))
+      co_return std::shared_ptr<const void>{};
+    WEIR_AWAIT(auto claim, run_blocking(pool_lane::transfer, [shelf = shelf_, id] {
+                 return result<std::shared_ptr<const void>>{shelf->claim(id)};
+               }));
+    WEIR_AWAIT_RESULT(std::ignore, ask(restore_piece{id}));
+    co_return claim;
+  }
+
   task<nothing> export_car(dataset set, replica car) {
+    WEIR_AWAIT(const auto claim, restore_if_offloaded(car.place.piece));
     WEIR_AWAIT_RESULT(const auto file, ask(supply_timeout, supplier_, supply_car{car.place.piece}));
     WEIR_CO_TRY(const auto row_of_piece, newest()->get<piece>(car.place.piece));
     const auto write = [d = env(), shelf = shelf_, backends = backends_, car, p = row_of_piece.value,

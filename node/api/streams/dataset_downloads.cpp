@@ -12,6 +12,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
@@ -239,7 +240,7 @@ loop::file_observer with_claim(loop::file_observer observer, piece_claim claim) 
 }
 
 /// The supplier first verifies a CAR that is not known to be intact. One that is not kept is read from its source.
-/// A member of a cluster first copies a CAR that only others have.
+/// A member of a cluster first copies a CAR that only others have. For a user, an offloaded CAR is fetched back.
 void send_car(services& node, const http::exchange_ptr& x, const placement& place, bool pad, bool is_for_provider,
               const loop::file_observer& observer) {
   const auto record = node.newest()->get<piece>(place.piece);
@@ -254,7 +255,9 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
       x->respond(http::response::problem(sent.error()));
   };
   const auto path = local_piece_path(std::filesystem::path{node.options.data} / "pieces", record->value);
-  if (needs_member_copy(node, place.piece, path))
+  const bool is_offloaded = !record->value.local && !datasets::has_car_source(*node.newest(), place.piece)
+                            && !sources_of(*node.newest(), place.piece).value_or({}).empty();
+  if (needs_member_copy(node, place.piece, path) || (is_offloaded && !is_for_provider))
     return copy_from_members(node, place.piece).then([send, path, x](const result<piece_claim>& claim) {
       claim ? send(path.string(), *claim) : x->respond(http::response::problem(claim.error()));
     });
