@@ -83,6 +83,8 @@
 #include "actors/replication/client_tracker.hpp"
 #include "actors/replication/dataset_publisher.hpp"
 #include "actors/replication/metric_collector.hpp"
+#include "actors/replication/queue/piece_stager.hpp"
+#include "actors/replication/queue/replication_queue.hpp"
 #include "actors/replication/replication_service.hpp"
 #include "actors/replication/replicator.hpp"
 
@@ -113,8 +115,11 @@ WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
              make_copy_checker(parts.chain, actors.piece_fetcher, parts.carrier, check_options()))
 WEIR_SERVICE(transfer_queue, makes_deals(),
              make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
+WEIR_SERVICE(piece_stager,   makes_deals(), make_piece_stager({shelf, actors.car_supplier, meter, parts.piece_url}))
+WEIR_SERVICE(replication_queue, makes_deals(),
+             datasets::make_replication_queue({shelf, options.limits, options.pieces.max_piece}, options.deals))
 WEIR_SERVICE(deal_maker,     makes_deals(),
-             make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits, actors.car_supplier},
+             make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits},
                              options.deals, options.checks.scheduled))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
              make_deal_tracker({parts.chain, parts.carrier}, options.deals))
@@ -201,7 +206,7 @@ WEIR_SERVICE(dataset_publisher, options.core && parts.datasets,
 WEIR_SERVICE(replicator,        makes_deals() && parts.datasets,
              datasets::make_replicator(actors.car_supplier, options.deals, parts.datasets))
 WEIR_SERVICE(auctions,          makes_deals() && backends()->submit_auction,
-             datasets::make_auction_follower(parts.chain, options.deals, parts.datasets))
+             datasets::make_auction_follower(parts.chain, options.deals, parts.datasets, parts.piece_url))
 WEIR_SERVICE(metric_collector,  options.core && parts.datasets && parts.datasets->ranking,
              datasets::make_metric_collector(parts.datasets))
 WEIR_SERVICE(client_tracker,    makes_deals() && parts.datasets && parts.datasets->tracking,

@@ -1,6 +1,7 @@
 #include "actors/member_copies/piece_copies.hpp"
 
 #include "actors/member_copies/release_check.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/upkeep_forecast.hpp"
 #include "actors/model/replicas/allocation.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
@@ -22,7 +23,15 @@ status replicate_piece(const cluster_context& cluster, const records::reader& st
   const auto id = piece_object(p.cid);
   if (is_replicated(state, id))
     return {};
-  return replicate(cluster, state, {.id = id, .root = p.cid, .size = room_to_fetch(p), .reason = "packed"}, true, t);
+  replicated_object wanted{.id = id, .root = p.cid, .size = room_to_fetch(p), .reason = "packed"};
+  // Providers download such a CAR from this member only, and any member that sees its source can generate it again.
+  if (datasets::has_car_source(state, p.cid)
+      && std::ranges::count(datasets::members_with_own_url(state), cluster.self, &member::id) > 0) {
+    wanted.min_copies = wanted.max_copies = 1;
+    wanted.preferred = {cluster.self};
+    wanted.pin.metadata.push_back({"copies", "1"});
+  }
+  return replicate(cluster, state, std::move(wanted), true, t);
 }
 
 bool has_acknowledged_copies(const domain& d, const cid& piece_id) {

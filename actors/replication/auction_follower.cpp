@@ -1,7 +1,7 @@
 #include "actors/replication/auction_follower.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
-#include "actors/model/datasets/replications.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/replication/chain_deals.hpp"
 #include "storage/records/codec.hpp"
@@ -82,10 +82,12 @@ deal adopted_deal(const chain_deal& d, const replica& car, const std::string& re
 
 class auction_follower : public service {
 public:
-  auction_follower(chain_actor chain, deal_policy policy, std::shared_ptr<const dataset_backends> backends)
+  auction_follower(chain_actor chain, deal_policy policy, std::shared_ptr<const dataset_backends> backends,
+                   std::function<std::string(const cid&)> piece_url)
       : service{{.events = {event_kind::replication_created, event_kind::replication_changed,
                             event_kind::replication_progress}}},
-        chain_{std::move(chain)}, policy_{std::move(policy)}, backends_{std::move(backends)} {}
+        chain_{std::move(chain)}, policy_{std::move(policy)}, backends_{std::move(backends)}, piece_url_{std::move(
+                                                                                                  piece_url)} {}
 
 private:
   status start(const records::reader& state) override {
@@ -159,6 +161,11 @@ private:
 
   task<bool> submit(replication r, auctioned_car& car) {
     auto& job = car.job;
+    if (!is_hosted_elsewhere(r) && r.own_url.empty() && piece_url_(job.piece).empty()) {
+      back_off(job, no_public_url());
+      WEIR_AWAIT_CHECK(record(car));
+      co_return false;
+    }
     if (is_hosted_elsewhere(r)) { // an auctioneer that is down must not leave a job whose outcome is unknown
       WEIR_AWAIT_RESULT(const auto probe, ask_status(env().world.uuid()));
       if (!probe && is_unreachable(probe.error())) {
@@ -179,7 +186,8 @@ private:
     auction_request request{car.place.root, job.piece, car.piece_size, job.replicas,
                             external_url(r, car.place.root, job.piece)};
     if (request.url.empty())
-      request.url = backends_->pieces_url + "/" + job.piece.text() + ".car?pad=1&token=" + job.token;
+      request.url = (r.own_url.empty() ? backends_->pieces_url : r.own_url) + "/" + job.piece.text()
+                    + ".car?pad=1&token=" + job.token;
     WEIR_AWAIT_RESULT(const auto id,
                       run_blocking(pool_lane::transfer, std::bind_front(backends_->submit_auction, request)));
     crash_point("auction.submitted");
@@ -275,6 +283,7 @@ private:
   chain_actor chain_;
   deal_policy policy_;
   std::shared_ptr<const dataset_backends> backends_;
+  std::function<std::string(const cid&)> piece_url_;
 };
 
 } // namespace auctions
@@ -289,8 +298,10 @@ status resume_auctions(const records::reader& state, const std::string& replicat
 }
 
 std::shared_ptr<service> make_auction_follower(chain_actor chain, deal_policy policy,
-                                               std::shared_ptr<const dataset_backends> backends) {
-  return std::make_shared<auctions::auction_follower>(std::move(chain), std::move(policy), std::move(backends));
+                                               std::shared_ptr<const dataset_backends> backends,
+                                               std::function<std::string(const cid&)> piece_url) {
+  return std::make_shared<auctions::auction_follower>(std::move(chain), std::move(policy), std::move(backends),
+                                                      std::move(piece_url));
 }
 
 } // namespace weir::datasets

@@ -23,7 +23,9 @@ namespace weir::datasets {
 /// Lets the jobs whose outcome is unknown be submitted again.
 status resume_auctions(const records::reader& state, const std::string& replication_id, transaction_builder& t);
 
+/// `piece_url` is empty while providers cannot reach this node.
 std::shared_ptr<service> make_auction_follower(chain_actor chain, deal_policy policy,
-                                               std::shared_ptr<const dataset_backends> backends);
+                                               std::shared_ptr<const dataset_backends> backends,
+                                               std::function<std::string(const cid&)> piece_url);
 
 } // namespace weir::datasets

@@ -245,6 +245,8 @@ struct replication_pass : pass_context {
       return problem{errc::precondition, "[replication_service] is disabled in the node's configuration."};
     if (after.auction && !backends.submit_auction)
       return problem{errc::precondition, "The node has no auctioneer. Set `auctioneer` in [replication_service]."};
+    if (url_problem.any() && memory.counts.pending_deals + memory.blocked.size() + memory.waiting.size() != 0)
+      return url_problem;
     if (!memory.blocked.empty())
       return memory.blocked.begin()->second;
     if (set && set->value.state == dataset_state::failed)
@@ -293,6 +295,8 @@ struct replication_pass : pass_context {
     // Singularity's configuration names the built-in server here. This node's own URLs have the deal's token.
     if (!after.url_prefix.empty() && comparable_url(after.url_prefix) == comparable_url(backends.pieces_url))
       after.url_prefix.clear();
+    if (!after.url_prefix.empty() && is_own_prefix)
+      after.own_url = std::exchange(after.url_prefix, {});
     if (after.single_deal && after.state == replication_state::active)
       WEIR_CHECK(settle_single_deal());
     WEIR_CHECK(read_new_cars());

@@ -44,6 +44,8 @@ struct pass_context {
   const dataset_backends& backends;
   epoch now;
   unix_ms time;
+  bool is_own_prefix = false; ///< the replication's URL prefix leads to this node's pieces listener
+  problem url_problem{};
 };
 
 /// Can be called again if its transaction is not committed: a content stays marked until it needs no change.

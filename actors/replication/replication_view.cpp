@@ -10,6 +10,8 @@ result<replication_view> replication_view::of(const records::reader& state, cons
                                               const chain_evidence& chain, bool assessed) {
   constexpr std::size_t max_shown_skips = 1000;
   replication_view view{r};
+  if (!r.own_url.empty())
+    view.url_prefix = r.own_url;
   WEIR_TRY(view.limits, limits_of(state, r.id));
   if (!assessed)
     return view;

@@ -3,6 +3,7 @@
 #include "actors/replication/car_folder.hpp"
 #include "actors/replication/index_retirement.hpp"
 #include "actors/replication/replication_pass.hpp"
+#include "actors/replication/url_checker.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::datasets {
@@ -33,10 +34,11 @@ private:
             dataset_progress,    dataset_completed,   dataset_published,    dataset_removed,     content_problem,
             deal_intended,       deal_proposed,       deal_rejected,        deal_activated,      deal_active,
             deal_failed,         deal_slashed,        deal_expired,         deal_unhealthy,      deal_checked,
-            content_packed,      deal_reverted};
+            content_packed,      deal_reverted,       deal_published};
   }
 
   status start(const records::reader& state) override {
+    WEIR_CHECK(state.each<deal>([this](const stored<deal>& d) { urls_.note_deal(d.value); }));
     return state.each<replication>([this](const stored<replication>& r) {
       if (!r.value.single_deal || r.value.state == replication_state::active)
         mark(r.value.id);
@@ -58,6 +60,7 @@ private:
       id = replication_of(c->value.terms.round);
       changed = c->value.id;
     } else if (const auto d = state->get<deal>(deal_uuid{e.subject})) {
+      urls_.note_deal(d->value);
       // Deals of an earlier replication count for the present one.
       const auto of = state->get<content>(d->value.content);
       id = replication_of(of && !of->value.terms.round.empty() ? of->value.terms.round : d->value.round);
@@ -77,6 +80,8 @@ private:
   }
 
   task<nothing> reconcile(const std::string& key) override {
+    if (key.starts_with(url_checker::item_prefix))
+      return urls_.check(key);
     if (key.starts_with(indexes_key))
       return review_indexes(key.substr(indexes_key.size()));
     return key.starts_with(files_key) ? inspect_next(key.substr(files_key.size())) : update_terms(key);
@@ -88,10 +93,16 @@ private:
       mark(std::string{files_key} + id); // an item of its own, so that deals are counted while a file is read
     else if (r && !r->value.dataset.empty() && r->value.state != replication_state::removed)
       by_dataset_[r->value.dataset] = id;
+    if (r && r->value.state != replication_state::removed)
+      WEIR_AWAIT_CHECK(urls_.examine_prefix(r->value));
+    else
+      urls_.forget(id);
     if (r && !r->value.single_deal && memory_[id].settings.empty())
       WEIR_AWAIT_CHECK(read_all_cars(id));
     const auto build = [this, id](const records::reader& state) {
-      return run_replication_pass({state, policy_, *backends_, current_epoch(), now()}, id, memory_[id]);
+      return run_replication_pass(
+          {state, policy_, *backends_, current_epoch(), now(), urls_.is_own_prefix(id), urls_.problem_of(id)}, id,
+          memory_[id]);
     };
     WEIR_AWAIT_RESULT(const auto committed, commit(build));
     crash_point("replication.passed");
@@ -119,10 +130,10 @@ private:
 
   /// The first pass for some settings reads every CAR, so it runs on the pool, only to fill the memory.
   task<nothing> read_all_cars(std::string id) {
-    const auto read = [id, state = newest(), policy = policy_, backends = backends_, at = current_epoch(),
-                       time = now()]() -> result<replication_memory> {
+    const auto read = [id, state = newest(), policy = policy_, backends = backends_, at = current_epoch(), time = now(),
+                       is_own_prefix = urls_.is_own_prefix(id)]() -> result<replication_memory> {
       replication_memory memory;
-      WEIR_CHECK(run_replication_pass({*state, policy, *backends, at, time}, id, memory));
+      WEIR_CHECK(run_replication_pass({*state, policy, *backends, at, time, is_own_prefix}, id, memory));
       return memory;
     };
     WEIR_AWAIT(auto memory, run_blocking(pool_lane::read, read));
@@ -188,6 +199,7 @@ private:
   car_supplier_actor supplier_;
   deal_policy policy_;
   std::shared_ptr<const dataset_backends> backends_;
+  url_checker urls_{*this, backends_};
   std::map<std::string, std::string> by_dataset_;
   std::map<std::string, replication_memory> memory_;
   std::map<std::string, pending_files> files_;

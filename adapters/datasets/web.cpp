@@ -5,8 +5,8 @@
 
 namespace weir::datasets {
 
-std::shared_ptr<http::blocking_client> web::client() {
-  auto made = std::make_shared<http::blocking_client>();
+std::shared_ptr<http::blocking_client> web::client(http::client_options options) {
+  auto made = std::make_shared<http::blocking_client>(std::move(options));
   const std::lock_guard lock{mutex_};
   std::erase_if(clients_, [](const auto& other) { return other.expired(); });
   clients_.push_back(made);

@@ -12,7 +12,7 @@ namespace weir::datasets {
 class web {
 public:
   /// A client for one thread. It keeps its connections.
-  std::shared_ptr<http::blocking_client> client();
+  std::shared_ptr<http::blocking_client> client(http::client_options options = {});
   /// Ends all running and later calls with errc::cancelled.
   void cancel();
   bool cancelled();

@@ -1,5 +1,6 @@
 #include "node/runtime/dataset_backends.hpp"
 
+#include "actors/model/datasets/piece_urls.hpp"
 #include "adapters/datasets/car_targets.hpp"
 #include "adapters/datasets/market_services.hpp"
 #include "adapters/datasets/pando.hpp"
@@ -33,6 +34,13 @@ struct dataset_backend_builder {
     made.check_remote_source = [](const std::string& path) -> result<std::string> {
       WEIR_TRY(const auto at, datasets::s3_location::parse(path));
       return "s3://" + at.bucket + (at.prefix.empty() ? "" : "/" + at.prefix.substr(0, at.prefix.size() - 1));
+    };
+    made.probe_url = [net = net](const std::string& url, bool public_only) -> result<url_response> {
+      WEIR_TRY(const auto answer,
+               net->client({.public_only = [public_only] { return public_only; }})
+                   ->fetch({.verb = "HEAD", .url = url, .max_body = UINT64_MAX, .timeout = std::chrono::seconds{5}}));
+      return url_response{answer.status, parse_number(answer.fields.get("Content-Length").value_or("")).value_or(0),
+                          std::string{answer.fields.get(datasets::listener_tag_header).value_or("")}};
     };
     made.download_size = [net = net](const std::string& url) -> std::uint64_t {
       const auto answer = net->client()->fetch(

@@ -1,5 +1,6 @@
 #include "node/runtime/runtime.hpp"
 
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/records/record_store.hpp"
 #include "actors/support/chain_view.hpp"
@@ -85,8 +86,12 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   else if (i.net->exists())
     i.ask_chain_later();
   i.shorten_journal_hourly();
-  if (i.member)
-    i.member->announce(i.addresses(), i.doors->public_url());
+  if (i.member) {
+    auto urls = i.addresses();
+    if (!i.options.public_url.empty() && !i.options.pieces.empty())
+      urls[datasets::public_url_name] = i.options.public_url;
+    i.member->announce(urls, i.doors->public_url());
+  }
   i.say(event_kind::node_started);
   remember_parts(i.folder.root(), *i.records);
   i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it

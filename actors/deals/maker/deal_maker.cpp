@@ -27,6 +27,8 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
   serve(&deal_maker::on_plan_piece);
   serve(&deal_maker::on_restore_for_upload);
   serve(&deal_maker::on_delivery_ended);
+  serve(&deal_maker::on_plan_car);
+  serve(&deal_maker::on_car_staged);
 }
 
 /// Placed pieces are looked at when a renewal comes; all others now. So are
@@ -37,7 +39,6 @@ status deal_maker::start(const records::reader& state) {
     self()->link_to(leaver = spawn_leaver(system, env(), parts.shelf, parts.pieces, parts.limits));
     self()->link_to(repacker = spawn_repacker(system, env(), parts.shelf, parts.pieces, parts.limits));
     self()->link_to(splitter = budgets::spawn_piece_splitter(system, env(), parts.shelf, parts.pieces, parts.limits));
-    self()->link_to(padder = datasets::spawn_car_padder(system, env(), parts.shelf));
   }
   auto seen = state.each<piece>([&](const stored<piece>& p) {
     if (p.value.state != piece_state::retired && p.value.state != piece_state::placed)
@@ -91,7 +92,9 @@ void deal_maker::on_event(const event& e) {
     return mark_content(content_id{e.subject});
   case replication_changed:
   case metrics_updated:
-    return mark_replicas();
+    for (const auto& key : waiting_replicas)
+      mark_target(key);
+    return;
   case user_changed:
     return note_budget_event(e);
   case provider_seen:
@@ -108,7 +111,7 @@ void deal_maker::on_event(const event& e) {
   default: // the events of deals
     note_trial(deal_uuid{e.subject});
     note_budget_event(e);
-    wake_for_room();
+    env().directory->notify(wake_cars{});
   }
 }
 
@@ -125,7 +128,6 @@ void deal_maker::on_tick(epoch head) {
       at = head + retry_soon; // until its next plan says otherwise
       mark_target(key);
     }
-  wake_for_room();
 }
 
 void deal_maker::mark_piece(const cid& id) {
@@ -171,7 +173,7 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
   WEIR_AWAIT_RESULT(const auto outcome, make_plan(p));
   WEIR_AWAIT_RESULT(const auto recorded, outcome ? record_outcome(p, *outcome) : task<nothing>{outcome.error()});
   const bool is_in_line = outcome && outcome->what == plan_outcome::kind::in_line;
-  const bool is_retry_open = waiting.contains(p.key) && (is_in_line || restoring.contains(p.key.piece));
+  const bool is_retry_open = waiting.contains(p.key) && (is_in_line || p.is_staging || restoring.contains(p.key.piece));
   if (!recorded)
     postpone(p.key, recorded.error());
   else if (!is_retry_open)
@@ -180,7 +182,7 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
   if (!is_in_line && !p.stays_queued)
     leave_queue(p.key);
   if (!is_in_line)
-    release_turn(p.key);
+    release_turn(p);
   while (const auto next = payers.called())
     mark_target(*next);
   co_return nothing{};
@@ -212,15 +214,13 @@ task<nothing> deal_maker::record_outcome(const target_plan& p, const plan_outcom
 }
 
 /// Releases the plan's share of the budgets, its place in the payer's line and its claim on providers.
-void deal_maker::release_turn(const promise_key& key) {
+void deal_maker::release_turn(const target_plan& p) {
+  const auto& key = p.key;
   reserved.erase(key);
   payers.leave(key);
   trials.release(key);
-  if (!restoring.contains(key.piece))
-    release_room(key);
-  // A CAR that found no room after all ends the round, which the next event or tick starts again.
-  if (const auto turn = woken.extract(key); turn && !awaiting_room[turn.mapped()].contains(key))
-    wake_for_room(turn.mapped());
+  if (!key.own.value.empty())
+    env().directory->notify(end_car_plan{key, p.admission.is_queued, p.stays_queued});
 }
 
 /// Schedules a retry, and shows the error on the piece or the content. The restart of another actor is not shown.
@@ -230,7 +230,6 @@ void deal_maker::postpone(const promise_key& key, const error& e) {
   spdlog::warn("piece {}: deal making is postponed: {}", key.piece.text(), to_string(e));
   report_outcome(item_of(key), is_ordinary_delay(key, e.code) ? status{} : status{e});
   waiting[key] = current_epoch() + retry_soon;
-  release_room(key);
   if (e.code == errc::shutting_down || (e.code == errc::cancelled && waiting_replicas.contains(key)))
     return;
   auto why = e;

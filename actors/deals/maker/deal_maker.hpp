@@ -13,7 +13,6 @@
 #include "actors/model/providers/select.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
-#include "messages/actors/replication.hpp"
 
 namespace weir {
 
@@ -23,9 +22,8 @@ struct deal_maker_parts {
   chain_actor chain;
   std::function<std::string(const cid&)> piece_url; ///< empty if providers cannot reach this node
   std::shared_ptr<piece_shelf> shelf;
-  piece_options pieces{};        ///< for repacking and padding approval
-  selection_limits limits{};     ///< for repacking
-  car_supplier_actor supplier{}; ///< generates the CARs that the node does not keep; may be null
+  piece_options pieces{};    ///< for repacking and padding approval
+  selection_limits limits{}; ///< for repacking
 };
 
 /// Without `checks_copies` no copy is read back, so new providers have no limit.

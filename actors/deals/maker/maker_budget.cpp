@@ -176,6 +176,41 @@ result<budgets::owner_set> deal_maker::keep_to_user_budgets(target_plan& p) {
   return budgets::owner_set{};
 }
 
+/// Renewals are always allowed, because they replace deals. New copies leave room for the repairs of other CARs.
+status deal_maker::keep_to_deal_limit(target_plan& p) {
+  if (p.admission.max_deals == 0)
+    return {};
+  const token_amount limit{p.admission.max_deals};
+  const auto repairs = [&]() -> result<token_amount> {
+    if (p.upkeep >= p.plan.wanted)
+      return token_amount{};
+    return kept_free(p, {budgets::budget_scope::kind::live_deals, p.terms.round, 0});
+  };
+  const auto count = [&]() -> result<token_amount> {
+    upkeep.invalidate(); // this may find a lost copy before its event arrives
+    WEIR_TRY(const auto deals, datasets::count_live_deals(*newest(), p.replicated->value));
+    return token_amount{deals};
+  };
+  WEIR_TRY(auto for_repairs, repairs());
+  WEIR_TRY(const auto live,
+           totals.get(p.terms.round, limit - for_repairs - token_amount{p.plan.wanted}, current_epoch(), count));
+  WEIR_TRY(for_repairs, repairs());
+  const auto fits = [&](std::uint32_t deals) {
+    return live + token_amount{deals - p.plan.renew.size()} + (deals > p.upkeep ? for_repairs : token_amount{})
+           <= limit;
+  };
+  auto allowed = p.plan.wanted;
+  while (allowed > p.plan.renew.size() && !fits(allowed))
+    --allowed;
+  if (allowed > 0) {
+    p.plan.wanted = allowed;
+    return {};
+  }
+  p.admission = {.blocked = fail(errc::precondition, "The replication has reached its limit of " + limit.decimal()
+                                                         + " deals. Raise it with `weir rep update --max-deals`.")};
+  return {};
+}
+
 /// The quota of an FFS instance covers all deals of a plan, or none.
 status deal_maker::keep_to_spending_quota(const target_plan& p, const token_amount& funds) {
   const auto state = newest();

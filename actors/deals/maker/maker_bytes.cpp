@@ -3,6 +3,7 @@
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/piece_copies.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
 #include "actors/model/lifecycle/repacking_rules.hpp"
@@ -11,17 +12,13 @@
 
 namespace weir {
 
-namespace {
-
 /// Renewals go first, by their deadline. Repairs follow, those with the fewest copies first.
-deal_urgency urgency_of(const target_plan& p) {
+deal_urgency deal_maker::urgency_of(const target_plan& p) {
   deal_urgency urgency{.copies = p.plan.lasting};
   if (!p.plan.renew.empty() && p.plan.lasting == 0)
     urgency.deadline = std::ranges::max(p.plan.renew, {}, &deal::end).end.value;
   return urgency;
 }
-
-} // namespace
 
 /// A provider found other bytes. Either it found damage that we have found since, or the file is looked at again
 /// before the next provider is sent to it. A download that failed on known damage is no fault of its provider either.
@@ -54,13 +51,18 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
   const bool is_ready = p.what.local && parts.shelf->has_whole(p.what) && parts.shelf->known_good(id) == true;
   if (p.replicated) {
     WEIR_AWAIT(auto outcome, prepare_replica(p, is_ready));
-    if (outcome || !is_hosted_here(p))
+    if (outcome || !is_hosted_here(p) || !p.server.empty())
       co_return outcome;
   }
   const bool fetches_back = repair::needs_fetching_back(*newest(), p.what, p.present, current_epoch());
   if (!fetches_back && can_be_pulled(p))
     co_return early_outcome{};
-  if (!is_ready && (p.plan.wanted > 0 || fetches_back || std::ranges::any_of(p.present, awaits_bytes))) {
+  if (!is_ready && p.replicated && p.plan.wanted > 0 && !p.replicated->value.single_deal) {
+    WEIR_AWAIT(auto outcome, stage_replica(p));
+    co_return outcome;
+  }
+  const auto needs_file = [this](const deal& x) { return needs_local_file(x); };
+  if (!is_ready && (p.plan.wanted > 0 || fetches_back || std::ranges::any_of(p.present, needs_file))) {
     begin_restore(p);
     co_return early_outcome{plan_outcome::done()};
   }
@@ -78,28 +80,41 @@ task<deal_maker::early_outcome> deal_maker::prepare_piece(target_plan& p) {
   co_return early_outcome{plan_again(p)}; // the contents that stay may still lack deals
 }
 
-void deal_maker::begin_restore(const target_plan& p) {
-  if (restoring.insert(p.key.piece).second)
-    run_detached(p.key.piece.text(), restore(p.key, p.what, urgency_of(p)));
+/// Where members serve their shares, this node needs only the CARs that it has yet to send itself.
+bool deal_maker::needs_local_file(const deal& x) const {
+  if (!awaits_bytes(x))
+    return false;
+  const auto state = newest();
+  if (x.is_warm() || datasets::replication_of(x.round).empty()
+      || !datasets::has_other_servers(env().cluster.get(), *state))
+    return true;
+  const auto server = datasets::server_of(*state, x);
+  return x.state <= deal_state::proposed && !x.transfer_token.empty() && (!server || server->id == env().cluster->self);
 }
 
-/// Restores a file that is missing or may be damaged. If its source no longer gives it, a provider still can.
-task<nothing> deal_maker::restore(promise_key key, piece what, deal_urgency urgency) {
-  WEIR_AWAIT_RESULT(const auto supplied, supply_piece(what));
-  WEIR_AWAIT_RESULT(const auto restored, ask(restore_piece{key.piece, urgency}));
+void deal_maker::begin_restore(const target_plan& p) {
+  if (restoring.insert(p.key.piece).second)
+    run_detached(p.key.piece.text(), restore(p.key, urgency_of(p)));
+}
+
+/// Restores a file that is missing or may be damaged.
+task<nothing> deal_maker::restore(promise_key key, deal_urgency urgency) {
+  WEIR_AWAIT_RESULT(const auto restored, ask(stage_piece{key.piece, urgency}));
   restoring.erase(key.piece);
-  if (restored || restored.error().code == errc::timeout) { // after a timeout it still waits for its turn
+  end_restore(key, to_status(restored));
+  co_return nothing{};
+}
+
+void deal_maker::end_restore(const promise_key& key, const status& outcome) {
+  if (outcome || outcome.error().code == errc::timeout) { // after a timeout it still waits for its turn
     unrestorable_since.erase(key.piece);
-    mark_piece(key.piece);
-    wake_for_room();
-    co_return nothing{};
+    return mark_piece(key.piece);
   }
-  postpone(key, supplied ? restored.error() : supplied.error());
+  postpone(key, outcome.error());
   // Each try can download the whole piece, so the delay grows with the time for which it has failed.
   const auto head = current_epoch();
   const auto failing_for = head - unrestorable_since.try_emplace(key.piece, head).first->second;
   waiting[key] = std::max(waiting[key], head + std::min(failing_for / 4, epochs_per_day / 4));
-  co_return nothing{};
 }
 
 /// Runs before a piece that has deals gets more. Returns whether contents have left it. A failure delays no deal.

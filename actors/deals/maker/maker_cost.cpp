@@ -28,7 +28,7 @@ task<plan_outcome> deal_maker::await_approval(const target_plan& p) {
         commit([&p](const records::reader& state) { return require_approval(state, p.key.piece, p.key.own); }));
     co_return plan_again(p);
   }
-  if (!parts.pieces.approve_padding || p.padding_allowed) { // --allow-padding was given meanwhile
+  if (!parts.pieces.approve_padding || p.admission.allows_padding) { // --allow-padding was given meanwhile
     WEIR_AWAIT_CHECK(commit([&p](const records::reader& state) { return approve_piece(state, p.key.piece); }));
     co_return plan_outcome::done();
   }

@@ -18,9 +18,13 @@ task<std::uint32_t> deal_maker::request_turn(target_plan& p, std::uint32_t count
   const request_downloads request{
       item_of(p.key),
       p.key.piece,
-      {transfer_kind::download, transfer_size_of(p.what), count, rank, std::min(max_download_time, until_sealing)}};
+      {transfer_kind::download, transfer_size_of(p.what), count, rank, std::min(max_download_time, until_sealing)},
+      p.server.empty() ? p.admission.servers : std::vector{p.server}};
   queued.insert(p.key);
-  WEIR_AWAIT(const auto granted, ask(request));
+  WEIR_AWAIT(const auto turn, ask(request));
+  const auto granted = turn.count;
+  if (!request.servers.empty() && granted != 0)
+    p.server = turn.server;
   p.stays_queued = granted == 0;
   if (granted == 0) // news from the chain brings its turn no nearer
     blocked_replicas.insert(p.key);

@@ -1,9 +1,11 @@
 // Planning of the deal maker: from a piece to committed intents.
 #include "actors/deals/maker/maker_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/providers/select.hpp"
+#include "actors/model/replicas/transfer_claims.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/crash_point.hpp"
@@ -29,8 +31,6 @@ void add_own_words(selection_answer& answer, const std::vector<deal>& deals) {
 task<plan_outcome> deal_maker::make_plan(target_plan& p) {
   blocked_replicas.erase(p.key);
   awaiting_trials.erase(p.key);
-  for (auto& entry : awaiting_room)
-    entry.second.remove(p.key);
   if (const auto exists = load_plan(p); !exists || !*exists) {
     waiting.erase(p.key);
     waiting_replicas.erase(p.key);
@@ -38,6 +38,7 @@ task<plan_outcome> deal_maker::make_plan(target_plan& p) {
     WEIR_CO_CHECK(exists);
     co_return plan_outcome::done();
   }
+  WEIR_AWAIT_CHECK(apply_replication(p, true));
   for (const auto& x : p.present) {
     note_renewal(x);
     doubt_file(x);
@@ -58,8 +59,8 @@ task<plan_outcome> deal_maker::make_plan(target_plan& p) {
     co_return plan_outcome::in_line();
   // The payer's previous plan may have made deals for the same piece.
   WEIR_CO_TRY(p.present, deals_of_piece(*newest(), p.key.piece));
-  WEIR_CO_CHECK(apply_replication(p));
-  if (p.blocked.code != errc::none)
+  WEIR_AWAIT_CHECK(apply_replication(p, false));
+  if (p.admission.blocked.code != errc::none)
     co_return wait_for_room(p);
   if (p.plan.wanted == 0)
     co_return plan_outcome::satisfied();
@@ -91,7 +92,6 @@ result<bool> deal_maker::load_plan(target_plan& p) {
   p.copies = c->value.copies;
   p.terms = c->value.terms;
   p.plan = plan_deals(c->value, counting, policy, current_epoch());
-  WEIR_CHECK(apply_replication(p));
   return true;
 }
 
@@ -121,10 +121,9 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
     WEIR_AWAIT(auto outcome, commit_plan(p, shortage));
     co_return outcome;
   }
-  if (is_hosted_here(p) && parts.piece_url(p.what.cid).empty())
-    co_return plan_outcome::wait(fail(errc::no_network,
-                                      "Providers cannot download from this node, so no deal is proposed. Set "
-                                      "--public-url to the URL at which they reach the --pieces listener."));
+  const bool has_other_url = !p.server.empty() || (p.replicated && !p.replicated->value.own_url.empty());
+  if (is_hosted_here(p) && !has_other_url && parts.piece_url(p.what.cid).empty())
+    co_return plan_outcome::wait(datasets::no_public_url());
   if (p.what.awaits_approval || p.lacks_approval) {
     WEIR_AWAIT(auto outcome, await_approval(p));
     co_return outcome;
@@ -193,6 +192,9 @@ task<plan_outcome> deal_maker::commit_plan(target_plan& p, error why) {
         t->put(charge);
     if (!t || t->empty())
       return t;
+    for (const auto& intent : p.intents)
+      if (!p.server.empty())
+        t->put(cluster::transfer_claim{intent.uuid, {p.server}});
     WEIR_TRY(const bool is_current, warm::claim_sets(state, p.intents, p.new_sets, *t));
     return is_current ? std::move(*t) : transaction_builder{};
   };

@@ -8,8 +8,8 @@ namespace weir {
 
 /// Offline deals have no limit, because their data is shipped by hand. An approval names the price of all copies.
 selection_request deal_maker::selection_for(const target_plan& p) const {
-  selection_request request{p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, p.terms.verified,
-                            p.terms,    p.plan.holders,     p.named};
+  selection_request request{p.what.cid, p.what.padded_size, p.plan.wanted,    p.plan.exclude, p.terms.verified,
+                            p.terms,    p.plan.holders,     p.admission.named};
   if ((p.replicated && p.replicated->value.offline) || p.what.awaits_approval || p.lacks_approval)
     return request;
   request.trials = trials.limits(*newest(), current_epoch());
@@ -45,7 +45,7 @@ void deal_maker::note_trial(const deal_uuid& id) {
 void deal_maker::end_trial_waits() {
   for (const auto& key : std::exchange(awaiting_trials, {}))
     mark_target(key);
-  wake_for_room();
+  env().directory->notify(wake_cars{});
 }
 
 void deal_maker::warn_of_missing_retrieval(const target_plan& p) {

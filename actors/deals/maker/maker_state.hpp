@@ -8,12 +8,12 @@
 #include "actors/deals/maker/payers.hpp"
 #include "actors/deals/maker/piece_splitter.hpp"
 #include "actors/deals/maker/provider_trials.hpp"
-#include "actors/deals/maker/room_queues.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/budgets/piece_shares.hpp"
 #include "actors/model/budgets/running_totals.hpp"
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/budgets/upkeep.hpp"
+#include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/transfers/requests.hpp"
 #include "actors/model/warm/pull_sources.hpp"
@@ -21,8 +21,7 @@
 #include "actors/model/warm/tables.hpp"
 #include "actors/pieces/leftovers.hpp"
 #include "actors/pieces/repacker.hpp"
-#include "actors/replication/car_padder.hpp"
-#include "actors/replication/provider_limits.hpp"
+#include "actors/replication/queue/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -47,12 +46,10 @@ struct target_plan {
   bool split_tried = false;
   bool stays_queued = false; ///< it keeps its place or its turn in the transfer queue after this pass
   std::optional<stored<replication>> replicated;
-  error blocked{errc::none};    ///< why its replication can ask no provider now
-  std::vector<address> full{};  ///< the providers that it would ask if they had room
-  std::vector<address> named{}; ///< by its replication's criteria
-  epoch retry_at = no_epoch;
-  std::uint64_t pad_to = 0; ///< a larger piece that more providers take
-  bool lacks_approval = false, padding_allowed = false;
+  car_admission admission;     ///< what its replication allows now
+  cluster::member_id server{}; ///< the member that serves it, if that is chosen among several
+  bool is_staging = false;     ///< its file is being put on that member
+  bool lacks_approval = false;
   std::vector<warm::set_record> new_sets{};
 };
 
@@ -99,7 +96,7 @@ private:
   void mark_waiting(bool providers_changed = true);
   std::vector<promise_key> promises_of(const records::reader& state, const piece& p) const;
   task<nothing> record_outcome(const target_plan& p, const plan_outcome& outcome);
-  void release_turn(const promise_key& key);
+  void release_turn(const target_plan& p);
   void postpone(const promise_key& key, const error& e);
   task<nothing> show_problem(const promise_key& key, const error& why);
 
@@ -134,8 +131,11 @@ private:
   // the bytes: maker_bytes.cpp
   task<early_outcome> prepare_piece(target_plan& p);
   void doubt_file(const deal& x);
+  static deal_urgency urgency_of(const target_plan& p);
   void begin_restore(const target_plan& p);
-  task<nothing> restore(promise_key key, piece what, deal_urgency urgency);
+  task<nothing> restore(promise_key key, deal_urgency urgency);
+  void end_restore(const promise_key& key, const status& outcome);
+  bool needs_local_file(const deal& x) const;
   task<bool> repack_sparse_piece(const target_plan& p);
 
   // the copies on other members: maker_copies.cpp
@@ -150,6 +150,7 @@ private:
   void reserve_budgets(const target_plan& p);
   status keep_to_node_budget(target_plan& p);
   result<budgets::owner_set> keep_to_user_budgets(target_plan& p);
+  status keep_to_deal_limit(target_plan& p);
   status keep_to_spending_quota(const target_plan& p, const token_amount& funds);
   result<token_amount> kept_free(const target_plan& p, const budgets::budget_scope& scope);
   void note_obstacle(const target_plan& p, budgets::upkeep_reserve::obstacle why);
@@ -158,22 +159,14 @@ private:
   void count_spending(const target_plan& p);
   void note_budget_event(const event& e);
 
-  // the CARs of replications: maker_replication.cpp
-  status load_pool(const records::reader& state, const replication& r);
-  status apply_replication(target_plan& p);
-  status keep_to_deal_limit(const records::reader& state, target_plan& p);
-  result<std::uint64_t> better_piece_size(const records::reader& state, const target_plan& p,
-                                          selection_request request) const;
+  // the CARs of replications, which the replication queue admits: maker_replication.cpp
+  task<nothing> apply_replication(target_plan& p, bool is_first);
   task<early_outcome> prepare_replica(target_plan& p, bool ready);
-  task<early_outcome> pad_car(const target_plan& p);
-  plan_outcome wait_for_room(target_plan& p);
-  void wake_for_room(const std::string& replication_id);
-  void wake_for_room();
-  void release_room(const promise_key& key);
-  error why_blocked(const target_plan& p, const selection_answer& without_limits) const;
+  task<early_outcome> stage_replica(target_plan& p);
+  plan_outcome wait_for_room(const target_plan& p);
   static bool is_hosted_here(const target_plan& p);
-  void mark_replicas();
-  task<nothing> supply_piece(const piece& what);
+  task<nothing> on_plan_car(const request_context& c, const plan_car& q);
+  task<nothing> on_car_staged(const request_context& c, const car_staged& q);
 
   // money: maker_money.cpp
   task<address> payer_of(const target_plan& p);
@@ -208,14 +201,8 @@ private:
   std::map<cid, epoch> unrestorable_since; ///< the first of the current series of failed downloads
   std::set<promise_key> waiting_replicas;  ///< lack deals, and are planned again when a replication changes
   std::set<promise_key> blocked_replicas;  ///< those of them that can ask no provider, and all that wait for the link
-  std::set<promise_key> unpadded;          ///< whose padding has just failed
-  std::map<std::string, room_queues<promise_key>> awaiting_room; ///< by replication
-  std::map<promise_key, std::string> woken; ///< from `awaiting_room`: one CAR of a replication at a time
-  datasets::car_padder_actor padder;
-  datasets::provider_pool pool;
-  std::tuple<std::string, revision, epoch> pool_key;
-  std::set<deal_uuid> doubted;  ///< whose providers found other bytes, and what follows from that is done
-  std::set<promise_key> queued; ///< that have a place or a turn in the transfer queue
+  std::set<deal_uuid> doubted;             ///< whose providers found other bytes, and what follows from that is done
+  std::set<promise_key> queued;            ///< that have a place or a turn in the transfer queue
   provider_trials trials{policy.trial_deals};
   std::set<promise_key> awaiting_trials; ///< planned again when a provider leaves its limit
   std::set<address> warned_providers;    ///< that get deals without offering retrieval

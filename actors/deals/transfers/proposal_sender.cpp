@@ -2,9 +2,8 @@
 
 #include "actors/holdings/disk_account.hpp"
 #include "actors/member_copies/piece_copies.hpp"
-#include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
-#include "actors/model/datasets/replications.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/outages.hpp"
 #include "actors/model/deals/uuid_bytes.hpp"
@@ -12,7 +11,6 @@
 #include "actors/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
-#include "storage/datasets/car_layout.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -33,19 +31,13 @@ void address_parcel(const snapshot& state, proposal_parcel& parcel) {
         set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
       parcel.skip_announce = parcel.skip_announce || !set->value.is_public;
   parcel.offline = r->value.offline;
-  const auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece);
-  if (url.empty())
-    return;
-  parcel.transfer_url = url;
-  const auto note_size = [&](const stored<placement>& at) {
-    if (at.value.piece != parcel.record.piece)
-      return;
-    const auto p = state->get<piece>(at.value.piece);
-    const auto car_size = p ? datasets::as_exported(at.value, p->value).length : at.value.length;
-    parcel.transfer_size =
-        r->value.dataset.empty() ? at.value.length : datasets::download_size(car_size, parcel.record.padded_size);
-  };
-  (void)state->each<placement>(note_size, {records::encode_prefix(parcel.record.content), {}});
+  if (!parcel.record.transfer_token.empty()) {
+    if (const auto base = datasets::piece_base_url(*state, parcel.record); !base.empty())
+      parcel.transfer_url = base + "/piece/" + parcel.record.piece.text();
+  } else if (auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece); !url.empty()) {
+    parcel.transfer_url = std::move(url);
+    parcel.transfer_size = datasets::external_size(*state, r->value, parcel.record).value_or(parcel.transfer_size);
+  }
 }
 
 } // namespace
@@ -186,10 +178,16 @@ std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_
   if (const auto wanted = is_wanted(*owner_.newest(), r, policy, owner_.current_epoch()); wanted && !*wanted)
     return delivery_outcome::failed(errc::cancelled,
                                     "The deal was no longer needed when its proposal was due to be sent.");
-  if (is_downloaded_here && parts_.piece_url(r.piece).empty())
+  if (is_downloaded_here && parts_.piece_url(r.piece).empty() && datasets::piece_base_url(*owner_.newest(), r).empty())
     return delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.");
   if (x.may_have_arrived && owner_.current_epoch() + policy_.resend_margin >= r.start)
     return delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.");
+  if (const auto server = datasets::server_of(*owner_.newest(), r);
+      server && server->id != owner_.env().cluster->self) {
+    if (cluster::is_responsive(*owner_.env().cluster, server->id))
+      return std::nullopt;
+    return delivery_outcome::failed(errc::cancelled, "The member that was to serve the piece does not respond.");
+  }
   if (!owner_.env().cluster || !is_downloaded_here || parts_.shelf->has_file(r.piece))
     return std::nullopt;
   if (cluster::is_held_elsewhere(owner_.env(), r.piece))

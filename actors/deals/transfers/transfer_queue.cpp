@@ -2,9 +2,11 @@
 
 #include "actors/deals/transfers/proposal_sender.hpp"
 #include "actors/holdings/disk_account.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/outages.hpp"
-#include "actors/model/transfers/transfer_schedule.hpp"
+#include "actors/model/transfers/link_schedules.hpp"
 #include "actors/model/warm/pull_sources.hpp"
+#include "actors/replication/queue/piece_stager.hpp"
 #include "messages/types/units.hpp"
 
 #include <array>
@@ -41,7 +43,7 @@ public:
   /// A member that stops leading has nothing left to send.
   ~transfer_queue() override {
     if (link_)
-      link_->publish(schedule_.link().measured_rate(), {});
+      link_->publish(schedule_.own_link().measured_rate(), {});
   }
 
 private:
@@ -55,7 +57,7 @@ private:
       link_ = env().link;
       const auto text = env().records().local_find(rate_table, rate_key).value_or(std::nullopt);
       saved_rate_ = parse_number(text.value_or("")).value_or(0);
-      schedule_ = transfer_schedule{{link_->limiter().limit(), saved_rate_}};
+      schedule_ = link_schedules{env().cluster ? env().cluster->self : "", {link_->limiter().limit(), saved_rate_}};
       updated_at_ = now();
     }
     mark(link_item);
@@ -92,11 +94,11 @@ private:
     return nothing{};
   }
 
-  task<std::uint32_t> on_request_downloads(const request_context& /* c */, const request_downloads& q) {
+  task<download_turn> on_request_downloads(const request_context& /* c */, const request_downloads& q) {
     targets_[q.key] = q.piece;
-    schedule_.request(q.key, q.demand);
+    schedule_.request(q.key, q.demand, q.servers);
     update(q.key);
-    return std::min(schedule_.granted(q.key), q.demand.count);
+    return download_turn{std::min(schedule_.granted(q.key), q.demand.count), schedule_.link_of(q.key)};
   }
 
   task<nothing> on_deliver_deal(const request_context& /* c */, const deliver_deal& q) {
@@ -132,10 +134,13 @@ private:
   void add_deal(const deal& x, bool may_have_arrived) {
     if (!x.transfer_token.empty() && downloads_.insert(x.uuid).second) {
       parts_.meter->open(x);
+      const auto server = datasets::server_of(*newest(), x).value_or(cluster::member{}).id;
+      if (!server.empty() && server != env().cluster->self)
+        served_by_others_[x.uuid] = server;
       const auto served = parts_.meter->progress(x.uuid).value_or(transfer_progress{}).served;
       const auto limit =
           std::min(max_download_time, std::chrono::seconds{(x.start - x.created_at) * epoch_seconds / 2});
-      schedule_.add_running(x.uuid.value, {transfer_kind::download, x.transfer_size(), 1, {}, limit}, served);
+      schedule_.add_running(x.uuid.value, {transfer_kind::download, x.transfer_size(), 1, {}, limit}, served, server);
     }
     if (x.state == deal_state::intended)
       sender_.begin(x, may_have_arrived);
@@ -156,13 +161,44 @@ private:
     schedule_.remove(key);
     targets_.erase(key);
     downloads_.erase(deal_uuid{key});
+    served_by_others_.erase(deal_uuid{key});
     if (const auto ended = uploads_.extract(key))
       ended.mapped().turn(ended_before_upload());
   }
 
+  /// A member that does not answer sends nothing, so its transfers become idle.
+  task<nothing> read_progress_of(cluster::member_id member, std::vector<deal_uuid> deals) {
+    WEIR_AWAIT_RESULT(const auto found, read_member_progress(*this, member, deals));
+    queried_members_.erase(member);
+    for (const auto& [id, progress] : found.value_or({})) {
+      schedule_.set_progress(id.value, progress.served, progress.reached_end);
+      if (progress.reached_end || progress.revoked) {
+        remove(id.value);
+        mark(link_item);
+      }
+    }
+    co_return nothing{};
+  }
+
+  /// Asks each other member at most once in a sample's interval.
+  void query_members() {
+    if (now().value - queried_at_.value < sample_interval.count() && now() >= queried_at_)
+      return;
+    queried_at_ = now();
+    std::map<cluster::member_id, std::vector<deal_uuid>> by_member;
+    for (const auto& [id, member] : served_by_others_)
+      by_member[member].push_back(id);
+    for (auto& [member, deals] : by_member)
+      if (queried_members_.insert(member).second)
+        run_detached(link_item, read_progress_of(member, std::move(deals)));
+  }
+
   void read_progress() {
+    query_members();
     std::vector<std::string> ended;
     for (const auto& id : downloads_) {
+      if (served_by_others_.contains(id))
+        continue;
       const auto progress = parts_.meter->progress(id);
       if (progress)
         schedule_.set_progress(id.value, progress->served, progress->reached_end);
@@ -202,9 +238,7 @@ private:
   }
 
   void publish(bool is_offline) {
-    auto backlog = schedule_.backlog();
-    if (const auto limit = link_->limiter().limit(); limit != 0) // an upload counts its bytes before they wait
-      backlog.rate = std::min(backlog.rate, limit);
+    auto backlog = schedule_.backlog(link_->limiter().limit()); // an upload counts its bytes before they wait
     backlog.rate = is_offline ? 0 : backlog.rate;
     std::set<cid> requested;
     for (const auto& [key, each] : uploads_)
@@ -214,7 +248,7 @@ private:
         backlog.bytes_left += size;
         ++backlog.waiting;
       }
-    const auto rate = schedule_.link().measured_rate();
+    const auto rate = schedule_.own_link().measured_rate();
     link_->publish(rate, backlog);
     if (rate >= saved_rate_ - saved_rate_ / 8 && rate <= saved_rate_ + saved_rate_ / 8)
       return;
@@ -226,9 +260,12 @@ private:
   transfer_queue_parts parts_;
   proposal_sender sender_;
   std::shared_ptr<uplink> link_;
-  transfer_schedule schedule_{{0, 0}};
+  link_schedules schedule_{{}, {0, 0}};
   std::map<std::string, cid> targets_; ///< the replication targets that wait or have a turn, with their pieces
   std::set<deal_uuid> downloads_;      ///< whose providers lack the piece
+  std::map<deal_uuid, cluster::member_id> served_by_others_; ///< those of them that other members serve
+  std::set<cluster::member_id> queried_members_;             ///< whose answers are awaited
+  unix_ms queried_at_{};
   std::map<std::string, upload> uploads_;
   std::map<cid, std::uint64_t> unsent_; ///< the warm pieces that no provider has, with their sizes
   unix_ms updated_at_{};

@@ -73,6 +73,8 @@ std::string name_of(const object_id& id) {
 }
 
 bool has_default_copies(const replicated_object& object) {
+  if (kind_of(object.id) == object_kind::piece) // a CAR that is generated for its deals has a mark
+    return object.pin.metadata.empty();
   return kind_of(object.id) != object_kind::pin || !value_of(object.pin.metadata, "").empty();
 }
 

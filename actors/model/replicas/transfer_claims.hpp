@@ -6,7 +6,8 @@
 
 namespace weir::cluster {
 
-/// A member adds itself before it sends the first byte. The record is deleted when the transfer is over.
+/// A member adds itself before it sends the first byte. One that was chosen to serve a CAR is the first, from the
+/// deal's intent on. The record is deleted when the transfer is over.
 struct transfer_claim {
   static constexpr std::uint32_t version = 1;
   deal_uuid deal;

@@ -12,14 +12,20 @@ namespace service_ids {
 inline constexpr service_id transfer_queue{"transfer_queue", actor_placement::leader_only};
 }
 
-/// Returns how many deals of a replication target may be proposed now. With 0 the target keeps its place, and the deal
+struct download_turn {
+  std::uint32_t count = 0; ///< the deals that may be proposed now
+  std::string server{};    ///< the member whose link they use
+};
+
+/// Asks for the turn of a replication target. With a count of 0 the target keeps its place, and the deal
 /// maker gets `plan_piece` when its turn has come. `end_transfer` gives up the place or the turn.
 struct request_downloads {
   static constexpr auto service = service_ids::transfer_queue;
-  using response = std::uint32_t;
+  using response = download_turn;
   std::string key;
   cid piece;
   transfer_demand demand;
+  std::vector<std::string> servers{}; ///< the members that can serve it; empty: this node
 };
 
 /// Has a committed intent proposed to its provider. The answer does not wait for that; `delivery_ended` follows.

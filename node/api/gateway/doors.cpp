@@ -1,5 +1,6 @@
 #include "node/api/gateway/doors.hpp"
 
+#include "actors/model/datasets/piece_urls.hpp"
 #include "adapters/gateway/routes.hpp"
 #include "adapters/http/content.hpp"
 #include "adapters/http/ranges.hpp"
@@ -78,6 +79,11 @@ void send_piece(services& node, const http::exchange_ptr& x, const cid& id, cons
 }
 
 void serve_piece(services& node, const piece_host_actor& host, const http::exchange_ptr& x) {
+  if (x->request().path == datasets::listener_tag_path) {
+    auto tagged = http::response::json(200, R"({"status":"ok"})");
+    tagged.fields.add(datasets::listener_tag_header, datasets::listener_tag(node.cluster.get()));
+    return x->respond(std::move(tagged));
+  }
   auto id = cid::parse(x->request().capture("cid"));
   if (!id)
     return x->respond(http::response::problem(id.error()));
