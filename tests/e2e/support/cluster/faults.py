@@ -31,12 +31,16 @@ class ChainLink(DelayingProxy):
                 connection.shutdown(socket.SHUT_RDWR)
 
 
-def add_without_mount(cluster: Cluster, mount_point: pathlib.Path, then: str = "true") -> Member:
-    """Adds a member that finds an empty folder at `mount_point`, in which it first runs the command `then`."""
+def hide_mount(member: Member, mount_point: pathlib.Path, then: str = "true") -> Member:
+    """From its next start on, the member finds an empty folder at `mount_point`, in which it first runs the command `then`."""
     unshare = ["unshare", "--mount", "--map-root-user"]
     if subprocess.run([*unshare, "true"], capture_output=True, check=False).returncode != 0:
         raise Skipped("no mount namespaces")
-    member = cluster.node("unmounted", first_start=["--join", cluster.invite()])
     member.arguments[:0] = [*unshare, "sh", "-c", f'mount -t tmpfs none "$0" && (cd "$0" && {then}) && exec "$@"', str(mount_point)]
-    cluster.members.append(member.restart())
+    return member
+
+
+def add_without_mount(cluster: Cluster, mount_point: pathlib.Path, then: str = "true") -> Member:
+    member = cluster.node("unmounted", first_start=["--join", cluster.invite()])
+    cluster.members.append(hide_mount(member, mount_point, then).restart())
     return member
