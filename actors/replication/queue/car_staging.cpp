@@ -58,10 +58,18 @@ member_ids car_staging::servers_for(const cid& piece_id, bool prefers_room) cons
   }
   if (members.empty())
     return members;
-  const auto holders = holders_of(piece_id);
-  if (prefer_members(members, [&holders](const cluster::member_id& id) { return std::ranges::count(holders, id) > 0; }))
-    return members;
   const auto state = owner_.newest();
+  const auto holders = holders_of(piece_id);
+  const auto holds = [&holders](const cluster::member_id& id) { return std::ranges::count(holders, id) > 0; };
+  // A new CAR is only on the member that has generated it. The others that are allocated are about to copy it anyway.
+  const auto object = state->get<cluster::replicated_object>(cluster::piece_object(piece_id));
+  const auto gets_copy = [&](const cluster::member_id& id) {
+    return holds(id)
+           || (object && !holders.empty() && std::ranges::count(object->value.allocations, id) > 0
+               && (!prefers_room || has_room(id)));
+  };
+  if (prefer_members(members, gets_copy))
+    return members;
   std::set<cluster::member_id> readers;
   for (const auto& source : sources_of_piece(*state, piece_id).value_or({}))
     for (const auto& m : cluster::members_with_source(*owner_.env().cluster, *state, source.dataset))

@@ -15,8 +15,8 @@ public:
   car_staging(service& owner, std::function<void(const budgets::promise_key&, bool has_failed)> on_end)
       : owner_{owner}, on_end_{std::move(on_end)} {}
 
-  /// Those that have the file; else those that see its source; else all. With `prefers_room`, it leaves out members
-  /// without room if there are others.
+  /// Those that have the file or are getting a copy; else those that see its source; else all. With `prefers_room`, it
+  /// leaves out members without room if there are others.
   std::vector<cluster::member_id> servers_for(const cid& piece_id, bool prefers_room) const;
   /// As `stage_car`, but it queues nothing.
   result<bool> stage(const stage_car& request);
