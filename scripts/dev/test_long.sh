@@ -1,5 +1,5 @@
 # `./dev test long`: the slow cases, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node,
-# the home rehearsal.
+# the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
 previous_release=4f9c1f47
@@ -84,12 +84,13 @@ long_model_progress() { WEIR_MODEL_YEARS=5 run_seeds 60 model_progress_test.py; 
 long_cluster_model_progress() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 10 model_progress_test.py; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/home_rehearsal_test.py; }
+long_institute() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/institute_rehearsal_test.py; }
 long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
   local all=(ffs_steps slow_cases dashboard model model_names recover kills ffs_kills disk_damage cluster_simulation partitions upgrade
-    cluster_model model_years cluster_model_years model_progress cluster_model_progress years warm_year home gcc)
+    cluster_model model_years cluster_model_years model_progress cluster_model_progress years warm_year home institute gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do
