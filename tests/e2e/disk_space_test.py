@@ -6,6 +6,7 @@ import os
 import pathlib
 import random
 import shutil
+import subprocess
 import urllib.error
 from collections.abc import Iterator
 
@@ -139,10 +140,13 @@ def add_waits_for_room_and_refuses_a_folder_that_never_fits(folder: pathlib.Path
 
 
 def a_piece_that_could_not_come_back_is_reported_before_its_offload(folder: pathlib.Path) -> None:
-    """The padding of a plain piece takes no room until the piece is fetched."""
+    """As on a file system that compresses, the piece file takes less room than its fetch reserves."""
+    write_tree(folder / "photos", {"sparse": b"".join(bytes([number + 1]).ljust(MIB, b"\0") for number in range(9))})
     with small_node(folder, "--bucket-size", "8MiB") as (_, api):
-        weir(api, "sync", photos(folder, [9 * MIB]), "photos")
+        weir(api, "sync", folder / "photos", "photos")
         weir(api, "status", "photos", "--wait")
+        [piece] = api.everything("/api/v1/pieces")
+        subprocess.run(["fallocate", "--dig-holes", *(folder / "disk/node/pieces").glob(piece["cid"] + ".piece")], check=True)
         eventually(lambda: shutil.disk_usage(folder / "disk").free > 15 * MIB, "the deletion of the blocks")
         leave_free(folder, 6 * MIB)
         eventually(lambda: devnet_of(folder).post("/devnet/advance", {"epochs": 720}) and "data-blocked:upkeep" in conditions(api),
