@@ -3,7 +3,8 @@
 
 All have Singularity's configuration, and each core member has a public URL. One core member lacks the mount of the source. The
 leader loses its chain on the way, and goes on serving. The only commands are `weir prep start` and `weir rep start`.
-WEIR_REHEARSAL=full stores ten times the disks of the core members together, as `./dev test long institute` does.
+WEIR_REHEARSAL=full stores ten times the disks of the core members together, as `./dev test long institute` does. Those disks cannot be
+much smaller: a member sets aside 34 MiB, and its records and its log take about 90 KiB for each CAR.
 The short form has the case without stored CARs only if it is named.
 """
 import contextlib
@@ -27,7 +28,8 @@ from support.polling import eventually
 from support.values import MIB, Json
 
 IS_FULL = os.environ.get("WEIR_REHEARSAL") == "full"
-DISK, CORES = 64 * MIB, ("a", "b", "c")
+DISK, DEAL_SIZE = (128 * MIB, 16 * MIB) if IS_FULL else (64 * MIB, 8 * MIB)
+CORES = ("a", "b", "c")
 DATA = 10 * len(CORES) * DISK if IS_FULL else 2 * DISK
 CONFIG = """
 keep-free = "{keep_free}"
@@ -120,7 +122,8 @@ class Institute:
         print(f"     {time.monotonic() - self.began:4.0f} s, sent {[size // MIB for size in self.sent().values()]} MiB: {what}", flush=True)
 
     def replicate(self, *options: str) -> None:
-        weir(self.api, "prep", "start", "--name", "survey", "--path", self.source, "--deal-size", "8MiB", "--min-size", "7MiB", *options)
+        weir(self.api, "prep", "start", "--name", "survey", "--path", self.source, "--deal-size", f"{DEAL_SIZE // MIB}MiB",
+             "--min-size", f"{DEAL_SIZE // MIB * 7 // 8}MiB", *options)
         weir(self.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 1, "--allow-padding")
         self.until(lambda: sum(self.sent().values()) > DATA // 4, "a quarter of the data")
         leader = self.cluster.leader()
