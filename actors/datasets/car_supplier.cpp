@@ -275,6 +275,10 @@ struct car_supplier {
       return supply_in_ranges(p.value);
     if (!wanted.keep) {
       WEIR_TRY(const auto file, cached(p.value, wanted.regenerate));
+      if (wanted.regenerate) { // it only shows that the source works
+        cache.pop_back();
+        WEIR_CHECK(remove_cached(file));
+      }
       return supplied_car{file.string()};
     }
     const auto claim = shelf->claim(wanted.piece);
