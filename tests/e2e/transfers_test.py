@@ -46,7 +46,7 @@ def long_downloads_take_turns_and_go_on_after_a_restart(folder: pathlib.Path) ->
 
 
 def cars_that_are_not_stored_are_generated_when_the_link_can_take_them(folder: pathlib.Path) -> None:
-    write_tree(folder / "data", {f"f{number}": data_of(f"f{number}", 5 * MIB) for number in range(4)})
+    write_tree(folder / "data", {f"f{number}": data_of(f"f{number}", 7 * MIB) for number in range(4)})
     with devnet_node(folder, *SLOWEST, "--reference-root", folder / "data") as (_, api, _):
         weir(api, "prep", "start", "--name", "set", "--path", folder / "data", "--deal-size", "8MiB", "--no-store", "--watch")
         cars = sum(piece["paddedSize"] == 8 * MIB for piece in pieces(api))
