@@ -4,8 +4,9 @@
 photos: encrypted photos of 100 to 300 kB are synced with the catalog on, and get six market deals. Buckets and pieces have a 2,048th
 of their real size, and the photos fill five and a half buckets. The bytes count for the pieces of the buckets that filled by size.
 The bill counts every deal until all photos are safe, against `weir estimate` for the folder.
+records, repacking: one simulated year of warm storage each, which prices_age.py describes. Nothing in them is random.
 
-Each figure is the median of --runs runs with different photos. Exit status 1: a floor was missed.
+Each other figure is the median of --runs runs with different photos. Exit status 1: a floor was missed.
 """
 import argparse
 import dataclasses
@@ -17,6 +18,7 @@ import sys
 from collections.abc import Callable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
+import prices_age  # noqa: E402
 from support.contents.prices import await_safe, close_global, paid_deals, price_of, scaled_node, write_photos  # noqa: E402
 from support.harness import check, scratch, weir  # noqa: E402
 from support.values import MIB  # noqa: E402
@@ -52,7 +54,9 @@ def photos_run(folder: pathlib.Path, number: int) -> dict[str, float]:
                 BILL: price_of(deals) / int(estimate["cost"])}
 
 
-SCENARIOS = {"photos": Scenario(photos_run, {PAID: (1, 1.15), SENT: (COPIES, 6.6), BILL: (0.9, 1.1)})}
+SCENARIOS = {"photos": Scenario(photos_run, {PAID: (1, 1.15), SENT: (COPIES, 6.6), BILL: (0.9, 1.1)}),
+             "records": Scenario(lambda folder, _: prices_age.records_growth(folder), {prices_age.RECORDS: (1, 2.3)}, runs=1),
+             "repacking": Scenario(lambda folder, _: prices_age.repacking_cost(folder), {prices_age.REPACKING: (0, 1.5)}, runs=1)}
 
 
 def main() -> int:
