@@ -122,17 +122,18 @@ def an_alert_has_names_as_text_and_survives_a_restart(folder: pathlib.Path) -> N
 
 
 def a_follower_dates_its_verdict_by_the_leader(folder: pathlib.Path) -> None:
+    """A core member with a chain would take the leadership over."""
     with signal_rig(folder) as rig, socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
-        leader, follower = rig.start_cluster(2)
+        leader, follower = *rig.start_cluster(1), rig.cluster.add("--role", "api")
         rig.cluster.fund()
         content = rig.add_safe("report")
         for member in (follower, leader):
             member.arguments[member.arguments.index("--swarm") + 1] = member.addresses["swarm"][0].split("/p2p")[0]
             member.stop()
         rig.advance(10 * DAY)
-        leader.arguments[leader.arguments.index("--chain") + 1] = f"http://127.0.0.1:{closed.getsockname()[1]}/rpc/v1"
-        follower.arguments[follower.arguments.index("--election-timeout") + 1] = "20s"
+        chain_at = leader.arguments.index("--chain") + 1
+        chain, leader.arguments[chain_at] = leader.arguments[chain_at], f"http://127.0.0.1:{closed.getsockname()[1]}/rpc/v1"
         for member in (leader, follower):
             member.start()
         check(leader.await_start() and follower.await_start() and rig.cluster.leader() is leader, "the same member must lead")
@@ -140,8 +141,10 @@ def a_follower_dates_its_verdict_by_the_leader(folder: pathlib.Path) -> None:
         eventually(lambda: rig.severity("deals-not-followed") == "serious", "the condition")
         found = rig.content(content)
         check(found["verdict"] == "at-risk" and found["asOf"] - content["asOf"] < 86_400_000, f"{found}")
-        weir(leader.api, "cluster", "transfer", "b")
-        eventually(lambda: rig.content(content)["verdict"] == "safe", "the new leader's view")
+        leader.stop()
+        leader.arguments[chain_at] = chain
+        leader.restart()
+        eventually(lambda: rig.content(content)["verdict"] == "safe", "the leader's new view")
 
 
 def the_screen_has_the_runs_the_bill_and_the_next_step(folder: pathlib.Path) -> None:
