@@ -22,7 +22,7 @@ from support.warm.devnet import WarmDevnet
 GUIDE = "docs/home-backup.md"
 RECIPIENT = "0x" + "12" * 20
 FILES = {"Documents/letter.txt": b"Dear Bo\n", "Documents/tax.pdf": b"%PDF", "Pictures/a.jpg": random.Random(1).randbytes(300_000)}
-INIT_ANSWERS = {r"cost a month\?.*\n> ": "15USDFC", r"Should the node .*\n> ": "yes", r"heartbeat\?.*\n> ": "none",
+INIT_ANSWERS = {r"cost a month\?.*\n> ": "60USDFC", r"Should the node .*\n> ": "yes", r"heartbeat\?.*\n> ": "none",
                 r"what is word.*\n> ": seed_word}
 
 

@@ -52,7 +52,7 @@ std::string price_text(const warm::price_list& prices) {
   return "The price of two copies is " + of_copies(prices.per_tib_month) + " a month for each TiB, plus "
          + of_copies(prices.per_set_month) + " a month and a fee of "
          + of_copies(prices.add_fee + prices.add_fee_per_piece)
-         + " for each upload. The deposit must exceed a month's rent and " + of_copies(prices.reserve)
+         + " for each upload of up to a GiB. The deposit must exceed a month's rent and " + of_copies(prices.reserve)
          + ". One USDFC is about one US dollar on mainnet.";
 }
 
