@@ -141,8 +141,10 @@ void print_estimate(context& c, const json::value& e) {
     c.line("A piece would be over 90 % padding and wait for `weir piece approve`. Add more data, or --allow-padding.");
   if (e.has("cheaper"))
     c.line(cheaper_storage_text(e));
-  if (e.has("problem"))
+  if (e.has("problem")) {
     c.line(e["problem"]["message"].text);
+    c.line("The cost leaves out the copies without a provider.");
+  }
 }
 
 command estimate_command() {
