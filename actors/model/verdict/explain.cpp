@@ -5,6 +5,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/unpacked_contents.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/deals/replication_round.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/pieces/plain_copies.hpp"
@@ -186,8 +187,9 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
     e.next = "The deals are made when the budget has room again, or after --budget is raised.";
   else if (missing > 0)
     e.next = count_of(missing, "more provider") + " must be found. "
-             + (e.content.terms.own ? "The instance's next job for this CID will retry."
-                                    : "Weir retries when a provider or the chain changes.");
+             + (e.content.terms.own && !e.content.terms.round.starts_with(datasets::replication_round)
+                    ? "The instance's next job for this CID will retry."
+                    : "Weir retries when a provider or the chain changes.");
   for (auto& d : p.deals)
     if (is_good(d.state) && d.state != deal_state::active && (e.next_at == no_epoch || d.start < e.next_at)) {
       e.next_at = d.is_warm() ? e.next_at : d.start;

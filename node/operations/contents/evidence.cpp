@@ -2,6 +2,7 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/local_store/evictor.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/model/verdict/explain.hpp"
@@ -77,7 +78,9 @@ result<explanation_view> explain_content(const context& c, const explain_request
   if (!view.safe && downloads_missing(view, now, c.node->uses->last(token_uses::of_deals)))
     view.sentences.push_back(
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
-        + c.node->options.public_url + ", or set `weir node --public-url`.");
+        + (datasets::has_other_servers(c.node->cluster.get(), *r)
+               ? "the --public-url of each core member. `weir rep status` names one that fails."
+               : c.node->options.public_url + ", or set `weir node --public-url`."));
   view.transfers = q.at ? std::nullopt : read_transfers(c);
   if (!view.safe && view.transfers && view.transfers->bytes_left != 0)
     view.sentences.push_back("For all its data, the node has " + view.transfers->text + ".");
