@@ -271,10 +271,17 @@ struct car_supplier {
     WEIR_TRY(const bool is_stored, ensure_stored_car({d, shelf, lists, backends}, p.value, wanted.keep));
     if (is_stored)
       return supplied_car{path.string()};
-    if (wanted.in_ranges)
+    const bool lacks_source = is_source_elsewhere(wanted.piece);
+    if (wanted.in_ranges && !lacks_source)
       return supply_in_ranges(p.value);
     if (!wanted.keep) {
-      WEIR_TRY(const auto file, cached(p.value, wanted.regenerate));
+      const auto made = cached(p.value, wanted.regenerate);
+      if (!made && lacks_source && made.error().code == errc::not_found)
+        return fail(errc::not_found,
+                    "This member does not see the data set's source. Send the request to one that does, or mount it "
+                    "here. `weir cluster peers` shows which members lack it.",
+                    wanted.piece.text());
+      WEIR_TRY(const auto file, made);
       if (wanted.regenerate) { // it only shows that the source works
         cache.pop_back();
         WEIR_CHECK(remove_cached(file));

@@ -1,6 +1,7 @@
 #include "actors/replication/url_checker.hpp"
 
 #include "actors/model/datasets/piece_urls.hpp"
+#include "actors/replication/queue/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -95,6 +96,8 @@ void url_checker::note_deal(const deal& d) {
                          }) > 0) {
       ++watched.empty_deals;
       watched.deal_failure = "The last one, with " + filecoin::to_text(d.provider) + ": " + d.problem.message;
+      if (!watched.check_failure.empty() || watched.empty_deals >= min_empty_deals)
+        owner_.env().directory->notify(avoid_failing_url{watched.server});
     }
   }
 }

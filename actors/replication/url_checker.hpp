@@ -1,7 +1,7 @@
 #pragma once
 // Finds out, for the replicator, where the URLs of replications lead and whether they work. It sends a HEAD request for
 // a deal that stands still. A failure is a problem on the replication and holds no deal back, because providers may
-// reach a server that this node cannot.
+// reach a server that this node cannot. Once deals fail too, other members get the CARs.
 //
 // Survives a restart: nothing. The deals that wait for their download are checked again.
 

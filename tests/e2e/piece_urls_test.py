@@ -3,11 +3,13 @@
 import pathlib
 import random
 
+from support.cluster.faults import add_without_mount
 from support.cluster.fixture import Cluster
 from support.cluster.hosts import OutsideAddress, add_server
 from support.datasets.node import Node, running, until
 from support.datasets.services import config, deals_of, folder_handler, serving
 from support.harness import check, run_tests, weir, write_tree
+from support.node.faults import run_weir
 from support.polling import eventually
 
 
@@ -87,7 +89,49 @@ def members_that_see_the_source_generate_their_share(folder: pathlib.Path) -> No
     share_cars(folder, "--no-store")
 
 
+def two_data_sets_with_an_identical_car_are_both_replicated(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, "--metric-interval", "200ms", "--reference-root", folder) as cluster:
+        api = [add_server(cluster) for _ in range(2)][0][0].api
+        cluster.fund()
+        for name in ("first", "second"):
+            write_tree(folder / name, {"a": b"twin"})
+            weir(api, "prep", "start", "--name", name, "--path", folder / name, "--deal-size", "256KiB", "--watch")
+        for name in ("first", "second"):
+            weir(api, "rep", "start", "--dataset-id", name, "--min-replicas", 2)
+        eventually(lambda: all(each["state"] == "completed" for each in api.everything("/api/v1/replications")), "both replications")
+
+
+def a_member_whose_url_fails_gets_no_more_cars(folder: pathlib.Path) -> None:
+    write_tree(folder / "set", {f"{i:02}": random.Random(i).randbytes(200_000) for i in range(6)})
+    with Cluster(folder, 0, "--metric-interval", "200ms", "--reference-root", folder) as cluster:
+        for provider in cluster.control.get("/devnet/providers"):
+            for settings in ({"boost-defaults": "on"}, {"http-retrieval": "on", "seal-time": 10}):  # it gives up after one request
+                cluster.control.post(f"/devnet/providers/{provider['id']}", settings)
+        (leader, _), (broken, address) = add_server(cluster), add_server(cluster)
+        address.lead_to(broken, "gateway")
+        cluster.fund()
+        weir(leader.api, "prep", "start", "--name", "set", "--path", folder / "set", "--deal-size", "256KiB", "--no-store", "--watch")
+        weir(leader.api, "rep", "start", "--dataset-id", "set", "--min-replicas", 1)
+
+        def is_complete() -> bool:
+            cluster.control.post("/devnet/advance", {"epochs": 20})
+            return leader.api.get("/api/v1/replications/set")["state"] == "completed"
+        eventually(is_complete, "the replication", interval=0.2)
+        check(list(leader.api.everything("/api/v1/deals", state="failed")), "the member got no CAR to begin with")
+
+
+def a_member_without_the_source_says_so(folder: pathlib.Path) -> None:
+    write_tree(folder / "set", {"a": random.Random(1).randbytes(200_000)})
+    with Cluster(folder, 1, "--metric-interval", "200ms", "--reference-root", folder) as cluster:
+        member = add_without_mount(cluster, folder / "set")
+        weir(cluster.members[0].api, "prep", "start", "--name", "set", "--path", folder / "set", "--no-store", "--watch")
+        eventually(lambda: any(peer["missingSources"] for peer in member.peers()["items"]), "the member's report")
+        refusal = run_weir("prep", "export", "set", "-o", folder / "exported", "--api", member.api.base).stderr
+        check("does not see the data set's source" in refusal, refusal)
+
+
 if __name__ == "__main__":
     run_tests([a_prefix_that_leads_to_the_node_gets_tokens_and_padding, a_missing_or_short_file_on_another_server_is_a_problem,
                a_public_url_that_leads_elsewhere_is_a_problem, members_with_their_own_urls_share_the_stored_cars,
-               members_that_see_the_source_generate_their_share])
+               members_that_see_the_source_generate_their_share, two_data_sets_with_an_identical_car_are_both_replicated,
+               a_member_whose_url_fails_gets_no_more_cars, a_member_without_the_source_says_so])

@@ -191,7 +191,9 @@ std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_
   if (!owner_.env().cluster || !is_downloaded_here || parts_.shelf->has_file(r.piece))
     return std::nullopt;
   if (cluster::is_held_elsewhere(owner_.env(), r.piece))
-    return delivery_outcome::retry();
+    return owner_.current_epoch() + policy_.resend_margin < r.start
+               ? delivery_outcome::retry()
+               : delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.");
   // Cancelling the intent lets the piece's contents be packed again.
   return delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
 }

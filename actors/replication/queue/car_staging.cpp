@@ -17,6 +17,7 @@ using member_ids = std::vector<cluster::member_id>;
 constexpr std::size_t max_staged_at_once = 2;
 /// On all members together: files that are there already, and are only verified.
 constexpr std::size_t max_verified_at_once = 256;
+constexpr epoch_delta avoidance_time = 7 * epochs_per_day;
 
 /// Keeps the members that match, unless none does. Returns whether any does.
 template <class Predicate>
@@ -32,12 +33,15 @@ bool prefer_members(member_ids& members, const Predicate& matches) {
 member_ids car_staging::usable_members() const {
   const auto state = owner_.newest();
   const auto* context = owner_.env().cluster.get();
-  member_ids ids;
+  member_ids ids, avoided;
   if (has_other_servers(context, *state))
-    for (const auto& m : members_with_own_url(*state))
+    for (const auto& m : members_with_own_url(*state)) {
+      const auto until = avoided_until_.find(m.piece_url);
+      const bool is_avoided = until != avoided_until_.end() && until->second > owner_.current_epoch();
       if (!m.draining && cluster::is_responsive(*context, m.id))
-        ids.push_back(m.id);
-  return ids;
+        (is_avoided ? avoided : ids).push_back(m.id);
+    }
+  return ids.empty() ? avoided : ids;
 }
 
 member_ids car_staging::holders_of(const cid& piece_id) const {
@@ -96,9 +100,16 @@ bool car_staging::is_running(const cid& piece_id) const {
   return known != cars_.end() && known->second.attempt != 0;
 }
 
-void car_staging::forget(const cid& piece_id) {
-  if (!is_running(piece_id))
-    cars_.erase(piece_id);
+void car_staging::forget(const budgets::promise_key& key) {
+  const auto known = cars_.find(key.piece);
+  if (known != cars_.end() && known->second.attempt == 0 && known->second.key.own == key.own)
+    cars_.erase(known);
+}
+
+void car_staging::avoid_url(const std::string& url) {
+  const auto now = owner_.current_epoch();
+  std::erase_if(avoided_until_, [now](const auto& entry) { return entry.second <= now; });
+  avoided_until_[url] = now + avoidance_time;
 }
 
 result<bool> car_staging::stage(const stage_car& request) {

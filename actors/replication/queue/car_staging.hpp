@@ -22,8 +22,10 @@ public:
   result<bool> stage(const stage_car& request);
   bool has_room() const;
   bool is_running(const cid& piece_id) const;
-  /// The next plan of the CAR chooses its server again.
-  void forget(const cid& piece_id);
+  /// The next plan of the CAR chooses its server again. What was staged for an identical CAR of another content stays.
+  void forget(const budgets::promise_key& key);
+  /// The member with this URL gets no CARs for a week, unless no other member can serve.
+  void avoid_url(const std::string& url);
 
   /// Lets members whose disks were full try again.
   void retry_full_disks() { full_disks_.clear(); }
@@ -52,6 +54,7 @@ private:
   std::map<cluster::member_id, std::size_t> running_; ///< the attempts that take room
   std::size_t verifying_ = 0;                         ///< the other attempts
   std::map<cluster::member_id, error> full_disks_;
+  std::map<std::string, epoch> avoided_until_; ///< by URL
   std::uint64_t attempts_ = 0;
 };
 

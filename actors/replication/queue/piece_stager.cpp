@@ -124,9 +124,18 @@ private:
 
   /// The leader reads from the replica's record where the file is.
   result<transaction_builder> record_copy(const records::reader& state, const cid& id) const {
+    transaction_builder t;
+    WEIR_TRY(const auto object, state.find<cluster::replicated_object>(cluster::piece_object(id)));
+    if (object && !object->value.preferred.empty()
+        && std::ranges::count(object->value.preferred, env().cluster->self) == 0) {
+      auto shared = object->value; // only its first server was to hold it, so this copy would be released as surplus
+      shared.preferred.push_back(env().cluster->self);
+      shared.min_copies = shared.max_copies = static_cast<std::uint32_t>(shared.preferred.size());
+      WEIR_CHECK(cluster::replicate(*env().cluster, state, std::move(shared), true, t));
+      return t;
+    }
     if (cluster::is_replicated(state, cluster::piece_object(id)))
       return datasets::register_car(*env().cluster, state, *parts_.shelf, id);
-    transaction_builder t;
     WEIR_TRY(const auto p, state.get<piece>(id));
     if (p.value.local)
       WEIR_CHECK(cluster::replicate_piece(*env().cluster, state, p.value, t.must_be_unchanged(p)));

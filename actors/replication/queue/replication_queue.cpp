@@ -31,6 +31,7 @@ public:
     serve(&replication_queue::on_stage);
     serve(&replication_queue::on_end_plan);
     serve(&replication_queue::on_wake);
+    serve(&replication_queue::on_failing_url);
   }
 
 private:
@@ -61,6 +62,11 @@ private:
 
   task<nothing> on_wake(const request_context& /* c */, const wake_cars& /* q */) {
     wake_all();
+    return nothing{};
+  }
+
+  task<nothing> on_failing_url(const request_context& /* c */, const avoid_failing_url& q) {
+    staging_.avoid_url(q.url);
     return nothing{};
   }
 
@@ -208,7 +214,7 @@ private:
         queues.release(q.key);
     }
     if (!q.keeps_server)
-      staging_.forget(q.key.piece);
+      staging_.forget(q.key);
     // A CAR that found no room after all ends the round, which the next event or tick starts again.
     if (const auto turn = woken_.extract(q.key); turn && !queues_[turn.mapped()].contains(q.key))
       wake(turn.mapped());

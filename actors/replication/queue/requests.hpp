@@ -81,6 +81,13 @@ struct wake_cars {
   using response = nothing;
 };
 
+/// Providers have failed to download from this pieces listener.
+struct avoid_failing_url {
+  static constexpr auto service = service_ids::replication_queue;
+  using response = nothing;
+  std::string url;
+};
+
 struct plan_car {
   static constexpr auto service = service_ids::deal_maker;
   using response = nothing;
