@@ -16,7 +16,7 @@ QUICK = ("--metric-interval", "200ms")
 DATA = random.Random(1).randbytes(200_000)
 
 # A member with the role api has no piece files. The operations that need these actors run on the leader.
-NEED_PIECE_FILES = {"piece_builder", "piece_host", "piece_prover", "transfer_monitor"}
+NEED_PIECE_FILES = {"piece_builder", "piece_host", "piece_prover", "piece_stager", "transfer_monitor"}
 
 
 def running(member: Member) -> set[str]:

@@ -25,6 +25,8 @@ def streamed(api, after, last, **query):
     url = f"{api.base}/api/v1/watch?{urllib.parse.urlencode({'from': after, **query})}"
     with urllib.request.urlopen(url, timeout=DEADLINE) as stream:
         for transaction in (json.loads(line[5:]) for line in stream if line.startswith(b"data:")):
+            if "events" not in transaction:  # the node's figures, which can come at any time
+                continue
             yield transaction
             if transaction["revision"] >= last:
                 return
