@@ -157,6 +157,8 @@ class OwnerRun(Run):
         data_set = self.pick(lambda item: item.data_set).data_set
         if self.item_count() < MAX_ITEMS and self.random.random() < 0.7:
             self.add(SCANNED, data_set=data_set)
+        elif len(self.site.cluster.members) > 1 and not any((self.site.source.parent / data_set.name).iterdir()):
+            raise NothingToDo  # members take an emptied source for a missing mount, and raise an alarm instead of scanning
         else:
             SCANNED.scan_again(self.site, data_set)
 
