@@ -8,6 +8,8 @@
 #include "messages/support/log.hpp"
 #include "messages/types/units.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 #include <algorithm>
 
 namespace weir {

@@ -1,7 +1,7 @@
 #include "actors/replication/url_checker.hpp"
 
 #include "actors/model/datasets/piece_urls.hpp"
-#include "actors/replication/queue/requests.hpp"
+#include "actors/replication/failing_url.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -176,8 +176,8 @@ problem url_checker::problem_of(const std::string& id) const {
     const auto* remedy = watched.size ? "Put the CARs on that server with `weir prep export --for-deals`. If the URL "
                                         "is meant to lead to this node, make its prefix the --public-url."
                                       : "It must lead to the --pieces listener. Correct --public-url or the proxy.";
-    return {errc::unreachable,
-            "The download URL " + url + " fails. " + why + (why.ends_with('.') ? " " : ". ") + remedy};
+    why += why.ends_with('.') ? " " : ". ";
+    return {errc::unreachable, std::string{"The download URL "}.append(url).append(" fails. ").append(why + remedy)};
   }
   return {};
 }

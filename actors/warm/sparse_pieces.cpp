@@ -71,7 +71,8 @@ result<bool> has_other_pieces(const records::reader& state, const repacking_targ
     });
     return read.ok() && !found;
   }));
-  WEIR_CHECK(read);
+  if (!read)
+    return read.error();
   return found;
 }
 

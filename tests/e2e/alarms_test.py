@@ -5,7 +5,7 @@ import pathlib
 import socket
 
 from support.checks import problem_of, same
-from support.harness import check, run_tests, weir, write_tree
+from support.harness import check, run_tests, write_tree
 from support.node.signals import DAY, Rig, refusing_writes, signal_rig
 from support.polling import eventually
 from support.servers.push_monitor import SECRET

@@ -122,6 +122,7 @@ private:
     without_limits.trials.awaited.clear();
     const auto eligible = choose(without_limits, pool_.matching, parts_.limits, head);
     std::vector<address> full;
+    full.reserve(eligible.chosen.size());
     for (const auto& each : eligible.chosen)
       full.push_back(each.id);
     admission.blocked = why_blocked(q, eligible);

@@ -3,12 +3,12 @@
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/model/budgets/upkeep.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/replication/failing_url.hpp"
 #include "messages/types/cluster.hpp"
 
 namespace weir {
 
 namespace service_ids {
-inline constexpr service_id replication_queue{"replication_queue", actor_placement::leader_only};
 inline constexpr service_id piece_stager{"piece_stager"};
 } // namespace service_ids
 
@@ -79,13 +79,6 @@ struct end_car_plan {
 struct wake_cars {
   static constexpr auto service = service_ids::replication_queue;
   using response = nothing;
-};
-
-/// Providers have failed to download from this pieces listener.
-struct avoid_failing_url {
-  static constexpr auto service = service_ids::replication_queue;
-  using response = nothing;
-  std::string url;
 };
 
 struct plan_car {

@@ -93,7 +93,7 @@ void body_budget::grant_waiting() {
     }
   }
   for (const auto& w : granted)
-    w.on_granted(std::make_shared<reservation>(shared_from_this(), w.wanted));
+    w.on_granted(std::make_shared<reservation>(weak_from_this().lock(), w.wanted));
 }
 
 task<body_budget::reservation_ptr> reserve_for_body(const context& c, const http::exchange_ptr& x,

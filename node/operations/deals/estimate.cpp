@@ -37,10 +37,9 @@ result<std::vector<file_class>> files_of(const estimate_request& q) {
     const auto size = *q.size / q.files, larger = *q.size % q.files;
     return std::vector<file_class>{{size, q.files - larger}, {size + 1, larger}};
   }
-  const auto invalid =
-      fail(errc::invalid_argument,
-           "`fileSizes` must have up to 512 pairs BYTES:COUNT, separated by commas, for 1 to 2^32 files "
-           "that are not larger than `size` in all.");
+  auto invalid = fail(errc::invalid_argument,
+                      "`fileSizes` must have up to 512 pairs BYTES:COUNT, separated by commas, for 1 to 2^32 files "
+                      "that are not larger than `size` in all.");
   std::vector<file_class> files;
   std::uint64_t bytes_left = *q.size, files_left = 1ULL << 32;
   for (const auto& pair : split_provider_list(q.file_sizes)) {
