@@ -22,7 +22,8 @@ namespace disk_surveys {
 
 /// No bucket closes early below this size, whatever the providers take.
 constexpr std::uint64_t min_early_bucket = 1 << 20;
-/// A piece whose deals have failed for this long is not expected to get them soon.
+/// A piece that has lacked copies for this long, and finds no provider, is not expected to get them soon. One that has
+/// only waited for its turn is.
 constexpr epoch_delta max_failing_time = 3 * epochs_per_day;
 
 std::uint64_t size_to_pack(std::uint64_t size, std::uint64_t count) {
@@ -33,7 +34,8 @@ bool is_blocked(const piece& p, epoch now) {
   constexpr std::array codes{errc::insufficient_funds, errc::over_budget, errc::needs_approval, errc::price_too_high,
                              errc::precondition,       errc::no_network,  errc::too_large,      errc::forbidden};
   return p.awaits_approval || std::ranges::count(codes, p.problem.code) > 0
-         || (p.failing_since != no_epoch && now - p.failing_since > max_failing_time);
+         || (p.problem.code == errc::no_providers && p.failing_since != no_epoch
+             && now - p.failing_since > max_failing_time);
 }
 
 bool is_renewed_by_replication(const records::reader& state, const deal& x) {
