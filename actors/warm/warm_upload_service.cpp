@@ -341,7 +341,7 @@ private:
       transfers_.of(copy).delivered_at = no_epoch;
     auto& state = progress_of(copies[0]);
     const bool is_silence = why.code == errc::unreachable || why.code == errc::timeout;
-    if (is_silence && state.failures + 1 >= min_tries) {
+    if (is_silence && state.failures > 0) { // each time, because the link can be back when the last try is judged
       WEIR_AWAIT(const bool is_ours, transfers_.was_link_down(copies[0].provider, state.failing_since));
       state.failures = is_ours ? 0 : state.failures;
     }
