@@ -38,10 +38,12 @@ void condition_history::follow(entry& known, const condition& c, const history_t
   if (known.seen_first < 0)
     known.seen_first = now.uptime_ms;
   known.seen_last = now.uptime_ms;
-  const bool has_grown = c.count + c.pieces > known.count || c.bytes > known.bytes;
+  // The piece of a lost content is recorded a moment after it, and is no further loss.
+  const auto count = c.count + (c.type == condition_code::data_lost ? 0 : c.pieces);
+  const bool has_grown = count > known.count || c.bytes > known.bytes;
   const bool has_lost_more =
       has_grown && (c.type == condition_code::data_lost || c.type == condition_code::replicas_lost);
-  known.count = c.count + c.pieces;
+  known.count = count;
   known.bytes = c.bytes;
   const bool ends_mute =
       known.is_muted && (has_lost_more || (known.muted_until.value == 0 ? has_grown : known.muted_until <= now.wall));
