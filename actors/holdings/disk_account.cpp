@@ -77,8 +77,10 @@ void disk_account::measure() {
 }
 
 void disk_account::refresh_backlog() {
+  const auto before = backlog_.value.bytes;
   if (refresh(backlog_, sources_.backlog))
     ended_ = {};
+  is_outlook_outdated_ |= backlog_.value.bytes < before; // those bytes are in a new piece
 }
 
 void disk_account::set_unwritten(entry& e, std::uint64_t size) {
@@ -165,7 +167,9 @@ error disk_account::refuse(const entry& own, std::uint64_t size, std::uint64_t w
       staying = {staying.bytes + e.size, std::max(staying.largest, e.size)};
     else if (e.use == disk_use::upload)
       packed += e.size;
-    else if (e.use == disk_use::repair || e.use == disk_use::packing || outlook.offloads)
+    else if (e.use == disk_use::packing) // all of it, because a piece is not measured between its rename and its record
+      room += std::max(e.size + packing_allowance, e.finished);
+    else if (e.use == disk_use::repair || e.use == disk_use::deletion || outlook.offloads)
       room += e.size - e.unwritten;
     else
       room = saturating_minus(room, e.unwritten);
@@ -221,7 +225,8 @@ std::uint64_t disk_account::packing_room() {
 
 std::uint64_t disk_account::working_room() {
   const std::lock_guard lock{mutex_};
-  return total_of(disk_use::repair) + total_of(disk_use::packing) + (now() < settled_at_ ? settling_ : 0);
+  return total_of(disk_use::repair) + total_of(disk_use::packing) + total_of(disk_use::deletion)
+         + (now() < settled_at_ ? settling_ : 0);
 }
 
 std::uint64_t disk_account::take_shortage() {
@@ -309,7 +314,8 @@ status disk_room::grow(std::uint64_t size, bool writes) {
 
 void disk_room::restore(std::uint64_t size) {
   const std::lock_guard lock{account_->mutex_};
-  account_->open_ = account_->open_ - entry_->size + size;
+  if (is_new_data(entry_->use))
+    account_->open_ = account_->open_ - entry_->size + size;
   entry_->size = size;
 }
 

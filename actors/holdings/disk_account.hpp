@@ -26,6 +26,8 @@ enum class disk_use : std::uint8_t {
   copy,    ///< a member's copy, a pin or a CAR; leaves room for one packing or one renewal
   upload,  ///< the same, and its own packing counts
   parts,   ///< the parts of a multipart upload. They are written already, and will be packed as one content.
+  /// A file that is being deleted. It loses its name before the file system has freed its blocks.
+  deletion,
 };
 
 /// The contents that are stored and not packed yet.
@@ -68,6 +70,8 @@ class disk_account : public std::enable_shared_from_this<disk_account> {
 public:
   /// What a small file adds to the records and to a piece, besides its bytes.
   static constexpr std::uint64_t file_overhead = 512;
+  /// What a packing may write beyond its reservation, into the room of the records.
+  static constexpr std::uint64_t packing_allowance = 1 << 20;
 
   /// Call it before any actor starts. An account without it refuses nothing.
   void connect(disk_sources sources) { sources_ = std::move(sources); }
@@ -85,7 +89,7 @@ public:
   std::uint64_t available();
   /// What the packing of the backlog needs.
   std::uint64_t packing_room();
-  /// The room of running fetches and packings that is returned when they end.
+  /// The room of running fetches, packings and deletions that is returned when they end.
   std::uint64_t working_room();
   /// Reads the records and lists the piece files.
   disk_outlook read_outlook() const { return sources_.outlook(); }
@@ -174,7 +178,7 @@ public:
   status grow_to(std::uint64_t size);
   /// The same for bytes that take no space until they are packed.
   status grow_by_reference_to(std::uint64_t size);
-  /// Sets the total of parts that are on the disk, without a check.
+  /// Sets the total of bytes that are on the disk already, without a check.
   void restore(std::uint64_t size);
   /// Reports how many bytes are on the disk so far, not counting the watched files.
   void set_written(std::uint64_t size);

@@ -32,8 +32,8 @@ namespace {
 constexpr std::size_t blocks_together = 64;
 constexpr std::uint64_t bytes_together = 16 << 20;
 
-/// How far a packing may reach into the room that is set aside for the records.
-constexpr std::uint64_t packing_allowance = 1 << 20, packing_allowance_per_content = 1 << 10;
+/// How much further each content lets a packing reach into the room that is set aside for the records.
+constexpr std::uint64_t packing_allowance_per_content = 1 << 10;
 
 /// What a content contributes to the record of its piece.
 struct packing_settings {
@@ -369,7 +369,7 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
   for (const auto& p : plans)
     total += payload_size_of(p);
   // The records of the contents have grown since they were admitted, and so has the room that is set aside for them.
-  total -= std::min(total, packing_allowance + work.settings.size() * packing_allowance_per_content);
+  total -= std::min(total, disk_account::packing_allowance + work.settings.size() * packing_allowance_per_content);
   WEIR_TRY(const auto room,
            shelf_.ledger().disk().reserve(disk_use::packing, total, {shelf_.unfinished(order.bucket)}));
   work.out.claims.push_back(room); // until the pieces are recorded

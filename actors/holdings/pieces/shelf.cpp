@@ -1,5 +1,6 @@
 #include "actors/holdings/pieces/shelf.hpp"
 
+#include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/car_states.hpp"
 #include "actors/holdings/pieces/plain_packs.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -222,6 +223,8 @@ result<bool> piece_shelf::take_down(const cid& piece, const std::function<std::o
   if (!dropped && dropped.error().code != errc::not_found)
     return dropped.error();
   crash_point("piece.unshelved");
+  disk_room deletion{ledger_->disk(), disk_use::deletion};
+  deletion.restore(allocated_bytes(file));
   std::error_code code;
   bool was = fs::remove(file, code);
   if (code)

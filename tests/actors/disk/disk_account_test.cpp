@@ -103,6 +103,38 @@ TEST_F(disk_rules, a_reservation_counts_once_and_is_returned) {
   EXPECT_EQ(disk->available(), free);
 }
 
+TEST_F(disk_rules, the_room_of_a_packing_will_come_although_its_file_was_renamed) {
+  const temp_dir dir;
+  const auto packing = disk->reserve(disk_use::packing, 40 * mib, {dir / "renamed"});
+  free -= 40 * mib + disk_account::packing_allowance;
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 100 * mib)), "wait");
+  (*packing)->set_written(40 * mib + disk_account::packing_allowance);
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 100 * mib)), "wait");
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 101 * mib)), "disk-full");
+}
+
+TEST_F(disk_rules, the_room_of_a_file_will_come_while_it_is_deleted) {
+  {
+    disk_room deletion{*disk, disk_use::deletion};
+    deletion.restore(50 * mib);
+    EXPECT_EQ(answer(disk->reserve(disk_use::repair, 150 * mib)), "wait");
+    EXPECT_EQ(disk->packing_room(), 0U);
+  }
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 150 * mib)), "disk-full");
+}
+
+TEST_F(disk_rules, an_outlook_from_before_a_packing_refuses_nothing_for_good) {
+  std::chrono::steady_clock::time_point time;
+  sources.clock = [&time] { return time; };
+  sources.outlook = [this, &time] { return time += std::chrono::seconds{1}, outlook; }; // so slow that it is reused
+  disk->connect(sources);
+  outlook.offloads = true;
+  backlog = {50 * mib, 10 * mib};
+  EXPECT_EQ(answer(disk->check_upload(60 * mib)), "wait");
+  outlook.offloadable = std::exchange(backlog, {}).bytes;
+  EXPECT_EQ(answer(disk->check_upload(60 * mib)), "wait");
+}
+
 TEST_F(disk_rules, an_upload_keeps_the_room_of_the_chunks_that_it_buffers) {
   disk_room upload{*disk, disk_use::upload};
   ASSERT_TRUE(upload.grow_to(8 * mib));
