@@ -1,6 +1,7 @@
 #include "adapters/http/ws_frames.hpp"
 
 #include "messages/types/base64.hpp"
+#include "messages/types/text.hpp"
 
 #include <algorithm>
 #include <openssl/evp.h>
@@ -117,7 +118,7 @@ std::uint16_t ws_parser::frame_done() {
     return 0;
   auto kind = std::exchange(kind_, ws_opcode::continuation);
   auto data = std::exchange(message_, {});
-  if (kind == ws_opcode::text && !valid_utf8(data))
+  if (kind == ws_opcode::text && !is_utf8(data))
     return ws_code::bad_text;
   events_.message(kind, std::move(data));
   return 0;
@@ -147,7 +148,7 @@ std::uint16_t ws_parser::close_done() {
     reason = control_.substr(2);
     if (!sendable_close_code(code))
       return ws_code::protocol_error;
-    if (!valid_utf8(reason))
+    if (!is_utf8(reason))
       return ws_code::bad_text;
   }
   stage_ = stage::ended;
@@ -184,33 +185,6 @@ std::string ws_close_payload(std::uint16_t code, std::string_view reason) {
     return {};
   std::string out{static_cast<char>(code >> 8), static_cast<char>(code & 0xff)};
   return out.append(reason.substr(0, 123));
-}
-
-bool valid_utf8(std::string_view text) {
-  auto at = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  for (std::size_t i = 0; i < text.size();) {
-    auto lead = at(i);
-    if (lead < 0x80) {
-      ++i;
-      continue;
-    }
-    unsigned more = lead >= 0xc2 && lead <= 0xdf   ? 1
-                    : lead >= 0xe0 && lead <= 0xef ? 2
-                    : lead >= 0xf0 && lead <= 0xf4 ? 3
-                                                   : 0;
-    if (more == 0 || text.size() - i <= more)
-      return false;
-    auto second = at(i + 1);
-    unsigned low = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
-    unsigned high = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
-    if (second < low || second > high)
-      return false;
-    for (unsigned k = 2; k <= more; ++k)
-      if ((at(i + k) & 0xc0) != 0x80)
-        return false;
-    i += more + 1;
-  }
-  return true;
 }
 
 std::string ws_accept(std::string_view key) {

@@ -71,9 +71,6 @@ std::string ws_frame(ws_opcode opcode, std::string_view data, const std::uint8_t
 /// The payload of a close frame.
 std::string ws_close_payload(std::uint16_t code, std::string_view reason);
 
-/// Strict UTF-8: no surrogates, no overlong forms, nothing over U+10FFFF.
-bool valid_utf8(std::string_view text);
-
 /// Sec-WebSocket-Accept for a Sec-WebSocket-Key.
 std::string ws_accept(std::string_view key);
 

@@ -114,9 +114,13 @@ std::size_t utf8_length(std::string_view text) {
 }
 
 bool is_utf8(std::string_view text) {
-  while (auto length = utf8_length(text))
+  while (!text.empty()) {
+    const auto length = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : utf8_length(text);
+    if (length == 0)
+      return false;
     text.remove_prefix(length);
-  return text.empty();
+  }
+  return true;
 }
 
 std::string latin1_to_utf8(std::string_view text) {

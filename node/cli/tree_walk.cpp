@@ -1,6 +1,6 @@
 #include "node/cli/tree_walk.hpp"
 
-#include "adapters/json/writer.hpp"
+#include "messages/types/text.hpp"
 #include "node/cli/context.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
@@ -19,11 +19,6 @@ namespace weir::cli {
 namespace {
 
 constexpr std::size_t max_depth = 256;
-
-/// The writer replaces what is not UTF-8: then the two differ.
-bool is_utf8(const std::string& name) {
-  return json::quoted(name).find("\xEF\xBF\xBD") == std::string::npos || name.find("\xEF\xBF\xBD") != std::string::npos;
-}
 
 error unreadable(int number, const std::string& path) {
   auto e = os_error(number, "The path cannot be read.", path);

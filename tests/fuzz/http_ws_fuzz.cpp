@@ -1,6 +1,7 @@
 // WebSocket frames: the story does not depend on how the bytes were cut, and
 // what was taken in can be written and read again.
 #include "adapters/http/ws_frames.hpp"
+#include "messages/types/text.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <vector>
@@ -25,7 +26,7 @@ story read(bytes_view data, ws_role role, std::size_t step) {
       limit,
       {.message =
            [&](ws_opcode kind, const std::string& text) {
-             fuzz::require(text.size() <= limit && (kind != ws_opcode::text || valid_utf8(text)));
+             fuzz::require(text.size() <= limit && (kind != ws_opcode::text || weir::is_utf8(text)));
              note(kind == ws_opcode::text ? "text " : "binary ", text);
            },
        .ping = [&](const std::string& text) { note("ping ", text); },

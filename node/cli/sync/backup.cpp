@@ -21,7 +21,7 @@ result<json::value> exclude_patterns(const context& c, const std::string& source
   const auto typed = (fs::path{c.argument(0)} / "").lexically_normal();
   auto patterns = json::array();
   WEIR_CHECK(each_exclude_pattern(c, [&](std::string_view line) {
-    auto pattern = expand_pattern(weir::is_utf8(line) ? std::string{line} : latin1_to_utf8(line));
+    auto pattern = expand_pattern(is_utf8(line) ? std::string{line} : latin1_to_utf8(line));
     const std::size_t start = pattern.starts_with('!') ? 1 : 0;
     std::error_code ignored;
     if (typed.is_relative() && pattern.substr(start).starts_with(typed.native()) && !fs::exists(typed / typed, ignored))

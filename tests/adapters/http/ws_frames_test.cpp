@@ -1,4 +1,5 @@
 #include "adapters/http/ws_frames.hpp"
+#include "messages/types/text.hpp"
 
 #include <gtest/gtest.h>
 #include <vector>
@@ -119,8 +120,8 @@ TEST(ws_frames, text_is_utf8_and_messages_have_a_limit) {
 TEST(ws_frames, utf8) {
   for (const char* good : {"", "a", "\xc2\x80", "\xdf\xbf", "\xe0\xa0\x80", "\xed\x9f\xbf", "\xee\x80\x80",
                            "\xef\xbf\xbf", "\xf0\x90\x80\x80", "\xf4\x8f\xbf\xbf"})
-    EXPECT_TRUE(valid_utf8(good)) << good;
+    EXPECT_TRUE(is_utf8(good)) << good;
   for (const char* bad : {"\x80", "\xc0\x80", "\xc1\xbf", "\xc2", "\xe0\x9f\xbf", "\xed\xa0\x80", "\xf0\x8f\xbf\xbf",
                           "\xf4\x90\x80\x80", "\xf5\x80\x80\x80", "\xe1\x80", "a\xf0\x90\x80", "\xc2\x41"})
-    EXPECT_FALSE(valid_utf8(bad)) << bad;
+    EXPECT_FALSE(is_utf8(bad)) << bad;
 }
