@@ -23,6 +23,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(WEIR_B2 REQUIRED IMPORTED_TARGET libb2)
 pkg_check_modules(WEIR_SECP256K1 REQUIRED IMPORTED_TARGET libsecp256k1)
 find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
+find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
 # weir::ipfs needs libuv and ngtcp2 with GnuTLS. A build of the libraries alone leaves it out if they are missing.
 if(WEIR_BUILD_NODE)
   set(required REQUIRED)

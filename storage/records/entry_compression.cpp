@@ -2,14 +2,7 @@
 
 #include "storage/records/journal_entry.hpp"
 
-// Programs that build this library need not have libzstd-dev. These functions are part of the stable interface of
-// libzstd.so.1, which every Debian system has.
-extern "C" {
-std::size_t ZSTD_compress(void* to, std::size_t capacity, const void* from, std::size_t size, int level);
-std::size_t ZSTD_decompress(void* to, std::size_t capacity, const void* from, std::size_t size);
-unsigned long long ZSTD_getFrameContentSize(const void* from, std::size_t size);
-unsigned ZSTD_isError(std::size_t code);
-}
+#include <zstd.h>
 
 namespace weir::records {
 
