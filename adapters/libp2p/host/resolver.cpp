@@ -28,17 +28,10 @@ result<std::vector<std::string>> lookup_addresses(const std::string& name) {
 }
 
 result<std::vector<std::string>> lookup_txt(const std::string& name) {
-  struct __res_state state {};
-  bytes response(NS_MAXMSG);
-  int size = -1;
-  if (res_ninit(&state) == 0) {
-    size = res_nquery(&state, name.c_str(), ns_c_in, ns_t_txt, response.data(), NS_MAXMSG);
-    res_nclose(&state);
-  }
-  if (size < 0)
+  auto records = query_txt(name, std::nullopt);
+  if (!records && records.error().code != errc::malformed)
     return fail(errc::unreachable, "The DNS lookup found no TXT record.", name);
-  response.resize(std::min(response.size(), static_cast<std::size_t>(size)));
-  return parse_txt_response(response);
+  return records;
 }
 
 struct address_resolution {
@@ -91,6 +84,27 @@ struct address_resolution {
 };
 
 } // namespace
+
+result<std::vector<std::string>> query_txt(const std::string& name, const std::optional<sockaddr_in>& server) {
+  struct __res_state state {};
+  if (res_ninit(&state) != 0)
+    return fail(errc::io, "The system's DNS configuration cannot be read.");
+  const auto configured = state.nscount;
+  if (server) {
+    state.nsaddr_list[0] = *server;
+    state.nscount = 1;
+  }
+  bytes response(NS_MAXMSG);
+  const int size = res_nquery(&state, name.c_str(), ns_c_in, ns_t_txt, response.data(), NS_MAXMSG);
+  const bool absent = state.res_h_errno == HOST_NOT_FOUND || state.res_h_errno == NO_DATA;
+  state.nscount = configured; // res_nclose frees this many entries
+  res_nclose(&state);
+  if (size < 0)
+    return absent ? fail(errc::not_found, "DNS has no TXT record for this name.", name)
+                  : fail(errc::unreachable, "The DNS lookup failed.", name);
+  response.resize(std::min(response.size(), static_cast<std::size_t>(size)));
+  return parse_txt_response(response);
+}
 
 name_service system_name_service() {
   return {lookup_addresses, lookup_txt};

@@ -4,6 +4,8 @@
 
 #include <functional>
 
+#include <netinet/in.h>
+
 namespace weir::libp2p {
 
 /// Both functions may be called from several threads, and may still be running after the host is destroyed.
@@ -32,5 +34,9 @@ inline constexpr std::size_t max_listed_peers = 32;
 bool is_peer_list(const multiaddr& address);
 /// Returns those peers. Their addresses may still have names. Fails if there is none.
 result<std::vector<peer_info>> list_peers(const name_service& names, const multiaddr& dnsaddr);
+
+/// Asks `server`, or else the system's name servers, and blocks until they answer.
+/// errc::not_found if the name has no TXT record, errc::unreachable if there was no answer.
+result<std::vector<std::string>> query_txt(const std::string& name, const std::optional<sockaddr_in>& server);
 
 } // namespace weir::libp2p

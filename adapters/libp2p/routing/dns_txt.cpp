@@ -1,12 +1,6 @@
 #include "adapters/libp2p/routing/dns_txt.hpp"
 
-#include "adapters/libp2p/host/resolver.hpp"
-
-#include <algorithm>
 #include <cstring>
-
-#include <netdb.h>
-#include <resolv.h>
 
 namespace weir::libp2p {
 
@@ -20,27 +14,6 @@ result<sockaddr_in> parse_dns_server(const std::string& text) {
   sockaddr_in server{};
   std::memcpy(&server, &*endpoint, sizeof server);
   return server;
-}
-
-result<std::vector<std::string>> query_txt(const std::string& name, const std::optional<sockaddr_in>& server) {
-  struct __res_state state {};
-  if (res_ninit(&state) != 0)
-    return fail(errc::io, "The system's DNS configuration cannot be read.");
-  const auto configured = state.nscount;
-  if (server) {
-    state.nsaddr_list[0] = *server;
-    state.nscount = 1;
-  }
-  bytes response(NS_MAXMSG);
-  const int size = res_nquery(&state, name.c_str(), ns_c_in, ns_t_txt, response.data(), NS_MAXMSG);
-  const bool absent = state.res_h_errno == HOST_NOT_FOUND || state.res_h_errno == NO_DATA;
-  state.nscount = configured; // res_nclose frees this many entries
-  res_nclose(&state);
-  if (size < 0)
-    return absent ? fail(errc::not_found, "DNS has no TXT record for this name.", name)
-                  : fail(errc::unreachable, "The DNS lookup failed.", name);
-  response.resize(std::min(response.size(), static_cast<std::size_t>(size)));
-  return parse_txt_response(response);
 }
 
 } // namespace weir::libp2p
