@@ -138,7 +138,10 @@ int client::core::watch(curl_socket_t socket, int what, watched_socket* known) {
     return 0;
   if (known == nullptr) {
     known = new watched_socket{{}, this, socket};
-    uv_poll_init_socket(loop.raw(), &known->poll, socket);
+    if (uv_poll_init_socket(loop.raw(), &known->poll, socket) != 0) {
+      delete known;
+      return 0; // this transfer times out, whereas -1 would abort all of them
+    }
     known->poll.data = known;
     curl_multi_assign(multi, socket, known);
   }

@@ -38,7 +38,9 @@ void curl_pipe::start(client_request what, std::function<void(error)> failed) {
   auto told = [self = shared_from_this(), url = what.url, failed](CURLcode code) {
     auto how = transfer_outcome(self->easy_, code, self->message_, url);
     if (how)
-      return self->connected();
+      how = self->connected();
+    if (how)
+      return;
     self->protocol_.reset();
     self->close();
     failed(how.error());
@@ -53,14 +55,18 @@ void curl_pipe::start(client_request what, std::function<void(error)> failed) {
   curl_multi_add_handle(core_->multi, easy_);
 }
 
-void curl_pipe::connected() {
+status curl_pipe::connected() {
   curl_easy_getinfo(easy_, CURLINFO_ACTIVESOCKET, &socket_);
   poll_ = new uv_poll_t;
-  uv_poll_init_socket(core_->loop.raw(), poll_, socket_);
+  if (const int code = uv_poll_init_socket(core_->loop.raw(), poll_, socket_); code != 0) {
+    delete std::exchange(poll_, nullptr);
+    return fail(errc::unreachable, std::string{"The connection cannot be used: "} + uv_strerror(code) + ".");
+  }
   poll_->data = this;
   auto self = shared_from_this();
   watch();
   protocol_->on_open(self);
+  return {};
 }
 
 /// Readable unless paused; writable while something waits to leave.

@@ -29,7 +29,7 @@ public:
 
 private:
   void start(client_request what, std::function<void(error)> failed);
-  void connected();
+  status connected();
   void ready(bool readable, bool writable);
   void read_some();
   void flush();

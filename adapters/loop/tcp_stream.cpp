@@ -139,7 +139,11 @@ struct tcp_stream::impl {
       if (copy < 0)
         return fail_later(broken("The connection was dropped", uv_translate_sys_error(errno)));
       writable = new watcher{{}, copy};
-      uv_poll_init(tcp.loop, &writable->poll, copy);
+      if (const int code = uv_poll_init(tcp.loop, &writable->poll, copy); code != 0) {
+        delete std::exchange(writable, nullptr);
+        ::close(copy);
+        return fail_later(broken("The connection was dropped", code));
+      }
       writable->poll.data = this;
     }
     watching = on;
