@@ -17,7 +17,8 @@ include(WeirRoom)
 
 find_package(CapnProto CONFIG REQUIRED)
 find_package(Threads REQUIRED)
-find_package(leveldb CONFIG REQUIRED)
+# scan_bound.hpp and compaction_scheduler.cpp in storage/records rely on this version's iterator and statistics.
+find_package(leveldb 1.23.0 EXACT CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(WEIR_B2 REQUIRED IMPORTED_TARGET libb2)
