@@ -7,25 +7,18 @@ void shared_block_cache::put(const cid& id, bytes_view block) {
 }
 
 void shared_block_cache::put(const cid& id, const std::shared_ptr<const bytes>& block) {
-  entry added{std::string{as_text(id.multihash())}, block};
+  const auto weight = block->size() + entry_overhead;
   const std::lock_guard lock{mutex_};
-  if (index_.contains(added.multihash))
-    return;
-  entries_.push_front(std::move(added));
-  index_.emplace(entries_.front().multihash, entries_.begin());
-  for (bytes_ += block->size() + entry_overhead; bytes_ > max_bytes_; entries_.pop_back()) {
-    bytes_ -= entries_.back().block->size() + entry_overhead;
-    index_.erase(entries_.back().multihash);
-  }
+  if (weight <= max_bytes_)
+    blocks_.put(std::string{as_text(id.multihash())}, block, weight);
 }
 
 bool shared_block_cache::get(const cid& id, bytes& out) {
   std::unique_lock lock{mutex_};
-  const auto found = index_.find(as_text(id.multihash()));
-  if (found == index_.end())
+  const auto* found = blocks_.find(std::string{as_text(id.multihash())});
+  if (found == nullptr)
     return false;
-  entries_.splice(entries_.begin(), entries_, found->second);
-  const auto block = found->second->block;
+  const auto block = *found; // NOLINT(performance-unnecessary-copy-initialization): it outlives the lock
   lock.unlock();
   out.assign(block->begin(), block->end());
   return true;
@@ -33,7 +26,7 @@ bool shared_block_cache::get(const cid& id, bytes& out) {
 
 bool shared_block_cache::contains(const cid& id) const {
   const std::lock_guard lock{mutex_};
-  return index_.contains(as_text(id.multihash()));
+  return blocks_.contains(std::string{as_text(id.multihash())});
 }
 
 } // namespace weir

@@ -1,11 +1,10 @@
 #pragma once
 // Blocks in memory by their multihash, for any thread. The least recently used ones are evicted.
 #include "messages/types/cid.hpp"
+#include "storage/support/lru_cache.hpp"
 
-#include <list>
 #include <memory>
 #include <mutex>
-#include <unordered_map>
 
 namespace weir {
 
@@ -14,7 +13,7 @@ public:
   /// Each block counts with this much more than its size, so that tiny blocks cannot exceed the limit.
   static constexpr std::size_t entry_overhead = 384;
 
-  explicit shared_block_cache(std::uint64_t max_bytes) : max_bytes_{max_bytes} {}
+  explicit shared_block_cache(std::uint64_t max_bytes) : max_bytes_{max_bytes}, blocks_{max_bytes} {}
 
   /// The caller has verified the block.
   void put(const cid& id, bytes_view block);
@@ -23,16 +22,9 @@ public:
   bool contains(const cid& id) const;
 
 private:
-  struct entry {
-    std::string multihash;
-    std::shared_ptr<const bytes> block;
-  };
-
   const std::uint64_t max_bytes_;
   mutable std::mutex mutex_;
-  std::uint64_t bytes_ = 0;
-  std::list<entry> entries_;                                               ///< most recently used first
-  std::unordered_map<std::string_view, std::list<entry>::iterator> index_; ///< the keys point into `entries_`
+  lru_cache<std::string, std::shared_ptr<const bytes>> blocks_;
 };
 
 } // namespace weir

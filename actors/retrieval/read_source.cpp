@@ -14,26 +14,15 @@ std::string key_of(const cid& id) {
 } // namespace
 
 void block_cache::put(const cid& id, bytes block) {
-  auto key = key_of(id);
-  if (index_.contains(key))
-    return;
-  size_ += block.size();
-  order_.push_front({key, std::move(block)});
-  index_[key] = order_.begin();
-  while (size_ > limit_ && order_.size() > 1) {
-    size_ -= order_.back().block.size();
-    index_.erase(order_.back().key);
-    order_.pop_back();
-  }
+  const auto size = block.size();
+  blocks_.put(key_of(id), std::move(block), size);
 }
 
 bool block_cache::get(const cid& id, bytes& out) {
-  auto found = index_.find(key_of(id));
-  if (found == index_.end())
-    return false;
-  order_.splice(order_.begin(), order_, found->second);
-  out = found->second->block;
-  return true;
+  const auto* found = blocks_.find(key_of(id));
+  if (found != nullptr)
+    out = *found;
+  return found != nullptr;
 }
 
 void read_source::expect(std::span<const cid> ids) {

@@ -6,10 +6,8 @@
 #include "messages/actors/content.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/export/dag_expectation.hpp"
+#include "storage/support/lru_cache.hpp"
 #include "storage/unixfs/folder_cache.hpp"
-
-#include <list>
-#include <unordered_map>
 
 namespace weir {
 
@@ -18,18 +16,12 @@ class download_plan;
 /// Blocks by their multihash, the longest unused forgotten first.
 class block_cache {
 public:
-  explicit block_cache(std::size_t limit) : limit_{limit} {}
+  explicit block_cache(std::size_t limit) : blocks_{limit} {}
   void put(const cid& id, bytes block);
   bool get(const cid& id, bytes& out);
 
 private:
-  struct entry {
-    std::string key;
-    bytes block;
-  };
-  std::size_t limit_, size_ = 0;
-  std::list<entry> order_; ///< the newest first
-  std::unordered_map<std::string, std::list<entry>::iterator> index_;
+  lru_cache<std::string, bytes> blocks_;
 };
 
 class read_source : public unixfs::folder_caching_source, public dag_expectation {

@@ -20,11 +20,8 @@ constexpr std::size_t max_index_sources = 1'000'000;
 result<index_node> index_cache::load(block_source& blocks, const cid& id) {
   {
     const std::lock_guard lock{mutex_};
-    const auto found = std::ranges::find_if(recent_, [&id](const auto& item) { return item.first == id; });
-    if (found != recent_.end()) {
-      recent_.splice(recent_.begin(), recent_, found);
-      return found->second;
-    }
+    if (const auto* found = recent_.find(id))
+      return *found;
   }
   if (id.codec() != codec::dag_cbor)
     return malformed_index("block " + id.text() + " is not DAG-CBOR");
@@ -32,10 +29,7 @@ result<index_node> index_cache::load(block_source& blocks, const cid& id) {
   WEIR_TRY(auto value, ipld::decode_dag_cbor(block));
   auto node = std::make_shared<const ipld::value>(std::move(value));
   const std::lock_guard lock{mutex_};
-  recent_.emplace_front(id, node);
-  if (recent_.size() > max_blocks)
-    recent_.pop_back();
-  return node;
+  return recent_.put(id, std::move(node));
 }
 
 result<index_entry> index_reader::entry_from(std::string path, index_node value) {

@@ -4,9 +4,9 @@
 #include "storage/blocks/block_io.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/index_format.hpp"
+#include "storage/support/lru_cache.hpp"
 
 #include <functional>
-#include <list>
 #include <mutex>
 
 namespace weir::datasets {
@@ -21,7 +21,7 @@ public:
 private:
   static constexpr std::size_t max_blocks = 16;
   std::mutex mutex_;
-  std::list<std::pair<cid, index_node>> recent_;
+  lru_cache<cid, index_node> recent_{max_blocks};
 };
 
 struct index_entry {

@@ -7,8 +7,6 @@ namespace weir::unixfs {
 
 namespace {
 
-constexpr std::size_t max_cached_folders = 64; ///< few enough to search linearly
-
 std::span<const pb_link> chosen_links(const unixfs_node& node, const link_choice& wanted) {
   std::span<const pb_link> links{node.pb.links};
   if (wanted.limit == 0)
@@ -25,11 +23,10 @@ std::span<const pb_link> chosen_links(const unixfs_node& node, const link_choice
 } // namespace
 
 std::optional<unixfs_node> folder_cache::find(const cid& id, const link_choice& wanted) {
-  const auto found = std::ranges::find(entries_, id, &entry::id);
-  if (found == entries_.end())
+  const auto* found = nodes_.find(id);
+  if (found == nullptr)
     return std::nullopt;
-  entries_.splice(entries_.begin(), entries_, found);
-  const auto& node = found->node;
+  const auto& node = *found;
   const auto links = chosen_links(node, wanted);
   return unixfs_node{{{links.begin(), links.end()}, node.pb.data}, node.message};
 }
@@ -41,12 +38,8 @@ void folder_cache::put(const cid& id, unixfs_node node, std::size_t block_size) 
   if (node.message.type == data_type::directory && !std::ranges::is_sorted(links, {}, name_in))
     std::ranges::stable_sort(links, {}, name_in);
   const auto size = block_size + links.capacity() * sizeof(pb_link);
-  entries_.push_front({id, std::move(node), size});
-  bytes_ += size;
-  while (bytes_ > max_bytes_ || entries_.size() > max_cached_folders) {
-    bytes_ -= entries_.back().bytes;
-    entries_.pop_back();
-  }
+  if (size <= max_bytes_)
+    nodes_.put(id, std::move(node), size);
 }
 
 } // namespace weir::unixfs

@@ -8,12 +8,12 @@
 #include "storage/age/payload.hpp"
 #include "storage/encrypted/piece_reader.hpp"
 #include "storage/support/file.hpp"
+#include "storage/support/lru_cache.hpp"
 
 #include <caf/typed_response_promise.hpp>
 
 #include <algorithm>
 #include <deque>
-#include <list>
 
 #include <fcntl.h>
 
@@ -126,22 +126,15 @@ struct decrypting_fetcher_state {
 
   /// A reader is verified against the piece's root, so it serves every provider of the piece.
   std::optional<encrypted::piece_reader> find_reader(const cid& piece_id) {
-    const auto known = std::ranges::find(readers, piece_id, &open_reader::first);
-    if (known == readers.end())
-      return std::nullopt;
-    readers.splice(readers.begin(), readers, known);
-    return known->second;
+    const auto* known = readers.find(piece_id);
+    return known != nullptr ? std::optional{*known} : std::nullopt;
   }
 
   result<encrypted::piece_reader> add_reader(const piece& p, const age::identity& key, bytes_view front) {
     const auto opened = encrypted::piece_reader::open(front, {&key, 1}, p.root);
     if (!opened)
       return as_decryption_error(opened.error(), p);
-    readers.remove_if([&p](const open_reader& other) { return other.first == p.cid; });
-    readers.emplace_front(p.cid, *opened);
-    if (readers.size() > max_open_piece_readers)
-      readers.pop_back();
-    return *opened;
+    return readers.put(p.cid, *opened);
   }
 
   task<chunk> read_range(piece p, fetch_range request) {
@@ -238,13 +231,11 @@ struct decrypting_fetcher_state {
     return promise;
   }
 
-  using open_reader = std::pair<cid, encrypted::piece_reader>;
-
   static constexpr const char* name = "piece_fetcher";
   fetcher_actor::pointer self;
   domain d;
   fetcher_actor providers;
-  std::list<open_reader> readers; ///< most recently used first
+  lru_cache<cid, encrypted::piece_reader> readers{max_open_piece_readers};
 };
 
 fetcher_actor::behavior_type decrypting_fetcher(self_of<fetcher_actor, decrypting_fetcher_state> self, domain d,

@@ -4,10 +4,10 @@
 #include "node/cli/datasets/dataset_files.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/name_escape.hpp"
+#include "storage/support/lru_cache.hpp"
 
 #include <algorithm>
 #include <filesystem>
-#include <list>
 
 #define FUSE_USE_VERSION 31
 #include <fcntl.h>
@@ -67,41 +67,31 @@ public:
     std::uint64_t done = 0;
     while (done < size && offset + done < file_size) {
       const auto at = offset + done;
-      if (const auto loaded = load(path_of(path), at - at % window_size, file_size); !loaded)
+      const auto loaded = load(path_of(path), at - at % window_size, file_size);
+      if (!loaded)
         return error_number(loaded.error());
-      done += windows_.front().data.copy(out + done, size - done, at % window_size);
+      done += loaded->copy(out + done, size - done, at % window_size);
     }
     return static_cast<int>(done);
   }
 
 private:
-  struct window {
-    std::string path;
-    std::uint64_t offset = 0;
-    std::string data{};
-  };
-
   std::string path_of(const char* mounted) const { return set_.path + datasets::escape_name(mounted); }
 
-  /// Moves the window to the front.
-  status load(const std::string& path, std::uint64_t offset, std::uint64_t file_size) {
-    const auto found =
-        std::ranges::find_if(windows_, [&](const window& w) { return w.offset == offset && w.path == path; });
-    if (found != windows_.end()) {
-      windows_.splice(windows_.begin(), windows_, found);
-      return {};
-    }
-    window made{path, offset};
+  /// Returns the bytes of the window, which are valid until the next call.
+  result<std::string_view> load(const std::string& path, std::uint64_t offset, std::uint64_t file_size) {
+    const auto key = std::to_string(offset) + " " + path;
+    if (const auto* found = windows_.find(key))
+      return std::string_view{*found};
+    std::string made;
     const auto length = std::min(window_size, file_size - offset);
     WEIR_CHECK(set_.files->read(path, offset, length, [&made](bytes_view data) {
-      made.data += as_text(data);
+      made += as_text(data);
       return status{};
     }));
-    if (made.data.size() != length)
+    if (made.size() != length)
       return fail(errc::changed, "The file has changed since it was opened.", path);
-    windows_.push_front(std::move(made));
-    windows_.resize(std::min(windows_.size(), max_windows));
-    return {};
+    return std::string_view{windows_.put(key, std::move(made))};
   }
 
   static struct stat stat_of(const dataset_file& entry) {
@@ -128,7 +118,7 @@ private:
 
   context& c_;
   opened_dataset set_;
-  std::list<window> windows_;
+  lru_cache<std::string, std::string> windows_{max_windows};
 };
 
 fuse_operations operations() {
