@@ -10,7 +10,7 @@ WEIR_SCHEMA_TYPE(replication_state)
 
 namespace weir::datasets {
 
-struct skipped_entry {
+struct skipped_path_view {
   std::string path, reason;
 
   void describe(schema::builder& f) {
@@ -23,7 +23,7 @@ struct replication_view : replication {
   replication_limits limits{};
   std::optional<data_verdict> verdict{};
   std::uint64_t skipped = 0;
-  std::vector<skipped_entry> skipped_paths{};
+  std::vector<skipped_path_view> skipped_paths{};
   verdict_dates dates{};
 
   /// With `assessed` it reads every CAR, so call it on the pool.
