@@ -43,6 +43,7 @@
 #include "actors/maintenance/disk_service.hpp"
 #include "actors/maintenance/move_completion.hpp"
 #include "actors/maintenance/regrouper.hpp"
+#include "actors/maintenance/settings_recorder.hpp"
 
 // Collections
 #include "actors/collections/collection_service.hpp"
@@ -190,8 +191,7 @@ WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 
 // The catalog
 WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
-WEIR_SERVICE(catalog_settings, options.archive.catalog.has_value() || options.archive.catalog_interval > 0,
-             recovery::make_catalog_settings_service())
+WEIR_SERVICE(settings_recorder, has_stored_settings(options.archive), make_settings_recorder())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
 WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
 WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
@@ -218,10 +218,6 @@ WEIR_SERVICE(replications,      true,
 WEIR_SERVICE(risks, options.core && parts.world.chain, risks::make_risk_service(actors.car_supplier))
 
 // Warm Storage
-WEIR_SERVICE(warm_settings, options.archive.storage != storage_choice::inherit
-                                || options.archive.catalog_storage != storage_choice::inherit
-                                || options.archive.warm_wait > 0,
-             warm::make_settings_service())
 WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.chain}, options.limits))
 WEIR_SERVICE(warm_funds,    makes_deals(), warm::make_funds_service())
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))

@@ -9,7 +9,6 @@
 #include <memory>
 
 namespace weir::service_ids {
-inline constexpr service_id warm_settings{"warm_settings"};
 inline constexpr service_id warm_uploads{"warm_uploads", actor_placement::leader_only};
 inline constexpr service_id warm_sets{"warm_sets", actor_placement::leader_only};
 inline constexpr service_id warm_retention{"warm_retention", actor_placement::leader_only};
@@ -25,9 +24,6 @@ namespace weir::warm {
 struct service_handles {
   chain_actor chain;
 };
-
-/// Stores `--storage` and `--catalog-storage`.
-std::shared_ptr<service> make_settings_service();
 
 /// Owns the account, the budgets and the records of warm providers. It plans copies for the deal maker, and raises
 /// `warm.problem`.

@@ -211,12 +211,6 @@ constexpr auto all_settings = std::to_array<setting>({
     {"encrypt", "", "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
      "the stored setting, which is off at first",
      [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, true); }},
-    {"storage", "KIND", "market or warm: the kind of new copies; the node keeps this setting",
-     "the stored setting, which is market at first",
-     [](node_options& o, text t) { return into_storage(o.archive.storage, t); }},
-    {"warm-wait", "DURATION",
-     "how long warm data waits for more while its fee exceeds a year of its rent; the node keeps this setting",
-     "the stored setting, which is 5m at first", into_warm_wait},
     {"auto-deposit", "", "deposit the USDFC that arrives in the wallet, while `weir warm budget` limits the node", "off",
      [](node_options& o, text t) { return into_switch(o.archive.auto_deposit, t); }},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
@@ -269,24 +263,13 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_keep_count(o.versions.keep.yearly, t); }},
     {"keep-within", "DURATION", "new collections keep every version for this long after it was replaced", "",
      [](node_options& o, text t) { return into_keep_within(o.versions, t); }},
-    {"no-catalog", "", "stop storing the catalog; the node keeps this setting", "the stored setting",
-     [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, false); }},
-    {"catalog", "", "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
-     "the stored setting, which is off at first",
-     [](node_options& o, text t) { return into_switch_pair(o.archive.catalog, t, true); }},
-    {"catalog-storage", "KIND", "market or warm: the kind of the catalog's own pieces; the node keeps this setting",
-     "the stored setting, which is that of --storage at first",
-     [](node_options& o, text t) { return into_storage(o.archive.catalog_storage, t); }},
-    {"catalog-interval", "DURATION",
-     "time after which changes that no piece has carried get a piece of their own; the node keeps this setting",
-     "the stored setting, which is 7d at first", into_catalog_interval},
 });
 
 } // namespace
 
 std::span<const setting> settings() {
-  static const auto all = with_access_settings(
-      with_heartbeat_settings(with_reachability_settings(with_serving_settings(with_deal_settings(all_settings)))));
+  static const auto all = with_access_settings(with_heartbeat_settings(
+      with_reachability_settings(with_serving_settings(with_deal_settings(with_stored_settings(all_settings))))));
   return all;
 }
 
@@ -326,6 +309,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
   out.merge(schedulers_in_force(o.schedulers));
   for (const auto& [key, value] : o.jobs)
     out.emplace("jobs." + key, value);
+  out.merge(stored_settings_in_force(o));
   out.merge(swarm_settings_in_force(o));
   out.merge(reachability_settings_in_force(o));
   out.merge(cluster_settings_in_force(o.cluster));
@@ -382,13 +366,7 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"exclude-providers", provider_list_text(o.exclude_providers)},
       {"devnet-seed", std::to_string(o.devnet_seed)},
       {"devnet-profile", o.devnet_profile},
-      {"catalog", flag(o.archive.catalog.value_or(false))},
-      {"no-catalog", flag(!o.archive.catalog.value_or(true))},
-      {"storage", storage_text(o.archive.storage)},
       {"auto-deposit", flag(o.archive.auto_deposit)},
-      {"warm-wait", o.archive.warm_wait > 0 ? std::to_string(o.archive.warm_wait) + "epochs" : ""},
-      {"catalog-storage", storage_text(o.archive.catalog_storage)},
-      {"catalog-interval", o.archive.catalog_interval > 0 ? std::to_string(o.archive.catalog_interval) + "epochs" : ""},
       {"journal", std::to_string(o.journal_epochs) + "epochs"}});
   return out;
 }

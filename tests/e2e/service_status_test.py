@@ -31,7 +31,7 @@ def every_service_and_lane_is_listed(folder: pathlib.Path) -> None:
         # A node that is alone runs all services but those of a cluster, and it announces nothing without routing.
         # The settings of the catalog and of warm storage are stored only when an option gives them.
         absent = {"allocations", "idempotency_keys", "leader_jobs", "member_registrar", "leader_registrar",
-                  "index_copier", "root_announcer", "name_announcer", "auto_retrieve", "catalog_settings", "warm_settings"}
+                  "index_copier", "root_announcer", "name_announcer", "auto_retrieve", "settings_recorder"}
         check(set(known) - set(listed) <= absent, f"{listed} lacks some of {known}")
         check(all(service["running"] and service["failing"] == 0 for service in report["services"]), report)
         check([lane["name"] for lane in report["lanes"]] == LANES, report)

@@ -6,7 +6,6 @@
 namespace weir::service_ids {
 inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
 inline constexpr service_id catalog_monitor{"catalog_monitor", actor_placement::leader_only};
-inline constexpr service_id catalog_settings{"catalog_settings"};
 } // namespace weir::service_ids
 
 namespace weir::recovery {

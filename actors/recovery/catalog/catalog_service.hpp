@@ -11,7 +11,4 @@ namespace weir::recovery {
 /// releases the pieces that are no longer needed, and raises `catalog.problem`.
 std::shared_ptr<service> make_catalog_service(std::shared_ptr<block_ledger> ledger, const deal_policy& policy);
 
-/// Stores what this member was started with: --catalog, --no-catalog and --catalog-interval.
-std::shared_ptr<service> make_catalog_settings_service();
-
 } // namespace weir::recovery

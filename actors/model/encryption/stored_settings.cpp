@@ -1,0 +1,140 @@
+#include "actors/model/encryption/stored_settings.hpp"
+
+#include "messages/types/units.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+namespace stored_values {
+
+constexpr epoch_delta five_minutes = epochs_per_day / 24 / 12;
+
+status parse_storage(storage_choice& into, const std::string& text) {
+  if (text != "market" && text != "warm")
+    return fail(errc::invalid_argument, "The kind of storage must be market or warm.", text);
+  into = text == "warm" ? storage_choice::warm : storage_choice::market;
+  return {};
+}
+
+std::string format_storage(storage_choice choice) {
+  if (choice == storage_choice::inherit)
+    return {};
+  return choice == storage_choice::warm ? "warm" : "market";
+}
+
+status parse_epochs(epoch_delta& into, const std::string& text, epoch_delta min, epoch_delta max, const char* rule) {
+  WEIR_TRY(const auto value, parse_duration(text));
+  if (value < min || value > max)
+    return fail(errc::invalid_argument, rule, text);
+  into = value;
+  return {};
+}
+
+std::string format_epochs(epoch_delta value) {
+  return value > 0 ? std::to_string(value) + "epochs" : "";
+}
+
+/// One of two opposite switches. False means that it is not given.
+template <bool Meaning>
+status parse_catalog(archive_options& into, const std::string& text) {
+  if (text == "true")
+    into.catalog = Meaning;
+  else if (into.catalog == Meaning)
+    into.catalog.reset();
+  return {};
+}
+
+template <bool Meaning>
+std::string format_catalog(const archive_options& given) {
+  return given.catalog == Meaning ? "true" : "false";
+}
+
+void store_catalog(archive_settings& into, const archive_options& given) {
+  into.catalog = given.catalog.value_or(into.catalog);
+}
+
+constexpr auto all = std::to_array<stored_setting>({
+    {.name = "storage",
+     .argument = "KIND",
+     .help = "market or warm: the kind of new copies; the node keeps this setting",
+     .default_text = "the stored setting, which is market at first",
+     .listed_after = "encrypt",
+     .subject = "storage",
+     .group = "storage",
+     .parse = [](auto& into, const auto& text) { return parse_storage(into.storage, text); },
+     .format = [](const auto& given) { return format_storage(given.storage); },
+     .store =
+         [](auto& into, const auto& given) {
+           if (given.storage != storage_choice::market || into.storage == storage_choice::warm) // the default
+             into.storage = given.storage;
+         }},
+    {.name = "warm-wait",
+     .argument = "DURATION",
+     .help = "how long warm data waits for more while its fee exceeds a year of its rent; the node keeps this setting",
+     .default_text = "the stored setting, which is 5m at first",
+     .listed_after = "storage",
+     .subject = "storage",
+     .group = "warm-wait",
+     .parse =
+         [](auto& into, const auto& text) {
+           return parse_epochs(into.warm_wait, text, five_minutes, epochs_per_day,
+                               "The wait must be between 5m and 1d.");
+         },
+     .format = [](const auto& given) { return format_epochs(given.warm_wait); },
+     .store = [](auto& into, const auto& given) { into.warm_wait = given.warm_wait; }},
+    {.name = "no-catalog",
+     .help = "stop storing the catalog; the node keeps this setting",
+     .default_text = "the stored setting",
+     .listed_after = "keep-within",
+     .subject = "catalog",
+     .group = "catalog",
+     .parse = parse_catalog<false>,
+     .format = format_catalog<false>,
+     .store = store_catalog},
+    {.name = "catalog",
+     .help = "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
+     .default_text = "the stored setting, which is off at first",
+     .listed_after = "no-catalog",
+     .subject = "catalog",
+     .group = "catalog",
+     .parse = parse_catalog<true>,
+     .format = format_catalog<true>,
+     .store = store_catalog},
+    {.name = "catalog-storage",
+     .argument = "KIND",
+     .help = "market or warm: the kind of the catalog's own pieces; the node keeps this setting",
+     .default_text = "the stored setting, which is that of --storage at first",
+     .listed_after = "catalog",
+     .subject = "storage",
+     .group = "storage",
+     .parse = [](auto& into, const auto& text) { return parse_storage(into.catalog_storage, text); },
+     .format = [](const auto& given) { return format_storage(given.catalog_storage); },
+     .store = [](auto& into, const auto& given) { into.catalog_storage = given.catalog_storage; }},
+    {.name = "catalog-interval",
+     .argument = "DURATION",
+     .help = "time after which changes that no piece has carried get a piece of their own; the node keeps this setting",
+     .default_text = "the stored setting, which is 7d at first",
+     .listed_after = "catalog-storage",
+     .subject = "catalog",
+     .group = "catalog",
+     .parse =
+         [](auto& into, const auto& text) {
+           return parse_epochs(into.catalog_interval, text, 1, 365 * epochs_per_day,
+                               "The interval must be above zero and at most 365d.");
+         },
+     .format = [](const auto& given) { return format_epochs(given.catalog_interval); },
+     .store = [](auto& into, const auto& given) { into.catalog_interval = given.catalog_interval; }},
+});
+
+} // namespace stored_values
+
+const std::array<stored_setting, stored_setting_count>& stored_settings() {
+  return stored_values::all;
+}
+
+bool has_stored_settings(const archive_options& given) {
+  return std::ranges::any_of(stored_settings(), [&given](const stored_setting& s) { return s.is_given(given); });
+}
+
+} // namespace weir
