@@ -22,8 +22,17 @@ if(WEIR_FUZZ) # optimised: executions are what counts; every file tells libFuzze
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
+# Warnings are errors only on the tested toolchains: Clang 19 or GCC 12 with the libraries of Debian 12. A newer
+# compiler or library must not fail a user's build.
+cmake_host_system_information(RESULT _system QUERY DISTRIB_VERSION_CODENAME)
+set(_is_tested OFF)
+if("${_system} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^bookworm (Clang 19|GNU 12)\\.")
+  set(_is_tested ON)
+endif()
+option(WEIR_WERROR "treat warnings as errors" ${_is_tested})
 add_compile_options(
-  $<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra> $<$<COMPILE_LANGUAGE:CXX>:-Werror>
+  $<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra>
+  $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<BOOL:${WEIR_WERROR}>>:-Werror>
   $<$<COMPILE_LANGUAGE:CXX>:-Wno-missing-field-initializers>)
 if(WEIR_FUZZ) # the release build enforces the warnings
   add_compile_options(-w)

@@ -35,5 +35,5 @@ if(WEIR_ALLOCATOR AND NOT WEIR_SANITIZE)
   # The loader searches the libraries in this order for each of 20,000 symbols, so those that define most of them come
   # first. The allocator must precede the C and C++ libraries, whose functions it replaces.
   target_link_options(weir PRIVATE ${WEIR_ALLOCATOR} ${CAF_CORE_LIBRARY} -lstdc++ -lc ${OPENSSL_CRYPTO_LIBRARY}
-    -lcapnp-rpc -lkj-async -lkj -lcapnp -lspdlog -lgnutls)
+    -lcapnp-rpc -lkj-async -lkj -lcapnp -lspdlog $<$<BOOL:${WEIR_HAS_QUIC}>:-lgnutls>)
 endif()

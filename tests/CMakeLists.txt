@@ -78,6 +78,10 @@ if(TARGET weir_actors)
 endif()
 # Whole processes: the main job by the command line, the buckets' rules, a quick selection of kills.
 if(TARGET weir)
+  # The program as it is without libraft and ngtcp2. These objects come first, so the linker leaves out the real adapters.
+  add_executable(weir_minimal ../node/main.cpp ../adapters/raft/unavailable/raft_log.cpp
+    ../adapters/libp2p/quic/unavailable/endpoint.cpp)
+  target_link_libraries(weir_minimal PRIVATE weir_node)
   # The system's Python is an optimized build. One from a version manager may take twice as long.
   find_program(WEIR_TEST_PYTHON python3 HINTS /usr/bin REQUIRED)
   file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/e2e" e2e/*_test.py)
@@ -95,9 +99,10 @@ if(TARGET weir)
     PROPERTIES LABELS full TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
 endif()
 add_test(NAME limits_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/scripts/limits_test.sh")
+add_test(NAME platform_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/scripts/platform_test.sh")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS quick_tests.txt)
 file(STRINGS quick_tests.txt quick_tests REGEX "^[^#]")
-set_tests_properties(limits_test ${quick_tests} PROPERTIES LABELS quick)
+set_tests_properties(limits_test platform_test ${quick_tests} PROPERTIES LABELS quick)
 # CTest starts the tests with the highest cost first, and has no timings of its own in a new build folder.
 foreach(name actors_test storage_test adapters_test rpc_test node_test e2e_install_test e2e_released_test e2e_guides_test
     e2e_recover_lists_test

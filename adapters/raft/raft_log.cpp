@@ -331,6 +331,10 @@ private:
 
 } // namespace
 
+status check_cluster_support() {
+  return {};
+}
+
 std::unique_ptr<replicated_log> make_raft_log(raft_options options) {
   return std::make_unique<raft_adapter>(std::move(options));
 }

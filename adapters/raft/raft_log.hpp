@@ -15,6 +15,9 @@ struct raft_options {
   unsigned max_voters = 7;          ///< further members replicate and do not vote
 };
 
+/// errc::unsupported in a build without libraft, where the functions below fail or return null.
+status check_cluster_support();
+
 std::unique_ptr<replicated_log> make_raft_log(raft_options options);
 
 struct stored_log {

@@ -1,4 +1,5 @@
 // The steps of a start that make the node a member of a cluster, or keep it one.
+#include "adapters/raft/raft_log.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/cluster/founding.hpp"
@@ -24,7 +25,10 @@ result<std::string> ask_chain_identity(const network& net) {
 
 status runtime::impl::prepare_membership() {
   WEIR_TRY(membership, cluster::read_member_file(folder.root()));
-  if (!membership && !(options.cluster.join.empty() && options.cluster.join_file.empty())) {
+  const bool has_invitation = !options.cluster.join.empty() || !options.cluster.join_file.empty();
+  if (membership || has_invitation || options.cluster.create)
+    WEIR_CHECK(cluster::check_cluster_support());
+  if (!membership && has_invitation) {
     if (options.devnet)
       return fail(errc::usage, "--devnet would give this member a chain of its own. Pass the cluster's with --chain.");
     WEIR_CHECK(cluster::check_folder_is_new(folder));

@@ -20,6 +20,16 @@ compiler_changes() {
   fi
 }
 
+lacks_features() { # PRESET
+  grep -qsE "^WEIR_HAS_(CLUSTERS|QUIC):INTERNAL=OFF" "build/$1/CMakeCache.txt"
+}
+
+require_all_features() { # PRESET
+  lacks_features "$1" || return 0
+  echo "The tests need a build with clusters and QUIC: Debian 13, or Debian 12 with its backports." >&2
+  return 1
+}
+
 configure() { # PRESET
   use_ccache
   local options=()
@@ -31,7 +41,12 @@ configure() { # PRESET
     echo "build/release was built with $(configured_compiler release), and is rebuilt with ${CXX:-Clang}."
     rm -rf build/release/*
   fi
-  [ -f "build/$1/build.ninja" ] || cmake --preset "$1" "${options[@]}" >"build-$1.log" 2>&1 || { cat "build-$1.log"; return 1; }
+  if [ ! -f "build/$1/build.ninja" ]; then
+    cmake --preset "$1" "${options[@]}" >"build-$1.log" 2>&1 || { cat "build-$1.log"; return 1; }
+  elif lacks_features "$1"; then # the library may have been installed since
+    cmake "build/$1" >"build-$1.log" 2>&1 || { cat "build-$1.log"; return 1; }
+  fi
+  [ ! -f "build-$1.log" ] || sed -n 's/^-- \(Building without\)/\1/p' "build-$1.log"
   rm -f "build-$1.log"
 }
 

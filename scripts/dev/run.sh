@@ -1,5 +1,6 @@
 ## run [PATH] [--once] [--cluster]: build, then run `weir demo`: store PATH on a devnet, retrieve it and keep the dashboard open
 dev_run() {
+  check_system
   print_expected_build_time
   dev_build weir
   cd "$dev_caller" # relative paths are the caller's

@@ -1,4 +1,4 @@
-## setup: install the Debian packages that are missing
+## setup: check the system, and install the packages that are missing; WEIR_BACKPORTS=no leaves out Debian 12's backports
 apt_packages="g++ clang-19 cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
   libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev libcurl4-openssl-dev zlib1g-dev libxxhash-dev
@@ -9,47 +9,61 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
 
+apt_install() { # PACKAGE...
+  echo "installing: $*"
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
 install_missing() { # PACKAGE...
   local missing=()
   for package in "$@"; do
     dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'install ok installed' || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && return 0
-  echo "installing: ${missing[*]}"
-  as_root apt-get update -qq
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+  update_package_lists
+  apt_install "${missing[@]}"
 }
 
-# Debian 12 has libraft 0.22 in its backports, and Debian 13 has it itself.
-install_libraft() {
-  [[ $(dpkg-query -W -f='${Status} ${Version}' libraft-dev 2>/dev/null) == 'install ok installed 0.22.'* ]] && return 0
-  local package=libraft-dev
-  grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && package=libraft-dev/bookworm-backports
-  echo "installing: $package"
-  as_root scripts/debian/enable-backports.sh
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$package" >/dev/null
+# Debian 12 has libraft and ngtcp2 in its backports, and Debian 13 has them itself. The build can do without them.
+install_optional() { # PACKAGE...
+  is_suitable "${!#}" "$(installed_version "${!#}")" && return 0
+  local install_from
+  if is_suitable "$1" "$(candidate_version "$1")"; then
+    install_from=
+  elif [ "$(os_field VERSION_CODENAME)" = bookworm ] && [ "${WEIR_BACKPORTS:-}" != no ] && as_root scripts/debian/enable-backports.sh; then
+    install_from=/bookworm-backports
+  else
+    return 0
+  fi
+  apt_install "${@/%/$install_from}" || echo "$1 cannot be installed. The build goes on without it." >&2
 }
 
-# The same holds for ngtcp2 1.11. Debian 12's own version has another API.
-install_ngtcp2() {
-  pkg-config --exists 'libngtcp2 >= 1.11' 'libngtcp2_crypto_gnutls >= 1.11' && return 0
-  local packages=(libngtcp2-dev libngtcp2-crypto-gnutls-dev)
-  grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release && packages=("${packages[@]/%//bookworm-backports}")
-  echo "installing: ${packages[*]}"
-  as_root scripts/debian/enable-backports.sh
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+# Older systems ship only the sources of llhttp.
+llhttp_package() {
+  if [ -n "$(installed_version libllhttp-dev)" ]; then
+    echo libllhttp-dev
+  elif [ -n "$(installed_version node-llhttp)" ] && [ -e /usr/share/llhttp/llhttp.c ]; then
+    echo node-llhttp
+  else
+    update_package_lists >&2
+    if [ -n "$(candidate_version libllhttp-dev)" ]; then echo libllhttp-dev; else echo node-llhttp; fi
+  fi
 }
 
 dev_setup() {
-  # shellcheck disable=SC2086
-  install_missing $apt_packages
-  if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release; then
-    install_missing node-llhttp clang-format-14
-  else # Debian 13 has llhttp as a library. It lacks clang-format 14, which only `./dev fmt` and `./dev lint` need.
-    install_missing libllhttp-dev
+  check_system || return
+  local packages
+  # shellcheck disable=SC2206
+  packages=($apt_packages)
+  if [ "$(os_field VERSION_CODENAME)" = bookworm ]; then
+    packages+=(node-llhttp clang-format-14) # only `./dev fmt` and `./dev lint` need the second
+  else
+    packages+=("$(llhttp_package)")
   fi
-  install_libraft
-  install_ngtcp2
   # A nodejs that is not Debian's conflicts with Debian's npm package.
-  command -v node >/dev/null && command -v npm >/dev/null || install_missing nodejs npm
+  command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
+  check_packages "${packages[@]}" || return
+  install_missing "${packages[@]}"
+  install_optional libraft-dev
+  install_optional libngtcp2-dev libngtcp2-crypto-gnutls-dev
 }

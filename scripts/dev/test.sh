@@ -6,6 +6,11 @@ dev_test() {
     echo "usage: ./dev test [quick|full|rest|long|interop|fresh]" >&2
     return 2
   fi
+  if [ "$kind" != fresh ]; then
+    dev_setup
+    configure release
+    require_all_features release
+  fi
   "dev_test_$kind" "$@"
 }
 

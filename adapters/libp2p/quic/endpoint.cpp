@@ -24,6 +24,10 @@ void send_if_written(udp_socket& socket, const udp_path& path, const packet_buff
 
 } // namespace
 
+bool is_available() {
+  return true;
+}
+
 endpoint::endpoint(loop::uv_loop& loop, const identity& self, acceptor accept)
     : loop_{loop}, self_{self}, accept_{std::move(accept)} {}
 

@@ -12,6 +12,9 @@ namespace weir::libp2p::quic {
 inline constexpr std::string_view quic_security = "/quic-v1";
 inline constexpr std::size_t connection_id_size = 12;
 
+/// False in a build without ngtcp2, where listening and dialing fail.
+bool is_available();
+
 class session;
 struct tls_credentials;
 

@@ -1,5 +1,7 @@
 #include "adapters/libp2p/reachability/autonat_server.hpp"
 
+#include "adapters/libp2p/core/transport_address.hpp"
+#include "adapters/libp2p/quic/endpoint.hpp"
 #include "adapters/libp2p/reachability/autonat_message.hpp"
 #include "adapters/libp2p/reachability/dial_back.hpp"
 
@@ -39,7 +41,7 @@ struct autonat_server::state : std::enable_shared_from_this<state> {
     for (std::size_t index = 0; origin && index < request.addresses.size(); ++index) {
       const auto address = multiaddr::from_bytes(request.addresses[index]);
       if (!address || !origin->contains(*address) || !in_scope(*address, options.scope) || !is_dialable(*address)
-          || has_relay_part(*address))
+          || has_relay_part(*address) || (transport_of(*address) == transport_kind::quic && !quic::is_available()))
         continue;
       if (!take_dial(*subscriber_of(*address)))
         return respond(client, autonat_message::request_rejected);

@@ -3,6 +3,7 @@
 // recovered from its seed words.
 // Every step is an ordinary command line, which is printed before it runs.
 #include "adapters/json/writer.hpp"
+#include "adapters/raft/raft_log.hpp"
 #include "messages/support/log.hpp"
 #include "node/cli/child_process.hpp"
 #include "node/cli/commands/api_command.hpp"
@@ -277,6 +278,8 @@ result<std::string> store_and_retrieve(context& c, demo_node& node, const std::f
 result<int> run_demo(context& c) {
   if (c.given().has("cluster") && c.given().has("recover"))
     return fail(errc::usage, "--cluster cannot be combined with --recover.");
+  if (c.given().has("cluster"))
+    WEIR_CHECK(cluster::check_cluster_support());
   const auto storage = c.given().get("storage", "market");
   if (storage != "market" && storage != "warm")
     return fail(errc::usage, "--storage must be market or warm.", storage);

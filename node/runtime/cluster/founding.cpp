@@ -188,6 +188,7 @@ result<member_file> create_cluster(const data_folder& folder, const std::shared_
 }
 
 result<founding_report> recover_cluster(const data_folder& folder) {
+  WEIR_CHECK(check_cluster_support());
   WEIR_TRY(auto file, member_file_for_recovery(folder));
   WEIR_TRY(const std::shared_ptr<records::record_store> store, records::record_store::open(folder.records()));
   WEIR_TRY(const auto lost_until, apply_whole_log(folder, store));
@@ -255,6 +256,7 @@ result<revision> export_cluster(const data_folder& folder, const filecoin::key_s
 
 result<founding_report> import_cluster(data_folder& folder, const filecoin::key_secret& given,
                                        const std::filesystem::path& file) {
+  WEIR_CHECK(check_cluster_support());
   WEIR_CHECK(check_folder_is_new(folder));
   export_reader source{file};
   WEIR_CHECK(source.open());
