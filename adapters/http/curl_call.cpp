@@ -3,6 +3,7 @@
 #include "adapters/http/outbound.hpp"
 #include "adapters/http/public_address.hpp"
 #include "adapters/http/ranges.hpp"
+#include "adapters/http/system_certificates.hpp"
 
 #include <algorithm>
 #include <array>
@@ -57,10 +58,8 @@ void apply_common(CURL* easy, const client_request& request, const client_option
   set(CURLOPT_HTTP09_ALLOWED, 0L);
   set(CURLOPT_TCP_KEEPALIVE, 1L);
   set(CURLOPT_ERRORBUFFER, message);
-  if (const auto ca_file = options.ca_file.empty() ? outbound_ca_file() : options.ca_file; !ca_file.empty()) {
-    set(CURLOPT_CAINFO, ca_file.c_str());
-    set(CURLOPT_PROXY_CAINFO, ca_file.c_str());
-  }
+  static const auto system = find_system_certificates("/");
+  trust_certificates(easy, system, options.ca_file.empty() ? outbound_ca_file() : options.ca_file);
   set(CURLOPT_CONNECTTIMEOUT_MS, in_ms(request.connect_timeout));
 }
 

@@ -65,6 +65,11 @@ status curl_outcome(CURLcode code, const char* message, const std::string& url, 
   case CURLE_OPERATION_TIMEDOUT:
     return too_late(peer, answering);
   case CURLE_SSL_CACERT_BADFILE:
+    if (outbound_ca_file().empty())
+      return fail(errc::unreachable,
+                  "The certificate of " + peer
+                      + " cannot be checked, because this system has no readable certificate authorities. Install the "
+                        "package ca-certificates, or name a PEM file with --ca-file.");
     return fail(errc::unreachable,
                 "The certificate of " + peer
                     + " cannot be checked, because the file of --ca-file or SSL_CERT_FILE has no readable certificates "
