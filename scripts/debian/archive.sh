@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# archive.sh BUILD_FOLDER OUTPUT_FOLDER: packs the built program with all its libraries but glibc, and prints the archive's path.
-# glibc stays outside because it loads the system's own modules to look up hosts and users.
+# archive.sh BUILD_FOLDER OUTPUT_FOLDER: packs the built program with all its libraries but glibc and libgcc, and
+# prints the archive's path.
+# glibc stays outside because it loads the system's own modules to look up hosts and users. Each glibc comes with a
+# libgcc that was built for it.
 set -euo pipefail
 shopt -s inherit_errexit
 umask 022
 here=$(dirname "$(readlink -f "$0")")
 build=$(realpath "$1")
 output=$(realpath "$2")
+machine=$(uname -m)
 work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 
@@ -28,35 +31,57 @@ package_of() { # FILE
   echo "${owner%%:*}"
 }
 
+is_of_system() { [[ $1 == libc6 || $1 == libgcc-s1 ]]; } # PACKAGE
+
+bundle() { # LIBRARY
+  local package
+  package=$(package_of "$1")
+  ! is_of_system "$package" || return 0
+  install -D -m 644 -t "$stage/lib/weir" "$1"
+  packages+=("$package")
+}
+
+bundle_libraries_of() { # PROGRAM
+  local library
+  for library in $(libraries_of "$1"); do bundle "$library"; done
+}
+
+# Debian 12's libstdc++ needs glibc 2.36 only for arc4random, which std::random_device uses. This lets it take the
+# function from libbsd where glibc lacks it.
+support_glibc_2_34() {
+  local libstdcxx=$stage/lib/weir/libstdc++.so.6 libbsd=/usr/lib/$machine-linux-gnu/libbsd.so.0 file needed
+  bundle "$libbsd"
+  bundle_libraries_of "$libbsd"
+  patchelf --clear-symbol-version arc4random "$libstdcxx"
+  patchelf --add-needed libbsd.so.0 "$libstdcxx"
+  "$here/lower_glibc_requirement.py" "$libstdcxx" GLIBC_2.36 GLIBC_2.34
+  for file in "$stage/bin/weir" "$stage"/lib/weir/*; do
+    needed=$({ echo GLIBC_2.34; readelf --wide --version-info "$file"; } | grep -oE 'GLIBC_[A-Z0-9_.]+' | sort -V | tail -1)
+    [ "$needed" = GLIBC_2.34 ] || fail "${file##*/} needs $needed, but the archive must run on glibc 2.34."
+  done
+}
+
 DESTDIR=$work cmake --install "$build" --prefix /opt/weir --component runtime --strip >/dev/null
 stage=$work/opt/weir
 licences=$stage/share/doc/weir/licences
-name=weir-$("$stage/bin/weir" version | sed -n '1s/^weir //p')-linux-$(uname -m)
+name=weir-$("$stage/bin/weir" version | sed -n '1s/^weir //p')-linux-$machine
 
 packages=()
-for library in $(libraries_of "$stage/bin/weir"); do
-  package=$(package_of "$library")
-  [ "$package" != libc6 ] || continue
-  install -D -m 644 -t "$stage/lib/weir" "$library"
-  packages+=("$package")
-done
+bundle_libraries_of "$stage/bin/weir"
+if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release; then support_glibc_2_34; fi
 mapfile -t packages < <(printf '%s\n' "${packages[@]}" | sort -u)
 
-# Unlike a RUNPATH, an RPATH also applies to what the libraries load, so they can stay exactly as Debian built them.
+# Unlike a RUNPATH, an RPATH also applies to what the libraries load, so they need no path of their own.
 # shellcheck disable=SC2016 # the loader expands $ORIGIN
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib/weir' "$stage/bin/weir"
 for library in $(libraries_of "$stage/bin/weir"); do
-  [[ $library == "$stage"/* || $(package_of "$library") == libc6 ]] || fail "The program still loads $library from the system."
+  [[ $library == "$stage"/* ]] || is_of_system "$(package_of "$library")" || fail "The program still loads $library from the system."
 done
 
 "$here/licences.sh" "$licences" "${packages[@]}"
 {
   cat "$here/archive-notice.txt"
-  # shellcheck disable=SC2016 # dpkg-query expands the fields
-  dpkg-query -W -f '${Package} ${source:Package} ${source:Version}\n' "${packages[@]}" | sort -u \
-    | while read -r package source version; do
-      printf '%-26s %-42s https://snapshot.debian.org/package/%s/%s/\n' "$package" "$source=$version" "$source" "${version//+/%2B}"
-    done
+  "$here/sources.sh" / "${packages[@]}"
 } >"$stage/NOTICE"
 
 mv "$stage" "$work/$name"

@@ -45,7 +45,7 @@ fresh_release() { # CODENAME
   git clone -q "$root" "$system/srv/weir"
   in_system "$system" "$inside; ./dev run --once; ./dev package" "${cache[@]}"
   fresh_package "$1" "$system"/srv/weir/build/weir_*.deb
-  # An archive needs the glibc that it was built with, or a later one.
+  # An archive from Debian 13 needs a later glibc than Debian 12 has.
   [ "$1" != bookworm ] || archive_releases+=(trixie)
   scripts/debian/test-archive.sh "$system"/srv/weir/build/weir-*.tar.gz "${archive_releases[@]}"
   in_system "$system" "$inside; ./dev test full" "${cache[@]}"

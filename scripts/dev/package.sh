@@ -14,8 +14,20 @@ dev_install() {
 
 ## package: build a Debian package and a self-contained archive in build/
 dev_package() {
-  install_missing dpkg-dev patchelf
+  install_missing dpkg-dev patchelf libbsd0
   dev_build weir
   "$root/scripts/debian/build.sh" build/release build
   "$root/scripts/debian/archive.sh" build/release build
+}
+
+run_package_test() { # ARCHITECTURE NAME
+  WEIR_ARCHITECTURE=$1 PYTHONPATH=tests/e2e:tests/interop WEIR_E2E_DEADLINE=${WEIR_E2E_DEADLINE:-900} python3 "tests/package/$2_test.py"
+}
+
+## test package: build the packages and test them
+dev_test_package() {
+  [ "$(id -u)" = 0 ] || { echo "./dev test package needs root (chroot)" >&2; return 1; }
+  install_missing openssl
+  dev_package
+  run_package_test "$(dpkg --print-architecture)" archive
 }
