@@ -12,12 +12,27 @@ dev_install() {
   echo "installed ${DESTDIR:-}$prefix/bin/weir"
 }
 
-## package: build a Debian package and a self-contained archive in build/
+pack_archive_and_image() { # PRESET ARCHITECTURE
+  local archive
+  archive=$(scripts/debian/archive.sh "build/$1" build)
+  echo "$archive"
+  scripts/debian/image.sh "$archive" "$2"
+}
+
+write_checksums() (
+  cd build || return
+  shopt -s nullglob
+  sha256sum weir_*.deb weir-*.tar.gz weir-*.image.tar >SHA256SUMS
+  echo "$PWD/SHA256SUMS"
+)
+
+## package: build a Debian package, an archive, a container image and their checksums in build/
 dev_package() {
   install_missing dpkg-dev patchelf libbsd0
   dev_build weir
   "$root/scripts/debian/build.sh" build/release build
-  "$root/scripts/debian/archive.sh" build/release build
+  pack_archive_and_image release "$(dpkg --print-architecture)"
+  write_checksums
 }
 
 run_package_test() { # ARCHITECTURE NAME
@@ -27,7 +42,8 @@ run_package_test() { # ARCHITECTURE NAME
 ## test package: build the packages and test them
 dev_test_package() {
   [ "$(id -u)" = 0 ] || { echo "./dev test package needs root (chroot)" >&2; return 1; }
-  install_missing openssl
+  install_missing openssl procps skopeo umoci shellcheck
   dev_package
-  run_package_test "$(dpkg --print-architecture)" archive
+  local name
+  for name in image archive workflow; do run_package_test "$(dpkg --print-architecture)" "$name"; done
 }
