@@ -10,11 +10,14 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     "-O3;-mavx2;$<$<CXX_COMPILER_ID:GNU>:-fschedule-insns;-fsched-pressure>")
   set_source_files_properties(commp/kernel_avx512.cpp PROPERTIES COMPILE_OPTIONS
     "-O3;-mavx512f;-mavx512bw;-Wno-uninitialized;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
-  set_source_files_properties(commp/kernel_portable.cpp commp/fr32.cpp PROPERTIES COMPILE_OPTIONS "-O3")
 else()
   set_source_files_properties(commp/kernel_sha_ni.cpp commp/kernel_sha_ni_avx.cpp commp/kernel_sha_ni_avx512.cpp
     commp/kernel_avx2.cpp commp/kernel_avx512.cpp PROPERTIES HEADER_FILE_ONLY TRUE)
 endif()
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  set_source_files_properties(commp/kernel_armv8.cpp PROPERTIES COMPILE_OPTIONS "-O3;-march=armv8-a+crypto")
+endif()
+set_source_files_properties(commp/kernel_portable.cpp commp/fr32.cpp PROPERTIES COMPILE_OPTIONS "-O3")
 file(GLOB _kernels CONFIGURE_DEPENDS commp/kernel_*.cpp)
 set_source_files_properties(${_kernels} commp/fr32.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON) # other flags, another header
 weir_library(weir_storage BATCH 32 FOLDERS . LIBS weir_types leveldb::leveldb OpenSSL::Crypto PkgConfig::WEIR_B2 PkgConfig::WEIR_SECP256K1 nettle -l:libzstd.so.1 pthread)

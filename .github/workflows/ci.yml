@@ -48,7 +48,7 @@ jobs:
         if: github.ref_type == 'tag'
         with:
           init-shell: none
-      - run: ./dev test package
+      - run: ./dev test package amd64 arm64
         if: github.ref_type == 'tag'
       - uses: actions/upload-artifact@v4
         if: github.ref_type == 'tag'

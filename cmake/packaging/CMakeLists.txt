@@ -49,17 +49,18 @@ install(DIRECTORY ../../docs TYPE DOC)
 # These files are generated while installing: the unit needs the final prefix, the completions and man pages the
 # built program.
 install(CODE "
+  set(run_weir \"${CMAKE_CROSSCOMPILING_EMULATOR}\" \"$<TARGET_FILE:weir>\")
   set(weir_program \"${CMAKE_INSTALL_BINDIR}/weir\")
   cmake_path(ABSOLUTE_PATH weir_program BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
   configure_file(\"${CMAKE_CURRENT_SOURCE_DIR}/weir.service.in\" \"${CMAKE_CURRENT_BINARY_DIR}/weir.service\" @ONLY)
   foreach(shell bash zsh fish)
     set(script \"${CMAKE_CURRENT_BINARY_DIR}/weir.\${shell}\")
     file(REMOVE \"\${script}\") # an earlier install as root may own it
-    execute_process(COMMAND \"$<TARGET_FILE:weir>\" completion \${shell} OUTPUT_FILE \"\${script}\" COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND \${run_weir} completion \${shell} OUTPUT_FILE \"\${script}\" COMMAND_ERROR_IS_FATAL ANY)
   endforeach()
   file(GLOB old_pages \"${CMAKE_CURRENT_BINARY_DIR}/man/*/*\")
   file(REMOVE \"${CMAKE_CURRENT_BINARY_DIR}/man/man1/weir.1\" \${old_pages})
-  execute_process(COMMAND \"$<TARGET_FILE:weir>\" reference --man \"${CMAKE_CURRENT_BINARY_DIR}/man\" OUTPUT_QUIET
+  execute_process(COMMAND \${run_weir} reference --man \"${CMAKE_CURRENT_BINARY_DIR}/man\" OUTPUT_QUIET
     COMMAND_ERROR_IS_FATAL ANY)")
 # Made here so that they belong to the user who builds, who can then replace what an install as root wrote.
 file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/man/man1" "${CMAKE_CURRENT_BINARY_DIR}/man/man5")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# archive.sh BUILD_FOLDER OUTPUT_FOLDER: packs the built program with all its libraries but glibc and libgcc, and
-# prints the archive's path.
+# archive.sh BUILD_FOLDER OUTPUT_FOLDER [SYSROOT]: packs the built program with all its libraries but glibc and libgcc, and
+# prints the archive's path. With the SYSROOT of a cross build for arm64, the libraries come from there.
 # glibc stays outside because it loads the system's own modules to look up hosts and users. Each glibc comes with a
 # libgcc that was built for it.
 set -euo pipefail
@@ -10,6 +10,15 @@ here=$(dirname "$(readlink -f "$0")")
 build=$(realpath "$1")
 output=$(realpath "$2")
 machine=$(uname -m)
+sysroot=
+emulator=()
+list_libraries=(ldd)
+if [ $# -gt 2 ]; then
+  machine=aarch64
+  sysroot=$(realpath "$3")
+  emulator=(qemu-aarch64 -L "$sysroot")
+  list_libraries=("${emulator[@]}" "$sysroot/lib/ld-linux-aarch64.so.1" --list)
+fi
 work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 
@@ -19,14 +28,15 @@ fail() {
 }
 
 libraries_of() { # PROGRAM: prints the path of each library, or "not" if it is not found
-  env -u LD_LIBRARY_PATH ldd "$1" | awk '$2 == "=>" { print $3 }'
+  env -u LD_LIBRARY_PATH "${list_libraries[@]}" "$1" | awk '$2 == "=>" && $1 !~ /ld-linux/ { print $3 }'
 }
 
 package_of() { # FILE
   local path owner
-  path=$(realpath "$1")
+  path=$(realpath "$sysroot$1")
+  path=${path#"$sysroot"}
   # Debian 12 lists some files under /lib, which is a link to /usr/lib.
-  owner=$(dpkg-query -S "$path" "${path#/usr}" 2>/dev/null | grep -v '^diversion ' || true)
+  owner=$(dpkg-query --admindir "$sysroot/var/lib/dpkg" -S "$path" "${path#/usr}" 2>/dev/null | grep -v '^diversion ' || true)
   [ -n "$owner" ] || fail "$1 belongs to no Debian package, so its licence and its source are unknown."
   echo "${owner%%:*}"
 }
@@ -37,7 +47,7 @@ bundle() { # LIBRARY
   local package
   package=$(package_of "$1")
   ! is_of_system "$package" || return 0
-  install -D -m 644 -t "$stage/lib/weir" "$1"
+  install -D -m 644 -t "$stage/lib/weir" "$sysroot$1"
   packages+=("$package")
 }
 
@@ -64,7 +74,7 @@ support_glibc_2_34() {
 DESTDIR=$work cmake --install "$build" --prefix /opt/weir --component runtime --strip >/dev/null
 stage=$work/opt/weir
 licences=$stage/share/doc/weir/licences
-name=weir-$("$stage/bin/weir" version | sed -n '1s/^weir //p')-linux-$machine
+name=weir-$("${emulator[@]}" "$stage/bin/weir" version | sed -n '1s/^weir //p')-linux-$machine
 
 packages=()
 bundle_libraries_of "$stage/bin/weir"
@@ -78,10 +88,10 @@ for library in $(libraries_of "$stage/bin/weir"); do
   [[ $library == "$stage"/* ]] || is_of_system "$(package_of "$library")" || fail "The program still loads $library from the system."
 done
 
-"$here/licences.sh" "$licences" "${packages[@]}"
+"$here/licences.sh" "$licences" "$sysroot/" "${packages[@]}"
 {
   cat "$here/archive-notice.txt"
-  "$here/sources.sh" / "${packages[@]}"
+  "$here/sources.sh" "$sysroot/" "${packages[@]}"
 } >"$stage/NOTICE"
 
 mv "$stage" "$work/$name"

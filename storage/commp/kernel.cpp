@@ -7,6 +7,10 @@
 #include <cstdlib>
 #include <vector>
 
+#if defined(__aarch64__)
+#include <sys/auxv.h>
+#endif
+
 namespace weir::commp {
 
 namespace {
@@ -51,6 +55,9 @@ std::vector<const kernel*> find_kernels() {
     found.push_back(&avx2_kernel[has_sha_ni() ? 1 : 0]);
   if (has_avx512bw())
     found.push_back(&avx512_kernel[has_sha_ni() ? 1 : 0]);
+#elif defined(__aarch64__)
+  if (const auto* unit = sha_unit())
+    found.push_back(unit);
 #endif
   return found;
 }
@@ -107,6 +114,8 @@ const kernel* sha_unit() {
 #if defined(__x86_64__)
   static const kernel* const chosen = has_sha_ni() ? &sha_ni() : nullptr;
   return chosen;
+#elif defined(__aarch64__)
+  return (::getauxval(AT_HWCAP) & HWCAP_SHA2) != 0 ? &armv8_kernel : nullptr; // a Raspberry Pi 4 has none
 #else
   return nullptr;
 #endif

@@ -17,6 +17,8 @@ extern const kernel sha_ni_avx512_kernel;
 /// so that more lanes have to be filled to be faster.
 extern const kernel avx2_kernel[2];
 extern const kernel avx512_kernel[2];
+#elif defined(__aarch64__)
+extern const kernel armv8_kernel;
 #endif
 
 /// The best kernel with the SHA unit, for fewer nodes than a wide one has

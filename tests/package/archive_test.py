@@ -6,7 +6,7 @@ import shutil
 import ssl
 from collections.abc import Iterator
 
-from packaged import MACHINE, PROGRAM, in_root, output_of, run, unpack_archive
+from packaged import IS_EMULATED, MACHINE, PROGRAM, in_root, output_of, run, unpack_archive
 from support.harness import ROOT, Skipped, check, devnet_node, run_tests
 from support.servers.office import relay
 
@@ -48,7 +48,8 @@ def tls_front(url: str, certificate: pathlib.Path) -> Iterator[str]:
 
 def the_demo_passes_with_all_symbols_bound(folder: pathlib.Path) -> None:
     root = old_system(folder / "system")
-    for options in [[], ["--storage", "warm"], ["--cluster"], ["--recover"]]:
+    with_children = [] if IS_EMULATED else [["--cluster"], ["--recover"]]  # qemu-user does not follow an exec
+    for options in [[], ["--storage", "warm"], *with_children]:
         demo = in_root(root, [PROGRAM, "demo", "/opt/weir/share", "--once", *options], variables=["LD_BIND_NOW=1"])
         check("byte for byte" in output_of(demo), f"the demo with {options} compared nothing")
 

@@ -1,6 +1,7 @@
 """Finds what `./dev package` built, and runs it with a folder as its root. `./dev test package` sets the environment."""
 import os
 import pathlib
+import shutil
 import subprocess
 from collections.abc import Sequence
 
@@ -8,6 +9,8 @@ from support.harness import DEADLINE, ROOT, check
 
 ARCHITECTURE = os.environ["WEIR_ARCHITECTURE"]
 MACHINE = {"amd64": "x86_64", "arm64": "aarch64"}[ARCHITECTURE]
+IS_EMULATED = MACHINE != os.uname().machine
+EMULATOR = ROOT / f"build/qemu/usr/bin/qemu-{MACHINE}-static"
 PROGRAM = "/opt/weir/bin/weir"
 # The mounts end with the command, which is process 1. Only /tmp and /data can be written.
 ENTER = """
@@ -40,6 +43,10 @@ def unpack_archive(target: pathlib.Path) -> pathlib.Path:
 
 def in_root(root: pathlib.Path, words: Sequence[str], user: str = "1234:1234", variables: Sequence[str] = ()) -> list[str]:
     """Returns the command that runs `words` below `root`."""
+    if IS_EMULATED:
+        if not (root / "qemu").exists():
+            shutil.copy(EMULATOR, root / "qemu")
+        words = ["/qemu", "-cpu", "cortex-a53", *words]
     return ["unshare", "--mount", "--pid", "--kill-child", "bash", "-ec", ENTER, "bash", str(root), user, *variables, *words]
 
 
