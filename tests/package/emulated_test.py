@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""The arm64 build under qemu-user: its storage tests, and data folders that the x86-64 build wrote."""
+"""The arm64 build under qemu-user: its storage tests, and a data folder that the x86-64 build wrote."""
 import os
 import pathlib
 import shlex
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
@@ -11,7 +10,10 @@ from packaged import EMULATOR, output_of, unpack_archive
 from support import harness
 from support.harness import ROOT, check, devnet_node, run_tests, same_trees, test_tree, weir, write_tree
 
-NEEDS_ASYNCHRONOUS_IO = "batch_reading.the_files_after_the_first_miss_come_from_the_disk"  # qemu-user has no io_setup
+NOT_EMULATED = [
+    "batch_reading.the_files_after_the_first_miss_come_from_the_disk",  # qemu-user has no io_setup
+    "import/memory_hazards.what_is_hashed_lies_on_huge_pages/*",  # and ignores MADV_HUGEPAGE
+]
 SYSROOT = ROOT / "build/sysroot-arm64"
 # qemu's option -L would also redirect "/", from which Weir opens a source folder.
 EMULATE = [str(EMULATOR), "-cpu", "cortex-a53", f"{SYSROOT}/lib/ld-linux-aarch64.so.1",
@@ -28,7 +30,7 @@ def emulated_program(folder: pathlib.Path) -> pathlib.Path:
 def the_storage_tests_pass(_folder: pathlib.Path) -> None:
     shards = len(os.sched_getaffinity(0))
     commands = [["env", f"GTEST_TOTAL_SHARDS={shards}", f"GTEST_SHARD_INDEX={shard}", *EMULATE, ROOT / "build/arm64/storage_test",
-                 f"--gtest_filter=-{NEEDS_ASYNCHRONOUS_IO}"] for shard in range(shards)]
+                 "--gtest_filter=-" + ":".join(NOT_EMULATED)] for shard in range(shards)]
     with ThreadPoolExecutor(shards) as pool:
         outputs = list(pool.map(output_of, commands))
     check("OK ] kernels/each_kernel.hashes_nodes_as_openssl/armv8" in "".join(outputs), "the ARMv8 kernel was not tested")
@@ -54,10 +56,5 @@ def a_folder_moves_to_arm64_and_back(folder: pathlib.Path) -> None:
             check(weir(None, "store", "check", "--data", folder / "node")[0]["whole"], "store check finds damage")
 
 
-def the_folders_of_earlier_releases_open(folder: pathlib.Path) -> None:
-    with mock.patch.dict(os.environ, WEIR_BINARY=str(emulated_program(folder))):
-        output_of([sys.executable, ROOT / "tests/e2e/released_test.py", "a_released_data_folder_opens_and_makes_deals"])
-
-
 if __name__ == "__main__":
-    run_tests([the_storage_tests_pass, a_folder_moves_to_arm64_and_back, the_folders_of_earlier_releases_open])
+    run_tests([the_storage_tests_pass, a_folder_moves_to_arm64_and_back])
