@@ -3,7 +3,7 @@ dev_test() {
   local kind=${1:-quick}
   [ $# -gt 0 ] && shift
   if ! declare -F "dev_test_$kind" >/dev/null; then
-    echo "usage: ./dev test [quick|full|rest|long|interop|fresh]" >&2
+    echo "usage: ./dev test [quick|full|rest|long|interop|fresh|package]" >&2
     return 2
   fi
   if [ "$kind" != fresh ]; then
