@@ -43,6 +43,14 @@ def a_duplicate_that_is_removed_at_once_repairs_the_file(folder: pathlib.Path) -
         rig.until(lambda: not rig.weir("store", "held"), "the release of the duplicate", DAY // 4)
 
 
+def a_duplicate_that_is_removed_after_the_write_off_repairs_the_file(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        content = add_unreadable(rig)
+        rig.until(lambda: "deal making is postponed" in rig.node.log.read_text(), "the failed repair", DAY // 4)
+        rig.weir("rm", rig.weir("add", folder / "film", "--copies", 2)[0]["id"])
+        await_repair(rig, content)
+
+
 def the_deals_of_a_removed_duplicate_repair_the_file(folder: pathlib.Path) -> None:
     with signal_rig(folder) as rig:
         content = add_unreadable(rig)
@@ -79,4 +87,4 @@ def a_sector_that_a_rewrite_does_not_heal_gets_a_new_file(folder: pathlib.Path) 
 
 if __name__ == "__main__":
     run_tests([a_duplicate_that_is_removed_at_once_repairs_the_file, the_deals_of_a_removed_duplicate_repair_the_file,
-               a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])
+               a_duplicate_that_is_removed_after_the_write_off_repairs_the_file, a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])

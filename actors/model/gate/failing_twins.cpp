@@ -13,10 +13,34 @@ namespace weir {
 
 namespace {
 
+/// Spares the removal of a few contents a read of all pieces. It answers true rather than search for long.
+result<bool> may_have_degraded_twin(const records::reader& state, std::span<const content_id> removed) {
+  constexpr std::size_t max_twins = 32;
+  std::size_t visited = 0;
+  bool may_have = false;
+  for (auto id = removed.begin(); !may_have && id != removed.end(); ++id) {
+    WEIR_TRY(const auto c, state.find<content>(*id));
+    if (!c)
+      continue;
+    WEIR_CHECK(each_with_cid(state, c->value.cid, [&](const stored<content>& twin) -> result<bool> {
+      ++visited;
+      may_have = visited > max_twins || twin.value.state == content_state::degraded;
+      return !may_have;
+    }));
+  }
+  return may_have;
+}
+
 /// The pieces that are not here and have no sound copy. There is usually none, which spares a search for each content.
-result<std::set<cid>> find_unreadable_pieces(const records::reader& state) {
+/// A piece loses its risk record when it becomes degraded, which is before its contents are salvaged.
+result<std::set<cid>> find_unreadable_pieces(const records::reader& state, bool with_degraded) {
   std::vector<cid> at_risk;
   WEIR_CHECK(state.each<piece_risk>([&](const stored<piece_risk>& risk) { at_risk.push_back(risk.value.piece); }));
+  if (with_degraded)
+    WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
+      if (p.value.state == piece_state::degraded)
+        at_risk.push_back(p.value.cid);
+    }));
   std::set<cid> found;
   for (const auto& id : at_risk) {
     WEIR_TRY(const auto p, state.find<piece>(id));
@@ -57,12 +81,13 @@ result<std::string> find_need(const records::reader& state, std::span<const cont
 } // namespace
 
 result<std::string> find_need_of_twins(const records::reader& state, std::span<const content_id> removed) {
-  WEIR_TRY(const auto unreadable, find_unreadable_pieces(state));
+  WEIR_TRY(const bool with_degraded, may_have_degraded_twin(state, removed));
+  WEIR_TRY(const auto unreadable, find_unreadable_pieces(state, with_degraded));
   return unreadable.empty() ? std::string{} : find_need(state, removed, unreadable);
 }
 
 result<std::string> find_need_of_twins(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(auto unreadable, find_unreadable_pieces(state));
+  WEIR_TRY(auto unreadable, find_unreadable_pieces(state, true));
   unreadable.erase(piece_id);
   std::string why;
   if (!unreadable.empty())

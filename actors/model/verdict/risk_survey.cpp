@@ -32,6 +32,14 @@ result<bool> has_failed_everywhere(const records::reader& state, const cid& piec
   return !deals.empty() && std::ranges::all_of(deals, [](const deal& d) { return d.check_problem.any(); });
 }
 
+/// Whether the last copies were written off, and the piece's state does not show that yet.
+result<bool> is_about_to_degrade(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto p, state.find<piece>(piece_id));
+  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  return p && p->value.state == piece_state::placed && p->value.copies != 0
+         && std::ranges::none_of(deals, [](const deal& d) { return d.state == deal_state::active && !d.written_off; });
+}
+
 /// Decides from the deals alone. Otherwise sets `next_change`.
 result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bool reports_checks) {
   WEIR_TRY(const auto deals, deals_of_piece(state, survey.found.piece));
@@ -103,6 +111,12 @@ result<risk_survey> survey_piece(const records::reader& state, const cid& piece_
     return true;
   }));
   survey.related.erase(piece_id);
+  // The release gate finds unreadable pieces by their risk or by their state, so one of the two must always show it.
+  if (recorded && is_unreadable && survey.found.owners.empty()) {
+    WEIR_TRY(const bool is_pending, is_about_to_degrade(state, piece_id));
+    if (is_pending)
+      survey.found.owners = recorded->value.owners;
+  }
   return survey;
 }
 
