@@ -174,7 +174,11 @@ def a_single_deal_gives_no_right_to_the_cid_that_it_names(folder):
 
 
 def a_full_disk_shows_its_path_only_to_the_operator(folder):
-    with small_disk(folder, 32) as disk, devnet_node(disk) as (_, api, _):
+    """Only the blocks are on that disk, so the write itself fails. The disk account's earlier refusal names no path."""
+    blocks = folder / "node/blocks"
+    blocks.parent.mkdir()
+    blocks.symlink_to(folder / "disk")
+    with small_disk(folder, 32) as disk, devnet_node(folder) as (_, api, _):
         alice, large = create(api, "alice"), random.Random(1).randbytes(1 << 20)
         operator = As(api, api.post("/api/v1/tokens", {"name": "root", "admin": True})["token"])
         uploads = [who.post("/api/v1/uploads", {"name": "large"})["id"] for who in (alice, operator)]
@@ -187,8 +191,8 @@ def a_full_disk_shows_its_path_only_to_the_operator(folder):
 
         told = [failure(finish, who, upload)[1] for who, upload in zip((alice, operator), uploads, strict=True)]
         (disk / "ballast").unlink()
-        check(told[0]["code"] == "disk-full" and str(disk) not in str(told[0]), f"the user is told {told[0]}")
-        check(str(disk) in str(told[1]), f"the operator is told {told[1]}")
+        check(told[0]["code"] == "disk-full" and str(folder) not in str(told[0]), f"the user is told {told[0]}")
+        check(str(folder) in str(told[1]), f"the operator is told {told[1]}")
 
 
 if __name__ == "__main__":
