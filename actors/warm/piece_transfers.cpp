@@ -26,6 +26,8 @@ constexpr std::size_t min_pull_tries = 2, max_pull_tries = 4;
 constexpr unsigned max_interrupted_pulls = 8;
 /// In multiples of the timeout, which is ten minutes. Curio ends a pull by itself after 40 minutes.
 constexpr int started_pull_timeouts = 4, pull_pause_timeouts = 6;
+/// An upload that is not stored after this much of the chain's time has been deleted, whatever the node's clock says.
+constexpr epoch_delta max_storing_epochs = epochs_per_day;
 constexpr retry_policy pull_polls{.first = std::chrono::milliseconds{50}, .max = std::chrono::seconds{15}};
 constexpr retry_policy transfer_retries{.first = std::chrono::milliseconds{500}, .max = std::chrono::seconds{60}};
 
@@ -191,7 +193,8 @@ task<bool> piece_transfers::renew_upload(std::string url, deal copy) {
     of(copy).delivered_at = began_at;
   }
   const auto delivered = of(copy).delivery_time;
-  const bool may_be_storing = time_since(delivered) < timeout_ && !was_offline_since(owner_.env().world, delivered);
+  const bool may_be_storing = time_since(delivered) < timeout_ && !was_offline_since(owner_.env().world, delivered)
+                              && began_at - of(copy).delivered_at < max_storing_epochs;
   co_return is_parked || may_be_storing;
 }
 
@@ -317,7 +320,8 @@ task<bool> piece_transfers::await_source(const pull_job* job) {
   const find_piece request{job->unconfirmed_source, job->request.piece};
   for (retry_schedule waits{pull_polls}; !request.url.empty();) {
     WEIR_AWAIT_RESULT(const auto is_stored, ask_warm(owner_.self(), chain_, request));
-    if (!is_stored || *is_stored || time_since(began) >= timeout_)
+    if (!is_stored || *is_stored || time_since(began) >= timeout_
+        || owner_.current_epoch() - job->state->pull_began_at >= max_storing_epochs)
       co_return is_stored.value_or(false);
     WEIR_AWAIT_CHECK(owner_.delay(waits.next().value_or(pull_polls.max)));
   }

@@ -6,7 +6,7 @@ from support.cluster.fixture import Cluster
 from support.harness import check, run_tests, weir
 from support.polling import eventually
 from support.values import Json, data_of
-from support.warm.site import WARM, Site, await_crash, funded_site, rented_bytes, warm_site
+from support.warm.site import DAY, WARM, Site, await_crash, funded_site, rented_bytes, warm_site
 
 SIZE = 3_000_000
 PROVIDERS = [f"warm{number}" for number in range(1, 6)]
@@ -47,6 +47,20 @@ def check_no_provider_is_blamed(site: Site) -> None:
     ended = [deal for deal in site.api.everything("/api/v1/deals") if deal["state"] in ("failed", "rejected")]
     check(not ended, f"{ended}")
     site.check_no_piece_twice()
+
+
+def an_upload_that_was_deleted_unseen_is_repeated(folder: pathlib.Path) -> None:
+    """Days pass on the chain before the node's timeout of ten minutes."""
+    cluster = Cluster(folder, 0, *WARM)
+    cluster.devnet.arguments += ["--clock", "still"]
+    with cluster:
+        site = funded_site(cluster)
+        set_all(site, parking="on")
+        content = site.api.upload("film", {"": data_of("film", SIZE)})
+        site.until(lambda: list(folder.glob("devnet/devnet/warm/*/pieces/baga*")), "the upload", 1)
+        site.net.advance(2 * DAY)
+        set_all(site, parking="off")
+        site.await_safe(content)
 
 
 def two_copies_cross_the_link_once(folder: pathlib.Path) -> None:
@@ -157,6 +171,7 @@ def a_kill_during_a_pull_moves_and_adds_the_piece_once(folder: pathlib.Path) -> 
 
 
 if __name__ == "__main__":
-    run_tests([two_copies_cross_the_link_once, a_replacement_does_not_pass_through_the_node, a_failed_pull_ends_in_an_upload,
+    run_tests([an_upload_that_was_deleted_unseen_is_repeated,
+               two_copies_cross_the_link_once, a_replacement_does_not_pass_through_the_node, a_failed_pull_ends_in_an_upload,
                a_stalled_pull_ends_in_an_upload, an_offloaded_piece_is_pulled_from_a_second_source_or_restored,
                a_destination_that_is_down_is_replaced_without_a_restore, a_kill_during_a_pull_moves_and_adds_the_piece_once])
