@@ -2,6 +2,7 @@
 
 #include "actors/model/datasets/piece_urls.hpp"
 #include "actors/replication/failing_url.hpp"
+#include "actors/support/subscription.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
