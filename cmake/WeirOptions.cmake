@@ -46,7 +46,7 @@ add_link_options(-fuse-ld=lld)
 # -Wmaybe-uninitialized is unreliable. Clang's -Og is its -O1, so it gets -O0.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-O0>)
-  # Otherwise Clang refuses the header at -O0, and after an upgrade of a system package. Ninja keeps it current.
+  # Otherwise Clang refuses the header at -O0. Ninja and ./dev keep it current.
   add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-validate-pch>")
 else()
   set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-Og> $<$<CONFIG:Release>:-Wno-maybe-uninitialized>)

@@ -30,8 +30,18 @@ require_all_features() { # PRESET
   return 1
 }
 
+# apt gives a header the modification time of its package, so Ninja misses an update, and Clang then refuses to compile.
+remove_stale_precompiled_headers() { # FOLDER
+  local file
+  [ -d "$1" ] || return 0
+  while read -r file; do
+    [ -z "$(find "${system_root:-}/usr/include" -type f -newercm "$file" -print -quit)" ] || rm "$file"
+  done < <(find "$1" -name '*.[gp]ch')
+}
+
 configure() { # PRESET
   use_ccache
+  remove_stale_precompiled_headers "build/$1"
   local options=()
   if [ "$1" = release ] && [ -n "${CXX:-}" ]; then
     command -v "$CXX" >/dev/null || { echo "CXX must name an installed compiler, and '$CXX' is none." >&2; return 1; }

@@ -56,3 +56,16 @@ offered+=([cmake]=3.22.1 [clang-19]="(none)")
 set_up 1 ID=ubuntu ID_LIKE=debian VERSION_CODENAME=jammy
 has "clang-19 (none) cmake (3.22.1)"
 lacks "apt-get install"
+
+# An update of the system's headers, which keep an old modification time, discards earlier precompiled headers.
+source scripts/dev/build.sh
+cd "$system_root"
+mkdir -p usr/include build/dev
+touch -d @1000 usr/include/pthread.h
+installed=$(stat -c %Z usr/include/pthread.h)
+touch -d "@$((installed - 10))" build/dev/earlier.pch
+touch -d "@$((installed + 10))" build/dev/later.pch build/dev/build.ninja
+root=$PWD configure dev
+ls build/dev >output
+has later.pch
+lacks earlier.pch
