@@ -22,4 +22,5 @@ Suites: bookworm-backports
 Components: main
 Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
 SOURCE
-apt-get update -qq
+# A source that the mirror lacks would fail every later update.
+apt-get update -qq || { rm "$parts/weir-backports.sources"; exit 1; }

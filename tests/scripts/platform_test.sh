@@ -57,6 +57,19 @@ set_up 1 ID=ubuntu ID_LIKE=debian VERSION_CODENAME=jammy
 has "clang-19 (none) cmake (3.22.1)"
 lacks "apt-get install"
 
+# A mirror without backports leaves apt's sources as they were.
+(
+  mkdir "$system_root/sources"
+  grep() { :; } # the system is Debian 12
+  apt-config() { echo "parts=$system_root/sources"; }
+  apt-get() {
+    [[ $* != *"Codename: bookworm "* ]] || echo http://mirror.example/debian
+    [ -z "$(ls "$system_root/sources")" ]
+  }
+  (source scripts/debian/enable-backports.sh) && fail "the update succeeded"
+  rmdir "$system_root/sources"
+)
+
 # An update of the system's headers, which keep an old modification time, discards earlier precompiled headers.
 source scripts/dev/build.sh
 cd "$system_root"
