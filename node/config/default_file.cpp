@@ -79,7 +79,10 @@ result<std::filesystem::path> default_data_folder() {
 
 result<std::string> default_api_address() {
   WEIR_TRY(const auto options, read_default_access());
-  const auto listed = options.api.ends_with(":0") ? listed_api(options) : ""; // the node chose a free port
+  // Only the node knows a free port that it chose, and where to reach a listener on all addresses.
+  const bool is_wildcard =
+      options.api.ends_with(":0") || options.api.starts_with("0.0.0.0:") || options.api.starts_with("[::]:");
+  const auto listed = is_wildcard ? listed_api(options) : "";
   return listed.empty() ? options.api : listed;
 }
 

@@ -85,6 +85,13 @@ def after_a_crash_the_token_goes_to_no_other_server(folder: pathlib.Path) -> Non
         check(node.start().wait_ready(), node.tail())
         as_owner(folder, "collection", "ls")
 
+        # As in a container. The running node keeps its listener on loopback.
+        config, port = folder / ".config/weir/config.toml", node.addresses["api"].rpartition(":")[2]
+        text, count = re.subn(r"(?m)^api = .*", f'api = "0.0.0.0:{port}"', config.read_text())
+        check(count == 1, text)
+        config.write_text(text)
+        as_owner(folder, "collection", "ls")
+
 
 def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathlib.Path) -> None:
     home, config = with_fake_systemd(folder, "exit 1"), folder / ".config/weir/config.toml"
