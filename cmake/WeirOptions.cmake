@@ -10,6 +10,12 @@ option(WEIR_FUZZ "build the fuzzers of tests/fuzz with libFuzzer" OFF)
 set(WEIR_SANITIZE "" CACHE STRING "value of -fsanitize, empty for none")
 
 add_compile_definitions(CAF_ENABLE_TYPE_ID_CHECKS)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  # As on x86-64, where all tests run, `char` is signed and a product is rounded before it is added.
+  add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-fsigned-char;-ffp-contract=off>")
+  # Many NAS have a Cortex-A53. Unlike Debian's GCC, Clang does not ask the linker to avoid its erratum.
+  add_link_options(LINKER:--fix-cortex-a53-843419)
+endif()
 if(NOT PROJECT_IS_TOP_LEVEL) # the including project chooses warnings, linker and build type
   return()
 endif()

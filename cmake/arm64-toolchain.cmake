@@ -8,11 +8,7 @@ endforeach()
 set(CMAKE_STRIP aarch64-linux-gnu-strip CACHE FILEPATH "")
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L "${CMAKE_SYSROOT}")
 
-# As on x86-64, where all tests run, `char` is signed and a product is rounded before it is added.
-set(CMAKE_C_FLAGS_INIT "-fsigned-char -ffp-contract=off")
-set(CMAKE_CXX_FLAGS_INIT "${CMAKE_C_FLAGS_INIT}")
-# Many NAS have a Cortex-A53. Unlike Debian's GCC, Clang does not ask the linker to avoid its erratum.
-set(CMAKE_EXE_LINKER_FLAGS_INIT "-fuse-ld=lld -Wl,--fix-cortex-a53-843419")
+set(CMAKE_EXE_LINKER_FLAGS_INIT "-fuse-ld=lld")
 
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
