@@ -2,7 +2,7 @@
 # the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
-previous_release=4f9c1f47
+previous_release=67786e4b
 
 build_previous_release() { # prints the program's path
   local folder=$root/build/previous-$previous_release
@@ -12,13 +12,8 @@ build_previous_release() { # prints the program's path
     (
       set -e
       cd "$folder"
-      # That release needs libraft 0.15, which cannot be installed beside 0.22. It is unpacked and linked statically.
-      apt-get download -qq libraft-dev/bookworm
-      dpkg-deb -x libraft-dev_*.deb raft
-      rm raft/usr/lib/*/libraft.so
-      sed -i "s|^prefix=.*|prefix=$folder/raft/usr|" raft/usr/lib/*/pkgconfig/raft.pc
       use_ccache
-      PKG_CONFIG_PATH=$(echo "$folder"/raft/usr/lib/*/pkgconfig) cmake --preset release
+      cmake --preset release
       cmake --build --preset release --parallel "$(CXX=g++ compilers)" --target weir
     ) >&2
   fi

@@ -178,17 +178,18 @@ def check_level_2_retention(member):
         member.api.request("PUT", "/api/v1/collections/kept/data?path=a&overwrite=1", body)
 
 
-LEVEL_5_REQUESTS = (("users", {"name": "limited", "maxCopies": 2}), ("tokens", {"name": "backup", "appendOnly": True}),
-                    ("s3/keys", {"appendOnly": True}))
+def newer_requests(old_level, dataset):
+    """An old member would ignore these limits and rights, and could not run the job."""
+    requests = ((5, "POST", "users", {"name": "limited", "maxCopies": 2}), (5, "POST", "tokens", {"name": "backup", "appendOnly": True}),
+                (5, "POST", "s3/keys", {"appendOnly": True}), (6, "POST", "s3/keys", {"appendOnly": True, "allowLocks": True}),
+                (6, "PUT", "queue/jobs/nightly", {"kind": "rescan", "source": dataset}))
+    return [(verb, f"/api/v1/{path}", body) for needed, verb, path, body in requests if needed > old_level]
 
 
-def check_limits_are_refused(member):
-    """An old member would ignore a user's limits, and would take an append-only key for a full one."""
-    for path, body in LEVEL_5_REQUESTS:
-        refusal = problem_of(lambda path=path, body=body: member.api.post(f"/api/v1/{path}", body))
-        check("Upgrade all members" in refusal["detail"], f"the refusal of {path} is {refusal}")
-    member.api.post("/api/v1/users", {"name": "unlimited"})
-    member.api.post("/api/v1/s3/keys")
+def check_requests_are_refused(member, requests):
+    for request in requests:
+        refusal = problem_of(lambda request=request: member.api.request(*request))
+        check("Upgrade all members" in refusal["detail"], f"the refusal of {request} is {refusal}")
 
 
 def members_of_both_versions_forward_requests_to_each_other(folder):
@@ -202,7 +203,10 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         await_six_deals(new, content)
         forward_changed_operations(new, "to-old", content)
         dataset = new_dataset(new, "limited")
-        check_limits_are_refused(new)
+        refused = newer_requests(level(new), dataset)
+        check_requests_are_refused(new, refused)
+        new.api.post("/api/v1/users", {"name": "unlimited"})
+        new.api.post("/api/v1/s3/keys")
         if level(new) == 1:
             check_level_1_refusals(new, content, dataset)
         elif level(new) == 2:
@@ -210,6 +214,7 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
             eventually(lambda: len(old.api.get("/api/v1/collections/kept/versions", path="a", exact=1)["items"]) == 2, "the versions")
         weir(new.api, "cluster", "transfer", new.id)
         forward_changed_operations(old, "to-new", content)
+        check_requests_are_refused(new, refused)
         if level(new) == 1:
             check_encryption_is_refused(new, content)
 
@@ -219,8 +224,8 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         made = follower.api.post("/api/v1/replications", {"datasetId": dataset, "maxDeals": 1})
         check(made["maxDeals"] == 1, f"the replication is {made}")
         check(follower.api.post("/api/v1/invitations", {})["code"], "there is no invitation")
-        for path, body in LEVEL_5_REQUESTS:
-            follower.api.post(f"/api/v1/{path}", body)
+        for request in refused:
+            follower.api.request(*request)
 
 
 def a_risk_waits_for_the_upgrade_without_an_error(folder):
