@@ -183,6 +183,9 @@ function(weir_test name)
   weir_slow_cases(slow ${name})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
   set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
+  if(WEIR_SANITIZE)
+    set_tests_properties(${name} PROPERTIES TIMEOUT 9000)
+  endif()
 endfunction()
 
 # What nearly every source of a target includes is parsed once.

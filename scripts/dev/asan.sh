@@ -1,11 +1,11 @@
 ## asan [TEST...]: build with AddressSanitizer and UndefinedBehaviorSanitizer, and run the unit tests
 dev_asan() {
   dev_setup
+  install_missing libclang-rt-19-dev llvm-19 age # llvm-19 names the functions in a report
   configure asan
-  local tests=("$@")
-  [ ${#tests[@]} -gt 0 ] || tests=(types_test messages_test storage_test actors_test adapters_test node_test rpc_test)
-  cmake --build --preset asan --parallel "$(compilers asan)" --target "${tests[@]}"
-  for test in "${tests[@]}"; do
-    UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1 "build/asan/$test" --gtest_brief=1
-  done
+  require_all_features asan
+  [ $# -gt 0 ] || set -- {types,messages,storage,actors,adapters,libp2p,node,rpc,webui}_test
+  cmake --build --preset asan --parallel "$(compilers asan)" --target "$@"
+  UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1 ctest --test-dir build/asan --output-on-failure --no-tests=error \
+    -j"$(available_cores)" --tests-regex "^($(IFS='|' && echo "$*"))\$"
 }
