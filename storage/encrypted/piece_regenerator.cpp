@@ -1,6 +1,7 @@
 #include "storage/encrypted/piece_regenerator.hpp"
 
 #include "storage/encrypted/cid_list.hpp"
+#include "storage/hash/sha256_many.hpp"
 
 #include <algorithm>
 
@@ -13,18 +14,26 @@ struct piece_regenerator::state {
     bytes_view data;
   };
 
-  /// The front, node or leaf that contains `offset`. It is valid until the next call.
-  result<region> region_at(std::uint64_t offset) {
+  /// The front, the node or the leaves that contain `offset`. No leaf is read that begins at `end` or later. The region
+  /// is valid until the next call.
+  result<region> region_at(std::uint64_t offset, std::uint64_t end) {
     if (offset < front.size())
       return region{0, front};
     const auto group = layout.group_at(offset);
     WEIR_CHECK(load_group(group));
-    if (const auto node = layout.node_frame(group); offset >= node.offset)
+    const auto node = layout.node_frame(group);
+    if (offset >= node.offset)
       return region{node.offset, node_frame};
+    if (offset >= verified.offset && offset - verified.offset < verified.data.size())
+      return verified;
     const auto first = group * layout.group_chunks();
-    const auto chunk = first + (offset - layout.leaf_frame(first).offset) / frame_size(age::encrypted_chunk_size);
-    WEIR_CHECK(load_leaf(chunk, leaves[chunk - first]));
-    return region{layout.leaf_frame(chunk).offset, leaf_frame};
+    const auto leaf_at = [&](std::uint64_t at) {
+      return (at - layout.leaf_frame(first).offset) / frame_size(age::encrypted_chunk_size);
+    };
+    const auto leaf = leaf_at(offset);
+    const auto count = std::min(leaf_at(std::min(end, node.offset) - 1) - leaf + 1, commp::best_kernel().width);
+    WEIR_CHECK(load_leaves(first + leaf, std::span{leaves}.subspan(leaf, count)));
+    return verified;
   }
 
   status load_group(std::uint64_t group) {
@@ -40,24 +49,42 @@ struct piece_regenerator::state {
     return {};
   }
 
-  status load_leaf(std::uint64_t chunk, const sha256_digest& digest) {
-    if (loaded_chunk == chunk)
-      return {};
-    loaded_chunk.reset();
-    const auto source = layout.plain_extent(chunk);
+  /// Hashes the leaves together, and sets `verified` to those before the first changed one. Fails if there are none.
+  status load_leaves(std::uint64_t first, std::span<const sha256_digest> expected) {
+    verified = {layout.leaf_frame(first).offset, {}};
+    frames.resize(std::max(frames.size(), layout.leaf_frame(first + expected.size() - 1).end() - verified.offset));
+    std::vector<bytes_view> blocks;
+    for (std::size_t i = 0; i < expected.size(); ++i) {
+      const auto block = encrypt_leaf(first + i, expected[i]);
+      if (!block) {
+        age::wipe(frames);
+        return block.error();
+      }
+      blocks.push_back(*block);
+    }
+    digest_list digests(blocks.size());
+    sha2_256_many(blocks, digests);
+    const auto intact = static_cast<std::size_t>(std::ranges::mismatch(digests, expected).in1 - digests.begin());
+    if (intact > 0)
+      verified.data = bytes_view{frames}.first(layout.leaf_frame(first + intact - 1).end() - verified.offset);
+    if (intact < expected.size())
+      age::wipe(std::span{frames}.subspan(verified.data.size()));
+    if (intact == 0)
+      return fail(errc::corrupt, "The local copy has changed since the piece was encrypted.",
+                  "offset " + std::to_string(layout.plain_extent(first).offset));
+    return {};
+  }
+
+  /// Writes the leaf's frame into `frames`, and returns its block, which is not verified yet.
+  result<bytes_view> encrypt_leaf(std::uint64_t chunk, const sha256_digest& digest) {
+    const auto source = layout.plain_extent(chunk), target = layout.leaf_frame(chunk);
     plain.resize(source.size);
     WEIR_CHECK(read_plain(source.offset, plain));
-    leaf_frame.resize(layout.leaf_frame(chunk).size);
-    const auto block = std::span{leaf_frame}.last(plain.size() + age::tag_size);
+    const auto frame = std::span{frames}.subspan(target.offset - verified.offset, target.size);
+    const auto block = frame.last(plain.size() + age::tag_size);
     WEIR_CHECK(cipher.encrypt_chunk(chunk, chunk + 1 == layout.chunks(), plain, block));
-    if (sha2_256(block) != digest) {
-      age::wipe(block);
-      return fail(errc::corrupt, "The local copy has changed since the piece was encrypted.",
-                  "offset " + std::to_string(source.offset));
-    }
-    std::ranges::copy(frame_prefix(codec::raw, digest, block.size()), leaf_frame.begin());
-    loaded_chunk = chunk;
-    return {};
+    std::ranges::copy(frame_prefix(codec::raw, digest, block.size()), frame.begin());
+    return bytes_view{block};
   }
 
   outer_layout layout;
@@ -67,9 +94,10 @@ struct piece_regenerator::state {
   digest_list groups;
   bytes front;
 
-  std::optional<std::uint64_t> loaded_group{}, loaded_chunk{};
+  std::optional<std::uint64_t> loaded_group{};
   digest_list leaves{};
-  bytes node_frame{}, leaf_frame{}, plain{};
+  bytes node_frame{}, frames{}, plain{};
+  region verified{}; ///< the start of `frames`
 };
 
 piece_regenerator::piece_regenerator(std::unique_ptr<state> opened) : state_{std::move(opened)} {}
@@ -96,7 +124,7 @@ std::uint64_t piece_regenerator::size() const {
 
 status piece_regenerator::read(std::uint64_t offset, std::span<std::uint8_t> out) {
   for (const auto end = size(); !out.empty() && offset < end;) {
-    WEIR_TRY(const auto region, state_->region_at(offset));
+    WEIR_TRY(const auto region, state_->region_at(offset, offset + out.size()));
     const auto rest = region.data.subspan(offset - region.offset);
     const auto count = std::min(rest.size(), out.size());
     std::copy_n(rest.data(), count, out.data());

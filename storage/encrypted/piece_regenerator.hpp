@@ -10,7 +10,7 @@
 
 namespace weir::encrypted {
 
-/// Blocks, and serves one thread at a time. It holds under 512 KiB, and opening one reads at most 33 KiB.
+/// Blocks, and serves one thread at a time. It holds under 2.5 MiB, and opening one reads at most 33 KiB.
 class piece_regenerator {
 public:
   /// errc::not_found if the CID list is missing and errc::malformed if it is damaged or of another piece:

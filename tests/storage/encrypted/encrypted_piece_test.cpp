@@ -146,6 +146,24 @@ TEST(piece_regenerator, releases_no_byte_of_a_changed_chunk) {
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator{piece.folder.path()}, {}), 2);
 }
 
+TEST(piece_regenerator, stops_at_a_changed_chunk_in_any_position_of_a_batch) {
+  constexpr std::uint64_t chunks = 19;
+  encrypted_sample piece{noise(chunks * age::chunk_size - 7, 1)};
+  for (std::uint64_t chunk = 0; chunk < chunks; ++chunk) {
+    const auto leaf = outer_layout::of(piece.plain.size())->leaf_frame(chunk);
+    auto regenerator = *piece.regenerator();
+    piece.plain[chunk * age::chunk_size] ^= 1;
+    bytes out(piece.outer.size()), rest(out.size() - leaf.end());
+    auto expected = slice_of(piece.outer, 0, leaf.offset);
+    expected.resize(out.size());
+    EXPECT_EQ(error_code_of(regenerator.read(0, out)), errc::corrupt);
+    EXPECT_TRUE(out == expected) << chunk;
+    ASSERT_TRUE(regenerator.read(leaf.end(), rest));
+    EXPECT_TRUE(rest == slice_of(piece.outer, leaf.end(), rest.size())) << chunk;
+    piece.plain[chunk * age::chunk_size] ^= 1;
+  }
+}
+
 TEST(piece_regenerator, detects_any_damage_to_the_cid_list_and_rebuilds_it) {
   const encrypted_sample piece{noise(70'000, 1)};
   const auto path = piece.folder / "cids";
