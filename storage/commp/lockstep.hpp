@@ -231,6 +231,8 @@ struct lockstep {
   static WEIR_SHARED void message_block(const sources& lane, std::size_t at, digest& s) {
     vector w[16];
     Unit::load(lane, at, w);
+    for (const auto* from : lane) // The processor's own prefetcher does not keep up with so many streams.
+      _mm_prefetch(reinterpret_cast<const char*>(from) + at + 256, _MM_HINT_T1);
     for (auto& word : w)
       word = Unit::swap_bytes(word);
     block(s, w);
