@@ -1,3 +1,4 @@
+#include "adapters/libp2p/bitswap/block_hasher.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "tests/libp2p/bitswap_peers.hpp"
 #include "tests/support/noise.hpp"
@@ -204,7 +205,7 @@ TEST(bitswap, a_slow_sink_limits_what_is_requested_and_its_error_ends_the_fetch)
   client.exchange->fetch(request, outcome);
   sink->entered.take();
   EXPECT_TRUE(client.fetch(client.request(other, {server.node->info()})));
-  EXPECT_LT(server.exchange->stats().bytes_sent, 18U << 20);
+  EXPECT_LT(server.exchange->stats().bytes_sent, fetch_window_bytes() + (2U << 20));
   sink->gate(fail(errc::disk_full));
   EXPECT_EQ(code_of(outcome.take()), errc::disk_full);
 }

@@ -1,3 +1,4 @@
+#include "adapters/libp2p/core/spare_buffers.hpp"
 #include "adapters/libp2p/host/peering.hpp"
 #include "storage/support/file.hpp"
 #include "tests/libp2p/support.hpp"
@@ -66,6 +67,35 @@ TEST_P(secured_hosts, identify_ping_and_carry_large_messages) {
   EXPECT_TRUE(must(round_trip(*dialer, seen.info.id, "/echo", framed(data))) == data);
   EXPECT_EQ(code_of(round_trip(*dialer, seen.info.id, "/echo", framed(bytes(11)), 10)), errc::too_large);
   EXPECT_EQ(code_of(round_trip(*dialer, seen.info.id, "/other", {})), errc::unsupported);
+}
+
+TEST_P(secured_hosts, a_reused_buffer_shows_no_byte_of_an_earlier_message) {
+  auto options = loopback_options();
+  options.security = {GetParam()};
+  auto dialer = start_host(1), listener = start_host(2, options);
+  serve_echo(*listener);
+  must(dial(*dialer, listener->info()));
+  const auto data = weir::test::noise(300'000, 1);
+  for (const std::size_t old_size : {0, 100'001, 300'000, 310'000}) {
+    for (int i = 0; i < 2; ++i) { // for both hosts
+      bytes used(310'000, 0xee);
+      used.resize(old_size);
+      spare_buffers::shared().put(std::move(used));
+    }
+    EXPECT_TRUE(must(round_trip(*dialer, listener->info().id, "/echo", framed(data))) == data) << old_size;
+  }
+}
+
+TEST(libp2p_spare_buffers, keeps_a_limited_amount_and_gives_only_a_close_fit) {
+  constexpr std::size_t size = spare_buffers::max_total_size / 2;
+  spare_buffers spare;
+  for (std::uint8_t i = 0; i < 3; ++i)
+    spare.put(bytes(size, i));
+  EXPECT_TRUE(spare.take(size + 1).empty());
+  EXPECT_TRUE(spare.take(size / 2).empty());
+  EXPECT_EQ(spare.take(size - 1).at(0), 2);
+  EXPECT_EQ(spare.take(size).at(0), 1);
+  EXPECT_TRUE(spare.take(size).empty());
 }
 
 INSTANTIATE_TEST_SUITE_P(libp2p, secured_hosts, testing::Values(security_protocol::tls, security_protocol::noise));

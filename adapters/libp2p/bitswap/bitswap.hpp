@@ -79,7 +79,7 @@ struct fetch_request {
   bool find_addresses = false;   ///< of peers that are named without any; see `dial_options`
 
   /// If set, the fetch walks no DAG and needs no sink. It requests the blocks given to `add_wants`, has no timeout, and
-  /// runs until it is cancelled. Reading from a peer pauses while 24 MiB of its buffers are held.
+  /// runs until it is cancelled. Reading from a peer pauses while 24 to 40 MiB of its buffers are held.
   /// These three are called on the loop thread, and must not call the service.
   std::function<void(received_block)> on_block{};
   /// With `on_block`: whether received blocks wait for the caller. Peers do not count as slow meanwhile.

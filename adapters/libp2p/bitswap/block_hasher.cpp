@@ -2,6 +2,7 @@
 
 #include "storage/commp/kernel.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace weir::libp2p {
@@ -10,10 +11,14 @@ namespace {
 
 /// A smaller message does not wait: it costs little, and may have the links to the next blocks.
 constexpr std::size_t min_delayed_bytes = 128 << 10;
-constexpr std::size_t max_hash_batch_bytes = 4 << 20;
 constexpr loop::milliseconds max_hash_delay{10}; ///< after the last message
 
 } // namespace
+
+std::size_t fetch_window_bytes() {
+  constexpr std::size_t usual_block_size = 1 << 20;
+  return std::max<std::size_t>(16, 2 * commp::best_kernel().width) * usual_block_size;
+}
 
 void block_hasher::add(std::span<const bitswap_wire::block> blocks, bool more_expected, hashed_handler done) {
   std::size_t size = 0;
@@ -23,7 +28,7 @@ void block_hasher::add(std::span<const bitswap_wire::block> blocks, bool more_ex
   }
   open_.size += size;
   open_.messages.emplace_back(blocks.size(), std::move(done));
-  if (!more_expected || size < min_delayed_bytes || open_.size >= max_hash_batch_bytes
+  if (!more_expected || size < min_delayed_bytes || open_.size >= fetch_window_bytes() / 2
       || open_.blocks.size() >= commp::best_kernel().width)
     return submit();
   if (!timer_)

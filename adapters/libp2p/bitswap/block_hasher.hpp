@@ -8,6 +8,9 @@
 
 namespace weir::libp2p {
 
+/// How many bytes a fetch requests ahead: 16 or 32 MiB, so that one batch arrives while another is hashed and stored.
+std::size_t fetch_window_bytes();
+
 class block_hasher {
 public:
   /// Gets a CID for each block, on the loop thread. It owns the blocks' memory, and may be destroyed on a worker.

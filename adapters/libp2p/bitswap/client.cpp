@@ -1,6 +1,7 @@
 #include "adapters/libp2p/bitswap/client.hpp"
 
 #include "adapters/libp2p/bitswap/session.hpp"
+#include "adapters/libp2p/core/spare_buffers.hpp"
 
 #include <algorithm>
 
@@ -8,8 +9,9 @@ namespace weir::libp2p {
 
 namespace {
 
-/// Reading from a peer pauses above the first limit. Reads that were already pending are dropped above the second.
-constexpr std::size_t pause_above_bytes = 24 << 20, drop_above_bytes = 48 << 20;
+/// Beyond the window of a fetch, reading from a peer pauses above the first margin. Reads that were already pending are
+/// dropped above the second.
+constexpr std::size_t pause_margin = 8 << 20, drop_margin = 32 << 20;
 constexpr std::size_t block_overhead = 512;  ///< charged for each block, so that tiny ones cannot evade those limits
 constexpr std::size_t max_wrong_blocks = 16; ///< more than good ones
 constexpr std::size_t remembered_requests = 4096, max_unsent_wants = 4096;
@@ -139,7 +141,7 @@ void bitswap_client::drop_peer(const peer_id& peer) {
 
 void bitswap_client::when_ready_to_read(const peer_id& peer, loop::task read) {
   auto from = peers_.find(peer);
-  if (from != peers_.end() && from->second->held_bytes > pause_above_bytes)
+  if (from != peers_.end() && from->second->held_bytes > fetch_window_bytes() + pause_margin)
     from->second->paused.push_back(std::move(read));
   else
     read();
@@ -150,15 +152,15 @@ std::shared_ptr<const bytes> bitswap_client::hold(const std::shared_ptr<remote>&
                                                   std::size_t blocks) {
   auto size = message.size() + blocks * block_overhead;
   from->held_bytes += size;
-  return {new bytes{std::move(message)},
-          [&loop = host_.event_loop(), weak = std::weak_ptr{from}, size](const bytes* held) {
+  return {new bytes{std::move(message)}, [&loop = host_.event_loop(), weak = std::weak_ptr{from}, size](bytes* held) {
+            spare_buffers::shared().put(std::move(*held));
             delete held;
             loop.wake([weak, size] {
               auto sender = weak.lock();
               if (!sender)
                 return;
               sender->held_bytes -= size;
-              if (sender->held_bytes <= pause_above_bytes)
+              if (sender->held_bytes <= fetch_window_bytes() + pause_margin)
                 for (const auto& read : std::exchange(sender->paused, {}))
                   read();
             });
@@ -172,7 +174,7 @@ void bitswap_client::on_message(const peer_id& peer, bytes message, bitswap_wire
     return;
   auto& awaited = from->second->awaited;
   awaited -= std::min(awaited, decoded.blocks.size() + decoded.presences.size());
-  if (!decoded.blocks.empty() && from->second->held_bytes <= drop_above_bytes) {
+  if (!decoded.blocks.empty() && from->second->held_bytes <= fetch_window_bytes() + drop_margin) {
     auto held = hold(from->second, std::move(message), decoded.blocks.size());
     hasher_.add(decoded.blocks, awaited > 0, [weak = weak_from_this(), peer, held](auto blocks, auto ids) {
       if (auto self = weak.lock())

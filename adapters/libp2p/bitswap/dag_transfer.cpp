@@ -1,5 +1,6 @@
 #include "adapters/libp2p/bitswap/dag_transfer.hpp"
 
+#include "adapters/libp2p/bitswap/block_hasher.hpp"
 #include "adapters/libp2p/bitswap/dag_walker.hpp"
 #include "storage/hash/cid_names.hpp"
 
@@ -10,10 +11,9 @@ namespace weir::libp2p {
 
 namespace {
 
-/// Blocks that are requested or wait for the sink, by number and by size.
-constexpr std::size_t max_open_blocks = 1024, max_open_bytes = 16 << 20;
-/// Of one worker job. Small jobs keep the network busy while the sink writes. A job makes room for as many new wants as
-/// it stores, so less than a batch of `block_hasher` would leave lanes of the hash idle.
+/// Blocks that are requested or wait for the sink.
+constexpr std::size_t max_open_blocks = 1024;
+/// Of one worker job. Small jobs keep the network busy while the sink writes.
 constexpr std::size_t max_step_blocks = 256, max_step_bytes = 4 << 20;
 
 } // namespace
@@ -23,7 +23,7 @@ struct dag_transfer::walk {
       : walker{request}, before_first_want{std::move(hook)} {}
 
   bool can_open_more() const {
-    return !walker.exhausted() && open.size() < max_open_blocks && open_bytes < max_open_bytes;
+    return !walker.exhausted() && open.size() < max_open_blocks && open_bytes < fetch_window_bytes();
   }
 
   status open_next(std::size_t count, std::size_t size, step& out) {
@@ -76,7 +76,7 @@ struct dag_transfer::walk {
       WEIR_CHECK(is_offer ? store_offer(block, out) : store(block.id, block.data));
     std::erase_if(out.wanted, [this](const cid& id) { return !open.contains(id); });
     if (may_open && can_open_more())
-      WEIR_CHECK(open_next(max_open_blocks - open.size(), max_open_bytes - open_bytes, out));
+      WEIR_CHECK(open_next(max_open_blocks - open.size(), fetch_window_bytes() - open_bytes, out));
     if (!out.wanted.empty() && before_first_want)
       WEIR_CHECK(std::exchange(before_first_want, nullptr)());
     out.has_progressed = walker.progress().blocks > before;
@@ -105,7 +105,7 @@ void dag_transfer::offer(received_block block) {
 }
 
 bool dag_transfer::is_full() const {
-  return queued_bytes_ >= max_open_bytes || queue_.size() >= max_open_blocks;
+  return queued_bytes_ >= fetch_window_bytes() || queue_.size() >= max_open_blocks;
 }
 
 void dag_transfer::advance() {

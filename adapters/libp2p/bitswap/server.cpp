@@ -1,5 +1,6 @@
 #include "adapters/libp2p/bitswap/server.hpp"
 
+#include "adapters/libp2p/core/spare_buffers.hpp"
 #include "messages/types/varint.hpp"
 
 namespace weir::libp2p {
@@ -133,7 +134,7 @@ void bitswap_server::serve(const peer_id& peer) {
 
 bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& options, const peer_id& peer,
                                                    bitswap_wire::version version, const batch& wants) {
-  bytes block;
+  auto block = spare_buffers::shared().take(answer_target_size);
   answer out;
   bool presences = version == bitswap_wire::version::v1_2;
   for (const auto& [place, want] : wants) {
@@ -164,6 +165,7 @@ bitswap_server::answer bitswap_server::read_blocks(const bitswap_options& option
     if (presences && want.send_dont_have)
       bitswap_wire::put_presence(out.tail, {want.id, false});
   }
+  spare_buffers::shared().put(std::move(block));
   return out;
 }
 

@@ -15,6 +15,8 @@ class secure_channel {
 public:
   /// Takes decrypted bytes. It may call `send`.
   using plaintext_sink = std::function<status(bytes_view)>;
+  /// Returns where up to so many next decrypted bytes belong, or nothing.
+  using room_source = std::function<std::span<std::uint8_t>(std::size_t)>;
 
   virtual ~secure_channel() = default;
 
@@ -23,6 +25,9 @@ public:
   virtual status receive(bytes_view in, bytes& wire, const plaintext_sink& sink) = 0;
   /// Only after the handshake.
   virtual status send(bytes_view plaintext, bytes& wire) = 0;
+
+  /// The channel may then put plaintext there before it calls the sink, which saves the sink a copy.
+  void decrypt_into(room_source room) { plaintext_room_ = std::move(room); }
 
   bool established() const { return established_; }
   /// The authenticated peer, once the channel is established.
@@ -43,6 +48,7 @@ protected:
     return {};
   }
 
+  room_source plaintext_room_;
   bool established_ = false;
   bool muxer_selected_ = false;
 

@@ -54,10 +54,13 @@ public:
     }
     std::array<std::uint8_t, 16 << 10> record;
     for (;;) {
-      int size = SSL_read(ssl_.get(), record.data(), static_cast<int>(record.size()));
+      auto room = plaintext_room_ ? plaintext_room_(record.size()) : std::span<std::uint8_t>{};
+      if (room.empty())
+        room = record;
+      int size = SSL_read(ssl_.get(), room.data(), static_cast<int>(room.size()));
       if (size <= 0)
         return outcome(size);
-      WEIR_CHECK(sink({record.data(), static_cast<std::size_t>(size)}));
+      WEIR_CHECK(sink(room.first(static_cast<std::size_t>(size))));
     }
   }
 

@@ -1,6 +1,7 @@
 #include "adapters/libp2p/transport/transport_stream.hpp"
 
 #include "adapters/libp2p/core/buffer.hpp"
+#include "adapters/libp2p/core/spare_buffers.hpp"
 #include "messages/types/varint.hpp"
 
 #include <algorithm>
@@ -32,11 +33,33 @@ void transport_stream::buffer_input(bytes_view data) {
   if (abandoned_)
     return grant(size);
   if (message_size_ && buffered().empty()) { // bulk data bypasses the inbox
-    fill_to(message_, *message_size_, data);
+    fill_message(data);
     grant(size - data.size());
   }
   if (reserve(data.size()))
     append(inbox_, data);
+}
+
+std::span<std::uint8_t> transport_stream::input_room(std::size_t max_size) {
+  if (!message_size_ || !buffered().empty())
+    return {};
+  const auto size = std::min(max_size, *message_size_ - message_filled_);
+  message_.resize(std::max(message_.size(), message_filled_ + size));
+  return std::span{message_}.subspan(message_filled_, size);
+}
+
+void transport_stream::fill_message(bytes_view& in) {
+  const auto part = in.first(std::min(in.size(), message_size_.value_or(0) - message_filled_));
+  if (part.data() != message_.data() + message_filled_) {
+    if (message_.size() < message_filled_ + part.size()) {
+      message_.resize(message_filled_);
+      append(message_, part);
+    } else {
+      std::ranges::copy(part, message_.data() + message_filled_);
+    }
+  }
+  message_filled_ += part.size();
+  in = in.subspan(part.size());
 }
 
 void transport_stream::start_read(std::size_t max_size, bool framed, milliseconds timeout, read_handler done) {
@@ -106,15 +129,18 @@ std::optional<result<std::optional<bytes>>> transport_stream::try_read() {
     if (!reserve(*size))
       return outcome{*failure_};
     message_size_ = size;
+    message_ = spare_buffers::shared().take(*size);
     message_.reserve(*size);
   }
-  bool complete = fill_to(message_, *message_size_, in);
+  fill_message(in);
+  const bool complete = message_filled_ == *message_size_;
   consume(available - in.size());
   if (!complete && input_ended_)
     return refuse(fail(errc::protocol, "The peer closed the stream inside a message.", peer_.text()));
   if (!complete)
     return std::nullopt;
   release(*std::exchange(message_size_, std::nullopt));
+  message_.resize(std::exchange(message_filled_, 0));
   return outcome{std::exchange(message_, {})};
 }
 

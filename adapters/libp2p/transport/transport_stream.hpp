@@ -36,6 +36,9 @@ protected:
 
   /// Stores input without calling the reader. `deliver` does that.
   void buffer_input(bytes_view data);
+  /// The place of up to `max_size` next bytes in the pending message, if there is one. `buffer_input` does not copy
+  /// them.
+  std::span<std::uint8_t> input_room(std::size_t max_size);
   void deliver();
   bytes_view buffered() const { return bytes_view{inbox_}.subspan(inbox_read_); }
   /// Resets the stream and returns false if the memory limit is exceeded.
@@ -62,6 +65,8 @@ private:
   void deliver_later();
   /// The outcome of the pending read, or nothing if it must wait.
   std::optional<result<std::optional<bytes>>> try_read();
+  /// Moves bytes from the front of `in` to the pending message.
+  void fill_message(bytes_view& in);
   void consume(std::size_t size);
   void watch_reads();
   void abandon();
@@ -75,7 +80,8 @@ private:
 
   bytes inbox_;
   std::size_t inbox_read_ = 0;
-  bytes message_;                           ///< the part of the pending message that has arrived
+  bytes message_; ///< the pending message; the bytes after `message_filled_` are stale
+  std::size_t message_filled_ = 0;
   std::optional<std::size_t> message_size_; ///< set once its length prefix has been read
   read_handler reader_;
   std::size_t read_max_ = 0, drain_level_ = 0;

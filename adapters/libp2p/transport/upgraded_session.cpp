@@ -93,6 +93,7 @@ status upgraded_session::start_muxer() {
       loop_,
       yamux::session_options{link_.peer(), client_, settings_.max_streams, settings_.stall_timeout, std::move(budget),
                              [this](const auto& opened) { link_.on_stream(opened); }, [this] { flush_later(); }});
+  channel_->decrypt_into([this](std::size_t max_size) { return muxer_->input_room(max_size); });
   timer_->start(
       settings_.keepalive_interval, [this] { keep_alive(); }, settings_.keepalive_interval);
   link_.on_ready();

@@ -91,6 +91,9 @@ public:
 
   /// Consumes all of `in`. After an error the caller closes the connection.
   status receive(bytes_view in);
+  /// Returns where up to `max_size` next bytes of the input belong, or nothing. `receive` does not copy bytes that the
+  /// caller has put there. The room is valid until the session or a stream is used again.
+  std::span<std::uint8_t> input_room(std::size_t max_size);
   /// Appends frames to `out` until it has about `max_size` bytes. Streams take turns.
   void produce(bytes& out, std::size_t max_size);
   /// The same without a copy: `out` gets views of the buffers that were written to the streams.

@@ -50,6 +50,10 @@ status session::receive(bytes_view in) {
   return {};
 }
 
+std::span<std::uint8_t> session::input_room(std::size_t max_size) {
+  return target_ ? target_->input_room(std::min(max_size, frame_remaining_)) : std::span<std::uint8_t>{};
+}
+
 status session::begin_frame() {
   bytes_view header{header_};
   if (header[0] != 0 || header[1] > static_cast<std::uint8_t>(frame_type::go_away))

@@ -1,3 +1,4 @@
+#include "adapters/libp2p/core/spare_buffers.hpp"
 #include "adapters/libp2p/transport/yamux.hpp"
 
 #include <algorithm>
@@ -109,6 +110,7 @@ bool muxed_stream::produce(const output_sink& out) {
     if (outbox_sent_ == outbox_.front().size()) {
       outbox_sent_ = 0;
       release(outbox_.front().size() + write_overhead);
+      spare_buffers::shared().put(std::move(outbox_.front()));
       outbox_.pop_front();
     }
   }
