@@ -9,6 +9,7 @@
 #include "actors/model/contents/unpacked_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/gate/failing_twins.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/records/content_groups.hpp"
 
@@ -141,10 +142,14 @@ result<transaction_builder> forget_contents(const records::reader& state, std::s
                                             const bucket_policy& policy) {
   transaction_builder t;
   std::map<cid, std::set<content_id>> leaving;
+  // The gate finds the last copy of another content by the removed record. One query usually clears the whole batch.
+  WEIR_TRY(const auto need_of_any, find_need_of_twins(state, ids));
   for (const auto& id : ids) {
+    WEIR_TRY(const auto need,
+             need_of_any.empty() ? result<std::string>{need_of_any} : find_need_of_twins(state, std::span{&id, 1}));
     WEIR_TRY(const auto c, state.find<content>(id));
     WEIR_TRY(const bool is_held, collections::has_held_deletion(state, id));
-    if (!c || is_held || !can_forget(c->value, now, policy))
+    if (!c || is_held || !need.empty() || !can_forget(c->value, now, policy))
       continue;
     const auto remove = [&](const stored<placement>& at) {
       t.remove(at);

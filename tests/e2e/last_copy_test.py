@@ -5,6 +5,7 @@ import pathlib
 
 from support.disks.faults import PAGE, build_shim
 from support.harness import check, run_tests
+from support.node.faults import run_weir
 from support.node.signals import Rig, signal_rig
 from support.polling import eventually
 from support.values import Json, data_of
@@ -51,6 +52,19 @@ def a_duplicate_that_is_removed_after_the_write_off_repairs_the_file(folder: pat
         await_repair(rig, content)
 
 
+def a_removed_duplicate_outlasts_a_long_shutdown(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        content = add_unreadable(rig)
+        unrelated = rig.api.upload("other", {"": data_of("other")})["id"]
+        rig.weir("rm", rig.weir("add", folder / "film", "--copies", 2)[0]["id"], unrelated)
+        eventually(lambda: rig.weir("store", "held"), "the gate to hold the duplicate")
+        rig.restart(off_for=100)
+        rig.until(lambda: run_weir("api", "contents.get", unrelated, "--api", rig.api.base).stderr.count("not-found"), "a record to expire")
+        rig.restart()
+        eventually(lambda: rig.weir("store", "held"), "the gate to hold it again")
+        await_repair(rig, content)
+
+
 def the_deals_of_a_removed_duplicate_repair_the_file(folder: pathlib.Path) -> None:
     with signal_rig(folder) as rig:
         content = add_unreadable(rig)
@@ -87,4 +101,5 @@ def a_sector_that_a_rewrite_does_not_heal_gets_a_new_file(folder: pathlib.Path) 
 
 if __name__ == "__main__":
     run_tests([a_duplicate_that_is_removed_at_once_repairs_the_file, the_deals_of_a_removed_duplicate_repair_the_file,
-               a_duplicate_that_is_removed_after_the_write_off_repairs_the_file, a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])
+               a_duplicate_that_is_removed_after_the_write_off_repairs_the_file, a_removed_duplicate_outlasts_a_long_shutdown,
+               a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])
