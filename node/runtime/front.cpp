@@ -161,6 +161,27 @@ result<std::unique_ptr<front>> front::bind(caf::actor_system& system, const node
   return out;
 }
 
+status front::check_addresses(const node_options& options, const listener_memory& memory) {
+  loop::uv_loop loop{"http"};
+  loop.start();
+  std::map<std::string, door> probes;
+  std::string in_use;
+  const auto probe = [&](const std::string& name, const std::string& address) -> status {
+    auto bound = address.empty() ? status{} : probes[name].bind(loop, name, memory.place_of(name, address));
+    if (bound || bound.error().code != errc::already_exists)
+      return bound;
+    in_use += (in_use.empty() ? "" : ", ") + name + " " + address;
+    return {};
+  };
+  for (const auto& listener : http_listeners)
+    WEIR_CHECK(probe(listener.name, listener.address(options)));
+  std::ignore = probe("rpc", options.rpc); // Cap'n Proto has its own rules for what is an address.
+  if (in_use.empty())
+    return {};
+  return fail(errc::already_exists, "Another program is already listening on these addresses. Choose other ports.",
+              in_use);
+}
+
 void front::impl::furnish(const node_options& options) {
   gate_handle = host->spawn(gate);
   node.options = options;

@@ -33,6 +33,8 @@ public:
   /// Binds. errc::already_exists names a port that is in use.
   static result<std::unique_ptr<front>> bind(caf::actor_system& system, const node_options& options,
                                              const listener_memory& memory, parts_list parts);
+  /// Listens on the addresses of HTTP and Cap'n Proto for a moment. The error names each one that is in use.
+  static status check_addresses(const node_options& options, const listener_memory& memory);
   ~front();
 
   /// Reads the totals, then serves. `chain` may be null; `control` is the devnet's, or empty.

@@ -32,6 +32,8 @@ status runtime::impl::prepare_membership() {
     if (options.devnet)
       return fail(errc::usage, "--devnet would give this member a chain of its own. Pass the cluster's with --chain.");
     WEIR_CHECK(cluster::check_folder_is_new(folder));
+    // A second member that joins and then fails to start leaves the first without a majority.
+    WEIR_CHECK(front::check_addresses(options, listener_memory{folder.root()}));
     WEIR_TRY(net, network::open(*system, options, folder.root()));
     WEIR_TRY(const auto identity, ask_chain_identity(*net));
     WEIR_TRY(membership, cluster::join_cluster(folder, options, identity, wallet_passphrase));

@@ -65,6 +65,9 @@ def joining_needs_a_fresh_invitation_and_a_new_folder(folder):
         check_refused(cluster.node("own-chain", "--join", token, "--devnet"), "a chain of its own")
         other = cluster.node("devnet", "--devnet").restart()
         check_refused(cluster.node("chain", "--join", token, "--chain", other.addresses["rpc"]), "another chain")
+        for flag in ("--gateway", "--rpc"):
+            check_refused(cluster.node("wrong", "--join", token, flag, other.addresses["capnp"]), "already listening")
+            check(len(cluster.members[0].peers()["items"]) == 1, "a node that cannot start has joined")
 
         (folder / "token").write_text(token + "\n")
         joiner = cluster.node("wrong", "--join-file", folder / "token").restart()
