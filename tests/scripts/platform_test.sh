@@ -71,6 +71,7 @@ lacks "apt-get install"
 )
 
 # An update of the system's headers, which keep an old modification time, discards earlier precompiled headers.
+# shellcheck source=/dev/null
 source scripts/dev/build.sh
 cd "$system_root"
 mkdir -p usr/include build/dev
