@@ -120,7 +120,8 @@ func (p *provider) validate(d *parsedDeal) error {
 	if err := proposal.PieceSize.Validate(); err != nil {
 		return err
 	}
-	if got := abi.UnpaddedPieceSize(d.params.Transfer.Size).Padded(); got != proposal.PieceSize {
+	// Curio adds the trailing zeros itself, but refuses a transfer that would fit a smaller piece.
+	if whole := uint64(proposal.PieceSize.Unpadded()); d.params.Transfer.Size <= whole/2 || d.params.Transfer.Size > whole {
 		return fmt.Errorf("piece size %d, transfer of %d", proposal.PieceSize, d.params.Transfer.Size)
 	}
 	head, err := p.chain.height()
