@@ -5,7 +5,7 @@ import random
 import urllib.request
 
 from support.contents.prices import await_safe, close_global, paid_deals, price_of, restart, scaled_node, write_photos
-from support.harness import Api, check, devnet_node, run_tests, weir
+from support.harness import CRASHED, Api, check, devnet_node, run_tests, same_trees, weir
 from support.node.faults import run_weir
 from support.polling import eventually
 from support.values import MIB, Json
@@ -64,7 +64,7 @@ def the_overflow_keeps_its_age_across_a_crash(folder: pathlib.Path) -> None:
         weir(api, "collection", "create", "photos", "--copies", 1)
         restart(node, api, WEIR_CRASH_AT="bucket.overflow")
         run_weir("sync", folder / "photos", "photos", "--api", api.base)
-        check(node.wait_exit() is not None, "the node has not crashed")
+        check(node.wait_exit() == CRASHED, "the node has not crashed")
         restart(node, api)
         await_packed(api)
         [successor] = buckets(api, "open")
@@ -73,6 +73,8 @@ def the_overflow_keeps_its_age_across_a_crash(folder: pathlib.Path) -> None:
         check((successor["count"], successor["dueAt"]) == (1, assigned + 2 * DAY), f"{successor} {waiting}")
         check([piece["paddedSize"] for piece in pieces_of(api, buckets(api, "size"))] == [MIB], "the piece is not full")
         weir(api, "status", "photos", "--wait")  # the last piece is mostly padding, and needs no approval
+        weir(api, "get", "photos", "-o", folder / "restored")
+        check(same_trees(folder / "photos", folder / "restored"), "the photos differ")
 
 
 def a_wait_for_the_content_that_overflows_ends(folder: pathlib.Path) -> None:

@@ -25,7 +25,8 @@ LARGE = ["packs.written", "packs.compacted", "packs.replaced"]
 def crash_points():
     # Loose blocks are not in this flow since uploads have packs of their own: tests/storage/blocks kills at theirs.
     areas = "file packs records piece content offload remove restore bucket deal message tracker".split()
-    return [p for p in all_points() if p.partition(".")[0] in areas]
+    # A user's bucket never overflows, so full_pieces_test.py kills at that point.
+    return [p for p in all_points() if p.partition(".")[0] in areas and p != "bucket.overflow"]
 
 
 class Flow(KilledFlow):
