@@ -133,9 +133,24 @@ def a_source_that_no_member_sees_is_a_condition(folder: pathlib.Path) -> None:
         check((made["state"], made["files"]) == ("completed", 4) and not unassigned(member), f"{made}")
 
 
+def a_rescan_of_an_emptied_source_waits_for_an_entry(folder: pathlib.Path) -> None:
+    source = folder / "sources" / "survey"
+    write_tree(source, {"first": b"1"})
+    with Cluster(folder, 2, *QUICK, "--reference-root", source.parent, chain=False) as cluster:
+        member = cluster.members[0]
+        weir(member.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "128KiB", "--watch")
+        (source / "first").unlink()
+        member.api.post("/api/v1/datasets/survey/rescan")
+        eventually(lambda: unassigned(member) == ["source"], "the condition")
+        check(member.api.request("GET", "/api/v1/datasets/survey/data/first", raw=True) == b"1", "the earlier file differs")
+        (source / ".keep").touch()
+        made = weir(member.api, "prep", "status", "survey", "--watch")[0]
+        check((made["state"], made["files"]) == ("completed", 2) and not unassigned(member), f"{made}")
+
+
 if __name__ == "__main__":
     run_tests([a_leader_that_loses_its_chain_hands_over, a_full_leader_hands_over_and_takes_no_lease,
                a_member_that_cannot_write_is_no_successor,
                an_empty_mount_point_is_left_to_the_others, a_mount_point_with_a_stray_file_is_left_to_the_others,
                a_missing_mount_inside_the_source_is_left_to_the_others, a_worker_skips_no_file_that_another_member_can_read,
-               a_source_that_no_member_sees_is_a_condition])
+               a_source_that_no_member_sees_is_a_condition, a_rescan_of_an_emptied_source_waits_for_an_entry])

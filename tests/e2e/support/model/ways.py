@@ -306,7 +306,8 @@ class DatasetFile(Way):
     def remove(self, site: Site, item: Item) -> bool:
         """A file that leaves the source stays in the data set."""
         (site.source / item.name).unlink(missing_ok=True)
-        self.rescan(site)
+        if len(site.cluster.members) == 1 or any(site.source.iterdir()):  # a cluster takes an emptied source for unmounted, and waits
+            self.rescan(site)
         return False
 
 
