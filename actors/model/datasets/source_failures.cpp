@@ -25,7 +25,8 @@ result<transaction_builder> record_source_read(const records::reader& state, con
     t.remove(*known);
   } else if ((!known && is_source_fault) || (code == errc::corrupt && !is_damaged_for_good(state, piece_id))) {
     message = "The source no longer gives the CAR. " + outcome.error().message;
-    t.put(source_failure{piece_id, {code, message}});
+    const source_failure failure{piece_id, {code, message}};
+    known ? t.update(*known, failure) : t.create(failure);
   } else {
     return t;
   }

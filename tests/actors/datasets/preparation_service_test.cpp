@@ -1,5 +1,6 @@
 // The service `datasets`.
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/model/datasets/source_failures.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {
@@ -72,6 +73,18 @@ TEST_F(dataset_service, deletes_an_owner_even_without_workers) {
   EXPECT_EQ(all<dataset>()[0].id, kept.id);
   EXPECT_EQ(all<generation>().size(), kept.generated);
   EXPECT_FALSE(std::filesystem::exists(dir / "datasets" / gone.id));
+}
+
+TEST_F(dataset_service, a_concurrent_failure_of_the_source_does_not_hide_a_damaged_car) {
+  start();
+  prepare("set", 1000);
+  const auto car = all<piece>().at(0).cid;
+  auto damaged = record_source_read(*records->snapshot(), car, fail(errc::corrupt));
+  auto missing = record_source_read(*records->snapshot(), car, fail(errc::not_found));
+  ASSERT_TRUE(damaged && missing);
+  ASSERT_TRUE(records->commit(damaged->take(), {}));
+  EXPECT_FALSE(records->commit(missing->take(), {}));
+  EXPECT_TRUE(is_damaged_for_good(*records->snapshot(), car));
 }
 
 } // namespace
