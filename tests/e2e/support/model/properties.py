@@ -16,7 +16,7 @@ NOTICE = 14 * DAY
 FIRST_WARNING = 61 * DAY  # `warm.problem` comes 60 days before the rent ends
 REPAIR_TIME = 40 * DAY  # a provider that has failed is avoided for 30 days
 START_DELAY = 3 * DAY
-ALERTS = "kind=alerts" if OLD_RELEASE else "kind=alerts&kind=invariant.violated"
+ALERTS = "kind=alerts" if OLD_RELEASE else "kind=alerts&kind=invariant.violated&kind=deletion.released"
 FUNDS_ALERTS = {"market": "wallet.low", "warm": "warm.problem"}
 
 
@@ -33,6 +33,7 @@ class Properties:
         self.removed: dict[str, LastingItem] = {}
         self.alerts: list[dict] = []
         self.alerts_read = 0
+        self.released_at: dict[str, int] = {}  # by piece: when its last held deletion began to count
         self.given_up: set[tuple[str, int]] = set()
         self.detail: object = ""  # what the last probe found, for the report of a failure
 
@@ -152,8 +153,9 @@ class Properties:
     # A loss that is not sudden is announced 14 days before, and data without deals is not safe.
 
     def read_alerts(self) -> None:
-        alerts, self.alerts_read = self.time.events(ALERTS, self.alerts_read)
-        self.alerts += alerts
+        events, self.alerts_read = self.time.events(ALERTS, self.alerts_read)
+        self.released_at |= {event["fields"]["piece"]: self.time.now for event in events if event["kind"] == "deletion.released"}
+        self.alerts += [event for event in events if event["kind"] != "deletion.released"]
         violated = [alert for alert in self.alerts if alert["kind"] == "invariant.violated"]
         check(not violated, f"the node refused a transaction: {violated}")
 
@@ -209,12 +211,14 @@ class Properties:
         def needs_rent(item: LastingItem) -> bool:
             return item.is_renewed or all(copy.is_remote for copy in item.copies)
 
+        self.read_alerts()
         found, warm_pieces = [], collections.defaultdict(list)
         for copy, names in self.truth.remote(self.time.now):
             if copy.kind == "warm" and not copy.has_notice:
                 warm_pieces[copy.piece, names].append(copy.holder)
             elif copy.kind == "market" and names and names <= self.removed.keys():
-                if copy.start > max(self.removed[name].removed_at for name in names) + START_DELAY + DAY:
+                needed_until = max(self.released_at.get(copy.piece, 0), *(self.removed[name].removed_at for name in names))
+                if copy.start > needed_until + START_DELAY + DAY:
                     found.append(f"{copy} was bought for the removed {sorted(names)}")
         for (piece, names), holders in warm_pieces.items():
             if len(holders) > COPIES or (names and not any(needs_rent(self.items[name]) for name in names & self.items.keys())):
