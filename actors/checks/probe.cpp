@@ -1,6 +1,7 @@
 #include "actors/checks/probe.hpp"
 
 #include "actors/holdings/pieces/block_index.hpp"
+#include "actors/model/deals/transfer_size.hpp"
 #include "messages/types/varint.hpp"
 #include "storage/age/payload.hpp"
 #include "storage/car/car_parser.hpp"
@@ -19,7 +20,8 @@ constexpr std::size_t draws_per_probe = 4;          ///< a draw can repeat a blo
 
 result<probe> car_head_of(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(auto p, state.get<piece>(piece_id));
-  return probe{0, static_cast<std::uint32_t>(std::min(p.value.unpadded_size(), max_probe_length)), p.value.root, true};
+  const auto size = is_one_car(p.value) ? p.value.payload_size : p.value.unpadded_size(); // padding is not verified
+  return probe{0, static_cast<std::uint32_t>(std::min(size, max_probe_length)), p.value.root, true};
 }
 
 std::uint64_t draw_probe_number(const domain& d) {

@@ -1,4 +1,5 @@
 // The service `datasets`.
+#include "actors/checks/probe.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
@@ -85,6 +86,19 @@ TEST_F(dataset_service, a_concurrent_failure_of_the_source_does_not_hide_a_damag
   ASSERT_TRUE(records->commit(damaged->take(), {}));
   EXPECT_FALSE(records->commit(missing->take(), {}));
   EXPECT_TRUE(is_damaged_for_good(*records->snapshot(), car));
+}
+
+TEST_F(dataset_service, a_retrieval_check_of_a_small_car_reads_none_of_its_padding) {
+  start();
+  prepare("set", 1000);
+  const auto car = get<piece>(get<placement>({all<generation>().at(0).content, 0}).piece);
+  ASSERT_LT(car.payload_size, car.unpadded_size());
+  domain d;
+  d.commits.records = records;
+  d.world.random = [](auto) {};
+  const auto probes = choose_probes(d, car.cid, 2).value_or({});
+  ASSERT_EQ(probes.size(), 1U);
+  EXPECT_EQ(probes[0].length, car.payload_size);
 }
 
 } // namespace
