@@ -127,7 +127,8 @@ class OwnerRun(Run):
         self.time.catch_up_clock()
         self.properties.observe()
         for part in [part for part in self.items.values() if part.path == item.path or (item.data_set and part.data_set is item.data_set)]:
-            if part.locked_until + part.clock_lag > max(self.time.now - DAY, 0):
+            lag = max(part.clock_lag, -self.time.clock_error if part.way is VAULT else 0)  # a slow clock prolongs a lock
+            if part.locked_until + lag > max(self.time.now - DAY, 0):
                 with contextlib.suppress(urllib.error.HTTPError):
                     check(part.locked_until < self.time.now + DAY or not part.way.remove(self.site, part), f"{part.name} was locked")
                 return
