@@ -47,6 +47,8 @@ struct end_run_request : collection_request {
   std::uint64_t run = 0;
   sync_outcome outcome{};
   std::optional<std::vector<std::string>> mount_points{};
+  std::optional<bool> reached_end{}; ///< replaces that of `outcome`; clients of earlier releases do not send it
+  bool is_backup = false;
   void describe(schema::builder& f);
 };
 

@@ -22,6 +22,7 @@ struct archive_context;
 class blocking_pool;
 class chain_view;
 class held_releases;
+class job_progress_board;
 class service_directory;
 class uplink;
 
@@ -67,6 +68,8 @@ struct domain {
   std::shared_ptr<archive_context> archive = {};
   std::shared_ptr<held_releases> held = {}; ///< null shows nothing
   std::shared_ptr<uplink> link = {};        ///< set in every tree
+  /// See actors/model/queue/job_progress.hpp. Set in every tree.
+  std::shared_ptr<job_progress_board> job_progress = {};
 
   snapshot look() const { return commits.records->snapshot(); }
   /// Whether the node has seen the chain's head since it started, and that head is at most a day old. Only then do its

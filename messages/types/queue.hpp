@@ -24,6 +24,8 @@ struct job_settings {
   bool exclude_caches = false, one_file_system = false;
   bool no_watch = false; ///< changes of the folder start no run
   std::string at{};      ///< of any job: the time of its daily run as HH:MM, in the node's time zone; may be empty
+  /// Of a folder job: `deletes` also deletes the entries that `exclude` or `exclude_caches` leaves out.
+  bool delete_excluded = false;
 
   friend bool operator==(const job_settings&, const job_settings&) = default;
   template <class Self, class V>
@@ -43,7 +45,7 @@ struct job_settings {
 
 /// Key: owner, name.
 struct queue_job {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   owner_id owner;
   std::string name;
   std::string origin; ///< built-in, config or api
@@ -82,6 +84,7 @@ struct queue_job {
     v("oneFileSystem", s.settings.one_file_system, 3);
     v("noWatch", s.settings.no_watch, 3);
     v("at", s.settings.at, 3);
+    v("deleteExcluded", s.settings.delete_excluded, 4);
   }
 };
 

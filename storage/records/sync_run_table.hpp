@@ -24,10 +24,14 @@ struct sync_outcome {
   std::uint64_t files = 0, bytes = 0, unchanged = 0, deleted = 0, failed = 0;
   std::vector<sync_failure> failures{}; ///< the first of the `failed` paths
   std::string problem{};                ///< why the run stopped early
+  std::vector<std::string> notes{};     ///< sentences about what it left out or could not read undisturbed
+  std::uint64_t busy = 0;               ///< files that were rewritten while it read them, and are stored as read
+  /// It walked its whole source and tried every file, whatever it left out and named. False in records of version 2.
+  bool reached_end = false;
 };
 
 struct sync_run {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   collection_id collection;
   std::uint64_t number = 0; ///< counts from 1 in each collection
   std::string key;          ///< identifies the request that began it
@@ -41,6 +45,7 @@ struct sync_run {
   std::vector<std::string> mount_points{};
   bool has_all_mount_points = false; ///< else those of earlier runs count too
   bool thinned = false;              ///< a rule has removed a version that it left
+  bool is_backup = false;            ///< set at its end
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -65,6 +70,10 @@ struct sync_run {
     v("mountPoints", s.mount_points, 2);
     v("hasAllMountPoints", s.has_all_mount_points, 2);
     v("thinned", s.thinned, 2);
+    v("notes", s.outcome.notes, 3);
+    v("busy", s.outcome.busy, 3);
+    v("reachedEnd", s.outcome.reached_end, 3);
+    v("isBackup", s.is_backup, 3);
   }
 };
 
