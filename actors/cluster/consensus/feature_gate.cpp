@@ -1,4 +1,4 @@
-// This file describes the formats of feature levels 1 to 5. It does not change when a format does.
+// This file describes the formats of feature levels 1 to 6. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/datasets/preparation_leases.hpp"
@@ -8,7 +8,9 @@
 #include "actors/model/catalog/catalog_check.hpp"
 #include "actors/model/catalog/catalog_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/collections/tables.hpp"
+#include "actors/model/datasets/piece_lists.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/encryption/archive_records.hpp"
@@ -20,6 +22,7 @@
 #include "actors/model/verdict/piece_risks.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/support/service/access.hpp"
+#include "storage/records/copy_evidence.hpp"
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/sync_run_table.hpp"
@@ -41,10 +44,12 @@ constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, even
                                       level_limits{table_id::version_totals, event_kind::warm_set_changed},
                                       level_limits{table_id::source_failures, event_kind::risk_cleared},
                                       level_limits{table_id::fee_charges, event_kind::risk_cleared},
-                                      level_limits{table_id::batched_contents, event_kind::risk_cleared}};
+                                      level_limits{table_id::batched_contents, event_kind::risk_cleared},
+                                      level_limits{table_id::piece_lists, event_kind::deletion_released}};
 static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
 static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149
-                  && static_cast<int>(limits_of_levels[2].event) == 152,
+                  && static_cast<int>(limits_of_levels[2].event) == 152
+                  && static_cast<int>(limits_of_levels[5].event) == 153,
               "append new events to the enumeration");
 
 /// The last enumerator of each enumeration in records. It is the same at all these levels.
@@ -86,9 +91,36 @@ struct enumerator_check {
   }
 };
 
+/// Clears the fields that a cluster can work without until it has that level.
+template <class R>
+void drop_fields_of_level_6([[maybe_unused]] R& record) {
+  // Providers then download from the leader's public URL.
+  if constexpr (std::same_as<R, replication>)
+    record.own_url.clear();
+  // Providers are then chosen without regard to their transports, and each failed deal counts.
+  if constexpr (std::same_as<R, provider>) {
+    record.lacks_http_retrieval = false;
+    record.incident_at = no_epoch;
+  }
+  // The next name list then carries these names again.
+  if constexpr (std::same_as<R, piece>)
+    record.names.carried.clear();
+  // A copy of the piece then reserves room for the gaps between its segments too.
+  if constexpr (std::same_as<R, piece>)
+    record.segment_bytes = 0;
+  // The provider then downloads the whole piece, which an older member can serve and fetch back.
+  if constexpr (std::same_as<R, deal>)
+    record.short_transfer = 0;
+  // Without its mount points, the next run keeps the files of an emptied folder.
+  if constexpr (std::same_as<R, sync_run>) {
+    record.mount_points.clear();
+    record.has_all_mount_points = record.thinned = false;
+  }
+}
+
 /// Returns false if the level's version cannot hold the record.
 template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4,
-          std::uint32_t Level5>
+          std::uint32_t Level5, std::uint32_t Level6>
 bool rewrite_for_level(std::string& value, std::uint64_t level) {
   // A member row has no version of its own; the record of its group is checked instead.
   if constexpr (std::same_as<R, content>)
@@ -105,9 +137,6 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, replication>)
     if (level == 1 && !record->single_deal && !record->url.empty())
       return false;
-  // Providers then download from the leader's public URL.
-  if constexpr (std::same_as<R, replication>)
-    record->own_url.clear();
   // The node writes its default at each start. Without this field the rule is read as one of an earlier release.
   if constexpr (std::same_as<R, collection_policy>)
     if (level < 3 && record->collection == collection_policy::node_default)
@@ -119,34 +148,17 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, warm::set_record>)
     if (level < 4)
       record->fees.clear();
-  // Providers are then chosen without regard to their transports, and each failed deal counts.
-  if constexpr (std::same_as<R, provider>) {
-    record->lacks_http_retrieval = false;
-    record->incident_at = no_epoch;
-  }
-  // The next name list then carries these names again.
-  if constexpr (std::same_as<R, piece>)
-    record->names.carried.clear();
-  // A copy of the piece then reserves room for the gaps between its segments too.
-  if constexpr (std::same_as<R, piece>)
-    record->segment_bytes = 0;
-  // The provider then downloads the whole piece, which an older member can serve and fetch back.
-  if constexpr (std::same_as<R, deal>)
-    record->short_transfer = 0;
-  // Without its mount points, the next run keeps the files of an emptied folder.
-  if constexpr (std::same_as<R, sync_run>) {
-    record->mount_points.clear();
-    record->has_all_mount_points = record->thinned = false;
-  }
+  if (level < 6)
+    drop_fields_of_level_6(*record);
   // An older leader would fail every run.
   if constexpr (std::same_as<R, queue::queue_job>)
-    if (record->settings.kind == "rescan")
+    if (level < 6 && record->settings.kind == "rescan")
       return false;
   // An older member would describe an append-only key as a full one.
   if constexpr (std::same_as<R, access_token>)
     if (level < 5 && record->scopes == append_scopes)
       return false;
-  enumerator_check check{std::array{Level1, Level2, Level3, Level4, Level5}.at(level - 1)};
+  enumerator_check check{std::array{Level1, Level2, Level3, Level4, Level5, Level6}.at(level - 1)};
   R::fields(std::as_const(*record), check);
   if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
     auto older = records::encode_as_version_without_loss(*record, check.version);
@@ -164,13 +176,13 @@ struct table_format {
 
 /// A record with its version at each level. 0 is for a table that the level lacks.
 template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2,
-          std::uint32_t Level4 = Level3, std::uint32_t Level5 = Level4>
+          std::uint32_t Level4 = Level3, std::uint32_t Level5 = Level4, std::uint32_t Level6 = Level5>
 constexpr table_format format_of{records::table_of<R>::id,
-                                 rewrite_for_level<R, Level1, Level2, Level3, Level4, Level5>};
+                                 rewrite_for_level<R, Level1, Level2, Level3, Level4, Level5, Level6>};
 /// A record that forwarded operations carry declares its versions itself.
 template <class R>
 constexpr table_format declared_format = format_of<R, R::level_versions[0], R::level_versions[1], R::level_versions[2],
-                                                   R::level_versions[3], R::level_versions[4]>;
+                                                   R::level_versions[3], R::level_versions[4], R::level_versions[5]>;
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -193,9 +205,9 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<replaced_content>,
                                    format_of<public_root>,
                                    format_of<dag_fetch, 1, 3>,
-                                   format_of<queue::queue_job, 1, 1, 1, 1, 2>,
+                                   format_of<queue::queue_job, 1, 1, 1, 1, 2, 3>,
                                    format_of<queue::queue_run>,
-                                   format_of<replication, 1, 2>,
+                                   format_of<replication, 1, 2, 2, 2, 2, 3>,
                                    format_of<replication_car>,
                                    format_of<provider_usage>,
                                    format_of<provider_metrics>,
@@ -208,10 +220,10 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<exported_car>,
                                    declared_format<content>,
                                    declared_format<bucket>,
-                                   format_of<piece, 2, 4, 4, 5>,
+                                   format_of<piece, 2, 4, 4, 5, 5, 6>,
                                    format_of<placement>,
                                    declared_format<deal>,
-                                   format_of<provider, 4, 5>,
+                                   format_of<provider, 4, 5, 5, 5, 5, 6>,
                                    format_of<selection>,
                                    format_of<wallet_address, 2, 2>,
                                    format_of<chain_message>,
@@ -237,13 +249,13 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<collection, 1, 3>,
                                    format_of<collection_name>,
                                    format_of<collection_entry>,
-                                   format_of<s3_key, 1, 2, 2, 2, 3>,
+                                   format_of<s3_key, 1, 2, 2, 2, 3, 4>,
                                    format_of<dataset>,
                                    format_of<dataset_name>,
                                    format_of<generation>,
                                    format_of<dataset_content>,
                                    format_of<skipped_path>,
-                                   format_of<archive_settings, 0, 2, 2, 3>,
+                                   format_of<archive_settings, 0, 2, 2, 3, 3, 4>,
                                    format_of<budgets::deal_charge, 0, 1>,
                                    format_of<budgets::user_budget, 0, 1>,
                                    format_of<catalog_state, 0, 1, 1, 2>,
@@ -263,9 +275,14 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<catalog_check, 0, 0, 0, 5>,
                                    format_of<warm::fee_charge, 0, 0, 0, 1>,
                                    format_of<records::content_group, 0, 0, 0, 0, 6>,
-                                   format_of<sync_run, 0, 0, 0, 0, 1>,
+                                   format_of<sync_run, 0, 0, 0, 0, 1, 2>,
                                    format_of<replica_batch, 0, 0, 0, 0, 1>,
-                                   format_of<batched_content, 0, 0, 0, 0, 1>};
+                                   format_of<batched_content, 0, 0, 0, 0, 1>,
+                                   format_of<records::set_proof, 0, 0, 0, 0, 0, 1>,
+                                   format_of<records::passed_check, 0, 0, 0, 0, 0, 1>,
+                                   format_of<held_deletion, 0, 0, 0, 0, 0, 1>,
+                                   format_of<held_deletion_content, 0, 0, 0, 0, 0, 1>,
+                                   format_of<datasets::piece_list, 0, 0, 0, 0, 0, 1>};
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {
