@@ -62,6 +62,8 @@ std::span<const option> common_options();
 struct parsed {
   std::vector<std::string> arguments;
   std::map<std::string, std::vector<std::string>, std::less<>> options;
+  /// For each argument that directly follows the value of an option, its index and that option.
+  std::map<std::size_t, std::string> preceding_options{};
 
   bool has(std::string_view name) const { return options.find(name) != options.end(); }
   std::string get(std::string_view name, std::string otherwise = {}) const;
