@@ -50,10 +50,11 @@ WEIR_STATE_(deal_state, "DealState")
 #undef WEIR_RECORD_
 #undef WEIR_STATE_
 WEIR_DEFINE_SCHEMA_TYPE(message_state, enumeration("intended sent landed failed"))
-WEIR_DEFINE_SCHEMA_TYPE(deal_terms, type{})   // hidden
-WEIR_DEFINE_SCHEMA_TYPE(piece_cipher, type{}) // hidden
-WEIR_DEFINE_SCHEMA_TYPE(catalog_part, type{}) // hidden
-WEIR_DEFINE_SCHEMA_TYPE(listed_names, type{}) // hidden
+WEIR_DEFINE_SCHEMA_TYPE(deal_terms, type{})    // hidden
+WEIR_DEFINE_SCHEMA_TYPE(piece_cipher, type{})  // hidden
+WEIR_DEFINE_SCHEMA_TYPE(catalog_part, type{})  // hidden
+WEIR_DEFINE_SCHEMA_TYPE(listed_names, type{})  // hidden
+WEIR_DEFINE_SCHEMA_TYPE(checked_range, type{}) // hidden
 WEIR_DEFINE_SCHEMA_TYPE(encryption_choice, enumeration("inherit on off", "Encryption"))
 WEIR_DEFINE_SCHEMA_TYPE(storage_choice, enumeration("inherit market warm", "Storage"))
 WEIR_DEFINE_SCHEMA_TYPE(deal_kind, enumeration("market warm", "DealKind"))

@@ -315,10 +315,30 @@ struct warm_copy {
   }
 };
 
+/// A range that a retrieval check fetches, with what is needed to verify it. Without `block` and the flags, it consists
+/// of whole frames of a CAR, or belongs to an encrypted piece.
+struct checked_range {
+  std::uint64_t offset = 0; ///< in the unpadded piece, or in the plain CAR of an encrypted one
+  std::uint32_t length = 0;
+  weir::cid block{};       ///< set if the range is exactly this block
+  bool car_head = false;   ///< the range is the beginning of a CAR
+  bool car_window = false; ///< the range is inside a CAR, and begins and ends anywhere in a frame
+
+  friend bool operator==(const checked_range&, const checked_range&) = default;
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("offset", s.offset);
+    v("length", s.length);
+    v("block", s.block);
+    v("carHead", s.car_head);
+    v("carWindow", s.car_window);
+  }
+};
+
 /// One storage deal. Everything that the signed proposal holds is here, so
 /// that the same bytes are signed again after a crash.
 struct deal {
-  static constexpr std::uint32_t version = 5;
+  static constexpr std::uint32_t version = 6;
   static constexpr std::uint32_t level_versions[] = {3, 4, 4, 4, 4, 5}; ///< at the feature levels of a cluster, from 1
   deal_uuid uuid;
   weir::cid piece;
@@ -369,6 +389,8 @@ struct deal {
   warm_copy warm{};
   /// The size of the download from this node if the provider adds the remaining zeros itself, and otherwise 0.
   std::uint64_t short_transfer = 0;
+  /// The provider has failed to return these. The copy passes no retrieval check until it has returned each of them.
+  std::vector<checked_range> failed_ranges{};
 
   bool is_warm() const { return kind == deal_kind::warm; }
   /// The bytes that the provider of a market deal downloads from this node.
@@ -420,6 +442,7 @@ struct deal {
     v("kind", s.kind, 4);
     v("warm", s.warm, 4);
     v("shortTransfer", s.short_transfer, 5);
+    v("failedRanges", s.failed_ranges, 6);
   }
 };
 

@@ -12,11 +12,13 @@
 namespace weir {
 
 class piece_needs;
+struct twin_evidence;
 struct replication;
 
 struct release_decision {
   std::optional<release_permit> permit{};
-  std::string held_because{}; ///< empty unless the release is held back
+  std::string held_because{};   ///< empty unless the release is held back
+  bool needs_twin_read = false; ///< it is held back only for lack of `twin_evidence::was_read`
 };
 
 struct deal_policy;
@@ -52,8 +54,9 @@ struct version_decision;
 
 class release_gate {
 public:
-  /// Both must outlive the gate.
-  release_gate(const domain& env, const records::reader& state) : env_{env}, state_{state} {}
+  /// All must outlive the gate. For `twins`, see failing_twins.hpp.
+  release_gate(const domain& env, const records::reader& state, twin_evidence* twins = nullptr)
+      : env_{env}, state_{state}, twins_{twins} {}
 
   // Local copies: release_gate_local.cpp
 
@@ -146,6 +149,7 @@ private:
 
   const domain& env_;
   const records::reader& state_;
+  twin_evidence* twins_;
 };
 
 } // namespace weir

@@ -325,5 +325,6 @@ WEIR_SCHEMA_TYPE(warm_copy)
 WEIR_SCHEMA_TYPE(piece_cipher)
 WEIR_SCHEMA_TYPE(catalog_part)
 WEIR_SCHEMA_TYPE(listed_names)
+WEIR_SCHEMA_TYPE(checked_range)
 
 } // namespace weir::schema
