@@ -48,6 +48,7 @@ struct tree {
   std::shared_ptr<archive_context> archive;
   std::shared_ptr<held_releases> held;
   std::shared_ptr<uplink> link;
+  std::shared_ptr<job_progress_board> job_progress;
   std::weak_ptr<piece_shelf> shelf; ///< expires with the actors
 
 #define WEIR_ACTOR(name, interface, ...) interface name;
