@@ -12,6 +12,8 @@ struct fetch_range {
   cid piece;
   std::uint64_t offset = 0; ///< in the unpadded piece
   std::uint32_t length = 0; ///< at most 12 MiB
+  /// After a 429 or 5xx the request is repeated three times, and waits up to a minute for a Retry-After.
+  bool retries_if_busy = false;
 };
 /// A whole piece into a file: parallel ranges, resumed where an earlier try stopped.
 struct fetch_piece {
