@@ -128,6 +128,7 @@ enum class table_id : std::uint8_t {
   held_deletions = 226,
   held_deletion_contents = 227,
   piece_lists = 236,
+  run_marks = 245,
 };
 
 /// Puts `value`, or deletes when there is none.

@@ -46,6 +46,11 @@ struct sync_run {
   bool has_all_mount_points = false; ///< else those of earlier runs count too
   bool thinned = false;              ///< a rule has removed a version that it left
   bool is_backup = false;            ///< set at its end
+  /// The collection's totals at its end, which show whether its files are still all there. Version 2 has none.
+  bool has_totals = false;
+  std::uint64_t entries = 0, size = 0, last_sequence = 0;
+  std::uint64_t same_as = 0; ///< if it changed nothing: the first run that left the same files
+  bool is_altered = false;   ///< a read at its end no longer gives the files that it left
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -74,6 +79,33 @@ struct sync_run {
     v("busy", s.outcome.busy, 3);
     v("reachedEnd", s.outcome.reached_end, 3);
     v("isBackup", s.is_backup, 3);
+    v("hasTotals", s.has_totals, 3);
+    v("entries", s.entries, 3);
+    v("size", s.size, 3);
+    v("lastSequence", s.last_sequence, 3);
+    v("sameAs", s.same_as, 3);
+    v("isAltered", s.is_altered, 3);
+  }
+};
+
+/// What the node has concluded about the runs of a collection. Runs are named by their numbers, and 0 is none.
+struct run_marks {
+  static constexpr std::uint32_t version = 1;
+  collection_id collection;
+  std::uint64_t safe_run = 0;    ///< the newest that was seen to be safe
+  std::uint64_t sent_run = 0;    ///< the newest whose bucket was closed for it
+  epoch sent_at = no_epoch;      ///< starts the wait for the next such closing
+  std::uint64_t mixed_after = 0; ///< a recovery has left files that are no run; this was the newest run then
+  unix_ms recovered_end{};       ///< the end of the newest whole run of that recovery; 0 if there was none
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("collection", s.collection);
+    v("safeRun", s.safe_run);
+    v("sentRun", s.sent_run);
+    v("sentAt", s.sent_at);
+    v("mixedAfter", s.mixed_after);
+    v("recoveredEnd", s.recovered_end);
   }
 };
 
@@ -86,6 +118,14 @@ struct table_of<sync_run> {
   using key_type = std::tuple<collection_id, std::uint64_t>;
   static key_type key(const sync_run& r) { return {r.collection, ~r.number}; }
   static std::string encoded_key(const sync_run& r) { return encode_key(key(r)); }
+};
+
+template <>
+struct table_of<run_marks> {
+  static constexpr table_id id = table_id::run_marks;
+  using key_type = collection_id;
+  static key_type key(const run_marks& r) { return r.collection; }
+  static std::string encoded_key(const run_marks& r) { return encode_key(key(r)); }
 };
 
 } // namespace records

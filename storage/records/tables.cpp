@@ -144,6 +144,7 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::group_members, "group-members"},
     {table_id::group_index, "group-index"},
     {table_id::sync_runs, "sync-runs"},
+    {table_id::run_marks, "run-marks"},
     {table_id::held_deletions, "held-deletions"},
     {table_id::held_deletion_contents, "held-deletion-contents"},
 });
