@@ -53,12 +53,14 @@ struct queue_job {
   bool by_operator = false; ///< it works on every owner's data
   bool paused = false;
   unix_ms due;                ///< of the next run; 0 is none
-  std::string trigger;        ///< why that run is due: schedule, request, retry, folder, or an event's name
+  std::string trigger;        ///< why that run is due: schedule, request, retry, source, folder, or an event's name
   std::uint32_t failures = 0; ///< of consecutive runs
   std::uint64_t runs = 0;     ///< the number of the last run
   bool running = false;
   revision seen;                    ///< events up to this revision need no further run
   std::vector<content_id> versions; ///< pin: the contents that it has made, oldest first
+  /// folder: until a run succeeds, it may delete most of what another source has stored, as `weir sync --force` does.
+  bool forces_deletions = false;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -85,6 +87,7 @@ struct queue_job {
     v("noWatch", s.settings.no_watch, 3);
     v("at", s.settings.at, 3);
     v("deleteExcluded", s.settings.delete_excluded, 4);
+    v("forcesDeletions", s.forces_deletions, 4);
   }
 };
 

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::array built_in_kinds{"backup", "check", "gc"};
 constexpr retry_policy run_retries{std::chrono::seconds{1}, std::chrono::days{4}};
+constexpr std::int64_t source_retry_ms = 3'600'000;
 
 queue_job built_in_job(const std::string& kind) {
   return {node_owner, kind, "built-in", {.kind = kind}, true};
@@ -185,7 +186,7 @@ result<transaction_builder> put_job(const records::reader& state, const queue_jo
                 std::to_string(max_jobs_per_owner));
   auto job = known.value_or({wanted.owner, wanted.name});
   const auto origin = is_built_in({job.owner, job.name}) && wanted.origin == "api" ? "built-in" : wanted.origin;
-  if (job.settings == wanted.settings && job.origin == origin)
+  if (job.settings == wanted.settings && job.origin == origin && job.forces_deletions == wanted.forces_deletions)
     return transaction_builder{};
   const bool new_source = job.settings.source != wanted.settings.source;
   if (new_source)
@@ -193,6 +194,7 @@ result<transaction_builder> put_job(const records::reader& state, const queue_jo
   job.origin = origin;
   job.settings = wanted.settings;
   job.by_operator = wanted.by_operator;
+  job.forces_deletions = wanted.forces_deletions;
   job.seen = state.at();
   job.failures = 0;
   if (job.trigger == "schedule")
@@ -236,7 +238,8 @@ result<transaction_builder> start_run(const records::reader& state, const job_ke
 }
 
 result<transaction_builder> finish_run(const records::reader& state, const job_key& key, std::uint64_t number,
-                                       const std::string& outcome, const std::string& message, unix_ms now) {
+                                       const std::string& outcome, const std::string& message, unix_ms now,
+                                       bool lacks_source) {
   constexpr std::size_t max_message = 2000;
   transaction_builder t;
   WEIR_TRY(const auto before, state.find<queue_job>(key));
@@ -249,7 +252,11 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
   run.value.message = message.substr(0, max_message);
   job.running = false;
   job.failures = outcome == "failed" && run.value.trigger == "retry" ? job.failures + 1 : outcome == "failed" ? 1 : 0;
-  if (job.failures > 0 && job.failures <= job.settings.retries) // every second delay: 1 s, 4 s, 16 s and so on
+  job.forces_deletions = job.forces_deletions && outcome != "done";
+  if (lacks_source)
+    make_due(job, now.value + source_retry_ms, "source");
+  const bool may_retry = job.failures > 0 && !(lacks_source && run.value.trigger == "source");
+  if (may_retry && job.failures <= job.settings.retries) // every second delay: 1 s, 4 s, 16 s and so on
     make_due(job, now.value + run_retries.delay_after(2 * job.failures - 1).count(), "retry");
   schedule_next(job, now, outcome == "cancelled" ? now : run.value.started); // the machine may have slept meanwhile
   t.update(*before, job).put(run.value);

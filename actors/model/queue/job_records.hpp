@@ -54,8 +54,10 @@ result<transaction_builder> request_run(const records::reader& state, const job_
 /// The transaction is empty unless the job is due.
 result<transaction_builder> start_run(const records::reader& state, const job_key& key, unix_ms now);
 /// `outcome` is done, failed or cancelled. The transaction is empty unless run `number` is running.
+/// A job that `lacks_source` is tried again hourly, with the trigger "source".
 result<transaction_builder> finish_run(const records::reader& state, const job_key& key, std::uint64_t number,
-                                       const std::string& outcome, const std::string& message, unix_ms now);
+                                       const std::string& outcome, const std::string& message, unix_ms now,
+                                       bool lacks_source = false);
 /// Deletes the job with its history. What it has stored stays.
 result<transaction_builder> remove_job(const records::reader& state, const job_key& key);
 /// Makes the jobs whose origin is the configuration equal to `configured`.
