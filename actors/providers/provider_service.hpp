@@ -14,10 +14,13 @@ namespace weir {
 
 struct provider_view : provider {
   address operator_id;
+  std::string host{}, registered_domain{};
   void describe(schema::builder& f) {
     f.named("Provider");
     f.record<provider>(*this);
     f("operator", operator_id, "The lowest id among the providers that the same operator runs.");
+    f("host", host, "The host of its first address.").since(7);
+    f("domain", registered_domain, "The registered domain of that host. Empty for an IP address.").since(7);
   }
 };
 

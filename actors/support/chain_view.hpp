@@ -35,6 +35,9 @@ struct chain_evidence {
   bool is_provisional = false;
   epoch_delta behind = 0;  ///< the deals were followed up to this many epochs before `head`
   bool lacks_seed = false; ///< the node cannot decrypt its pieces
+  /// The newest head at which the warm data sets should have been read by now. It follows `head` after the grace
+  /// period, so that the node can catch up after a start or a sleep.
+  epoch read_due = no_epoch;
 
   bool is_stale() const { return lapse != chain_lapse::none; }
   /// The time of the newest head up to which the deals were followed; 0 without a head.
@@ -63,6 +66,8 @@ public:
   /// `timestamp` is in seconds since 1970.
   void on_head(epoch height, std::int64_t timestamp);
   void on_connection_lost();
+  /// Ends the grace period of `chain_evidence::read_due`, because the contracts have refused a reading at this head.
+  void on_refused_read(epoch head);
   /// In a cluster only the leader follows the deals. A member that does not lead calls this with each `followed` that
   /// the leader reports, and with no_epoch while it hears none.
   void follow_leader(epoch followed);
@@ -112,6 +117,7 @@ private:
   bool refuses_writes() const;
   // These need the mutex.
   unix_ms current_at() const;
+  epoch read_due() const;
   std::chrono::milliseconds age() const;
   chain_evidence locked_evidence(bool refuses_writes) const;
 
@@ -123,6 +129,8 @@ private:
   unix_ms passed_leader_at_{};          ///< when a head first was over a day ahead of the leader's
   unix_ms heard_at_{}, online_since_{}; ///< the arrival of the newest head, and of the first one after an outage
   epoch_delta simulated_epochs_ = 0;
+  epoch read_due_ = no_epoch, next_read_due_ = no_epoch;
+  unix_ms next_read_due_since_{};
   bool is_follower_ = false;
   bool is_live_ = false, is_connected_ = false, has_failed_ = false;
 };

@@ -19,10 +19,16 @@ namespace weir::warm {
 // `at` selects the state after that epoch, which must be below the head, such as the finalized one. `no_epoch` is the
 // latest.
 
+/// The members of `contracts` that have a getter of their own, which an upgrade can break. They are bits.
+struct contract_parts {
+  static constexpr unsigned none = 0, version = 1, view = 2, verifier = 4, payments = 8, registry = 16, token = 32,
+                            proving = 64, all = 127;
+};
 /// Cached for an hour, and until a call to the view contract fails.
 struct get_contracts {
   using response = contracts;
   bool refresh = false;
+  unsigned needs = contract_parts::all; ///< any other part that cannot be read is left empty
 };
 struct get_prices {
   using response = price_list;
@@ -35,10 +41,12 @@ struct list_providers {
 struct get_provider {
   using response = provider_info;
   std::uint64_t id = 0;
+  eth_address registered_as{}; ///< selects the provider by its account if `id` is 0
 };
 struct get_account {
   using response = account;
   eth_address payer;
+  bool with_deposit = true, with_allowance = true, with_tokens = true; ///< each takes one call
 };
 struct get_permit_terms {
   using response = permit_terms;
@@ -98,6 +106,7 @@ struct get_rail {
   std::uint64_t rail = 0;
 };
 /// For recovery: the payer's live sets whose metadata has `source`, with their pieces. At most a million pieces.
+/// It does not read whether their providers are approved or endorsed.
 struct list_stored_sets {
   using response = std::vector<stored_set>;
   eth_address payer;

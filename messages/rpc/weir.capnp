@@ -1165,6 +1165,8 @@ struct Provider {
   endorsed @28 :Bool;
   indexesIpfs @29 :Bool;
   lacksHttpRetrieval @30 :Bool; # of a market provider
+  name @31 :Text; # this and the next: of a warm provider
+  unapproved @32 :Bool;
 }
 
 # Of all providers that answered when they were last asked.

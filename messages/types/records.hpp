@@ -448,7 +448,7 @@ struct deal {
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 6;
+  static constexpr std::uint32_t version = 7;
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -487,6 +487,9 @@ struct provider {
   bool lacks_http_retrieval = false; ///< it has announced no HTTP address from which pieces can be read
   epoch incident_at = no_epoch;      ///< of the last failure that `deals_failed` has counted
 
+  std::string name{};      ///< a warm provider's own text in the registry
+  bool unapproved = false; ///< a warm provider that gets copies only where it is named
+
   bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -524,6 +527,8 @@ struct provider {
     v("indexesIpfs", s.indexes_ipfs, 5);
     v("lacksHttpRetrieval", s.lacks_http_retrieval, 6);
     v("incidentAt", s.incident_at, 6);
+    v("name", s.name, 7);
+    v("unapproved", s.unapproved, 7);
   }
 };
 

@@ -13,6 +13,9 @@ inline constexpr std::uint64_t epochs_per_month = 86'400;
 /// Curio's limits for the bytes of one piece, and for the pieces of one request.
 inline constexpr std::uint64_t min_piece_bytes = 127, max_piece_bytes = 1'065'353'216;
 inline constexpr std::size_t max_pieces_per_addition = 40, max_pieces_per_removal = 35;
+/// Newer releases of Curio do not limit removals. A request of this size takes a fifth of a block's gas, and the
+/// verifier queues this many for each set.
+inline constexpr std::size_t max_pieces_per_large_removal = 500, max_verifier_removals = 2000;
 /// Stands for every epoch that has more than 62 bits.
 inline const epoch never{std::int64_t{1} << 62};
 

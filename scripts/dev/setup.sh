@@ -3,7 +3,7 @@ apt_packages="g++ clang-19 cmake ninja-build ccache lld make file curl xz-utils 
   libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev libcurl4-openssl-dev zlib1g-dev libxxhash-dev
   libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev
-  libminiupnpc-dev libnatpmp-dev libgnutls28-dev librust-blake3-dev libzstd-dev"
+  libminiupnpc-dev libnatpmp-dev libgnutls28-dev librust-blake3-dev libzstd-dev libpsl-dev"
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi

@@ -35,7 +35,8 @@ struct copy_outlook {
   bool has_copies = false;      ///< some provider holds some part
   bool is_sound = true;         ///< every part has the required number of sound copies
   std::vector<copy_risk> risks{};
-  std::vector<cid> pieces{}; ///< whose deals were read
+  std::vector<cid> pieces{};   ///< whose deals were read
+  bool is_provisional = false; ///< it counts a warm copy whose old proof the node is about to read again
 };
 
 /// The epoch from which the funds of warm storage put its copies at risk; no_epoch while no rent runs.
@@ -44,7 +45,9 @@ result<epoch> warm_funds_deadline(const records::reader& state);
 class copy_inspector {
 public:
   /// Without an epoch, each piece is judged at the epoch of its recorded risk. `state` must outlive the inspector.
-  copy_inspector(const records::reader& state, epoch now) : state_{state}, now_{now} {}
+  /// The age of warm proofs is measured at `read_due`: see `chain_evidence`.
+  copy_inspector(const records::reader& state, epoch now, epoch read_due = no_epoch)
+      : state_{state}, now_{now}, read_due_{read_due} {}
 
   result<copy_outlook> inspect(const content& c);
 
@@ -54,7 +57,7 @@ private:
   result<copy_outlook> inspect_part(const content& c, const cid& piece_id, const cid& old_piece) const;
 
   const records::reader& state_;
-  epoch now_;
+  epoch now_, read_due_;
   /// By the piece, the piece that the content is leaving, the content if it has its own terms, and the copies.
   std::map<std::tuple<cid, cid, content_id, std::uint32_t>, copy_outlook> parts_;
 };

@@ -5,10 +5,10 @@
 
 namespace weir {
 
-enum class risk_cause : std::uint8_t { renewal, retrieval };
+enum class risk_cause : std::uint8_t { renewal, retrieval, unread };
 
 inline const char* to_string(risk_cause cause) {
-  return cause == risk_cause::renewal ? "renewal" : "retrieval";
+  return cause == risk_cause::renewal ? "renewal" : cause == risk_cause::retrieval ? "retrieval" : "unread";
 }
 
 /// The contents of one owner in one piece that are at risk for one cause.
@@ -53,7 +53,7 @@ struct piece_risk {
 namespace records {
 
 template <>
-inline constexpr std::uint64_t enum_size<risk_cause> = static_cast<std::uint64_t>(risk_cause::retrieval) + 1;
+inline constexpr std::uint64_t enum_size<risk_cause> = static_cast<std::uint64_t>(risk_cause::unread) + 1;
 
 template <>
 struct table_of<piece_risk> {

@@ -42,7 +42,7 @@ struct assessment {
   data_verdict verdict = data_verdict::safe;
   weir::problem problem{}; ///< why the data is not safe; none while the work goes on
   verdict_dates dates{};
-  bool is_provisional = false; ///< it rests on an old head, and the node is about to get a new one
+  bool is_provisional = false; ///< it rests on an old head or proof, and the node is about to get a new one
 
   /// Includes a part: keeps the worse verdict, the problem of the worst part that has one, and the earlier end.
   void add(const assessment& part);
@@ -53,7 +53,7 @@ class assessor {
 public:
   /// Without evidence, the verdicts come from the records alone and have no dates.
   explicit assessor(const records::reader& state, const chain_evidence& chain = {})
-      : state_{state}, chain_{chain}, copies_{state, chain.head} {}
+      : state_{state}, chain_{chain}, copies_{state, chain.head, chain.read_due} {}
 
   /// The assessment of a group without parts.
   assessment empty_group() const { return {.dates = {chain_.as_of()}}; }
