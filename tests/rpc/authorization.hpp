@@ -1,4 +1,5 @@
 #pragma once
+// over 700 lines: one row for each route and method
 // Who may do what: a row for every operation of every front end. The tests take the list of operations from the
 // program, call each with every kind of credential, and print the row to add for an operation that has none.
 //
