@@ -17,8 +17,7 @@ struct replication;
 
 struct release_decision {
   std::optional<release_permit> permit{};
-  std::string held_because{};   ///< empty unless the release is held back
-  bool needs_twin_read = false; ///< it is held back only for lack of `twin_evidence::was_read`
+  std::string held_because{}; ///< empty unless the release is held back
 };
 
 struct deal_policy;
@@ -54,7 +53,7 @@ struct version_decision;
 
 class release_gate {
 public:
-  /// All must outlive the gate. For `twins`, see failing_twins.hpp.
+  /// All must outlive the gate. For `twins`, see unread_twins.hpp.
   release_gate(const domain& env, const records::reader& state, twin_evidence* twins = nullptr)
       : env_{env}, state_{state}, twins_{twins} {}
 
