@@ -12,6 +12,7 @@
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/invariants/invariants.hpp"
+#include "actors/model/queue/job_progress.hpp"
 #include "actors/queue/cluster_jobs.hpp"
 #include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
@@ -54,6 +55,7 @@ public:
     actors.shelf = shelf;
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.held = std::make_shared<held_releases>();
+    actors.job_progress = std::make_shared<job_progress_board>();
     actors.link = std::make_shared<uplink>(this->options.upload_limit);
     this->options.pieces.link_rate = [link = actors.link] { return link->rate(); };
     actors.directory = std::make_shared<service_directory>();
@@ -252,7 +254,8 @@ private:
             .directory = actors.directory,
             .archive = actors.archive,
             .held = actors.held,
-            .link = actors.link};
+            .link = actors.link,
+            .job_progress = actors.job_progress};
   }
 
   disk_policy disk_settings() const {

@@ -1,6 +1,7 @@
 #include "actors/collections/pruning.hpp"
 
 #include "actors/collections/sync_runs.hpp"
+#include "actors/folder_sync/planned_file.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -34,6 +35,16 @@ bool expires_current_files(const lifecycle_rule& rule) {
   return rule.enabled && (rule.expire_days != 0 || rule.expire_date.value != 0);
 }
 
+bool is_busy_version(const collection_entry& entry) {
+  return header_of(entry.headers, folder_sync::change_stamp_header) == folder_sync::busy_stamp;
+}
+
+struct kept_version {
+  content_id content;
+  std::optional<std::uint64_t> sequence; ///< unset for the current file
+  bool is_busy = false;
+};
+
 struct permitted_version {
   found_version version;
   release_permit permit;
@@ -55,7 +66,7 @@ public:
       considered = consider(std::move(v));
       if (++count % max_pruned_at_once == 0) {
         ranges_.back().last = sequence;
-        ranges_.push_back({path, sequence, 0, kept_sequences_});
+        ranges_.push_back({path, sequence, 0, kept_sequences()});
       }
       return considered.ok();
     }));
@@ -100,7 +111,7 @@ private:
       has_newer = true;
       is_deleted_ = is_deleted_ || (v.latest && v.delete_marker);
       if (v.is_current())
-        note_kept(v.entry.content);
+        note_kept(v.entry);
       files_ += v.delete_marker ? 0 : 1;
       old_files_ += v.delete_marker || v.is_current() ? 0 : 1;
       return files_ < enough;
@@ -108,7 +119,7 @@ private:
     for (const auto sequence : range.kept) {
       WEIR_TRY(const auto kept, state_.find<entry_version>({policy_.collection, range.path, ~sequence}));
       if (kept)
-        note_kept(kept->value.entry.content);
+        note_kept(kept->value.entry, sequence);
     }
     return has_newer;
   }
@@ -164,32 +175,55 @@ private:
       WEIR_TRY(expiry, ask({.entry = entry, .due = end->time, .lead = lead_when_written(entry), .is_current = true}));
     }
     due.expired = expiry ? 1 : 0;
-    note_kept(entry.content);
+    note_kept(entry);
     return {};
   }
 
   status consider_old(found_version old) {
-    if (const auto time = removal_time(old, policy_.keep.within_s)) {
+    if (const auto time = removal_time(old, policy_.keep.within_s); time && !is_last_undisturbed(old.entry)) {
       const auto longest = longest_within(policy_);
       const auto latest = longest == policy_.keep.within_s ? time : removal_time(old, longest);
-      WEIR_TRY(const auto permit, ask({old.entry, kept_, *time, *latest, head_when_replaced(old).lead}));
+      const auto newer = successors_of(old.entry);
+      WEIR_TRY(const auto permit, ask({old.entry, newer, *time, *latest, head_when_replaced(old).lead}));
       if (permit) {
         remove(std::move(old), *permit);
         return {};
       }
     }
-    note_kept(old.entry.content);
-    kept_sequences_.push_back(old.sequence);
-    if (kept_sequences_.size() == max_compared_versions)
-      kept_sequences_.erase(kept_sequences_.begin());
+    note_kept(old.entry, old.sequence);
     return settle_markers(false);
   }
 
-  void note_kept(const content_id& id) {
-    if (kept_.size() == max_compared_versions)
-      kept_.erase(kept_.begin() + 1);
-    if (!is_deleted_)
-      kept_.push_back(id);
+  /// A busy version may be unusable, so the undisturbed one before it stays for as long as it does.
+  bool is_last_undisturbed(const collection_entry& old) const {
+    return !is_busy_version(old) && !kept_.empty() && std::ranges::all_of(kept_, &kept_version::is_busy);
+  }
+
+  /// The contents that can take the place of an old version. Empty if the path was deleted, and so needs none.
+  std::vector<content_id> successors_of(const collection_entry& old) const {
+    std::vector<content_id> contents;
+    const bool is_busy = is_busy_version(old);
+    for (const auto& kept : kept_)
+      if (!is_deleted_ && (is_busy || !kept.is_busy))
+        contents.push_back(kept.content);
+    return contents;
+  }
+
+  /// At the limit it forgets a busy version first, because that cannot succeed an undisturbed one.
+  void note_kept(const collection_entry& entry, std::optional<std::uint64_t> sequence = {}) {
+    if (kept_.size() == max_compared_versions) {
+      const auto busy = std::ranges::find_if(kept_.begin() + 1, kept_.end(), &kept_version::is_busy);
+      kept_.erase(busy == kept_.end() ? kept_.begin() + 1 : busy);
+    }
+    kept_.push_back({entry.content, sequence, is_busy_version(entry)});
+  }
+
+  std::vector<std::uint64_t> kept_sequences() const {
+    std::vector<std::uint64_t> sequences;
+    for (const auto& kept : kept_)
+      if (kept.sequence)
+        sequences.push_back(*kept.sequence);
+    return sequences;
   }
 
   /// When a delete marker goes that hides nothing.
@@ -230,8 +264,7 @@ private:
   const change_time& now_;
   std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
   bool is_deleted_ = false;
-  std::vector<content_id> kept_; ///< of newer versions that stay; empty if the path was deleted
-  std::vector<std::uint64_t> kept_sequences_;
+  std::vector<kept_version> kept_; ///< newer versions that stay
   std::deque<found_version> markers_;
   std::vector<version_range> ranges_; ///< only during a search
   std::set<std::size_t> due_ranges_;

@@ -46,7 +46,19 @@ sync_outcome stored_outcome(sync_outcome given) {
   for (auto& failure : given.failures)
     failure = {run_text(failure.path), run_text(failure.message)};
   given.problem = run_text(given.problem);
+  constexpr std::size_t max_notes = 32, max_note_size = 1024;
+  given.notes.resize(std::min(given.notes.size(), max_notes));
+  for (auto& note : given.notes)
+    note = run_text(note, max_note_size);
   return given;
+}
+
+/// Removes the texts that only recent runs keep. Returns whether there were any.
+bool drop_details(sync_outcome& outcome) {
+  const bool had_any = !outcome.failures.empty() || !outcome.notes.empty();
+  outcome.failures.clear();
+  outcome.notes.clear();
+  return had_any;
 }
 
 std::vector<std::string> stored_mount_points(const std::vector<std::string>& given) {
@@ -71,11 +83,9 @@ bool writes_to_folder(const sync_run& run, const std::string& folder) {
 /// Makes room for one more run. It drops the older run that followed its predecessor soonest, so the history thins out
 /// evenly, and a flood of runs displaces only itself.
 void thin_runs(const std::vector<sync_run>& runs, transaction_builder& t) {
-  if (runs.size() >= recent_runs && !runs[recent_runs - 1].outcome.failures.empty()) {
-    auto shortened = runs[recent_runs - 1];
-    shortened.outcome.failures.clear();
-    t.put(shortened);
-  }
+  if (runs.size() >= recent_runs)
+    if (auto shortened = runs[recent_runs - 1]; drop_details(shortened.outcome))
+      t.put(shortened);
   if (runs.size() < max_runs)
     return;
   const auto last_complete = std::ranges::find_if(runs, is_complete_run);
@@ -145,13 +155,15 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         const auto now = c.now(), written = latest_time_of(totals);
         run.ended = written.value <= now.value + clock_reading::tolerance_ms ? std::max(now, written) : now;
         run.outcome = stored_outcome(q.outcome);
+        run.outcome.reached_end = run.outcome.problem.empty() && q.reached_end.value_or(run.outcome.failed == 0);
+        run.is_backup = q.is_backup;
         run.has_all_mount_points = q.mount_points.has_value();
         run.mount_points = stored_mount_points(q.mount_points.value_or(run.mount_points));
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
         if (runs.front().number - run.number >= recent_runs)
-          run.outcome.failures.clear();
+          drop_details(run.outcome);
         if (transaction_builder probe; !accounts::charge(state, c.env().records(), probe.put(run))) {
-          run.outcome.failures.clear(); // a run that has filled the quota still ends
+          drop_details(run.outcome); // a run that has filled the quota still ends
           run.outcome.problem = run_text(run.outcome.problem, 64);
         }
         out = run_view::of(run);
@@ -169,6 +181,9 @@ void describe_outcome(schema::builder& f, sync_outcome& outcome) {
   f("failed", outcome.failed, "The number of paths that could not be stored.");
   f("failures", outcome.failures, "The first ten of those paths. Only the newest 100 runs keep them.");
   f("problem", outcome.problem, "Why the run stopped early, if it did.");
+  f("notes", outcome.notes,
+    "Up to 32 sentences on what it left out or found busy. Only the newest 100 runs keep them.");
+  f("busy", outcome.busy, "The number of files that were rewritten while they were read, and are stored as read.");
 }
 
 } // namespace
@@ -202,6 +217,8 @@ void run_view::describe(schema::builder& f) {
   f("started", started);
   f("ended", ended, "As `asOf`, it selects the files that the run left. 0 while it is unfinished.");
   describe_outcome(f, outcome);
+  f("reachedEnd", outcome.reached_end, "It walked its whole source and tried every file, with room for each.");
+  f("isBackup", is_backup, "It is a run of a backup. This is set at its end.");
 }
 
 void last_runs::describe(schema::builder& f) {
@@ -223,6 +240,8 @@ void end_run_request::describe(schema::builder& f) {
   f("run", run, "The number of the run.").required();
   describe_outcome(f, outcome);
   f("mountPoints", mount_points, "After a whole walk: all folders below the source that are or may be mount points.");
+  f("reachedEnd", reached_end, "It walked its whole source and tried every file. By default, true if nothing failed.");
+  f("isBackup", is_backup, "It is a run of a backup.");
 }
 
 void serve_runs(service& s) {

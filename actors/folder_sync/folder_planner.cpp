@@ -31,20 +31,15 @@ bool is_file_path(const std::string& path) {
   return !path.ends_with('/');
 }
 
-void set_source(planned_file& f, const std::string& path, const stored_file& stored) {
-  f.source = path;
-  f.source_etag = stored.etag;
-  f.content_type = path == f.path ? stored.content_type : std::string{};
-}
-
 } // namespace
 
 std::uint64_t sync_plan::extra_files() const {
   return static_cast<std::uint64_t>(std::ranges::count_if(extra_paths, is_file_path));
 }
 
-folder_planner::folder_planner(const plan_options& options, planner_host& host, sync_plan& plan)
-    : options_{options}, host_{host}, plan_{plan}, mounts_{options.source, options.limits},
+folder_planner::folder_planner(const plan_options& options, const collection_listing& stored, walk_observer& observer,
+                               sync_plan& plan)
+    : options_{options}, stored_{stored}, observer_{observer}, plan_{plan}, mounts_{options.source, options.limits},
       history_{options.mount_points, mounts_, std::bind_front(&folder_planner::has_stored_files, this)} {}
 
 std::string folder_planner::disk_path(std::string_view inside) const {
@@ -101,6 +96,8 @@ status folder_planner::leave() {
   stack_.pop_back();
   if (options_.deletes)
     WEIR_CHECK(find_extra_paths(folder));
+  if (stack_.empty())
+    std::ranges::move(excluded_, std::back_inserter(plan_.extra_paths));
   if (!folder.has_files && !options_.allow_empty
       && (emptied_.size() > folder.first_emptied
           || std::ranges::any_of(std::span{plan_.extra_paths}.subspan(folder.first_extra), is_file_path))) {
@@ -140,9 +137,12 @@ status folder_planner::visit(const std::string& inside) {
   const auto skipped_mount = mounts_.left_out(inside + "/"); // even its status may never come
   const int failure = skipped_mount || ::lstat(disk.c_str(), &about) == 0 ? 0 : errno;
   const bool is_folder = failure != 0 || skipped_mount || S_ISDIR(about.st_mode); // a mount point may refuse this user
-  host_.visit(inside, is_folder);
-  if (!options_.excluded.empty() && options_.excluded.excludes(inside, is_folder))
+  observer_.visit(inside, is_folder);
+  if (!options_.excluded.empty() && options_.excluded.excludes(inside, is_folder)) {
+    if (failure == 0)
+      WEIR_CHECK(add_excluded_paths(inside));
     return is_folder ? history_.note_unseen(inside + "/") : status{};
+  }
   if (skipped_mount)
     return leave_out(*skipped_mount, inside);
   if (failure != 0)
@@ -152,7 +152,7 @@ status folder_planner::visit(const std::string& inside) {
   if (is_folder)
     return visit_folder(inside, about);
   if (!S_ISREG(about.st_mode) && !S_ISLNK(about.st_mode)) {
-    host_.note(remark::special_file, inside);
+    observer_.note(remark::special_file, inside);
     return options_.deletes ? add_extra_paths(stored_path(inside)) : status{};
   }
   stack_.back().has_entries = true;
@@ -177,24 +177,27 @@ status folder_planner::visit_folder(const std::string& inside, const struct stat
 }
 
 status folder_planner::leave_out(remark why, const std::string& inside) {
-  host_.note(why, inside);
+  observer_.note(why, inside);
+  if (why == remark::cache)
+    WEIR_CHECK(add_excluded_paths(inside));
   return history_.note_unseen(inside + "/");
 }
 
 /// A link replaces a file or a folder that is then gone only if that was asked for.
 status folder_planner::visit_link(const std::string& inside, const struct stat& about) {
   auto link = describe(file_kind::link, inside, about);
-  WEIR_TRY(const auto same, host_.find(link.path));
-  WEIR_TRY(const auto below, host_.next_path(link.path + "/", {}));
+  WEIR_TRY(const auto same, stored_.find(link.path));
+  WEIR_TRY(const auto below, stored_.next_path(link.path + "/", {}));
   const bool loses_data = !options_.keeps_versions && !options_.deletes && ((same && !same->is_link) || !below.empty());
   if (!options_.links || loses_data) {
-    ++plan_.skipped_links;
-    host_.note(remark::skipped_link, inside);
+    observer_.note(remark::skipped_link, inside);
     return {};
   }
   std::error_code failed;
   link.target = std::filesystem::read_symlink(link.disk_path, failed).string();
   link.size = link.target.size();
+  if (!failed && mounts_.leads_to_outside_folder(inside, link.target))
+    observer_.note(remark::outside_link, inside);
   return failed ? os_error(failed.value(), "The link cannot be read", link.disk_path) : add(std::move(link));
 }
 
@@ -204,7 +207,7 @@ status folder_planner::plan_folder(const open_folder& folder) {
     return {};
   auto f = describe(file_kind::folder, folder.inside, folder.about);
   f.is_parent = folder.has_entries || folder.inside.empty();
-  WEIR_TRY(const auto known, host_.find(f.path));
+  WEIR_TRY(const auto known, stored_.find(f.path));
   const bool is_unusual =
       (f.mode && *f.mode != options_.default_folder_mode)
       || (!f.attributes.empty() && f.attributes != extra_attributes{::geteuid(), ::getegid()}.text());
@@ -215,31 +218,38 @@ status folder_planner::plan_folder(const open_folder& folder) {
 status folder_planner::find_extra_paths(const open_folder& folder) {
   const auto prefix = stored_path(folder.inside);
   for (auto after = prefix;;) {
-    WEIR_TRY(auto path, host_.next_path(prefix, after));
+    WEIR_TRY(auto path, stored_.next_path(prefix, after));
     if (path.empty())
       return {};
     const auto slash = path.find('/', prefix.size());
     path.resize(std::min(slash, path.size()));
     // A name that is both a file and a folder is met twice.
-    WEIR_TRY(const auto met, slash == std::string::npos ? std::optional<stored_file>{} : host_.find(path));
+    WEIR_TRY(const auto met, slash == std::string::npos ? std::optional<stored_file>{} : stored_.find(path));
     if (!met && !std::ranges::binary_search(folder.names, local_name(path.substr(prefix.size()))))
       WEIR_CHECK(add_extra_paths(path));
     after = std::move(path.append(slash == std::string::npos ? "" : "/\xff")); // no UTF-8 text has this byte
   }
 }
 
-/// Adds the file at the path and all that is below it, except what is excluded.
-status folder_planner::add_extra_paths(const std::string& path) {
-  const auto add_one = [this](const std::string& extra) {
-    if (!options_.excluded.excludes_path(local_name(extra.substr(options_.folder.size())), !is_file_path(extra)))
+status folder_planner::add_excluded_paths(const std::string& inside) {
+  return options_.deletes && options_.deletes_excluded ? add_extra_paths(stored_path(inside), true) : status{};
+}
+
+/// Adds the file at the path and all that is below it. What is excluded needs `deletes_excluded`.
+status folder_planner::add_extra_paths(const std::string& path, bool is_excluded) {
+  const auto add_one = [this, is_excluded](const std::string& extra) {
+    if (!is_excluded
+        && !options_.excluded.excludes_path(local_name(extra.substr(options_.folder.size())), !is_file_path(extra)))
       plan_.extra_paths.push_back(extra);
+    else if (options_.deletes_excluded)
+      excluded_.push_back(extra);
   };
-  WEIR_TRY(const auto file, host_.find(path));
+  WEIR_TRY(const auto file, stored_.find(path));
   if (file)
     add_one(path);
   const auto prefix = path + "/";
   for (std::string below;;) {
-    WEIR_TRY(below, host_.next_path(prefix, below));
+    WEIR_TRY(below, stored_.next_path(prefix, below));
     if (below.empty())
       return {};
     add_one(below);
@@ -249,7 +259,7 @@ status folder_planner::add_extra_paths(const std::string& path) {
 result<bool> folder_planner::has_stored_files(const std::string& inside) const {
   const auto prefix = stored_path(inside);
   for (auto below = prefix;;) {
-    WEIR_TRY(below, host_.next_path(prefix, below));
+    WEIR_TRY(below, stored_.next_path(prefix, below));
     if (below.empty() || is_file_path(below))
       return !below.empty();
   }
@@ -269,64 +279,66 @@ planned_file folder_planner::describe(file_kind kind, const std::string& inside,
   auto found = read_extra_attributes(f.disk_path, about);
   f.attributes = std::move(found.text);
   if (!found.dropped.empty())
-    host_.note(remark::dropped_attributes, inside);
+    observer_.note(remark::dropped_attributes, inside);
   return f;
 }
 
 /// A file of the same size counts as unchanged if its times are the recorded ones, or else its CID.
-result<bool> folder_planner::has_same_bytes(const planned_file& f, const stored_file& stored) const {
+result<bool> folder_planner::has_same_bytes(planned_file& f, const stored_file& stored) const {
   if (stored.is_lost || stored.size != f.size || stored.is_link != (f.kind == file_kind::link))
     return false;
+  const bool was_busy = stored.change_stamp == busy_stamp;
+  if (f.size == 0)
+    return !was_busy;
   const bool has_same_times =
-      stored.mtime == f.mtime
+      !was_busy && stored.mtime == f.mtime
       && (options_.ignore_ctime || f.change_stamp.empty() || stored.change_stamp == f.change_stamp);
-  if (f.size == 0 || (has_same_times && !options_.checksum && !stored.is_link))
+  if (has_same_times && !options_.checksum && !stored.is_link)
     return true;
-  WEIR_TRY(const auto local_cid, cid_of(f, [this] { return host_.is_cancelled(); }));
-  return local_cid == stored.cid;
+  if (options_.estimates)
+    return has_same_times;
+  auto hashed = cid_of(f, [this] { return observer_.is_cancelled(); });
+  f.needs_upload = !hashed && hashed.error().code == errc::changed;
+  if (f.needs_upload)
+    return false;
+  WEIR_TRY(f.cid, std::move(hashed));
+  return f.cid == stored.cid;
 }
 
 status folder_planner::add(planned_file f) {
-  WEIR_TRY(const auto known, host_.find(f.path));
+  WEIR_TRY(const auto known, stored_.find(f.path));
+  const bool was_busy = known && known->change_stamp == busy_stamp;
+  f.stores_busy = options_.stores_busy && options_.has_attributes && (options_.keeps_versions || !known || was_busy);
+  f.needs_upload = known && known->is_lost; // another entry with these bytes may share the damage
   WEIR_TRY(const bool is_same, known ? has_same_bytes(f, *known) : false);
   WEIR_TRY(f.displaces, options_.has_modes && (!is_same || options_.deletes) ? check_displacement(f) : false);
   if (is_same && !f.displaces) {
     plan_.unchanged += f.is_parent ? 0 : 1;
     const bool has_new_metadata = (f.mode && (known->mode != std::uint64_t{*f.mode} || known->mtime != f.mtime))
                                   || (options_.has_attributes && known->attributes != f.attributes);
-    f.is_restamped =
-        !has_new_metadata && !options_.ignore_ctime && !f.change_stamp.empty() && known->change_stamp != f.change_stamp;
-    set_source(f, f.path, *known);
+    f.is_restamped = !has_new_metadata && (was_busy || !options_.ignore_ctime) && !f.change_stamp.empty()
+                     && known->change_stamp != f.change_stamp;
+    f.source = f.path;
+    f.source_etag = known->etag;
+    f.content_type = known->content_type;
     if (has_new_metadata || f.is_restamped)
       plan_.copies.push_back(std::move(f));
     return {};
   }
   if (f.kind == file_kind::file && ::faccessat(AT_FDCWD, f.disk_path.c_str(), R_OK, AT_EACCESS) != 0)
     return os_error(errno, "The path cannot be read", f.disk_path);
-  WEIR_CHECK(find_moved(f));
-  (f.source.empty() ? plan_.files : plan_.copies).push_back(std::move(f));
-  return {};
-}
-
-status folder_planner::find_moved(planned_file& f) const {
-  const auto path = host_.find_similar(f);
-  if (path.empty() || path == f.path || f.displaces || f.kind != file_kind::file)
-    return {};
-  WEIR_TRY(const auto candidate, host_.find(path));
-  WEIR_TRY(const auto local_cid, cid_of(f, {}));
-  if (candidate && candidate->cid == local_cid)
-    set_source(f, path, *candidate);
+  plan_.files.push_back(std::move(f));
   return {};
 }
 
 /// A folder replaces a file as a new file does. A file replaces a whole folder only if that is asked for, or if the
 /// collection keeps what it replaces.
 result<bool> folder_planner::check_displacement(const planned_file& f) const {
-  WEIR_TRY(const auto below, is_file_path(f.path) ? host_.next_path(f.path + "/", {}) : std::string{});
+  WEIR_TRY(const auto below, is_file_path(f.path) ? stored_.next_path(f.path + "/", {}) : std::string{});
   if (!below.empty() && !options_.keeps_versions && !options_.deletes && !options_.replaces_folders)
     return fail(errc::already_exists, "The collection has a folder at this path. Pass --delete to replace it.");
   for (auto slash = f.path.find('/'); slash != std::string::npos; slash = f.path.find('/', slash + 1)) {
-    WEIR_TRY(const auto file, host_.find(f.path.substr(0, slash)));
+    WEIR_TRY(const auto file, stored_.find(f.path.substr(0, slash)));
     if (file)
       return true;
   }

@@ -12,20 +12,33 @@ struct stored_file {
   std::string mtime, change_stamp, attributes, cid, etag, content_type;
   std::optional<std::uint64_t> mode;
   bool is_link = false, is_lost = false;
+  std::string version;
 };
 
-/// The collection, and the caller's part in a walk. `inside` is a path relative to the folder, as the disk spells it.
-class planner_host {
+struct listed_file {
+  std::string_view path;
+  std::uint64_t size = 0;
+  std::string_view cid, mtime;
+};
+
+/// The entries of the collection that a folder is compared with.
+class collection_listing {
 public:
-  virtual ~planner_host() = default;
+  virtual ~collection_listing() = default;
   virtual result<std::optional<stored_file>> find(const std::string& path) const = 0;
   /// The first path of the collection that starts with `prefix` and sorts after `after`; empty if there is none.
   virtual result<std::string> next_path(const std::string& prefix, const std::string& after) const = 0;
-  /// A path that may have the same bytes; empty if none is known.
-  virtual std::string find_similar(const planned_file& /* f */) const { return {}; }
+  /// Visits every entry, in the order of the paths.
+  virtual status each_file(const std::function<void(const listed_file&)>& visit) const = 0;
+};
+
+/// The caller's part in a walk. `inside` is a path relative to the folder, as the disk spells it.
+class walk_observer {
+public:
+  virtual ~walk_observer() = default;
   /// Is told of each path before the excludes apply.
-  virtual void visit(const std::string& inside, bool is_folder) = 0;
-  virtual void note(remark what, const std::string& inside) = 0;
+  virtual void visit(const std::string& /* inside */, bool /* is_folder */) {}
+  virtual void note(remark /* what */, const std::string& /* inside */) {}
   virtual bool is_cancelled() const { return false; }
 };
 
@@ -37,6 +50,10 @@ struct plan_options {
   bool keeps_versions = false;
   bool links = true, folders = true; ///< whether these get entries
   bool deletes = false, allow_empty = false;
+  bool deletes_excluded = false; ///< `deletes` includes the excluded paths and the caches that are left out
+  /// A file that is rewritten during two reads is stored as read, unless that would destroy an undisturbed version.
+  bool stores_busy = false;
+  bool estimates = false;        ///< no file is read: one with other times counts as changed
   bool replaces_folders = false; ///< a file replaces a folder, even without versions or `deletes`
   bool checksum = false, ignore_ctime = false;
   std::uint32_t default_folder_mode = 0755;
@@ -48,7 +65,7 @@ struct sync_plan {
   std::vector<planned_file> files;      ///< to upload
   std::vector<planned_file> copies;     ///< their bytes are in the collection already
   std::vector<std::string> extra_paths; ///< to delete; final only when the walk has ended
-  std::uint64_t unchanged = 0, skipped_links = 0;
+  std::uint64_t unchanged = 0;
   std::vector<error> failures;                          ///< the value of each is the path that cannot be stored
   std::optional<std::vector<std::string>> mount_points; ///< for the record of the run; set when the walk has ended
 
@@ -58,7 +75,8 @@ struct sync_plan {
 class folder_planner {
 public:
   /// The arguments outlive it. The caller may take `files` and `copies` out of the plan between two steps.
-  folder_planner(const plan_options& options, planner_host& host, sync_plan& plan);
+  folder_planner(const plan_options& options, const collection_listing& stored, walk_observer& observer,
+                 sync_plan& plan);
 
   /// Plans one path. Returns false after the last. An error concerns the whole folder or the collection;
   /// errc::precondition if everything would be deleted.
@@ -84,22 +102,24 @@ private:
   status visit_link(const std::string& inside, const struct stat& about);
   status plan_folder(const open_folder& folder);
   status find_extra_paths(const open_folder& folder);
-  status add_extra_paths(const std::string& path);
+  status add_extra_paths(const std::string& path, bool is_excluded = false);
+  status add_excluded_paths(const std::string& inside);
   result<bool> has_stored_files(const std::string& inside) const;
   planned_file describe(file_kind kind, const std::string& inside, const struct stat& about);
   status add(planned_file f);
-  result<bool> has_same_bytes(const planned_file& f, const stored_file& stored) const;
+  result<bool> has_same_bytes(planned_file& f, const stored_file& stored) const;
   result<bool> check_displacement(const planned_file& f) const;
-  status find_moved(planned_file& f) const;
   void record(const std::string& inside, const status& outcome);
 
   const plan_options& options_;
-  planner_host& host_;
+  const collection_listing& stored_;
+  walk_observer& observer_;
   sync_plan& plan_;
   mount_table mounts_;
   mount_history history_;
   std::vector<open_folder> stack_;
-  std::vector<std::string> emptied_; ///< folders that have lost all their files
+  std::vector<std::string> emptied_;  ///< folders that have lost all their files
+  std::vector<std::string> excluded_; ///< to delete, even below a folder that has no other files
 };
 
 } // namespace weir::folder_sync

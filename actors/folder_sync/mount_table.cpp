@@ -33,6 +33,12 @@ int read_cached_status(const std::string& path, struct statx& about) {
   return ::statx(AT_FDCWD, path.c_str(), flags, STATX_TYPE, &about) == 0 ? 0 : errno;
 }
 
+bool depends_on_server(const std::string& mount_line) {
+  constexpr std::array types{" - nfs", " - cifs ",   " - smb3 ", " - ceph ",
+                             " - 9p ", " - autofs ", " - fuse ", " - fuse."};
+  return std::ranges::any_of(types, [&](const char* type) { return mount_line.find(type) != std::string::npos; });
+}
+
 } // namespace
 
 mount_table::mount_table(std::string source, folder_limits limits) : source_{std::move(source)}, limits_{limits} {
@@ -43,15 +49,18 @@ mount_table::mount_table(std::string source, folder_limits limits) : source_{std
 bool mount_table::read() {
   constexpr std::size_t mount_point_field = 4;
   std::error_code missing;
-  const auto top = (std::filesystem::canonical(source_, missing) / "").string();
+  served_.clear();
+  top_ = (std::filesystem::canonical(source_, missing) / "").string();
   std::ifstream list{"/proc/self/mountinfo"};
   struct statx own {};
-  if (missing || !list || read_cached_status(top, own) != 0)
+  if (missing || !list || read_cached_status(top_, own) != 0)
     return false;
   for (std::string line; std::getline(list, line);) {
     const auto fields = split_views(line, ' ');
     const auto path = fields.size() > mount_point_field ? unescape_mount_path(fields[mount_point_field]) : "";
-    if (path.size() <= top.size() || !path.starts_with(top))
+    if (depends_on_server(line) && !top_.starts_with(path + "/"))
+      served_.push_back(path + "/");
+    if (path.size() <= top_.size() || !path.starts_with(top_))
       continue;
     struct statx about {};
     const int failure = read_cached_status(path, about);
@@ -59,7 +68,7 @@ bool mount_table::read() {
       continue;
     const bool is_other =
         failure != 0 || about.stx_dev_major != own.stx_dev_major || about.stx_dev_minor != own.stx_dev_minor;
-    auto& why = mounts_[path.substr(top.size()) + "/"] = std::nullopt;
+    auto& why = mounts_[path.substr(top_.size()) + "/"] = std::nullopt;
     if (is_other && line.find(" - fuse.weir ") != std::string::npos)
       why = remark::own_mount;
     else if (is_other && limits_.one_file_system)
@@ -99,6 +108,18 @@ std::vector<std::string> mount_table::skipped() const {
     if (why && !is_below_skipped(inside))
       paths.push_back(inside);
   return paths;
+}
+
+bool mount_table::leads_to_outside_folder(const std::string& inside, const std::string& target) const {
+  const std::filesystem::path link{top_ + inside};
+  const auto spelled = (link.parent_path() / target / "").lexically_normal().string();
+  if (spelled.starts_with(top_)) // a link or a mount point on that path has its own note
+    return false;
+  if (std::ranges::any_of(served_, [&spelled](const std::string& mount) { return spelled.starts_with(mount); }))
+    return true;
+  std::error_code failed;
+  return std::filesystem::is_directory(link, failed)
+         && !(std::filesystem::canonical(link, failed) / "").string().starts_with(top_);
 }
 
 bool is_cache_folder(const std::string& path) {

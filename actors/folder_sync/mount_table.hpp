@@ -16,7 +16,12 @@ enum class remark : std::uint8_t {
   cache,
   special_file,
   skipped_link,
-  dropped_attributes
+  dropped_attributes,
+  outside_link,
+  unmatched_exclude,
+  postponed,
+  grown,
+  busy
 };
 
 /// What a sync leaves out besides data folders and the mounts of `weir mount`.
@@ -41,12 +46,17 @@ public:
   /// The mount points that it leaves out, without those below them.
   std::vector<std::string> skipped() const;
   bool contains(const std::string& inside) const { return mounts_.contains(inside); }
+  /// Whether the symbolic link at `inside`, which has no slash at its end, leads to a folder outside the source. A
+  /// target on another network or FUSE file system counts as one without being examined.
+  bool leads_to_outside_folder(const std::string& inside, const std::string& target) const;
 
 private:
   bool read();
   bool is_below_skipped(const std::string& inside) const;
 
   std::string source_;
+  std::string top_;                 ///< the canonical path of the source, with a slash at its end
+  std::vector<std::string> served_; ///< the absolute mount points that depend on a server, except above the source
   folder_limits limits_;
   std::map<std::string, std::optional<remark>> mounts_; ///< with the reason for leaving each out
 };

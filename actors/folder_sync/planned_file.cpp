@@ -64,8 +64,7 @@ bool has_vanished(const std::string& disk_path, const listed_place& place, const
 
 result<live_reader> live_reader::open(planned_file& f) {
   live_reader reader;
-  reader.disk_path_ = f.disk_path;
-  reader.target_ = f.target;
+  reader.file_ = &f;
   if (f.kind == file_kind::file) {
     auto& about = reader.opened_;
     reader.fd_ = file_descriptor{::open(f.disk_path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
@@ -75,56 +74,81 @@ result<live_reader> live_reader::open(planned_file& f) {
     }
     if (!S_ISREG(about.st_mode))
       return changed_while_read();
-    if (has_wrong_size(reader.fd_.get(), about))
+    if (struct stat now{};
+        has_wrong_size(reader.fd_.get(), about) && ::fstat(reader.fd_.get(), &now) == 0 && is_unchanged(about, now))
       return fail(errc::unsupported, "The file does not report its real size.");
     f.size = static_cast<std::uint64_t>(about.st_size);
     f.mtime = mtime_of(about);
     if (f.mode)
       f.mode = about.st_mode & ALLPERMS;
-    if (!f.change_stamp.empty())
-      f.change_stamp = change_stamp_of(about);
+    f.change_stamp = f.size > 0 && !f.attributes.empty() ? change_stamp_of(about) : std::string{};
   }
-  reader.size_ = f.size;
   return reader;
 }
 
+/// Returns fewer bytes if the file has become shorter.
 result<bytes> live_reader::read_range(std::uint64_t offset, std::uint64_t size) const {
   if (!fd_)
-    return to_bytes(as_bytes(target_).subspan(offset, size));
+    return to_bytes(as_bytes(file_->target).subspan(offset, size));
   bytes data(size);
-  WEIR_TRY(const auto got, read_at(fd_.get(), data, offset, disk_path_));
-  if (got != size)
-    return changed_while_read();
+  WEIR_TRY(const auto got, read_at(fd_.get(), data, offset, file_->disk_path));
+  data.resize(got);
   return data;
 }
 
 result<bytes> live_reader::read(std::uint64_t max) {
-  WEIR_TRY(auto data, read_range(position_, std::min(max, size_ - position_)));
+  const auto wanted = std::min(max, file_->size - position_);
+  WEIR_TRY(auto data, read_range(position_, wanted));
   position_ += data.size();
   reads_.emplace_back(data.size(), quick_hash(data));
+  if (data.size() == wanted && !at_end())
+    return data;
+  WEIR_TRY(file_->change, at_end() ? find_change() : file_change::rewritten);
+  if (file_->change != file_change::rewritten)
+    return data;
+  if (!file_->accepts_rewrite())
+    return changed_while_read();
+  file_->size = position_;
+  file_->change_stamp = busy_stamp;
   return data;
 }
 
-result<bool> live_reader::finish() const {
+/// Reads a file that may have grown again, to compare.
+result<file_change> live_reader::find_change() const {
   struct stat now {};
   if (!fd_ || (::fstat(fd_.get(), &now) == 0 && is_unchanged(opened_, now)))
-    return false;
+    return file_change::none;
   // Deleting or replacing a file changes only its change time, and the bytes that were read are whole.
   if (now.st_nlink == 0 && now.st_size == opened_.st_size && mtime_of(now) == mtime_of(opened_))
-    return false;
+    return file_change::none;
   // An append sets the times before the size, so the size may still be the old one.
   if (now.st_size < opened_.st_size)
-    return changed_while_read();
+    return file_change::rewritten;
   std::uint64_t offset = 0;
   for (const auto& [size, hash] : reads_) {
     WEIR_TRY(const auto again, read_range(offset, size));
     if (quick_hash(again) != hash)
-      return changed_while_read();
+      return file_change::rewritten;
     offset += size;
   }
-  if (::fstat(fd_.get(), &now) != 0 || now.st_size <= opened_.st_size)
-    return changed_while_read();
-  return true;
+  return ::fstat(fd_.get(), &now) == 0 && now.st_size > opened_.st_size ? file_change::grown : file_change::rewritten;
+}
+
+bool take_retry(planned_file& f, const status& outcome) {
+  return !outcome && outcome.error().code == errc::changed && f.stores_busy && !std::exchange(f.is_retry, true);
+}
+
+result<std::optional<bytes>> read_small_file(planned_file& f, std::uint64_t max_size) {
+  for (;;) {
+    WEIR_TRY(auto file, live_reader::open(f));
+    if (f.size > max_size)
+      return std::optional<bytes>{};
+    auto data = file.read(f.size);
+    if (data)
+      return std::optional{*std::move(data)};
+    if (!take_retry(f, data.error()))
+      return data.error();
+  }
 }
 
 result<std::string> cid_of(planned_file f, const std::function<bool()>& is_cancelled) {
@@ -138,7 +162,6 @@ result<std::string> cid_of(planned_file f, const std::function<bool()>& is_cance
     WEIR_TRY(const auto data, reader.read(hashed_at_once));
     WEIR_CHECK(importer.write(data));
   }
-  WEIR_CHECK(reader.finish());
   WEIR_TRY(const auto made, importer.finish());
   return made.id.text();
 }

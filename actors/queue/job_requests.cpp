@@ -104,6 +104,7 @@ void describe_folder_settings(schema::builder& f, job_settings& s) {
   f("links", s.links, "For folder, store symbolic links.");
   f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
   f("delete", s.deletes, "For folder, delete the entries that the folder no longer has.");
+  f("deleteExcluded", s.delete_excluded, "For folder, let `delete` also delete what is excluded.");
   f("allowEmpty", s.allow_empty, "For folder, let `delete` mirror a folder that has no files left.");
   f("excludeCaches", s.exclude_caches, "For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.");
   f("oneFileSystem", s.one_file_system, "For folder, leave out the other file systems that are mounted below it.");
@@ -161,6 +162,7 @@ void job_view::describe(schema::builder& f) {
   f("running", running);
   f("due", due, "When the next run starts; 0 if none is planned.");
   f("lastRun", last);
+  f("progress", progress, "Of a folder job that is running on the member that answers.");
   f("runsOn", runs_on, "In a cluster: the members that run the job.").one_of("all leader member").omit_empty();
   f("member", member, "The id of the member whose configuration or folder it is.").omit_empty();
 }

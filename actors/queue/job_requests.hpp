@@ -1,6 +1,7 @@
 #pragma once
 // The requests of the service `jobs`, and how it shows a job. Every member answers them, because they only write
 // records.
+#include "actors/model/queue/job_progress.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service.hpp"
@@ -25,9 +26,21 @@ struct run_view : queue_run {
   }
 };
 
+struct progress_view : job_progress {
+  void describe(schema::builder& f) {
+    f.named("QueueProgress");
+    f("scanning", scanning, "The run is still looking for changes, so the totals are not known yet.");
+    f("files", files, "The new and changed files that are done.");
+    f("totalFiles", total_files);
+    f("bytes", bytes, "The bytes of those files that are done.");
+    f("totalBytes", total_bytes);
+  }
+};
+
 struct job_view : queue_job {
   std::optional<run_view> last;
   std::string runs_on{}, member{};
+  std::optional<progress_view> progress{};
 
   static result<job_view> of(const records::reader& r, queue_job job);
   void describe(schema::builder& f);

@@ -29,6 +29,7 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
                                    {"links", &s.links},
                                    {"folders", &s.folders},
                                    {"delete", &s.deletes},
+                                   {"delete-excluded", &s.delete_excluded},
                                    {"allow-empty", &s.allow_empty},
                                    {"exclude-caches", &s.exclude_caches},
                                    {"one-file-system", &s.one_file_system},
@@ -41,9 +42,26 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
         s.exclude.emplace_back(pattern);
     return {};
   }
-  constexpr auto keys = std::to_array<std::string_view>(
-      {"kind", "every", "on", "retries", "source", "target", "keep", "older-than", "min-size", "repair", "exclude",
-       "links", "folders", "delete", "allow-empty", "exclude-caches", "one-file-system", "no-watch", "at"});
+  constexpr auto keys = std::to_array<std::string_view>({"kind",
+                                                         "every",
+                                                         "on",
+                                                         "retries",
+                                                         "source",
+                                                         "target",
+                                                         "keep",
+                                                         "older-than",
+                                                         "min-size",
+                                                         "repair",
+                                                         "exclude",
+                                                         "links",
+                                                         "folders",
+                                                         "delete",
+                                                         "delete-excluded",
+                                                         "allow-empty",
+                                                         "exclude-caches",
+                                                         "one-file-system",
+                                                         "no-watch",
+                                                         "at"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

@@ -66,12 +66,15 @@ status check_kind_settings(const job_settings& s) {
                                              {"links", s.links, s.kind == "folder"},
                                              {"folders", s.folders, s.kind == "folder"},
                                              {"delete", s.deletes, s.kind == "folder"},
+                                             {"deleteExcluded", s.delete_excluded, s.kind == "folder"},
                                              {"excludeCaches", s.exclude_caches, s.kind == "folder"},
                                              {"oneFileSystem", s.one_file_system, s.kind == "folder"},
                                              {"noWatch", s.no_watch, s.kind == "folder"},
                                              {"allowEmpty", s.allow_empty, s.kind == "folder"}})
     if (given && !allowed)
       return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");
+  if (s.delete_excluded && !s.deletes)
+    return fail(errc::invalid_argument, "`deleteExcluded` needs `delete`.");
   if (has_source && s.source.empty())
     return fail(errc::invalid_argument, "A job of the kind " + s.kind + " needs `source`.");
   if (s.kind == "folder" && (!s.source.starts_with('/') || s.target.empty()))

@@ -23,10 +23,10 @@ status ignore_earlier_release(const result<json::value>& answer) {
   return answer.error();
 }
 
-void add_mount_points(json::value& body, const std::vector<std::string>& paths) {
-  auto& listed = member_at(body, "mountPoints") = json::array();
-  for (const auto& path : paths)
-    listed.items.push_back(json_string(path));
+void add_text_list(json::value& body, const std::string& name, const std::vector<std::string>& texts) {
+  auto& listed = member_at(body, name) = json::array();
+  for (const auto& text : texts)
+    listed.items.push_back(json_string(text));
 }
 
 } // namespace
@@ -64,7 +64,7 @@ status run_recorder::begin(bool deletes, const std::string& attributes, const pa
                             {"key", key_},
                             {"attributes", attributes}});
   if (takes_mount_points_)
-    add_mount_points(body, mount_points);
+    add_text_list(body, "mountPoints", mount_points);
   const auto run = node_.send("POST", route_ + "/runs", body.dump());
   if (run)
     number_ = (*run)["number"].u64().value_or(0);
@@ -82,26 +82,31 @@ status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existi
   return ignore_earlier_release(node_.get(route_ + "/check-deletion" + query_text(asked)));
 }
 
-status run_recorder::end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem,
-                         const std::optional<path_list>& mount_points) {
-  constexpr std::size_t max_sent_failures = 10;
+status run_recorder::end(const sync_outcome& outcome, const std::optional<path_list>& mount_points, bool is_backup) {
   if (number_ == 0)
     return {};
   auto listed = json::array();
-  for (const auto& e : std::span{failures}.first(std::min(failures.size(), max_sent_failures)))
-    listed.items.push_back(json::object({{"path", as_utf8_text(e.value)}, {"message", as_utf8_text(e.message)}}));
+  for (const auto& e : outcome.failures)
+    listed.items.push_back(json::object({{"path", as_utf8_text(e.path)}, {"message", as_utf8_text(e.message)}}));
   auto body = json::object({{"run", number_},
-                            {"files", counts.files},
-                            {"bytes", counts.bytes},
-                            {"unchanged", counts.unchanged},
-                            {"deleted", counts.deleted},
-                            {"failed", failures.size()},
+                            {"files", outcome.files},
+                            {"bytes", outcome.bytes},
+                            {"unchanged", outcome.unchanged},
+                            {"deleted", outcome.deleted},
+                            {"failed", outcome.failed},
                             {"failures", listed},
-                            {"problem", as_utf8_text(problem)}});
+                            {"problem", as_utf8_text(outcome.problem)}});
   if (takes_mount_points_ && mount_points)
-    add_mount_points(body, *mount_points);
-  WEIR_CHECK(node_.send("POST", route_ + "/end-run", body.dump()));
-  return {};
+    add_text_list(body, "mountPoints", *mount_points);
+  const auto for_earlier_release = body.dump();
+  add_text_list(body, "notes", outcome.notes);
+  member_at(body, "busy") = json::scalar(outcome.busy);
+  member_at(body, "reachedEnd") = json::scalar(outcome.reached_end);
+  member_at(body, "isBackup") = json::scalar(is_backup);
+  auto ended = node_.send("POST", route_ + "/end-run", body.dump());
+  if (!ended && ended.error().code == errc::invalid_argument)
+    ended = node_.send("POST", route_ + "/end-run", for_earlier_release);
+  return ended ? status{} : ended.error();
 }
 
 } // namespace weir::cli

@@ -1,12 +1,9 @@
 #pragma once
 // Records a run of `weir sync` on the node. It does nothing if the node, or its cluster, is of an earlier release.
 #include "node/cli/context.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 namespace weir::cli {
-
-struct run_counts {
-  std::uint64_t files = 0, bytes = 0, unchanged = 0, deleted = 0;
-};
 
 /// Every request may be repeated after an error.
 class run_recorder {
@@ -22,9 +19,8 @@ public:
   status begin(bool deletes, const std::string& attributes = {}, const path_list& mount_points = {});
   /// errc::precondition if that is most of the folder's files, and another source has stored them.
   status check_deletion(std::uint64_t deleting, std::uint64_t existing);
-  /// The value of each failure is its path. `problem` tells why the run stopped early. Does nothing without `begin`.
-  status end(const run_counts& counts, const std::vector<error>& failures, const std::string& problem = {},
-             const std::optional<path_list>& mount_points = {});
+  /// Does nothing without `begin`.
+  status end(const sync_outcome& outcome, const std::optional<path_list>& mount_points = {}, bool is_backup = false);
   bool is_recorded() const { return number_ != 0; }
 
 private:

@@ -31,6 +31,8 @@ std::string copy_body(const planned_file& f, const std::string& source, const st
   auto body = entry_body(f);
   member_at(body, "source") = json_string(source);
   member_at(body, "sourceEtag") = json_string(etag);
+  if (source == f.source && !f.source_version.empty())
+    member_at(body, "sourceVersion") = json_string(f.source_version);
   member_at(body, "contentType") = json_string(f.content_type);
   member_at(body, "replaceMetadata") = json::scalar(true);
   member_at(body, "symlink") = json::scalar(f.kind == file_kind::link);

@@ -1,7 +1,7 @@
 #pragma once
 // The JSON with which `weir sync` describes a file to the node.
 #include "adapters/json/writer.hpp"
-#include "node/cli/sync/sync_plan.hpp"
+#include "node/cli/sync/sync_target.hpp"
 
 namespace weir::cli::folder_sync {
 

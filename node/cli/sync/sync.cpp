@@ -1,4 +1,5 @@
 // sync: makes a collection match a folder.
+#include "actors/folder_sync/sync_executor.hpp"
 #include "actors/folder_sync/target_name.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/units.hpp"
@@ -8,8 +9,9 @@
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/run_recorder.hpp"
-#include "node/cli/sync/sync_sender.hpp"
+#include "node/cli/sync/remote_sink.hpp"
 #include "node/cli/trees/tree_reads.hpp"
+#include "storage/datasets/name_escape.hpp"
 #include "storage/import/extra_attributes.hpp"
 #include "storage/support/data_folder_guard.hpp"
 
@@ -18,9 +20,9 @@
 
 namespace weir::cli::folder_sync {
 
-struct sync_totals {
-  std::uint64_t files = 0, bytes = 0, updated = 0, deleted = 0;
-};
+using weir::folder_sync::remark;
+using weir::folder_sync::run_notes;
+using weir::folder_sync::sync_executor;
 
 /// Avoids the cost of the collection's verdict, unless the node is of an earlier release and lacks the route.
 result<json::value> read_settings(context& c, const std::string& name) {
@@ -103,69 +105,83 @@ result<sync_target> prepare_target(context& c) {
   return target;
 }
 
-/// Whether only the mode or the time of a file has changed.
-bool is_update(const planned_file& f) {
-  return !f.is_parent && !f.is_restamped && f.source == f.path;
+bool deletes(const context& c) {
+  return c.given().has("delete") || c.given().has("delete-excluded");
 }
 
-bool is_moved(const planned_file& f) {
-  return f.source != f.path;
+weir::folder_sync::sync_options options_of(const context& c, const ignore_rules& excluded) {
+  const auto& given = c.given();
+  const auto mask = ::umask(0);
+  ::umask(mask);
+  return {.plan = {.source = c.argument(0),
+                   .excluded = excluded,
+                   .deletes = deletes(c),
+                   .allow_empty = given.has("allow-empty"),
+                   .deletes_excluded = given.has("delete-excluded"),
+                   .stores_busy = given.has("store-busy"),
+                   .checksum = given.has("checksum"),
+                   .ignore_ctime = given.has("ignore-ctime"),
+                   .default_folder_mode = 0777 & ~mask,
+                   .limits = {given.has("exclude-caches"), given.has("one-file-system")}},
+          .reuses_bytes = !given.has("encrypt"), // the stored ones may be plain
+          .force = given.has("force"),
+          .dry_run = given.has("dry-run")};
 }
 
-template <class Items, class Predicate>
-std::uint64_t count_of(const Items& items, Predicate predicate) {
-  return static_cast<std::uint64_t>(std::ranges::count_if(items, predicate));
-}
+/// Prints the notes and warnings of the walk, before anything is sent.
+class walk_printer : public weir::folder_sync::sync_observer {
+public:
+  walk_printer(context& c, const sync_target& target, const remote_sink& sink, const ignore_rules& excluded)
+      : c_{c}, target_{target}, sink_{sink}, filter_{excluded, c.argument(0)} {}
 
-sync_totals list_plan(context& c, const sync_plan& plan) {
-  sync_totals totals{.updated = count_of(plan.copies, is_update)};
-  const auto show = [&c](const std::string& text, std::uint64_t& count) {
-    ++count;
-    if (!c.json())
-      c.line(text);
-  };
-  for (const auto& f : plan.files) {
-    totals.bytes += f.size;
-    if (!f.is_parent)
-      show(f.path, totals.files);
+  void visit(const std::string& inside, bool is_folder) override { filter_.skip(inside, is_folder); }
+
+  void note(remark what, const std::string& inside) override {
+    if (what == remark::skipped_link)
+      c_.note("skipped " + printable(c_.argument(0) + "/" + inside)
+              + (target_.has_modes ? ": a symbolic link replaces stored data only with --delete or --versions"
+                                   : ": the node is too old to store symbolic links"));
+    if (what != remark::data_folder)
+      return;
+    const auto prefix = target_.folder + datasets::escape_name(inside) + "/";
+    for (auto path = sink_.next_path(prefix, {}); path && !path->empty(); path = sink_.next_path(prefix, *path))
+      of_nodes_.add(*path);
   }
+
+  void on_planned(const run_notes& notes) override {
+    filter_.report(c_, target_.is_encrypted);
+    for (const auto& [what, text] : notes.list())
+      if (what != remark::unmatched_exclude && what != remark::skipped_link) // these are printed already
+        c_.note((what == remark::dropped_attributes ? "warning: " : "") + text);
+    if (of_nodes_.count > 0)
+      c_.note("warning: the collection has " + counted(of_nodes_.count, "path") + " from a data folder, such as "
+              + printable(of_nodes_.first.front())
+              + ". They may hold the node's keys, and --delete keeps them. Remove them with `weir rm`.");
+  }
+
+private:
+  context& c_;
+  const sync_target& target_;
+  const remote_sink& sink_;
+  path_filter filter_;
+  noted_paths of_nodes_;
+};
+
+void list_plan(context& c, const weir::folder_sync::sync_plan& plan) {
+  for (const auto& f : plan.files)
+    if (!f.is_parent)
+      c.line(f.path);
   for (const auto& f : plan.copies)
-    if (is_moved(f))
-      show(f.path, totals.files);
+    if (f.is_copy())
+      c.line(f.path);
   for (const auto& path : plan.extra_paths)
     if (!path.ends_with('/'))
-      show("delete " + path, totals.deleted);
-  return totals;
+      c.line("delete " + path);
 }
 
-/// Copies come first, while their sources are unchanged, and deletions last.
-result<sync_totals> apply_plan(context& c, const sync_target& target, sync_plan& plan) {
-  progress bar{c.err(), error_is_terminal() && !c.json()};
-  sync_sender sender{c.node(), target, bar};
-  WEIR_TRY(const auto not_copied, sender.copy(plan.copies));
-  plan.unchanged -= count_of(not_copied, [](const planned_file& f) { return !f.is_parent && !is_moved(f); });
-  plan.files.insert(plan.files.end(), not_copied.begin(), not_copied.end());
-  if (!plan.files.empty()) {
-    std::uint64_t bytes = 0;
-    for (const auto& f : plan.files)
-      bytes += f.size;
-    const auto files = count_of(plan.files, [](const planned_file& f) { return !f.is_parent; });
-    bar.start(counted(files, "file"), bytes);
-    WEIR_CHECK(sender.send(plan.files));
-    if (files > 0)
-      bar.finish();
-  }
-  sync_totals totals{sender.sent_files() + count_of(plan.copies, is_moved) - count_of(not_copied, is_moved),
-                     sender.sent_bytes(), count_of(plan.copies, is_update) - count_of(not_copied, is_update)};
-  if (sender.grown().count > 0)
-    c.note("warning: these files grew while they were read, and are stored up to their earlier length: "
-           + sender.grown().text());
-  WEIR_TRY(totals.deleted, sender.remove(plan.extra_paths));
-  plan.failures.insert(plan.failures.end(), sender.failures().begin(), sender.failures().end());
-  return totals;
-}
-
-int report(context& c, const sync_plan& plan, const sync_totals& totals) {
+int report(context& c, const sync_executor& executor) {
+  const auto& plan = executor.plan();
+  const auto& totals = executor.totals();
   const bool dry_run = c.given().has("dry-run");
   json::value summary;
   member_at(summary, "files") = json::scalar(totals.files);
@@ -175,12 +191,16 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
               + fill(" ({bytes:size}); {unchanged} unchanged", summary);
   if (totals.updated > 0)
     text += ", " + std::to_string(totals.updated) + " of them with new metadata";
-  if (c.given().has("delete")) {
+  if (deletes(c)) {
     member_at(summary, "deleted") = json::scalar(totals.deleted);
     text += (dry_run ? "; would delete " : "; deleted ") + std::to_string(totals.deleted);
   }
-  if (plan.skipped_links > 0)
-    text += "; " + counted(plan.skipped_links, "link") + " skipped";
+  if (const auto busy = executor.notes().count(remark::busy); busy > 0) {
+    member_at(summary, "busy") = json::scalar(busy);
+    text += "; " + std::to_string(busy) + " busy";
+  }
+  if (const auto links = executor.notes().count(remark::skipped_link); links > 0)
+    text += "; " + counted(links, "link") + " skipped";
   if (!plan.failures.empty()) {
     auto& failed = member_at(summary, "failed") = json::array();
     for (const auto& e : plan.failures) {
@@ -193,33 +213,6 @@ int report(context& c, const sync_plan& plan, const sync_totals& totals) {
   return plan.failures.empty() ? 0 : 1;
 }
 
-/// Runs and attributes came with the same release, and a cluster records a run only if all its members have that.
-status begin_run(context& c, sync_target& target, run_recorder& recorder) {
-  WEIR_CHECK(target.with_retries([&]() -> status {
-    WEIR_TRY(target.mount_points, recorder.read_mount_points());
-    return {};
-  }));
-  if (c.given().has("dry-run")) {
-    target.has_attributes = target.route.empty() || c.node().get(target.route + "/runs?limit=1").ok();
-    return {};
-  }
-  const auto top = read_top_attributes(c.argument(0));
-  if (!top.dropped.empty())
-    c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
-  const auto mounted = weir::folder_sync::entered_mount_points({c.argument(0), limits_of(c)});
-  WEIR_CHECK(target.with_retries([&] { return recorder.begin(c.given().has("delete"), top.text, mounted); }));
-  target.has_attributes = recorder.is_recorded();
-  return {};
-}
-
-result<sync_totals> plan_and_apply(context& c, const sync_target& target, const ignore_rules& excluded,
-                                   run_recorder& recorder, sync_plan& plan) {
-  WEIR_TRY(plan, make_plan(c, target, excluded));
-  if (!c.given().has("force"))
-    WEIR_CHECK(target.with_retries([&] { return recorder.check_deletion(plan.extra_files(), plan.existing); }));
-  return c.given().has("dry-run") ? list_plan(c, plan) : apply_plan(c, target, plan);
-}
-
 /// A disk that is not mounted must count as a failed run. Creates no collection.
 void record_missing_source(context& c) {
   const auto [name, folder, found] = find_destination(c);
@@ -227,7 +220,7 @@ void record_missing_source(context& c) {
     return;
   run_recorder recorder{c.node(), "/collections/" + (*found)["id"].text, c.argument(0), folder};
   if (recorder.begin(false))
-    (void)recorder.end({}, {}, "The source is not a folder. Its disk may not be mounted.");
+    (void)recorder.end({.problem = "The source is not a folder. Its disk may not be mounted."});
 }
 
 result<int> run(context& c) {
@@ -241,21 +234,22 @@ result<int> run(context& c) {
   WEIR_TRY(const auto retry_for, parse_seconds(c.given().get("retry-for", "2m")));
   WEIR_TRY(auto target, prepare_target(c));
   target.retry_for = std::chrono::seconds{std::min<std::uint64_t>(retry_for, UINT32_MAX)};
-  run_recorder recorder{c.node(), target.route, c.argument(0), target.folder};
-  WEIR_CHECK(begin_run(c, target, recorder));
-  sync_plan plan;
-  const auto done = plan_and_apply(c, target, excluded, recorder, plan);
-  if (!done) {
-    if (!is_outage(done.error()))
-      (void)recorder.end({}, plan.failures, failure_of({}, done.error()).message);
-    return done.error();
-  }
-  const auto& totals = *done;
-  WEIR_CHECK(target.with_retries([&] {
-    return recorder.end({totals.files, totals.bytes, plan.unchanged, totals.deleted}, plan.failures, {},
-                        plan.mount_points);
-  }));
-  return report(c, plan, totals);
+  const auto options = options_of(c, excluded);
+  if (!options.dry_run && !read_top_attributes(c.argument(0)).dropped.empty())
+    c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
+  if (options.plan.stores_busy && !target.keeps_versions)
+    c.note("warning: a busy file replaces an undisturbed one only with --versions.");
+  progress bar{c.err(), error_is_terminal() && !c.json()};
+  remote_sink sink{c.node(), target, c.argument(0), bar, options.dry_run};
+  walk_printer printer{c, target, sink, excluded};
+  sync_executor executor{options, sink, printer};
+  WEIR_CHECK(executor.run().take()); // it has ended, because the sink blocks
+  if (options.dry_run && !c.json())
+    list_plan(c, executor.plan());
+  for (const auto& [what, text] : executor.notes().list())
+    if (what == remark::grown || what == remark::busy)
+      c.note("warning: " + text);
+  return report(c, executor);
 }
 
 } // namespace weir::cli::folder_sync
@@ -271,9 +265,11 @@ command sync_command() {
           folder_sync::run,
           {{"to", "PATH", "put the files below this folder of the collection"},
            {"delete", "", "delete the entries that the folder no longer has, except excluded ones"},
+           {"delete-excluded", "", "as --delete, and also delete the entries that are excluded"},
            {"allow-empty", "", "let --delete mirror a folder that has no files left, as an unmounted disk has none"},
            {"force", "", "let --delete remove most files although an earlier run had another source"},
            {"versions", "", "make the collection keep replaced and deleted files from now on"},
+           {"store-busy", "", "store a file that is rewritten during two reads as it was read, and name it"},
            {"checksum", "", "compare the bytes of every file, even if its times are unchanged"},
            {"ignore-ctime", "", "trust size and modification time, where change times or inodes are not stable"},
            {"retry-for", "DURATION", "how long to retry when the node stops answering (default: 2m)"},

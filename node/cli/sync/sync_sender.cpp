@@ -7,6 +7,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/file_sender.hpp"
+#include "node/cli/commands/shared.hpp"
 #include "node/cli/sync/request_bodies.hpp"
 #include "node/support/problem.hpp"
 
@@ -17,7 +18,6 @@ namespace weir::cli::folder_sync {
 namespace {
 
 constexpr std::uint64_t default_part_size = 8 << 20, min_body_limit = 16 << 10;
-constexpr std::size_t removals_at_once = 500;
 
 /// Whether every other file would fail in the same way.
 bool ends_sync(const error& e) {
@@ -40,7 +40,7 @@ bool is_batchable(const planned_file& f) {
 }
 
 struct planned_batch {
-  std::vector<const planned_file*> files;
+  std::vector<planned_file*> files;
   std::size_t size = 0, list_size = 0;
 
   /// An upper bound, for a path of which JSON escapes every byte.
@@ -50,7 +50,7 @@ struct planned_batch {
            && list_size + listed_size(f) <= put_many_limits::max_list_bytes
            && size + f.size + list_size + listed_size(f) <= max_body;
   }
-  void add(const planned_file& f) {
+  void add(planned_file& f) {
     files.push_back(&f);
     size += f.size;
     list_size += listed_size(f);
@@ -72,62 +72,56 @@ status outcome_in(const json::value& answer, std::size_t index) {
 
 } // namespace
 
-result<std::vector<planned_file>> sync_sender::copy(const std::vector<planned_file>& files) {
-  std::vector<planned_file> left;
-  crew workers{node_, requests_at_once};
-  for (const auto& f : files) {
-    if (!outcome())
-      break;
-    workers.add([this, &f, &left](client& node) {
-      const auto copied = post(node, "/copy-one", copy_body(f, f.source, f.source_etag));
+result<std::vector<status>> sync_sender::copy(std::span<const planned_file> files) {
+  std::vector<status> outcomes(files.size());
+  crew workers{node_, copies_at_once};
+  for (std::size_t i = 0; i < files.size() && outcome(); ++i)
+    workers.add([this, &f = files[i], &copied = outcomes[i]](client& node) {
+      copied = to_status(post(node, "/copy-one", copy_body(f, f.source, f.source_etag)));
       if (!copied && ends_sync(copied.error()))
-        record(f, copied.error());
-      const std::lock_guard guard{mutex_};
-      if (!copied)
-        left.push_back(f);
+        record(f, copied);
     });
-  }
   workers.finish();
   WEIR_CHECK(outcome());
-  return left;
+  return outcomes;
 }
 
-result<std::uint64_t> sync_sender::remove(const std::vector<std::string>& paths) {
-  std::uint64_t removed = 0;
-  auto at_once = removals_at_once;
-  for (auto next = paths.begin(); next != paths.end();) {
-    const auto first = next;
+result<std::vector<status>> sync_sender::remove(std::span<const std::string> paths) {
+  std::vector<status> outcomes;
+  for (auto at_once = paths.size(); !paths.empty(); at_once = std::min(at_once, paths.size())) {
     auto entries = json::array();
-    for (; next != paths.end() && entries.items.size() < at_once; ++next)
-      if (!spared_.contains(*next))
-        entries.items.push_back(json::object({{"path", *next}}));
-    if (entries.items.empty())
-      break;
+    for (const auto& path : paths.first(at_once))
+      entries.items.push_back(json::object({{"path", path}}));
     const auto answer = post(node_, "/remove-many", json::object({{"entries", entries}}).dump());
-    if (!answer && json::is_body_limit(answer.error()) && entries.items.size() > 1) {
-      at_once = entries.items.size() / 2;
-      next = first;
+    if (!answer && json::is_body_limit(answer.error()) && at_once > 1) {
+      at_once /= 2;
       continue;
     }
     if (!answer)
       return answer.error();
-    for (const auto& item : (*answer)["items"].items)
-      if (item["code"].text != "none")
-        failures_.push_back(fail(errc_from_name(item["code"].text), item["message"].text, item["path"].text));
-      else if (!item["path"].text.ends_with('/'))
-        ++removed;
+    for (std::size_t i = 0; i < (*answer)["items"].items.size(); ++i)
+      outcomes.push_back(outcome_in(*answer, i));
+    paths = paths.subspan(at_once);
   }
-  return removed;
+  return outcomes;
 }
 
-status sync_sender::send(const std::vector<planned_file>& files) {
+status sync_sender::send(std::span<planned_file> files, upload_listener& listener) {
+  listener_ = &listener;
+  done_ = 0;
+  std::uint64_t shown_files = 0, size = 0;
+  for (const auto& f : files) {
+    shown_files += f.is_parent ? 0 : 1;
+    size += f.size;
+  }
+  bar_.start(counted(shown_files, "file"), size);
   crew workers{node_, requests_at_once};
   planned_batch batch;
   auto flush = [this, &workers, &batch] {
     if (!batch.files.empty())
       workers.add([this, full = std::exchange(batch, {})](client& node) { send_batch(node, full.files); });
   };
-  for (const auto& f : files) {
+  for (auto& f : files) {
     if (!outcome())
       break;
     if (takes_batches_ && is_batchable(f) && f.size < max_body_) {
@@ -143,11 +137,13 @@ status sync_sender::send(const std::vector<planned_file>& files) {
   }
   flush();
   workers.finish();
+  if (outcome() && shown_files > 0)
+    bar_.finish();
   return outcome();
 }
 
-void sync_sender::send_batch(client& node, const std::vector<const planned_file*>& files) {
-  std::vector<const planned_file*> alone;
+void sync_sender::send_batch(client& node, const std::vector<planned_file*>& files) {
+  std::vector<planned_file*> alone;
   auto pending = files;
   const auto sent = with_retries([&] { return try_batch(node, pending, alone); });
   if (!sent && json::is_body_limit(sent.error())) {
@@ -158,31 +154,29 @@ void sync_sender::send_batch(client& node, const std::vector<const planned_file*
     for (const auto* f : pending)
       record(*f, sent);
   }
-  for (const auto* f : alone)
+  for (auto* f : alone)
     send_alone(node, *f);
 }
 
 /// After an outage it returns the error, and `pending` has the files to send again. That includes those that may be
 /// stored, because their only copy can be on a member that has failed. The same holds for several files that are
 /// together over a proxy's limit.
-status sync_sender::try_batch(client& node, std::vector<const planned_file*>& pending,
-                              std::vector<const planned_file*>& alone) {
-  std::vector<const planned_file*> listed;
+status sync_sender::try_batch(client& node, std::vector<planned_file*>& pending, std::vector<planned_file*>& alone) {
+  std::vector<planned_file*> listed;
   json::writer list;
   bytes body;
   body.reserve(put_many_limits::max_bytes + put_many_limits::max_list_bytes);
   list.begin_array();
-  for (const auto* planned : std::exchange(pending, {})) {
-    auto f = *planned;
-    auto file = live_reader::open(f);
-    if (f.size > planned->size || !takes_batches_) { // the batch has room for the planned size
-      alone.push_back(planned);
-    } else if (const auto data = file ? read_whole(f, *file) : file.error()) {
-      list_file(list, f);
-      body.insert(body.end(), data->begin(), data->end());
-      listed.push_back(planned);
+  for (auto* f : std::exchange(pending, {})) {
+    const auto data = takes_batches_ ? read_small_file(*f, f->size) : std::optional<bytes>{};
+    if (!data) {
+      record(*f, data.error());
+    } else if (!*data) { // the batch has room only for the planned size
+      alone.push_back(f);
     } else {
-      record(f, data.error());
+      list_file(list, *f);
+      body.insert(body.end(), (*data)->begin(), (*data)->end());
+      listed.push_back(f);
     }
   }
   if (listed.empty())
@@ -235,20 +229,6 @@ result<json::value> sync_sender::post(client& node, const std::string& route, co
   return answer;
 }
 
-status sync_sender::finish_reading(const planned_file& f, const live_reader& file) {
-  WEIR_TRY(const bool has_grown, file.finish());
-  if (const std::lock_guard guard{mutex_}; has_grown)
-    grown_.add(printable(f.disk_path));
-  return {};
-}
-
-/// A file is read before it is sent, so that one that changes meanwhile is not stored.
-result<bytes> sync_sender::read_whole(const planned_file& f, live_reader& file) {
-  WEIR_TRY(auto data, file.read(f.size));
-  WEIR_CHECK(finish_reading(f, file));
-  return data;
-}
-
 std::uint64_t sync_sender::part_size() const {
   return std::min(default_part_size, max_body_.load());
 }
@@ -262,22 +242,21 @@ bool sync_sender::adapt_to_refusal(std::uint64_t body_size) {
   return true;
 }
 
-void sync_sender::send_alone(client& node, const planned_file& f) {
+void sync_sender::send_alone(client& node, planned_file& f) {
   std::uint64_t tried_size = 0;
   const auto attempt = [&]() -> status {
-    auto current = f;
-    WEIR_TRY(auto file, live_reader::open(current));
+    WEIR_TRY(auto file, live_reader::open(f));
     tried_size = part_size();
-    return current.size <= tried_size ? send_whole(node, current, file) : send_in_parts(node, current, file);
+    return f.size <= tried_size ? send_whole(node, f, file) : send_in_parts(node, f, file);
   };
   auto sent = with_retries(attempt);
-  while (!sent && json::is_body_limit(sent.error()) && part_size() < tried_size)
+  while (take_retry(f, sent) || (!sent && json::is_body_limit(sent.error()) && part_size() < tried_size))
     sent = with_retries(attempt);
   record(f, sent);
 }
 
 status sync_sender::send_whole(client& node, const planned_file& f, live_reader& file) {
-  WEIR_TRY(const auto data, read_whole(f, file));
+  WEIR_TRY(const auto data, file.read(f.size)); // before the metadata, which the read can change
   const query parameters{{"path", f.path},
                          {"mtime", f.mtime},
                          {"mode", f.mode ? std::to_string(*f.mode) : ""},
@@ -317,13 +296,8 @@ void sync_sender::count(std::uint64_t done, std::uint64_t sent) {
 
 void sync_sender::record(const planned_file& f, const status& s) {
   const std::lock_guard guard{mutex_};
-  sent_files_ += s && !f.is_parent ? 1 : 0;
-  if (!s && !f.source.empty())
-    spared_.insert(f.source);
-  if (!s && weir::folder_sync::has_vanished(f.disk_path, f.place, s.error()))
-    return;
-  if (!s && !ends_sync(s.error()))
-    failures_.push_back(failure_of(f.disk_path, s.error()));
+  if (s || !ends_sync(s.error()))
+    listener_->on_done(f, s);
   else if (outcome_)
     outcome_ = s;
 }

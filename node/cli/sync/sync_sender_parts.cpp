@@ -50,6 +50,10 @@ result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& 
   crew workers{node_, requests_at_once};
   while (!file.at_end() && outcome() && parts_outcome()) {
     WEIR_TRY(auto data, file.read(size));
+    if (data.empty() && parts > 0) // a busy file has become shorter
+      break;
+    if (const std::lock_guard guard{mutex_}; !file.at_end())
+      listener_->on_read(file.position());
     md5_stream md5;
     if (etags.contains(++parts))
       md5.update(data);
@@ -65,12 +69,15 @@ result<std::uint64_t> sync_sender::send_parts(client& node, const planned_file& 
   if (!sent)
     return sent.error();
   WEIR_CHECK(outcome());
-  WEIR_CHECK(finish_reading(f, file));
   return parts;
 }
 
 status sync_sender::send_in_parts(client& node, const planned_file& f, live_reader& file) {
-  WEIR_TRY(const auto id, find_upload(node, f));
+  using weir::folder_sync::busy_stamp;
+  auto announced = f;
+  if (f.accepts_rewrite()) // it counts as busy until the read has shown otherwise
+    announced.change_stamp = busy_stamp;
+  WEIR_TRY(const auto id, find_upload(node, announced));
   const auto upload = route_ + "/uploads/" + coded(id), at_path = query_text({{"path", f.path}});
   const auto parts = send_parts(node, f, file, upload);
   // No later run would resume a changed file, and the parts of one that does not fit would keep the disk full.
@@ -86,10 +93,12 @@ status sync_sender::send_in_parts(client& node, const planned_file& f, live_read
   if (f.displaces)
     member_at(body, "displace") = json::scalar(true);
   WEIR_TRY(const auto entry, node.send("POST", upload + "/complete" + at_path, body.dump()));
-  // A resumed upload has the metadata of its start.
+  // An upload has the metadata of its start, which may be in an earlier run.
+  const bool is_marked_busy = entry["metadata"][weir::folder_sync::change_stamp_header].text == busy_stamp;
   if (f.mode
       && (entry["mode"].u64() != std::uint64_t{*f.mode}
-          || entry["metadata"][extra_attributes_header].text != f.attributes))
+          || entry["metadata"][extra_attributes_header].text != f.attributes
+          || is_marked_busy != (f.change_stamp == busy_stamp)))
     WEIR_CHECK(node.send("POST", route_ + "/copy-one", copy_body(f, f.path, entry["etag"].text)));
   return {};
 }

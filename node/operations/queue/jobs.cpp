@@ -9,8 +9,15 @@ using queue::job_request;
 using queue::job_view;
 using queue::run_view;
 
+result<job_view> with_progress(const context& c, result<job_view> job) {
+  if (job && job->running)
+    if (const auto found = c.node->actors.job_progress->find(job->owner, job->name))
+      job->progress = queue::progress_view{*found};
+  return job;
+}
+
 result<job_view> get(const context& c, const job_request& q) {
-  return queue::visible_job(c.who, *c.newest(), q);
+  return with_progress(c, queue::visible_job(c.who, *c.newest(), q));
 }
 
 result<page<job_view>> list(const context& c, const no_request&) {
@@ -19,7 +26,7 @@ result<page<job_view>> list(const context& c, const no_request&) {
   page<job_view> found{{}, {}, r->at()};
   for (auto& job : jobs)
     if (c.who.admin || !job.by_operator) {
-      WEIR_TRY(found.items.emplace_back(), job_view::of(*r, std::move(job)));
+      WEIR_TRY(found.items.emplace_back(), with_progress(c, job_view::of(*r, std::move(job))));
     }
   return found;
 }
