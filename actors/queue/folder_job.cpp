@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t max_planned_files = 20'000, max_message_notes_bytes = 4096;
 
-result<folder_sync::sync_options> sync_options_of(const job_settings& s) {
+result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
+  const auto& s = job.settings;
   folder_sync::sync_options options{.plan = {.source = s.source,
                                              .links = s.links,
                                              .folders = s.folders,
@@ -20,6 +21,7 @@ result<folder_sync::sync_options> sync_options_of(const job_settings& s) {
                                              .replaces_folders = true,
                                              .limits = {s.exclude_caches, s.one_file_system}},
                                     .is_backup = s.no_watch && s.deletes,
+                                    .force = job.forces_deletions,
                                     .max_planned = max_planned_files};
   for (const auto& pattern : s.exclude)
     WEIR_CHECK(options.plan.excluded.add_typed(pattern, s.source));
@@ -81,7 +83,7 @@ status run_folder(job_run& run) {
   };
   run.commit(create, [&run, made]() -> status {
     WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
-    WEIR_TRY(auto options, sync_options_of(run.job.settings));
+    WEIR_TRY(auto options, sync_options_of(run.job));
     const auto job = std::make_shared<folder_job>(run, into.value_or(made), std::move(options));
     job->run().then([&run, job](const result<std::string>& outcome) { run.finish(outcome); });
     return {};

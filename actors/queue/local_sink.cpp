@@ -116,10 +116,11 @@ task<nothing> local_sink::close(const folder_sync::run_report& report, const sta
   const auto& outcome = report.outcome;
   const bool has_failed = !done || outcome.failed > 0;
   const bool had_failed = last.incomplete && last.incomplete->origin.folder.empty();
+  const bool is_retry = trigger_ == "retry" || trigger_ == "source";
   const bool got_further = had_failed && outcome.reached_end && !last.incomplete->outcome.reached_end;
   const bool has_new_mounts = options_.keeps_versions && options_.deletes && report.mount_points
                               && report.mount_points != options_.mount_points;
-  if (has_failed != had_failed || (trigger_ == "retry" && got_further) || (trigger_ == "folder" && has_new_mounts))
+  if (has_failed != had_failed || (is_retry && got_further) || (trigger_ == "folder" && has_new_mounts))
     WEIR_AWAIT_CHECK(begin_run());
   if (number_ != 0)
     WEIR_AWAIT_CHECK(ask(collections::end_run_request{

@@ -107,6 +107,20 @@ def a_folder_job_waits_for_room_and_skips_what_never_fits(folder: pathlib.Path) 
                          "the end of the run", interval=0.2)
         check(run["message"].startswith("1 path was not stored") and "Stored 14 files." in run["message"], run)
         check("Job inbox waits" in node.log.read_text(), node.tail())
+        check(not weir(api, "snapshots", "photos")[0]["reachedEnd"], "a run that lacked room has reached its end")
+
+
+def a_running_job_shows_how_far_it_is(folder: pathlib.Path) -> None:
+    """The chain stands still, so the run waits for room."""
+    source, job = photos(folder, [2 * MIB] * 14), "/api/v1/queue/jobs/photos"
+    with small_node(folder, "--keep-free", "8MiB", clock=("--clock", "still")) as (node, api):
+        weir(api, "backup", source, "photos")
+        eventually(lambda: "Job photos waits" in node.log.read_text(), "the wait")
+        shown = api.get(job)["progress"]
+        check((shown["scanning"], shown["totalFiles"], shown["totalBytes"]) == (False, 14, 28 * MIB), shown)
+        check(0 < shown["files"] * 2 * MIB <= shown["bytes"] < 28 * MIB, shown)
+        api.post(f"{job}/cancel")
+        check(api.get(job)["progress"] is None, "a job that has ended shows progress")
 
 
 def clients_are_told_to_retry_while_room_will_come(folder: pathlib.Path) -> None:
@@ -236,7 +250,7 @@ def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
-               a_file_that_never_fits_does_not_stop_the_others,
+               a_file_that_never_fits_does_not_stop_the_others, a_running_job_shows_how_far_it_is,
                a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
                add_waits_for_room_and_refuses_a_folder_that_never_fits, a_piece_that_could_not_come_back_is_reported_before_its_offload,
                the_index_and_the_padding_of_a_data_set_reserve_room, a_part_of_the_catalog_reserves_room,

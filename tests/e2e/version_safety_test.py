@@ -144,6 +144,37 @@ def a_version_stays_until_its_successor_is_as_safe(folder: pathlib.Path) -> None
         eventually(lambda: len(files.versions(path="a", exact=1)) == 1, "the old version to go")
 
 
+def an_undisturbed_version_outlives_the_busy_ones_after_it(folder: pathlib.Path) -> None:
+    with devnet_node(folder) as (node, api, watch):
+        def store(version: dict[str, Any]) -> None:
+            eventually(lambda: api.get(f"/api/v1/contents/{version['content']}")["bucket"], "the bucket")
+            weir(api, "bucket", "close", "global")
+            watch.wait_for(lambda event: event["kind"] == "content.active" and event["subject"] == version["content"])
+
+        files, timed = Files(api, versions=True), Files(api, "timed", versions=True, keepWithin="2d")
+        for each in (files, timed):
+            each.put("db", b"older")
+            each.put("db", b"undisturbed")
+        timed.put("db", b"busy", "&changeStamp=busy")
+        store([files.put("db", b"busy", "&changeStamp=busy") for _ in range(20)][-1])
+        files.change(keepLast=18)
+        eventually(lambda: prune(files) and len(files.versions()) <= 19, "the rule")
+        same(files.history("db"), [b"busy"] * 18 + [b"undisturbed"])
+        newest = files.put("db", b"closed")
+        prune(files)
+        same(files.history("db")[-1], b"undisturbed")
+        store(newest)
+        eventually(lambda: len(files.versions()) == 18, "the undisturbed version to go")
+
+        timed.api = restart(node, "3d")
+        eventually(lambda: len(timed.versions()) < 3, "the rule")
+        timed.delete("db")
+        prune(timed)
+        same(timed.history("db"), [None, b"busy", b"undisturbed"])
+        timed.api = restart(node, "6d")
+        eventually(lambda: not timed.versions(), "the deletion to expire")
+
+
 def the_entries_of_a_data_set_go_with_it(folder: pathlib.Path) -> None:
     write_tree(folder / "data", {"a": b"a" * 200_000})
     with devnet_node(folder, "--reference-root", str(folder / "data")) as (_, api, _):
@@ -163,4 +194,4 @@ if __name__ == "__main__":
     run_tests([rm_refuses_a_former_path_and_lists_what_goes, a_bare_m_keeps_months_until_it_is_restated,
                a_clock_that_is_ahead_removes_nothing, the_chain_releases_what_the_clock_alone_could_not,
                a_clock_that_was_behind_shortens_nothing, a_version_stays_until_its_successor_is_as_safe,
-               the_entries_of_a_data_set_go_with_it])
+               an_undisturbed_version_outlives_the_busy_ones_after_it, the_entries_of_a_data_set_go_with_it])

@@ -12,7 +12,7 @@ class remote_sink final : public weir::folder_sync::sync_sink {
 public:
   using stored_file = weir::folder_sync::stored_file;
 
-  /// `node`, `target` and `bar` outlive it. A dry run is not recorded.
+  /// `node`, `target` and `bar` outlive the run. A dry run is not recorded.
   remote_sink(client& node, const sync_target& target, const std::string& source, progress& bar, bool dry_run)
       : node_{node}, target_{target}, recorder_{node, target.route, source, target.folder}, sender_{node, target, bar},
         dry_run_{dry_run} {}

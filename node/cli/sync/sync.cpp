@@ -239,11 +239,12 @@ result<int> run(context& c) {
     c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
   if (options.plan.stores_busy && !target.keeps_versions)
     c.note("warning: a busy file replaces an undisturbed one only with --versions.");
-  progress bar{c.err(), error_is_terminal() && !c.json()};
-  remote_sink sink{c.node(), target, c.argument(0), bar, options.dry_run};
+  std::optional<progress> bar{std::in_place, c.err(), error_is_terminal() && !c.json()};
+  remote_sink sink{c.node(), target, c.argument(0), *bar, options.dry_run};
   walk_printer printer{c, target, sink, excluded};
   sync_executor executor{options, sink, printer};
   WEIR_CHECK(executor.run().take()); // it has ended, because the sink blocks
+  bar.reset();                       // ends its line
   if (options.dry_run && !c.json())
     list_plan(c, executor.plan());
   for (const auto& [what, text] : executor.notes().list())
