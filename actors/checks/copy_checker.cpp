@@ -8,7 +8,9 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/outages.hpp"
 #include "actors/model/providers/endpoint.hpp"
+#include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/warm/requests.hpp"
+#include "actors/support/chain_view.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
 #include "actors/support/work_queue.hpp"
@@ -319,6 +321,7 @@ private:
     const auto parts = places.readable();
     if (parts.empty())
       return fail(errc::precondition, "The local copy is kept: the content is not packed into a piece yet.", id.value);
+    WEIR_CHECK(check_copies_are_read(*state, c.value, evidence_of(env().world).read_due));
     const auto own = c.value.terms.own ? id : content_id{};
     std::vector<task<nothing>> verdicts;
     for (const auto& part : parts)

@@ -51,13 +51,14 @@ result<revision> last_collection_change(const records::reader& state, const coll
 class version_expiry_service final : public service {
 public:
   version_expiry_service()
-      : service{{.events = {event_kind::collection_created, event_kind::collection_changed,
-                            event_kind::collection_removed, event_kind::entry_stored, event_kind::entry_removed,
-                            event_kind::deal_active, event_kind::deal_checked, event_kind::piece_placed,
-                            event_kind::piece_restored, event_kind::content_active, event_kind::content_restored,
-                            event_kind::store_repaired, event_kind::chain_back, event_kind::payments_resumed},
-                 .parallel = 2,
-                 .contents = content_events::per_set}} {}
+      : service{
+          {.events = {event_kind::collection_created, event_kind::collection_changed, event_kind::collection_removed,
+                      event_kind::entry_stored, event_kind::entry_removed, event_kind::deal_active,
+                      event_kind::deal_checked, event_kind::piece_placed, event_kind::piece_restored,
+                      event_kind::content_active, event_kind::content_restored, event_kind::store_repaired,
+                      event_kind::chain_back, event_kind::payments_resumed, event_kind::warm_set_changed},
+           .parallel = 2,
+           .contents = content_events::per_set}} {}
 
 private:
   status start(const records::reader& state) override {

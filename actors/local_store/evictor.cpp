@@ -36,7 +36,7 @@ std::vector<event_kind> evictor::watched_events() {
   return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
           content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
           deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
-          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored};
+          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored,   warm_set_changed};
 }
 
 void evictor::start() {
@@ -83,7 +83,7 @@ void evictor::on_event(const event& e) {
   using enum event_kind;
   if (!is_ready_)
     return;
-  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored)
+  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed)
     ++evidence_events_;
   if (env().cluster
       && (e.kind == piece_retired
@@ -102,6 +102,8 @@ void evictor::on_event(const event& e) {
     mark_piece(cid_of(e.subject), shelve);
   else if (e.kind == piece_retired || e.kind == piece_placed)
     mark_piece(cid_of(e.subject), drop_sparse);
+  else if (e.kind == warm_set_changed) // it may have a new proof
+    retry_held();
   else if (e.kind == member_removed)
     mark_all_pieces(check_holders);
   else if (e.kind == job_done || e.kind == job_failed || e.kind == job_cancelled)

@@ -67,7 +67,8 @@ public:
   move_completion()
       : service{{.events = {event_kind::content_requeued, event_kind::content_packed, event_kind::deal_active,
                             event_kind::deal_checked, event_kind::piece_placed, event_kind::piece_retired,
-                            event_kind::piece_built, event_kind::payments_resumed, event_kind::archive_changed},
+                            event_kind::piece_built, event_kind::payments_resumed, event_kind::archive_changed,
+                            event_kind::warm_set_changed},
                  .contents = content_events::per_set}} {}
 
 private:

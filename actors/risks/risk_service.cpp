@@ -8,6 +8,7 @@
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/verdict/risk_survey.hpp"
+#include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -20,6 +21,7 @@ namespace {
 // The other keys are piece CIDs.
 constexpr const char* chain_key = "chain";
 constexpr const char* warm_key = "warm";
+constexpr const char* proofs_key = "proofs";
 constexpr const char* sources_key = "sources";
 
 constexpr std::size_t max_failed_reads = 10'000;
@@ -29,10 +31,11 @@ constexpr epoch_delta source_retry = epochs_per_day / 24;
 
 std::vector<event_kind> risk_events() {
   using enum event_kind;
-  return {deal_intended,  deal_rejected,  deal_activated, deal_active,     deal_failed,      deal_slashed,
-          deal_expired,   deal_reverted,  deal_checked,   deal_unhealthy,  piece_problem,    piece_retired,
-          piece_placed,   piece_degraded, content_wanted, content_problem, content_changed,  content_removed,
-          content_active, content_packed, content_lost,   content_failed,  retrieval_failed, warm_account_changed};
+  return {deal_intended,   deal_rejected,   deal_activated,   deal_active,          deal_failed,
+          deal_slashed,    deal_expired,    deal_reverted,    deal_checked,         deal_unhealthy,
+          piece_problem,   piece_retired,   piece_placed,     piece_degraded,       content_wanted,
+          content_problem, content_changed, content_removed,  content_active,       content_packed,
+          content_lost,    content_failed,  retrieval_failed, warm_account_changed, warm_set_changed};
 }
 
 result<bool> has_active_deal(const records::reader& state) {
@@ -87,9 +90,11 @@ private:
 
   status start(const records::reader& state) override {
     level_ = feature_level();
+    read_due_ = recordable_read_due();
     grace_end_ = unix_ms{now().value + chain().grace_period().count()};
     mark(chain_key);
     mark(warm_key);
+    mark(proofs_key);
     WEIR_CHECK(state.each<piece_risk>([this](const stored<piece_risk>& r) { mark(r.value.piece.text()); }));
     return state.each<deal>([this](const stored<deal>& d) {
       if (is_good(d.value.state) || d.value.sector_start != no_epoch || d.value.is_warm())
@@ -112,6 +117,8 @@ private:
     const std::string named{group == "piece" ? std::string_view{e.subject} : fact_of(e, "piece")};
     if (e.kind == event_kind::warm_account_changed)
       return mark(warm_key);
+    if (e.kind == event_kind::warm_set_changed)
+      return mark(proofs_key);
     if (e.kind == event_kind::piece_problem && !fact_of(e, "member").empty()) { // a follower could not read the source
       doubted_sources_.insert(cid_of(named));
       unread_sources_.insert(cid_of(named));
@@ -154,6 +161,8 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     if (key == chain_key)
       return check_chain();
+    if (key == proofs_key)
+      return check_proof_ages();
     if (key == sources_key)
       return read_next_source();
     return key == warm_key ? check_warm_funds() : check_piece(key);
@@ -169,8 +178,8 @@ private:
     const bool after_failed_read =
         read != failed_reads_.end() && now().value - read->second.value < failed_read_lifetime_ms;
     const auto piece_id = cid_of(key);
-    const auto survey_now = [state = newest(), piece_id, evidence, after_failed_read] {
-      return survey_piece(*state, piece_id, evidence.head, after_failed_read);
+    const auto survey_now = [state = newest(), piece_id, evidence, after_failed_read, due = read_due_] {
+      return survey_piece(*state, piece_id, evidence.head, after_failed_read, due);
     };
     WEIR_AWAIT(const auto survey, run_blocking(pool_lane::read, survey_now));
     if (survey.read_contents)
@@ -228,9 +237,36 @@ private:
       mark_when_due(warm_key, deadline);
     if (lacks_funds == lacks_warm_funds_)
       co_return nothing{};
+    WEIR_AWAIT_CHECK(mark_warm_pieces());
+    lacks_warm_funds_ = lacks_funds;
+    co_return nothing{};
+  }
+
+  /// A cluster below feature level 7 cannot record this risk.
+  epoch recordable_read_due() const { return env().cluster && level_ < 7 ? no_epoch : chain().evidence().read_due; }
+
+  task<nothing> check_proof_ages() {
+    read_due_ = recordable_read_due();
+    WEIR_CO_TRY(const auto proofs, proofs_of_sound_sets(*newest()));
+    std::set<std::string> unread;
+    for (const auto& [set, proven_at] : proofs) {
+      if (warm::is_proof_expired(proven_at, read_due_))
+        unread.insert(set);
+      else if (warm::is_proof_expired(proven_at, chain().evidence().head)) // its grace period ends without an event
+        mark_at(proofs_key, unix_ms{now().value + chain().grace_period().count() / 10});
+      else
+        mark_when_due(proofs_key, proven_at + warm::max_proof_age + 1);
+    }
+    if (unread != unread_sets_) {
+      WEIR_AWAIT_CHECK(mark_warm_pieces());
+    }
+    unread_sets_ = std::move(unread);
+    co_return nothing{};
+  }
+
+  task<nothing> mark_warm_pieces() {
     const auto read = [state = newest()] { return warm_pieces(*state); };
     WEIR_AWAIT(const auto pieces, run_blocking(pool_lane::read, read));
-    lacks_warm_funds_ = lacks_funds;
     for (const auto& id : pieces)
       mark_with_related(id.text());
     co_return nothing{};
@@ -280,6 +316,8 @@ private:
   car_supplier_actor supplier_;
   unix_ms grace_end_;
   std::uint64_t level_ = 0;
+  epoch read_due_ = no_epoch; ///< at which `unread_sets_` were found, and the pieces are surveyed
+  std::set<std::string> unread_sets_;
   bool is_chain_reported_ = false, lacks_warm_funds_ = false;
   bool lacked_head_ = false;                                ///< pieces were skipped, because no head was known yet
   std::set<std::string> watched_;                           ///< the pieces whose risks depend on their contents

@@ -37,7 +37,7 @@ chain_view::chain_view(const std::shared_ptr<records::record_store>& records, op
     : records_{records}, options_{std::move(given)} {
   if (const auto text = records->local_find(seen_head_table, seen_head_key); text && *text)
     saved_ = head_ = records::decode<seen_head>(**text).value_or({});
-  recordable_ = head_.height;
+  recordable_ = read_due_ = head_.height;
 }
 
 void chain_view::on_head(epoch height, std::int64_t timestamp) {
@@ -52,6 +52,11 @@ void chain_view::on_head(epoch height, std::int64_t timestamp) {
   const auto of_leader = is_follower_ && head_.of_leader != no_epoch ? head_.of_leader
                          : is_live_ || head_.of_leader == no_epoch   ? height
                                                                      : head_.of_leader;
+  if (!is_live_ || std::abs(now.value - next_read_due_since_.value) >= grace_period().count()) {
+    read_due_ = read_due();
+    next_read_due_ = height;
+    next_read_due_since_ = now;
+  }
   head_ = {height, time, options_.is_simulated ? now : std::min(now, time), of_leader};
   if (!is_connected_ || (!options_.is_simulated && now.value - heard_at_.value > max_head_gap_ms))
     online_since_ = now;
@@ -94,6 +99,21 @@ void chain_view::on_connection_lost() {
   has_failed_ = true;
 }
 
+void chain_view::on_refused_read(epoch head) {
+  const std::lock_guard lock{mutex_};
+  read_due_ = std::max(read_due_, head);
+}
+
+/// One head is sampled in each grace period, so a head becomes due one to two such periods after it has arrived.
+epoch chain_view::read_due() const {
+  const auto has_waited = [this](unix_ms since) {
+    return is_live_ && options_.wall().value - since.value >= grace_period().count();
+  };
+  if (has_waited(heard_at_))
+    return head_.height;
+  return has_waited(next_read_due_since_) ? std::max(read_due_, next_read_due_) : read_due_;
+}
+
 void chain_view::save() {
   std::unique_lock lock{mutex_};
   const auto store = records_.lock();
@@ -126,6 +146,7 @@ chain_evidence chain_view::locked_evidence(bool refuses_writes) const {
   };
   const auto unrecorded = behind(refuses_writes, recordable_), unreported = behind(is_follower_, head_.of_leader);
   found.behind = std::max(unrecorded, unreported);
+  found.read_due = std::min(read_due(), found.head - found.behind);
   if (is_old && !is_tolerated)
     found.lapse = chain_lapse::old_head;
   else if (unrecorded > epochs_per_day)

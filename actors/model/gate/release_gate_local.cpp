@@ -8,6 +8,7 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/model/warm/proof_age.hpp"
 
 #include <algorithm>
 #include <set>
@@ -58,7 +59,8 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
   std::set<address> verified, lasting;
   for (const auto& d : deals) {
     // A sealed-only deal passes no check, so CARs that were generated for such deals would fill the disk.
-    const bool is_sealed_as_asked = need.is_generated && !d.keep_unsealed && tally({&d, 1}).active == 1;
+    const bool is_sealed_as_asked =
+        need.is_generated && !d.keep_unsealed && tally({&d, 1}).active == 1 && !warm::is_unread_copy(d, now);
     if (!is_verified_copy(d, now) && !is_sealed_as_asked)
       continue;
     verified.insert(d.provider);
@@ -69,6 +71,8 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
     return {};
   if (verified.size() >= need.copies)
     return "Its deals are due for renewal.";
+  if (std::ranges::any_of(deals, [now](const deal& d) { return warm::is_unread_copy(d, now); }))
+    return "The node has not read a recent proof of its warm copies.";
   return std::to_string(verified.size()) + " of the " + std::to_string(need.copies)
          + " copies that it needs have recently passed a retrieval check.";
 }
@@ -76,7 +80,8 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
 } // namespace
 
 bool is_verified_copy(const deal& d, epoch now) {
-  return tally({&d, 1}).sound == 1 && d.end > now && d.checked_at != no_epoch && now - d.checked_at <= max_check_age;
+  return tally({&d, 1}).sound == 1 && d.end > now && d.checked_at != no_epoch && now - d.checked_at <= max_check_age
+         && !warm::is_unread_copy(d, now);
 }
 
 result<release_decision> release_gate::piece_file(const cid& piece_id, const deal_policy& policy, bool forced,
@@ -145,7 +150,9 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
       return hold("content", name, chain_not_current);
     WEIR_TRY(const auto deals, deals_of_piece(state_, at.piece));
     const auto now = env_.clock->now();
-    if (std::ranges::none_of(deals, [now](const deal& d) { return tally({&d, 1}).active == 1 && d.end > now; }))
+    if (std::ranges::none_of(warm::without_unread_copies(deals, now), [now](const deal& d) {
+          return tally({&d, 1}).active == 1 && d.end > now;
+        }))
       return hold("content", name, "No provider has a copy of piece " + at.piece.text() + ".");
   }
   return allow("content", name, release_reason::redundant);

@@ -9,6 +9,7 @@
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/queue/kept_backups.hpp"
+#include "actors/model/warm/proof_age.hpp"
 
 #include <algorithm>
 
@@ -24,13 +25,14 @@ struct replicated_copies {
   std::uint32_t sound = 0; ///< of its worst part
 };
 
-result<replicated_copies> replicated_copies_of(const records::reader& state, const content_id& id) {
+result<replicated_copies> replicated_copies_of(const records::reader& state, const content_id& id, epoch now) {
   WEIR_TRY(const auto places, places_of(state, id));
   replicated_copies found{0, places.parts.empty() ? 0 : UINT32_MAX};
   for (const auto& at : places.parts) {
     WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
     const auto counted = tally(deals_for(id, deals));
-    found = {std::max(found.live, counted.good + counted.written_off), std::min(found.sound, counted.sound)};
+    const auto sound = tally(warm::without_unread_copies(deals_for(id, deals), now)).sound;
+    found = {std::max(found.live, counted.good + counted.written_off), std::min(found.sound, sound)};
   }
   return found;
 }
@@ -38,8 +40,8 @@ result<replicated_copies> replicated_copies_of(const records::reader& state, con
 /// Whether `newer`, and the CARs that were added between the two indexes, have `copies` sound copies. Until then the
 /// earlier versions of changed files, which only `old` names, are the only ones with providers.
 result<bool> is_index_as_safe(const records::reader& state, const std::string& dataset_id, const content& old,
-                              const content& newer, std::uint32_t copies) {
-  WEIR_TRY(const auto of_index, replicated_copies_of(state, newer.id));
+                              const content& newer, std::uint32_t copies, epoch now) {
+  WEIR_TRY(const auto of_index, replicated_copies_of(state, newer.id, now));
   if (of_index.sound < copies)
     return false;
   WEIR_TRY(const auto generations, datasets::generations_of(state, dataset_id));
@@ -49,7 +51,7 @@ result<bool> is_index_as_safe(const records::reader& state, const std::string& d
     WEIR_TRY(const auto car, state.find<content>(g.value.content));
     if (!car || car->value.created <= old.created || car->value.created > newer.created)
       continue;
-    WEIR_TRY(const auto of_car, replicated_copies_of(state, car->value.id));
+    WEIR_TRY(const auto of_car, replicated_copies_of(state, car->value.id, now));
     if (of_car.sound < std::min(copies, car->value.copies))
       return false;
   }
@@ -86,7 +88,7 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
   if (!set || set->value.index_content == id || old.value.state == content_state::removed
       || old.value.terms.round.empty())
     return keep(kind, id.value);
-  WEIR_TRY(const auto has, replicated_copies_of(state_, id));
+  WEIR_TRY(const auto has, replicated_copies_of(state_, id, env_.clock->now()));
   if (has.live == 0)
     return allow(kind, id.value, release_reason::replaced);
   if (!env_.is_chain_current())
@@ -111,7 +113,8 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
     const bool is_in_catalog = !may_be_in_catalog || (catalog.is_current && mark.rev <= catalog.newest.through);
     if (!is_later || newer.value.copies == 0 || (!is_in_catalog && !lacks_copies))
       continue;
-    WEIR_TRY(const bool is_as_safe, is_index_as_safe(state_, set->value.id, old.value, newer.value, copies));
+    WEIR_TRY(const bool is_as_safe,
+             is_index_as_safe(state_, set->value.id, old.value, newer.value, copies, env_.clock->now()));
     if (is_as_safe && is_in_catalog)
       return allow(kind, id.value, release_reason::replaced);
     lacks_copies = lacks_copies && !is_as_safe;
@@ -145,7 +148,8 @@ result<release_decision> release_gate::replaced_marker(const content_id& id, boo
     WEIR_TRY(const auto its_deals, deals_of_piece(state_, piece_id));
     if (p.value.state == piece_state::retired)
       return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " is no longer renewed.");
-    if (tally(its_deals).sound < std::max(std::min(old.sound, p.value.copies), 1U))
+    if (tally(warm::without_unread_copies(its_deals, env_.clock->now())).sound
+        < std::max(std::min(old.sound, p.value.copies), 1U))
       return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " has fewer sound copies.");
   }
   return allow(kind, id.value, release_reason::replaced);

@@ -4,6 +4,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -82,6 +83,11 @@ struct part_deals {
     return {errc::timeout, "The deals are about to end, and their renewal is overdue: too few new deals are active."};
   }
 
+  bool relies_on_unread_copies(std::uint32_t copies, epoch at) const {
+    return std::ranges::any_of(deals, [at](const deal& d) { return warm::is_unread_copy(d, at); })
+           && tally(warm::without_unread_copies(deals, at)).sound < copies;
+  }
+
   problem retrieval_problem() const {
     std::set<std::string> failing;
     for (const auto& d : deals)
@@ -132,6 +138,7 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
   for (const auto& d : part.deals) {
     if (!counts_as_copy(d))
       continue;
+    found.has_copies = true;
     auto end = d.end;
     if (d.is_warm()) {
       WEIR_TRY(const auto account, state_.find<warm::account_record>(warm::account_record::key));
@@ -139,8 +146,8 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
       part.lacks_funds = deadline != no_epoch && deadline <= part.now;
       end = sooner_epoch(end == open_end ? no_epoch : end, account ? account->value.kept_until : no_epoch);
     }
-    found.has_copies = true;
-    found.kept_until = std::max(found.kept_until, end);
+    if (!warm::is_unread_copy(d, read_due_))
+      found.kept_until = std::max(found.kept_until, end);
     for (const auto change : {d.end - terms.renew_before, d.end - terms.deadline()})
       if (change > part.now && d.end != open_end)
         found.next_change = sooner_epoch(found.next_change, change);
@@ -150,6 +157,10 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
     found.risks.push_back({risk_cause::renewal, std::move(why), endangered});
   if (auto why = part.retrieval_problem(); why.any() && !found.is_sound)
     found.risks.push_back({risk_cause::retrieval, std::move(why), endangered});
+  if (part.relies_on_unread_copies(c.copies, read_due_))
+    found.risks.push_back({risk_cause::unread, unread_copies_problem(), endangered});
+  else
+    found.is_provisional = part.relies_on_unread_copies(c.copies, now_);
   return found;
 }
 
@@ -175,6 +186,7 @@ result<copy_outlook> copy_inspector::inspect(const content& c) {
     all.kept_until = has_end ? sooner_epoch(all.kept_until, part.kept_until) : no_epoch;
     all.next_change = sooner_epoch(all.next_change, part.next_change);
     all.has_copies = all.has_copies || part.has_copies;
+    all.is_provisional = all.is_provisional || part.is_provisional;
     all.is_sound = all.is_sound && part.is_sound;
     std::ranges::copy_if(part.risks, std::back_inserter(all.risks),
                          [&](const copy_risk& r) { return was_placed || r.cause != risk_cause::retrieval; });

@@ -2,6 +2,7 @@
 
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
+#include "actors/model/warm/proof_age.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <algorithm>
@@ -41,14 +42,14 @@ result<bool> is_about_to_degrade(const records::reader& state, const cid& piece_
 }
 
 /// Decides from the deals alone. Otherwise sets `next_change`.
-result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bool reports_checks) {
+result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bool reports_checks, epoch read_due) {
   WEIR_TRY(const auto deals, deals_of_piece(state, survey.found.piece));
   WEIR_TRY(const auto funds_deadline, warm_funds_deadline(state));
   for (const auto& d : deals) {
     if (!is_good(d.state) || d.state < deal_state::activated)
       continue;
     const auto due = d.is_warm() ? funds_deadline : d.end - deal_policy{}.renew_before;
-    if (!d.content.value.empty() || (reports_checks && d.check_problem.any())
+    if (!d.content.value.empty() || (reports_checks && d.check_problem.any()) || warm::is_unread_copy(d, read_due)
         || (due != no_epoch && due <= survey.found.at))
       return true;
     if (!d.is_warm())
@@ -86,18 +87,19 @@ void add_set(const records::content_set& set, const copy_outlook& outlook, bool 
 
 } // namespace
 
-result<risk_survey> survey_piece(const records::reader& state, const cid& piece_id, epoch now, bool after_failed_read) {
+result<risk_survey> survey_piece(const records::reader& state, const cid& piece_id, epoch now, bool after_failed_read,
+                                 epoch read_due) {
   risk_survey survey{{piece_id, now}};
   WEIR_TRY(const auto recorded, state.find<piece_risk>(piece_id));
   WEIR_TRY(const bool is_unreadable, has_failed_everywhere(state, piece_id));
   const bool reports_checks =
       after_failed_read || is_unreadable
       || (recorded && std::ranges::count(recorded->value.owners, risk_cause::retrieval, &owner_risk::cause) > 0);
-  WEIR_TRY(const bool is_possible, can_have_risk(state, survey, reports_checks));
+  WEIR_TRY(const bool is_possible, can_have_risk(state, survey, reports_checks, read_due));
   survey.read_contents = is_possible || recorded;
   if (!survey.read_contents)
     return survey;
-  copy_inspector inspector{state, now};
+  copy_inspector inspector{state, now, read_due};
   WEIR_CHECK(records::each_set_of_piece(state, piece_id, [&](const records::content_set& set) -> result<bool> {
     const auto verdict = verdict_of(set.sample);
     if (verdict == data_verdict::unprotected)

@@ -19,7 +19,8 @@ struct risk_survey {
 
 /// Reads the contents only of a piece that can have a risk. Failed checks are reported only `after_failed_read`, and
 /// then until they pass: a scheduled check raises its own alert, after a week.
-result<risk_survey> survey_piece(const records::reader& state, const cid& piece_id, epoch now, bool after_failed_read);
+result<risk_survey> survey_piece(const records::reader& state, const cid& piece_id, epoch now, bool after_failed_read,
+                                 epoch read_due = no_epoch);
 
 /// Empty if the record already says the same.
 result<transaction_builder> record_survey(const records::reader& state, const risk_survey& survey,

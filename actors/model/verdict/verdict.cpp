@@ -171,7 +171,7 @@ result<assessment> assessor::assess_content(const content& c) {
   WEIR_TRY(const auto outlook, copies_.inspect(c));
   found.dates = {chain_.as_of(), chain_.time_of(outlook.kept_until)};
   if (outlook.has_copies && found.verdict != data_verdict::lost && found.verdict != data_verdict::unprotected) {
-    found.is_provisional = chain_.is_provisional;
+    found.is_provisional = chain_.is_provisional || outlook.is_provisional;
     if (chain_.lacks_seed && c.encryption == encryption_choice::on && found.verdict != data_verdict::in_progress)
       found.add({data_verdict::at_risk, unreadable_seed_problem()});
     if (chain_.is_stale() && found.verdict != data_verdict::in_progress)

@@ -126,7 +126,7 @@ constexpr metric_family metric_families[] = {
      [](scrape& s) { s.put(std::ranges::count(s.conditions, true, &condition::is_muted)); }},
     {"weir_risks", "gauge", "cause", "Pieces with a risk by cause. For `chain`, 1 while the deals are not followed.",
      [](scrape& s) {
-       for (const auto cause : {risk_cause::renewal, risk_cause::retrieval})
+       for (const auto cause : {risk_cause::renewal, risk_cause::retrieval, risk_cause::unread})
          s.put(s.totals.risks().pieces_with(cause), to_string(cause));
        s.put(std::ranges::count(s.conditions, "chain", &condition::kind), "chain");
      }},

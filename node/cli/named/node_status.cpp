@@ -69,7 +69,7 @@ std::string subject_text(const json::value& item) {
   if (kind == "piece" && count == 0)
     return counted(item["pieces"].u64().value_or(1), "piece") + ": ";
   auto name = item["contentName"].text;
-  if (name.empty() && (kind == "piece" || kind == "chain" || kind == "seed" || kind == "contents"))
+  if (name.empty() && (kind == "piece" || kind == "chain" || kind == "seed" || kind == "proofs" || kind == "contents"))
     return counted(count, "content") + ": ";
   if (name.empty())
     name = item["name"].text.empty() ? item["subject"].text : item["name"].text;

@@ -6,6 +6,8 @@ namespace weir::api {
 
 namespace {
 
+constexpr std::int64_t min_service_failure_ms = epochs_per_day * epoch_seconds * 1000;
+
 severity severity_for_operator(const condition& c, severity level) {
   return c.is_users_own ? std::min(level, severity::warning) : level;
 }
@@ -53,6 +55,11 @@ void condition_history::follow(entry& known, const condition& c, const history_t
 
 std::optional<severity> condition_history::aged_severity(const entry& known, const condition& c,
                                                          const history_time& now, const history_delays& delays) {
+  // A failure that lasts for a night needs no action. After a start or a jump of the time, the retries come first.
+  if (c.type == condition_code::service_failing && known.reported == 0
+      && (now.running_ms - known.since_running_ms < min_service_failure_ms || known.seen_first < 0
+          || now.uptime_ms - known.seen_first < delays.grace))
+    return std::nullopt;
   bool has_aged = false;
   if (c.ageing == ageing::calendar) // a devnet's chain can run ahead of the clock
     has_aged = now.wall.value - known.since.value >= max_delay_ms
@@ -72,7 +79,8 @@ std::optional<condition_change> condition_history::report(entry& known, const co
   const auto before = static_cast<severity>(known.reported);
   const bool awaits_chain =
       now.uptime_ms < delays.grace
-      && (c.type == condition_code::deals_not_followed || c.type == condition_code::chain_unreachable);
+      && (c.type == condition_code::deals_not_followed || c.type == condition_code::chain_unreachable
+          || c.type == condition_code::warm_sets_unread);
   if (level == severity::notice || known.is_muted || awaits_chain || now.uptime_ms - known.seen_first < delays.report
       || (level <= before && !known.needs_report))
     return std::nullopt;

@@ -172,10 +172,15 @@ std::vector<condition> condition_monitor::list(const caller& who, summary_view& 
       each.ageing = ageing::none;
   for (const auto& each : stored_.value_or(std::vector<condition>{})) {
     const auto same = std::ranges::find(found, each.id, &condition::id);
-    if (each.type == condition_code::seed_unreadable && same != found.end() && who.admin)
-      same->problem = each.problem;
-    else if (who.sees(each.owner))
+    const bool adds_detail =
+        each.type == condition_code::seed_unreadable || each.type == condition_code::warm_sets_unread;
+    if (adds_detail && same != found.end()) {
+      same->severity = each.severity;
+      if (who.admin)
+        same->problem = each.problem;
+    } else if (who.sees(each.owner)) {
       found.push_back(each);
+    }
   }
   if (!who.admin)
     return found;

@@ -59,6 +59,8 @@ condition classify_cause(attention_item cause, const summary_view& summary) {
     made.severity = made.heavy == trouble::weight::ends ? severity::warning : made.severity;
     return made;
   }
+  if (cause.kind == "proofs")
+    return condition::of(warm_sets_unread, std::move(cause));
   // The example of a cause can be out of date, so the totals decide.
   if (cause.verdict == data_verdict::lost && summary.of(content_health::lost).count > 0)
     return condition::of(data_lost, std::move(cause));

@@ -5,8 +5,10 @@
 #include "actors/maintenance/seed_check.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/support/chain_view.hpp"
+#include "actors/warm/warm_services.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/cluster/divergence.hpp"
 #include "node/operations/conditions/run_conditions.hpp"
@@ -24,6 +26,8 @@ namespace node_checks {
 using enum condition_code;
 
 constexpr std::uint64_t max_normal_lag = 1000;
+/// Some work is not tried again after a failure, so its service does not keep failing.
+constexpr std::int64_t max_retry_gap_ms = std::chrono::milliseconds{std::chrono::hours{12}}.count();
 
 result<std::vector<condition>> find_account_problems(const records::reader& state) {
   std::vector<condition> found;
@@ -47,6 +51,21 @@ result<std::vector<condition>> find_seed_problem(const services& node, const rec
   if (node.world.lacks_seed)
     *node.world.lacks_seed = why.any();
   return why.any() ? std::vector{condition::of(seed_unreadable, "node", "seed", why)} : std::vector<condition>{};
+}
+
+/// It ages by the proof, so neither a restart nor a change of leader delays it.
+result<std::vector<condition>> find_unread_sets(const services& node, const records::reader& state) {
+  const auto chain = evidence_of(node.world);
+  WEIR_TRY(const auto oldest, oldest_unread_proof(state, chain.read_due));
+  if (oldest == no_epoch)
+    return std::vector<condition>{};
+  auto made = condition::of(warm_sets_unread, "node", "warm storage", unread_copies_problem());
+  if (chain.read_due - oldest > max_delay)
+    made.severity = severity::serious;
+  for (const auto& service : node.actors.directory->statuses())
+    if (service.name == service_ids::warm_sets.name && service.failing > 0)
+      made.problem.message += " The last error: " + service.last_error;
+  return std::vector{made};
 }
 
 condition damage_condition(const records::damage& found) {
@@ -80,6 +99,20 @@ void add_chain_conditions(const services& node, const summary_view& summary, std
       failing.ageing = ageing::running_time;
       found.push_back(std::move(failing));
     }
+}
+
+/// The deal tracker has a condition of its own.
+void add_failing_services(const services& node, std::vector<condition>& found) {
+  for (const auto& service : node.actors.directory->statuses()) {
+    const bool is_repeated = node.world.wall().value - service.last_error_time.value < max_retry_gap_ms;
+    if (service.failing == 0 || !is_repeated || service.name == service_ids::deal_tracker.name)
+      continue;
+    auto& failing = found.emplace_back(
+        condition::of(service_failing, "node", service.name,
+                      {errc::internal, "The service " + service.name + " keeps failing: " + service.last_error}));
+    failing.id += ":" + service.name;
+    failing.ageing = ageing::running_time;
+  }
 }
 
 void add_disk_conditions(disk_account& disk, std::vector<condition>& found) {
@@ -132,6 +165,7 @@ std::vector<condition> read_stored_conditions(const services& node, const stored
   add("runs", find_failing_runs(*state, query.now));
   if (node.has_network()) {
     add("progress", find_stalled_data(*state, query.stalls));
+    add("proofs", find_unread_sets(node, *state));
     add("replications", find_blocked_replications(*state));
     add("deletions", find_held_deletions(*state, query.now, node.actors.clock->now()));
   }
@@ -163,6 +197,8 @@ std::vector<condition> present_conditions(const services& node, const summary_vi
                                     {write.error().code, "The disk refuses writes. " + write.error().message}));
   if (node.cluster && !node.cluster->caught_up)
     found.push_back(unknown_state("cluster", "This member has not caught up with a majority of its cluster."));
+  if (found.empty() && !(node.has_network() && evidence_of(node.world).is_stale())) // else the cause is known
+    add_failing_services(node, found);
   add_chain_conditions(node, summary, found);
   if (const auto shelf = node.actors.shelf.lock())
     add_disk_conditions(shelf->ledger().disk(), found);

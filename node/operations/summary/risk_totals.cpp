@@ -1,5 +1,7 @@
 #include "node/operations/summary/risk_totals.hpp"
 
+#include "actors/model/verdict/unread_copies.hpp"
+
 #include <algorithm>
 
 namespace weir::api {
@@ -42,11 +44,16 @@ std::vector<attention_item> risk_totals::report(summary_view& view, const caller
     at_risk.add(moved);
   };
   std::map<std::string, attention_item> by_message;
+  std::uint64_t unread = 0;
   for (const auto& [piece_id, owners] : risks_)
     for (const auto& r : owners) {
       if (!who.sees(r.owner))
         continue;
       endanger({r.safe_contents, r.safe_bytes});
+      if (r.cause == risk_cause::unread) {
+        unread += r.contents;
+        continue;
+      }
       auto [item, is_new] = by_message.try_emplace(r.problem.message);
       if (is_new)
         item->second = {{"content", r.example.value, r.name, r.owner, r.problem, "explain", trouble::weight::fewer,
@@ -66,6 +73,8 @@ std::vector<attention_item> risk_totals::report(summary_view& view, const caller
     endanger(replicated);
     add("chain", lapse_problem(chain.lapse), at_risk.count);
   }
+  if (unread > 0)
+    add("proofs", unread_copies_problem(), unread);
   for (auto& [message, item] : by_message)
     items.push_back(std::move(item));
   return items;
@@ -78,6 +87,8 @@ epoch risk_totals::kept_until(const caller& who, const deal_counts& places) cons
   const auto market_end = market != warm ? market->first : no_epoch;
   if (warm_end_ == no_epoch || std::none_of(warm, by_end_.end(), is_visible))
     return market_end;
+  if (pieces_with(risk_cause::unread) > 0) // a provider may have given notice
+    return no_epoch;
   return market_end == no_epoch ? warm_end_ : std::min(market_end, warm_end_);
 }
 

@@ -37,6 +37,17 @@ TEST_F(local_release, a_file_goes_only_when_enough_copies_were_verified_recently
   EXPECT_TRUE(held_back->list().empty());
 }
 
+TEST_F(local_release, a_copy_with_an_old_proof_does_not_stand_in_for_the_file) {
+  auto second = add_copy(2);
+  second.warm.proven_at = now - 2 * epochs_per_day;
+  save(second);
+  EXPECT_TRUE(ask(env()).permit);
+  second.warm.proven_at = now - 3 * epochs_per_day;
+  save(second);
+  EXPECT_FALSE(ask(env()).permit);
+  EXPECT_TRUE(ask(env(), true).permit);
+}
+
 TEST_F(local_release, known_damage_to_the_records_leaves_only_a_forced_release) {
   add_copy(2);
   auto d = env();

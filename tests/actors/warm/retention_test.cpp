@@ -60,6 +60,7 @@ TEST_F(warm_retention, a_copy_with_any_defect_stands_in_for_no_other) {
       [](deal& d) { d.state = deal_state::activated; },
       [](deal& d) { d.checked_at = no_epoch; },
       [this](deal& d) { d.checked_at = now - 15 * epochs_per_day; },
+      [this](deal& d) { d.warm.proven_at = now - 3 * epochs_per_day; },
       [](deal& d) { d.check_problem.code = errc::unreachable; },
       [](deal& d) { d.faulty_since = epoch{1}; },
       [](deal& d) { d.warm.unpaid = true; },

@@ -14,12 +14,12 @@ import { shortName, shown } from '../../words/shown'
 import { ApproveButton } from '../approve'
 
 /** These kinds count contents, and name none of them. */
-const totalKinds = ['chain', 'seed', 'contents']
+const totalKinds = ['chain', 'seed', 'proofs', 'contents']
 const maxMessageLength = 240
 
 /** A cause that affects many links to the list that has them. */
 function routeOf({ kind, subject, owner, count, pieces }: Attention): string | null {
-  if (kind === 'node' || kind === 'chain' || kind === 'seed') return null
+  if (kind === 'node' || kind === 'chain' || kind === 'seed' || kind === 'proofs') return null
   if (kind === 'cluster') return '/cluster'
   if (kind === 'contents') return '/files'
   if (kind === 'collection') return link('collections', subject).slice(1)
