@@ -3,6 +3,7 @@
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/providers/approval.hpp"
 #include "actors/model/providers/bans.hpp"
+#include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
@@ -100,7 +101,7 @@ result<provider_view> find_provider(const records::reader& r, const schema::type
   const auto found = std::ranges::find(all, id.value, &provider::id);
   if (found == all.end())
     return no_such("provider", id.text);
-  return provider_view{*found, operator_groups{all}.of(id.value)};
+  return provider_view{*found, operator_groups{all}.of(id.value), provider_host(*found), provider_domain(*found)};
 }
 
 std::shared_ptr<service> make_provider_service() {

@@ -1,8 +1,10 @@
 #include "actors/providers/selector.hpp"
 
+#include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/deals/provider_record.hpp"
 #include "actors/model/providers/endpoint.hpp"
 #include "actors/model/providers/provider_choices.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/providers/newcomers.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -18,8 +20,9 @@ namespace {
 class miner_selector final : public service {
 public:
   miner_selector(chain_actor chain, deal_carrier_actor carrier, selector_options options)
-      : service{{.parallel = options.at_once}}, chain_{std::move(chain)}, carrier_{std::move(carrier)},
-        options_{std::move(options)}, times_{options_.pauses} {
+      : service{{.events = {event_kind::archive_changed, event_kind::replication_created},
+                 .parallel = options.at_once}},
+        chain_{std::move(chain)}, carrier_{std::move(carrier)}, options_{std::move(options)}, times_{options_.pauses} {
     serve(&miner_selector::select);
   }
 
@@ -39,6 +42,7 @@ private:
   /// they are enough. It requests a new list at most once, because a list can take longer than it stays fresh.
   task<selection_answer> select(const request_context&, const select_providers& q) {
     const auto deadline = current_epoch() + options_.patience;
+    begin_survey();
     if (options_.limits.only.empty()) {
       add_providers(q.selection.terms.only);
       add_providers(q.selection.terms.trusted);
@@ -72,7 +76,38 @@ private:
       wake(progress);
   }
 
+  /// A node that stores in warm storage surveys the market only once it has a use for it.
+  status start(const records::reader& state) override {
+    uses_market_ = uses_market_ || wants_market(state).value_or(true);
+    return state.each<deal>([this](const stored<deal>& d) {
+      uses_market_ = uses_market_ || (!d.value.is_warm() && is_good(d.value.state));
+      return !uses_market_;
+    });
+  }
+
+  /// A replication ranks the recorded providers before it asks for a selection.
+  result<bool> wants_market(const records::reader& state) const {
+    WEIR_TRY(bool is_all_warm, warm::resolves_to_warm(state, env().archive.get(), storage_choice::inherit));
+    WEIR_CHECK(state.each<replication>([&is_all_warm](const stored<replication>& r) {
+      is_all_warm = is_all_warm && r.value.storage == storage_choice::warm;
+      return is_all_warm;
+    }));
+    return !is_all_warm;
+  }
+
+  void on_event(const event& /* e */) override {
+    if (!uses_market_ && wants_market(*newest()).value_or(true))
+      begin_survey();
+  }
+
+  void begin_survey() {
+    if (!std::exchange(uses_market_, true) && current_epoch() != no_epoch)
+      on_tick(current_epoch());
+  }
+
   void on_tick(epoch head) override {
+    if (!uses_market_)
+      return;
     has_ticked_ = true;
     if (listed_at_ == no_epoch || head >= listed_at_ + options_.list_every)
       refresh_list(head);
@@ -265,7 +300,7 @@ private:
   newcomers unrecorded_;            ///< listed, and not marked yet
   std::set<address> first_queries_; ///< marked for the first time since the start
   epoch listed_at_ = no_epoch;
-  bool has_ticked_ = false, has_list_ = false;
+  bool has_ticked_ = false, has_list_ = false, uses_market_ = false;
   bool is_chain_silent_ = false; ///< until the next tick
   std::vector<task_promise<discovery>> selections_;
 };

@@ -39,12 +39,12 @@ task<nothing> deal_maker::on_restore_for_upload(const request_context&, const wa
 
 task<warm::copy_plan> deal_maker::request_warm_plan(target_plan& p) {
   p.upkeep = budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present));
-  warm::plan_copies request{
-      p.what,
-      p.key.own,
-      {p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, false, p.terms, p.plan.holders},
-      p.plan.lasting,
-      p.upkeep};
+  warm::plan_copies request{p.what,
+                            p.key.own,
+                            {p.what.cid, p.what.padded_size, p.plan.wanted, p.plan.exclude, false, p.terms,
+                             p.plan.holders, p.admission.named},
+                            p.plan.lasting,
+                            p.upkeep};
   if (request.repairs < p.plan.wanted) {
     WEIR_TRY(request.kept_free, rent_kept_free(p));
   }

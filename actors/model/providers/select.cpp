@@ -3,6 +3,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/deals/provider_rules.hpp"
+#include "actors/model/providers/domains.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -43,12 +44,14 @@ struct screening {
     return theirs.zero() || most < theirs ? most : theirs;
   }
 
+  bool is_named(const provider& p) const {
+    return listed(limits.only, p.id)
+           || listed(datasets::replication_of(wanted.terms.round).empty() ? wanted.terms.only : wanted.named, p.id);
+  }
   /// A provider need not show that it gives data back if it was named, or if the deal keeps no unsealed copy.
   bool must_qualify(const provider& p) const {
     const auto& terms = wanted.terms;
-    const auto& named = datasets::replication_of(terms.round).empty() ? terms.only : wanted.named;
-    return (!terms.own || terms.fast_retrieval) && limits.only.empty() && !listed(named, p.id)
-           && !listed(terms.trusted, p.id);
+    return (!terms.own || terms.fast_retrieval) && limits.only.empty() && !is_named(p) && !listed(terms.trusted, p.id);
   }
   bool is_at_trial_limit(const provider& p) const {
     return (listed(wanted.trials.awaited, p.id) || listed(wanted.trials.overdue, p.id)) && must_qualify(p);
@@ -65,6 +68,8 @@ struct screening {
       return no(p, errc::forbidden, "The provider is excluded by the node's --exclude-providers.");
     if (auto against = look_at_terms(p); against.code != errc::none)
       return against;
+    if (p.unapproved && !is_named(p))
+      return no(p, errc::forbidden, "The provider is not approved. It gets copies only where it is named.");
     if (listed(wanted.exclude, p.id))
       return no(p, errc::already_exists, "The provider already has a deal for this piece, or has just rejected one.");
     if (p.avoid_until > now && !ignore_pauses) // its words may be about what is another owner's
@@ -156,6 +161,22 @@ struct screening {
   }
 };
 
+/// Moves the best candidate whose domain holds no copy to the front, unless it fails its checks. A market provider that
+/// the owner trusts keeps its place.
+void prefer_new_domain(std::span<const provider*> candidates, const std::set<std::string>& used,
+                       const screening& screen) {
+  const auto& terms = screen.wanted.terms;
+  if (!terms.warm && listed(terms.trusted, candidates.front()->id))
+    return;
+  const auto is_new = [&used](const provider* p) {
+    const auto name = provider_domain(*p);
+    return name.empty() || !used.contains(name);
+  };
+  const auto best = std::ranges::find_if(candidates, is_new);
+  if (best != candidates.end() && !fails_checks(**best, screen.now))
+    std::rotate(candidates.begin(), best, best + 1);
+}
+
 /// They are kept with each piece. Of thousands of providers most do not answer, which tells least.
 void keep_telling(std::vector<rejection>& rejections) {
   constexpr std::size_t most = 200;
@@ -190,7 +211,14 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
   std::map<address, address> holder_of; // by operator
   for (auto& id : wanted.holders)
     holder_of.emplace(operators.of(id), id);
-  for (auto* p : eligible) {
+  std::set<std::string> domains;
+  for (const auto& p : known)
+    if (listed(wanted.holders, p.id))
+      domains.insert(provider_domain(p));
+  for (std::span rest{eligible}; !rest.empty(); rest = rest.subspan(1)) {
+    if (answer.chosen.size() + answer.deferred < wanted.wanted)
+      prefer_new_domain(rest, domains, screen);
+    const auto* p = rest.front();
     if (auto held = holder_of.find(operators.of(p->id)); held != holder_of.end()) {
       answer.rejections.push_back(
           no(*p, errc::conflict,
@@ -198,6 +226,7 @@ selection_answer choose(const selection_request& wanted, const std::vector<provi
                  + " (same peer id, host, owner or worker), and only one copy per operator counts."));
     } else if (answer.chosen.size() + answer.deferred < wanted.wanted) {
       holder_of.emplace(operators.of(p->id), p->id);
+      domains.insert(provider_domain(*p));
       if (screen.is_held_back(*p)) {
         ++answer.deferred;
         answer.rejections.push_back(

@@ -44,10 +44,14 @@ result<int> provider_ls(context& c, const api_request& request) {
        {"PIECES", "{minPiece:size} – {maxPiece:size}"},
        {"MADE", "{dealsMade}"},
        {"FAILED", "{dealsFailed}"},
+       {"NAME", "{name}"},
+       {"HOST", "{host}"},
        {"PROBLEM", problem}})(c, request));
   if (c.json())
     return 0;
   WEIR_TRY(auto first, c.node().get("/providers?limit=1"));
+  if (first["asks"]["providers"].u64() == 0U)
+    return 0;
   c.note(fill(
       "Median ask of {providers} providers: {median} attoFIL per GiB and epoch, {verifiedMedian} for verified deals.",
       first["asks"]));

@@ -1,4 +1,5 @@
 // Storage providers, and why they were or were not selected.
+#include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/providers/provider_service.hpp"
 #include "messages/types/ask_summary.hpp"
@@ -43,7 +44,7 @@ result<provider_page> read(const context& c, const page_request& q) {
   }
   const operator_groups operators{all};
   auto take = [&](const provider& p) {
-    found.items.push_back({p, operators.of(p.id)});
+    found.items.push_back({p, operators.of(p.id), provider_host(p), provider_domain(p)});
     return status{};
   };
   WEIR_CHECK(scan_page<provider>(*r, range, q.limit, found, take, [](auto& p) { return filecoin::to_text(p.id); }));

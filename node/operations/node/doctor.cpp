@@ -3,6 +3,7 @@
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/queue/backups.hpp"
 #include "actors/wallet/requests.hpp"
 #include "adapters/chain/rpc_client.hpp"
@@ -84,7 +85,9 @@ public:
     }
     if (node.has_network() && (!node.cluster || node.cluster->leading)) {
       request(list_balances{.timeout = probe_timeout}, facts_.wallets);
-      request(select_providers{{.wanted = default_copies}, probe_timeout}, facts_.providers);
+      // A selection would start the survey of the market.
+      if (!warm::resolves_to_warm(*call_.newest(), node.actors.archive.get(), storage_choice::inherit).value_or(false))
+        request(select_providers{{.wanted = default_copies}, probe_timeout}, facts_.providers);
     }
     check_recovery();
     check_warm();

@@ -1,6 +1,7 @@
 #include "node/operations/node/setup_checks.hpp"
 
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/select.hpp"
 #include "adapters/http/outbound.hpp"
 #include "adapters/json/value.hpp"
@@ -180,7 +181,7 @@ setup_check check_clock(const setup_facts& f) {
 
 setup_check check_providers(const setup_facts& f) {
   if (!f.providers)
-    return check_skipped("This check needs a chain and a node that makes deals.");
+    return check_skipped("This check needs a chain and a node that makes market deals.");
   if (!f.providers->ok())
     return check_warning("The providers' asks are not known yet.",
                          "The first round of asks can take many minutes on a real network. Check again later.");
@@ -193,6 +194,11 @@ setup_check check_providers(const setup_facts& f) {
     return check_warning("These named providers announce no retrieval over HTTP, so their copies cannot be read back: "
                              + join_with(unreadable, ", ") + ".",
                          "Ask them to run booster-http, or remove them from --providers.");
+  if (const auto domains = count_domains((*f.providers)->chosen); found >= default_copies && domains < found)
+    return check_warning(
+        "Registered domains with an eligible provider: " + std::to_string(domains) + ". Some of the "
+            + std::to_string(found) + " copies will probably be with the same company.",
+        "Compare the hosts in `weir provider ls` with --max-price, --providers and --exclude-providers.");
   if (found >= default_copies)
     return check_passed("There are eligible providers of at least " + std::to_string(default_copies) + " operators.");
   const auto detail = "Operators with an eligible provider: " + std::to_string(found) + ". The default is "

@@ -3,6 +3,7 @@
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/providers/domains.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -71,11 +72,32 @@ result<setup_check> check_warm_providers(const records::reader& state) {
     if (p.value.is_warm() && p.value.reachable)
       ++usable;
   }));
-  const auto detail = "Approved providers that respond: " + std::to_string(usable) + ".";
+  const auto detail = "Approved or named providers that respond: " + std::to_string(usable) + ".";
   if (usable >= default_warm_copies)
     return setup_check{"warm-providers", check_status::ok, detail};
   return setup_check{"warm-providers", usable == 0 ? check_status::failed : check_status::warning, detail,
                      "`weir provider ls` shows why the others cannot be used."};
+}
+
+result<setup_check> check_warm_domains(const records::reader& state) {
+  constexpr std::string_view name = "warm-domains";
+  WEIR_TRY(const auto sets, state.list<warm::set_record>());
+  std::vector<provider> usable, holders;
+  WEIR_CHECK(state.each<provider>([&](const stored<provider>& p) {
+    if (p.value.is_warm() && p.value.reachable)
+      usable.push_back(p.value);
+    if (std::ranges::any_of(sets, [&p](const auto& s) { return s.value.is_open() && s.value.provider == p.value.id; }))
+      holders.push_back(p.value);
+  }));
+  for (const auto* group : {&usable, &holders})
+    if (group->size() > 1 && count_domains(*group) == 1)
+      return setup_check{
+          name, check_status::warning,
+          std::string{group == &usable ? "All providers that respond" : "All providers with copies"}
+              + " are in the domain " + provider_domain(group->front()) + ", so one company probably holds every copy.",
+          "Keep another copy elsewhere. New copies go to a second domain once one is usable: see `weir provider ls`."};
+  return setup_check{name, check_status::ok,
+                     "Domains with a provider that responds: " + std::to_string(count_domains(usable)) + "."};
 }
 
 /// Only the leader reads the chain for the account. A follower uses the leader's last reading.
@@ -116,6 +138,8 @@ task<warm_findings> check_warm_storage(context c) {
                             "Run `weir warm budget AMOUNT`."});
   WEIR_CO_TRY(auto providers, check_warm_providers(*c.newest()));
   found.checks.push_back(std::move(providers));
+  WEIR_CO_TRY(auto domains, check_warm_domains(*c.newest()));
+  found.checks.push_back(std::move(domains));
   co_return found;
 }
 

@@ -49,6 +49,13 @@ std::vector<std::uint64_t> chosen_ids(const std::vector<provider>& known, std::u
   return ids;
 }
 
+TEST(provider_domains, another_registered_domain_goes_first_and_the_same_one_is_still_used) {
+  const std::vector known{offering(1, {"/dns/a.acme.co.uk/tcp/443"}), offering(2, {"/dns4/B.Acme.co.uk./tcp/443"}),
+                          offering(3, {"/dns/a.bolt.co.uk/tcp/443"}), offering(4, {"/ip4/192.0.2.7/tcp/1"}),
+                          offering(5, {"/ip4/198.51.2.7/tcp/1"})};
+  EXPECT_EQ(chosen_ids(known, 5, epoch{100}), (std::vector<std::uint64_t>{1, 3, 4, 5, 2}));
+}
+
 TEST(provider_health, a_wholly_faulty_provider_is_not_chosen) {
   std::vector known{offering(1), offering(2)};
   known[0].sectors_live = known[0].sectors_faulty = known[1].sectors_live = 10;
