@@ -16,7 +16,7 @@ task<filecoin::signed_message> wallet_service::sign_message(filecoin::message m)
     WEIR_CO_TRY(const auto signature, filecoin::signature_from_bytes(made));
     co_return filecoin::signed_message{m, signature};
   }
-  WEIR_AWAIT(const auto contracts, ask_warm(self(), chain, warm::get_contracts{}));
+  WEIR_AWAIT(const auto contracts, ask_warm(self(), chain, warm::get_contracts{.needs = warm::contract_parts::none}));
   WEIR_CO_TRY(const auto key, warm::payer_key(keys.get(), m.from));
   co_return ethereum::sign_message(key, m, contracts.chain_id);
 }

@@ -94,6 +94,14 @@ task<copy_standing> addition_reader::standing_of(const waiting_copy* waiting, no
   co_return copy_standing{holds_nonce && !held.is_final ? undecided : unbound};
 }
 
+std::optional<addition_reader::reading> addition_reader::recall(const set_record& set,
+                                                                const std::vector<waiting_copy>& copies) const {
+  for (const auto& waiting : copies)
+    if (!waiting.held_nonce.empty() || listed_.contains(waiting.copy.warm.piece))
+      return std::nullopt;
+  return reading{data_set_, batch_nonce(set.id, next_batch_), std::vector<copy_standing>(copies.size())};
+}
+
 // The nonces are read before the pieces. A batch that lands in between has used the nonce that the caller will sign,
 // so the contract refuses that permission.
 task<addition_reader::reading> addition_reader::read(set_record set, std::vector<waiting_copy> copies,

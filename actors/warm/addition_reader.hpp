@@ -45,6 +45,8 @@ public:
   addition_reader(caf::scheduled_actor* self, chain_actor chain) : self_{self}, chain_{std::move(chain)} {}
 
   task<reading> read(set_record set, std::vector<waiting_copy> copies, epoch finalized);
+  /// Repeats the last reading without a call. Nothing if a copy holds a nonce or may be in the set already.
+  std::optional<reading> recall(const set_record& set, const std::vector<waiting_copy>& copies) const;
 
 private:
   struct nonce_state {

@@ -44,6 +44,7 @@ struct set_observation {
   std::map<deal_uuid, landing> landings;
   std::optional<std::uint64_t> challenged_up_to; ///< the proofs cover the pieces with ids up to this one
   std::optional<set_listing> listing;
+  bool has_read_challenges = false;
 };
 
 /// Applies the observation to these deals of the set.

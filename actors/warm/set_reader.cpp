@@ -17,7 +17,7 @@ public:
   explicit set_reader(set_query query) : q_{std::move(query)} {}
 
   task<set_observation> run() {
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto at, call(get_contracts{.needs = contract_parts::view | contract_parts::proving}));
     WEIR_CO_TRY(payer_, eth_address::from_filecoin(q_.set.payer));
     seen_.set = q_.set.id;
     seen_.now = q_.now;
@@ -121,10 +121,14 @@ private:
 
   /// Pieces join the challenged range in the order of their ids, so the newest and the oldest one are asked for.
   task<nothing> find_challenged() {
+    // The range grows once in a period, so a large upload does not ask with each of its events.
+    if (!q_.wants_listing && q_.challenges_read_at != no_epoch && q_.now - q_.challenges_read_at < seen_.period / 24)
+      co_return nothing{};
     std::set<std::uint64_t> ids;
     for (const auto& d : q_.deals)
       if (is_good(d.state) && d.warm.rented && d.warm.data_set == seen_.data_set && d.warm.covered_from > q_.now)
         ids.insert(d.warm.piece_id);
+    seen_.has_read_challenges = !ids.empty();
     if (ids.size() > 2)
       ids.erase(std::next(ids.begin()), std::prev(ids.end()));
     for (const auto id : ids) {

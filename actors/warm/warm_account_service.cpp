@@ -10,6 +10,7 @@
 #include "actors/warm/warm_services.hpp"
 #include "messages/support/log.hpp"
 
+#include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/text.hpp"
 
 namespace weir::warm {
@@ -19,7 +20,7 @@ namespace {
 constexpr const char* account_item = "account";
 /// A plan that lacks funds or providers reads them again if they are older than this.
 constexpr epoch_delta fresh_reading = 10;
-constexpr std::size_t pings_at_once = 16;
+constexpr std::size_t pings_at_once = 16, max_named_providers = 100;
 constexpr int max_funds_attempts = 3;
 /// A permit only lets Filecoin Pay move the tokens into the payer's own account, so it need not expire.
 constexpr std::uint64_t permit_deadline = std::uint64_t{1} << 40;
@@ -115,23 +116,30 @@ private:
     co_return balances;
   }
 
-  /// Afterwards `funds_` has this reading or a later one.
+  /// Afterwards `funds_` has this reading or a later one. If a getter of the prices or of the sets is broken, the funds
+  /// are still followed with the last figures, and `current_costs_` has the error.
   task<account_reading> refresh_account() {
     WEIR_AWAIT(const auto key, present_key());
     const auto payer = ethereum::address_of(*key);
     account_reading reading{payer.to_filecoin(), env().world.uuid(), current_epoch(), {}, {}, {}};
     const auto number = ++readings_;
-    WEIR_AWAIT(reading.prices, call(get_prices{})); // first, because it makes the client notice an upgrade
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT_RESULT(const auto prices, call(get_prices{})); // first, because it makes the client notice an upgrade
+    WEIR_CO_TRY(const auto last_prices, recorded_prices(*newest()));
+    WEIR_CO_TRY(reading.prices, last_prices ? unless_broken(prices, *last_prices) : prices);
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
     reading.contract_version = at.version;
-    reading.proving_period = at.proving_period;
+    if (at.proving_period != 0)
+      reading.proving_period = at.proving_period;
     reading.has_sent = has_sent_;
     // The sets come first, so a change that lands in between is counted twice and not left out.
-    WEIR_AWAIT(reading.balances, read_balances(payer));
+    WEIR_AWAIT_RESULT(const auto balances, read_balances(payer));
+    WEIR_CO_TRY(reading.balances, unless_broken(balances, funds_.balances));
     WEIR_AWAIT(reading.seen, call(get_account{payer}));
     if (number > newest_number_) { // else a later reading has overtaken it
       newest_number_ = number;
       newest_reading_ = reading;
+      current_costs_ = prices ? to_status(balances) : to_status(prices);
+      report_outcome("costs", current_costs_);
     }
     const auto build = [this](const records::reader& state) -> result<transaction_builder> {
       WEIR_TRY(funds_, assess_account(state, newest_reading_));
@@ -143,26 +151,39 @@ private:
 
   task<nothing> refresh_providers() {
     const auto now = current_epoch();
-    WEIR_AWAIT(auto entries, call(list_providers{}));
-    std::vector<std::uint64_t> unlisted; // a provider that loses its approval keeps its sets
+    note_named(limits_.only);
+    WEIR_AWAIT_RESULT(const auto listed, call(list_providers{}));
+    WEIR_CO_TRY(auto entries, unless_broken(listed));
+    report_outcome("approved providers", to_status(listed));
+    std::map<address, get_provider> unlisted;
+    for (const auto& id : named_)
+      if (const auto account = eth_address::from_filecoin(id))
+        unlisted[id] = {.registered_as = *account};
     WEIR_CO_CHECK(newest()->each<provider>([&](const stored<provider>& p) {
-      if (p.value.is_warm() && std::ranges::find(entries, p.value.registry_id, &provider_info::id) == entries.end())
-        unlisted.push_back(p.value.registry_id);
+      if (p.value.is_warm()) // a provider that loses its approval keeps its sets
+        unlisted[p.value.id] = {p.value.registry_id};
     }));
-    for (const auto id : unlisted) {
-      WEIR_AWAIT_RESULT(auto entry, call(get_provider{id}));
+    for (const auto& entry : entries)
+      unlisted.erase(entry.account.to_filecoin());
+    for (const auto& each : unlisted) {
+      WEIR_AWAIT_RESULT(auto entry, call(each.second));
       if (entry)
         entries.push_back(*std::move(entry));
     }
+    if (entries.empty())
+      WEIR_CO_CHECK(listed);
+    const auto is_named = [this](const provider_info& entry) { return named_.contains(entry.account.to_filecoin()); };
     for (std::size_t first = 0; first < entries.size(); first += pings_at_once) {
       std::vector<task<nothing>> pings;
       for (auto i = first; i < std::min(entries.size(), first + pings_at_once); ++i)
-        pings.push_back(entries[i].approved && !entries[i].url.empty() ? call(ping{entries[i].url})
-                                                                       : task<nothing>{nothing{}});
+        pings.push_back((entries[i].approved || is_named(entries[i])) && !entries[i].url.empty()
+                            ? call(ping{entries[i].url})
+                            : task<nothing>{nothing{}});
       for (std::size_t i = 0; i < pings.size(); ++i) {
         WEIR_AWAIT_RESULT(const auto answer, std::move(pings[i]));
         const auto build = [&](const records::reader& state) {
-          return record_provider(state, entries[first + i], answer ? fail(errc::none) : answer.error(), now);
+          return record_provider(state, entries[first + i], answer ? fail(errc::none) : answer.error(), now,
+                                 is_named(entries[first + i]));
         };
         WEIR_AWAIT_CHECK(commit(build));
       }
@@ -182,11 +203,40 @@ private:
     return run_blocking(pool_lane::read, [state, q, facts] { return make_plan(*state, q, facts); });
   }
 
-  task<copy_plan> on_plan(const request_context& /* c */, const plan_copies& q) {
+  /// A named provider is looked up in the registry even if it is not approved.
+  void note_named(const std::vector<address>& ids) {
+    for (const auto& id : ids) {
+      const auto known = newest()->get<provider>(id);
+      if (id.kind() != address::protocol::delegated || (known && !known->value.unapproved) || named_.contains(id))
+        continue;
+      if (named_.size() == max_named_providers)
+        named_.erase(named_.begin());
+      named_.insert(id);
+      providers_read_at_ = no_epoch;
+    }
+  }
+
+  /// A new set has a monthly fee for as long as it has a piece, so it must not rest on an old failed ping.
+  bool needs_new_pings(const copy_plan& plan, const plan_copies& q) const {
+    if (!plan.intents.empty() && !plan.new_sets.empty())
+      return is_older(providers_read_at_, 1);
+    return plan.shortage.code == errc::none && plan.intents.size() < q.wanted.wanted
+           && is_older(providers_read_at_, fresh_reading);
+  }
+
+  task<nothing> refresh_costs_after(epoch_delta max_age) {
     WEIR_CO_TRY(const auto known, newest()->find<account_record>(account_record::key));
-    if (!known || is_older(funds_.account.read_at, fresh_reading)) {
+    if (!known || !current_costs_ || max_age == 0 || is_older(funds_.account.read_at, max_age)) {
       WEIR_AWAIT_CHECK(refresh_account());
     }
+    co_return to_result(current_costs_);
+  }
+
+  task<copy_plan> on_plan(const request_context& /* c */, const plan_copies& q) {
+    WEIR_AWAIT_CHECK(refresh_costs_after(one_hour));
+    note_named(limits_.only);
+    note_named(q.wanted.terms.only);
+    note_named(q.wanted.named);
     if (is_older(providers_read_at_, 6 * one_hour)) {
       WEIR_AWAIT_CHECK(refresh_providers());
     }
@@ -195,8 +245,11 @@ private:
       knows_sets_ = true;
     }
     WEIR_AWAIT(auto plan, plan_from_records(q));
-    if (plan.shortage.code == errc::none && plan.intents.size() < q.wanted.wanted
-        && is_older(providers_read_at_, fresh_reading)) {
+    if (plan.shortage.code != errc::none && is_older(funds_.account.read_at, fresh_reading)) {
+      WEIR_AWAIT_CHECK(refresh_costs_after(0));
+      WEIR_AWAIT(plan, plan_from_records(q));
+    }
+    if (needs_new_pings(plan, q)) {
       WEIR_AWAIT_CHECK(refresh_providers());
       WEIR_AWAIT(plan, plan_from_records(q));
     }
@@ -210,13 +263,15 @@ private:
     co_return plan;
   }
 
-  task<nothing> on_check_change(const request_context& /* c */, const check_set_change& q) {
-    WEIR_AWAIT_CHECK(refresh_account());
+  status check_change(const check_set_change& q) const {
     const set_change change{q.pieces, q.size};
-    const set_additions additions{{q.set, change}};
-    WEIR_CO_CHECK(q.is_removal ? check_removal(funds_, q.set, change, current_epoch())
-                               : check_additions(funds_, additions, current_epoch()));
-    co_return nothing{};
+    return q.is_removal ? check_removal(funds_, q.set, change, current_epoch())
+                        : check_additions(funds_, {{q.set, change}}, current_epoch());
+  }
+
+  task<nothing> on_check_change(const request_context& /* c */, const check_set_change& q) {
+    WEIR_AWAIT_CHECK(refresh_costs_after(q.is_pull && check_change(q) ? one_hour : 0));
+    co_return to_result(check_change(q));
   }
 
   task<account_record> on_read(const request_context& /* c */, const read_account& q) {
@@ -263,8 +318,29 @@ private:
     co_return ethereum::deposit_call(*key, at, terms, amount, permit_deadline, approval);
   }
 
+  /// A send needs only the wallet. A deposit or a withdrawal uses the whole account if that can be read.
+  task<account_reading> read_for_move(move_funds q) {
+    const bool is_send = !q.recipient.empty();
+    if (!is_send) {
+      WEIR_AWAIT_RESULT(auto whole, refresh_account());
+      if (whole || !is_broken_getter(whole.error()))
+        co_return whole;
+    }
+    WEIR_AWAIT(const auto key, present_key());
+    const get_account needed{.payer = ethereum::address_of(*key),
+                             .with_deposit = !is_send,
+                             .with_allowance = q.is_deposit,
+                             .with_tokens = q.is_deposit || is_send};
+    account_reading reading;
+    reading.payer = needed.payer.to_filecoin();
+    reading.prices.lockup_epochs = epochs_per_month;
+    WEIR_AWAIT(reading.seen, call(needed));
+    co_return reading;
+  }
+
   task<ethereum::contract_call> make_funds_call(account_reading reading, move_funds q) const {
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    const auto needs = contract_parts::token | (q.recipient.empty() ? contract_parts::payments : contract_parts::none);
+    WEIR_AWAIT(const auto at, contracts_with(needs));
     ethereum::contract_call what;
     if (q.is_deposit) {
       WEIR_AWAIT(what, make_deposit(reading, at, q.amount.value_or(token_amount{})));
@@ -291,7 +367,7 @@ private:
     bytes refused_call;
     auto refusal = fail(errc::chain_error);
     for (int attempt = 0; attempt < max_funds_attempts; ++attempt) {
-      WEIR_AWAIT(const auto reading, refresh_account());
+      WEIR_AWAIT(const auto reading, read_for_move(q));
       WEIR_AWAIT(const auto what, make_funds_call(reading, q));
       if (what.data == refused_call)
         break;
@@ -344,6 +420,8 @@ private:
   selection_limits limits_;
   account_reading newest_reading_;
   funds_snapshot funds_;
+  status current_costs_; ///< an error while `funds_` has old prices or balances of sets
+  std::set<address> named_;
   epoch providers_read_at_ = no_epoch;
   std::uint64_t readings_ = 0, newest_number_ = 0;
   bool has_sent_ = false; ///< a message of the account has ended since it was last read

@@ -27,6 +27,9 @@ protected:
     return ask_warm(self(), handles_.chain, std::move(request));
   }
 
+  /// The chain's id and the service's address, which are all that a permission needs, are always known.
+  task<contracts> contracts_with(unsigned parts) const { return call(get_contracts{.needs = parts}); }
+
   /// An empty `payer` stands for the account of the present seed.
   task<key_ptr> key_of(const address& payer) const {
     return run_blocking(pool_lane::file, [archive = env().archive, payer]() -> result<key_ptr> {

@@ -4,9 +4,11 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/warm/removal_batch.hpp"
 #include "actors/model/warm/requests.hpp"
+#include "actors/support/chain_view.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
+#include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -19,6 +21,8 @@ constexpr std::size_t deals_per_transaction = 256;
 constexpr epoch_delta request_interval = 30;
 /// Lets the command that has ended one deal end its others, so that they share a fee.
 constexpr epoch_delta removal_delay = 2;
+/// A provider that has refused a large removal gets small ones for this long. It may be upgraded meanwhile.
+constexpr epoch_delta small_removals_for = 7 * epochs_per_day;
 
 using piece_permits = std::vector<std::pair<std::uint64_t, release_permit>>;
 
@@ -31,7 +35,8 @@ private:
   struct followed_set {
     std::set<deal_uuid> deals;
     epoch list_at{0};
-    epoch requested_at = no_epoch, removed_at = no_epoch;
+    epoch requested_at = no_epoch, removed_at = no_epoch, challenges_read_at = no_epoch;
+    epoch small_removals_until = no_epoch;
     std::optional<std::uint64_t> last_removal; ///< its first id. A repetition has no further fee.
     std::map<deal_uuid, unix_ms> overdue_since;
     unix_ms closed_since{};
@@ -145,6 +150,7 @@ private:
     }
     auto& known = sets_[id];
     set_query query{self(), handles().chain, set->value, {}, current_epoch(), env().clock->finalized(), now()};
+    query.challenges_read_at = known.challenges_read_at;
     query.wants_listing = known.list_at <= query.now;
     if (query.wants_listing)
       known.list_at = open_end; // an event during the pass lowers it again
@@ -157,7 +163,12 @@ private:
   task<nothing> read_and_act(set_query query) {
     const auto id = query.set.id;
     WEIR_AWAIT(query.deals, deals_of_set(id));
-    WEIR_AWAIT(auto seen, observe_set(query));
+    WEIR_AWAIT_RESULT(auto observed, observe_set(query));
+    if (!observed && is_broken_getter(observed.error()) && env().world.chain)
+      env().world.chain->on_refused_read(query.now);
+    WEIR_CO_TRY(auto seen, std::move(observed));
+    if (seen.has_read_challenges)
+      sets_[id].challenges_read_at = seen.now;
     note_overdue(seen, query.deals);
     WEIR_AWAIT_CHECK(commit_copies(&seen));
     WEIR_AWAIT(auto deals, deals_of_set(id));
@@ -282,9 +293,12 @@ private:
     if (dead.empty())
       co_return batch;
     WEIR_AWAIT(const auto prices, call(get_prices{}));
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
     WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
     auto& known = sets_[set.id];
     removal_facts facts{prices, seen->listing->being_removed.size(), seen->now, seen->period};
+    // With the contracts of 1.3, a long queue makes the next proving period run out of gas.
+    facts.is_limited = at.version.starts_with("1.3.") || seen->now < known.small_removals_until;
     facts.wait_until = std::ranges::min(dead, {}, &dead_piece::since).since + removal_delay;
     if (known.removed_at != no_epoch)
       facts.wait_until = std::max(facts.wait_until, known.removed_at + settings.warm_wait);
@@ -305,7 +319,7 @@ private:
   }
 
   task<nothing> remove(set_record set, piece_permits permits) {
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
     WEIR_AWAIT(const auto key, key_of(set.payer));
     WEIR_CO_TRY(const auto client_id, parse_word(set.id));
     WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
@@ -316,7 +330,11 @@ private:
       ++paid.removed_pieces;
     }
     request.permission = ethereum::permit_removal(*key, at, client_id, request.ids);
-    WEIR_AWAIT_CHECK(call(request));
+    WEIR_AWAIT_RESULT(const auto sent, call(request));
+    if (!sent
+        && (sent.error().value == "400" || sent.error().value == "429")) // the statuses of an older Curio's limits
+      sets_[set.id].small_removals_until = current_epoch() + small_removals_for;
+    WEIR_CO_CHECK(sent);
     crash_point("warm.removing");
     if (std::exchange(sets_[set.id].last_removal, request.ids[0]) == request.ids[0])
       co_return nothing{};
@@ -331,7 +349,7 @@ private:
   /// lock-up period, so it comes second.
   task<nothing> terminate(release_permit /* permit */, set_record set) {
     crash_point("warm.closed");
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
     const bool has_waited = has_waited_since(sets_[set.id].closed_since, set.id);
     if (has_waited && current_epoch() - set.closed_at >= epochs_per_day) {
       WEIR_AWAIT_CHECK(
@@ -349,7 +367,7 @@ private:
 
   /// One message may not reach the end of the rail, so each day has its own.
   task<nothing> settle(set_record set) const {
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::payments));
     const auto id = "warm-settle-" + set.id + "-" + std::to_string(current_epoch().value / epochs_per_day);
     WEIR_AWAIT_CHECK(send(id, "warm-settle", set.payer, ethereum::settlement_call(at, set.rail, set.end)));
     co_return nothing{};

@@ -42,6 +42,7 @@ private:
     std::vector<deal> copies;
     std::set<std::string> under_way; ///< the nonces that were sent a moment ago
     std::vector<deal> ahead{};       ///< the first copies that do not fit into the batch
+    bool is_recalled = false;        ///< the chain was not read in this pass
   };
 
   status start(const records::reader& state) override {
@@ -95,11 +96,26 @@ private:
     co_return nothing{};
   }
 
+  task<addition_reader::reading> read_standings(batch* next, std::vector<waiting_copy> due) {
+    auto& queue = sets_.at(next->set.id);
+    const auto recalled = queue.reader.recall(next->set, due);
+    next->is_recalled =
+        recalled && current_epoch() < queue.recall_until && next->under_way == queue.under_way_at_reading;
+    if (next->is_recalled)
+      co_return *recalled;
+    queue.recall_until = no_epoch;
+    WEIR_AWAIT(auto seen, queue.reader.read(next->set, due, env().clock->finalized()));
+    if (recalled) // else a permission whose answer was lost may land at any time
+      queue.recall_until = current_epoch() + one_hour;
+    queue.under_way_at_reading = next->under_way;
+    co_return seen;
+  }
+
   /// A batch that was permitted before goes first, and gets no new members: they would have to wait for finality if
   /// the earlier permission won.
   task<nothing> choose_copies(batch* next, std::vector<waiting_copy> due) {
     using enum copy_standing::kind;
-    WEIR_AWAIT(const auto seen, sets_.at(next->set.id).reader.read(next->set, due, env().clock->finalized()));
+    WEIR_AWAIT(const auto seen, read_standings(next, due));
     std::map<std::string, std::vector<deal>> repeated;
     for (std::size_t i = 0; i < due.size(); ++i) {
       const auto& copy = due[i].copy;
@@ -190,7 +206,7 @@ private:
     if (step.what == upload)
       transfers_.start_upload(next->url, copy, step.rank);
     if (step.what == pull) {
-      WEIR_AWAIT(auto addition, permit(next));
+      WEIR_AWAIT(auto addition, permit(next, true));
       WEIR_CO_CHECK(transfers_.start_pull(copy, step.source, std::move(addition)));
     }
     co_return nothing{};
@@ -260,22 +276,22 @@ private:
     }
   }
 
-  task<add_pieces> permit(const batch* next) const {
-    WEIR_AWAIT_RESULT(auto request, sign_addition(next));
+  task<add_pieces> permit(const batch* next, bool is_pull) const {
+    WEIR_AWAIT_RESULT(auto request, sign_addition(next, is_pull));
     if (!request && request.error().code != errc::insufficient_funds) // not the provider's fault, so only retried
       co_return fail(errc::cancelled, request.error().message);
     co_return request;
   }
 
-  task<add_pieces> sign_addition(const batch* next) const {
+  task<add_pieces> sign_addition(const batch* next, bool is_pull) const {
     add_pieces request{next->url, next->data_set, {}, {}};
-    check_set_change change{next->set.id, false, next->copies.size()};
+    check_set_change change{.set = next->set.id, .pieces = next->copies.size(), .is_pull = is_pull};
     for (const auto& copy : next->copies) {
       request.pieces.push_back(copy.warm.piece);
       change.size += copy.warm.size;
     }
     WEIR_AWAIT_CHECK(ask(change));
-    WEIR_AWAIT(const auto at, call(get_contracts{}));
+    WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
     WEIR_AWAIT(const auto key, key_of(next->set.payer));
     WEIR_CO_TRY(const auto nonce, parse_word(next->nonce));
     WEIR_CO_TRY(const auto set_id, parse_word(next->set.id));
@@ -290,12 +306,17 @@ private:
 
   task<nothing> submit(batch next) {
     auto& queue = sets_.at(next.set.id);
+    queue.recall_until = no_epoch;
+    if (next.is_recalled) { // an addition is signed only after a new reading
+      mark(next.set.id);
+      co_return nothing{};
+    }
     if (const auto left = -since(queue.quiet_until); left.count() > 0 && left <= pause_after_offence) {
       mark_at(next.set.id, queue.quiet_until);
       co_return nothing{};
     }
     WEIR_AWAIT_CHECK(await_provider(&next));
-    WEIR_AWAIT(const auto request, permit(&next));
+    WEIR_AWAIT(const auto request, permit(&next, false));
     const auto bind = [&](const records::reader& state) {
       return bind_copies(state, next.copies, next.nonce, current_epoch());
     };

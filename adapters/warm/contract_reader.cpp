@@ -3,6 +3,7 @@
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/warm/contract_replies.hpp"
 #include "adapters/warm/piece_lister.hpp"
+#include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/text.hpp"
 
 #include <algorithm>
@@ -32,11 +33,30 @@ constexpr deployment mainnet_deployment{"0x8408502033C418E1bbC97cE9ac48E5528F371
 constexpr deployment test_deployment{"0x02925630df557F957f70E112bA06e50965417CA0",
                                      "0xAA2f7CfC7ecAc616EC9C1f6d700fAd19087FAC84"};
 
+struct address_getter {
+  unsigned part;
+  eth_address contracts::*member;
+  const char* signature;
+};
+constexpr std::array address_getters{
+    address_getter{contract_parts::verifier, &contracts::verifier, "pdpVerifierAddress()"},
+    address_getter{contract_parts::payments, &contracts::payments, "paymentsContractAddress()"},
+    address_getter{contract_parts::registry, &contracts::registry, "serviceProviderRegistry()"},
+    address_getter{contract_parts::token, &contracts::token, "usdfcTokenAddress()"},
+    address_getter{contract_parts::view, &contracts::view, "viewContractAddress()"}};
+
+unsigned part_of_contract(eth_address contracts::*member) {
+  const auto* found = std::ranges::find(address_getters, member, &address_getter::member);
+  return found == address_getters.end() ? contract_parts::none : found->part;
+}
+
+std::string getter_failure(std::string_view signature, const char* what, const error& why) {
+  return "The call " + std::string{signature} + " to a Warm Storage contract " + what
+         + ". The contract may have been upgraded; update Weir. " + why.message;
+}
+
 error unexpected_reply(std::string_view signature, const error& why) {
-  return fail(errc::protocol,
-              "A Warm Storage contract returned an unexpected reply. It may have been upgraded; update Weir. "
-                  + why.message,
-              std::string{signature});
+  return fail(errc::protocol, getter_failure(signature, "returned an unexpected reply", why), std::string{signature});
 }
 
 template <class T>
@@ -51,6 +71,8 @@ error translated(error e) {
     return e;
   if (e.value.starts_with(lotus::reverted_prefix))
     return fail(errc::precondition, e.message, e.value.substr(lotus::reverted_prefix.size()));
+  if (e.message.find("execution reverted") != std::string::npos) // wording of Ethereum nodes, for a revert without data
+    return fail(errc::precondition, e.message);
   if (e.value == lotus::no_such_method || e.message.find("EnableEthRPC") != std::string::npos) // wording of Lotus
     return fail(errc::unsupported,
                 "The chain node does not serve the Ethereum API, which warm storage needs. In Lotus, "
@@ -84,8 +106,11 @@ result<bytes> contract_reader::call_address(const eth_address& to, std::string_v
       at.value < 0 ? std::string{"latest"} : ethereum::quantity_text(uint256::of(static_cast<std::uint64_t>(at.value)));
   const auto params = R"([{"to":")" + ethereum::data_text(to.data) + R"(","data":")"
                       + ethereum::data_text(ethereum::abi_call(signature, given)) + R"("},")" + block + R"("])";
-  WEIR_TRY(const auto text, request_text("eth_call", params));
-  auto reply = ethereum::parse_data(text);
+  const auto text = request_text("eth_call", params);
+  if (!text && text.error().code == errc::precondition)
+    return fail(errc::precondition, getter_failure(signature, "reverted", text.error()), text.error().value);
+  WEIR_CHECK(text);
+  auto reply = ethereum::parse_data(*text);
   if (!reply)
     return lotus::bad_answer(reply.error().message);
   return reply;
@@ -94,13 +119,13 @@ result<bytes> contract_reader::call_address(const eth_address& to, std::string_v
 template <class Decode>
 auto contract_reader::call(contract to, std::string_view signature, const arguments& given, Decode decode, epoch at)
     -> decltype(decode(bytes_view{})) {
-  WEIR_TRY(const auto known, read(get_contracts{}));
+  WEIR_TRY(const auto known, read(get_contracts{.needs = part_of_contract(to)}));
   auto reply = call_address(known.*to, signature, given, at);
   if (!reply && reply.error().code != errc::precondition)
     return reply.error();
   auto decoded = reply ? decode(*reply) : reply.error();
   if (!decoded && to == &contracts::view) { // an upgrade replaces the view contract
-    WEIR_TRY(const auto fresh, read(get_contracts{.refresh = true}));
+    WEIR_TRY(const auto fresh, read(get_contracts{.refresh = true, .needs = contract_parts::view}));
     if (fresh.view != known.view) {
       WEIR_TRY(reply, call_address(fresh.view, signature, given, at));
       decoded = decode(*reply);
@@ -111,8 +136,45 @@ auto contract_reader::call(contract to, std::string_view signature, const argume
   return decoded;
 }
 
-result<contracts> contract_reader::discover() {
-  contracts found;
+status contract_reader::discovery::note(unsigned part, status outcome) {
+  if (outcome || !is_broken_getter(outcome.error()))
+    return outcome;
+  broken.emplace(part, outcome.error());
+  return {};
+}
+
+status contract_reader::discovery::require(unsigned parts) const {
+  for (const auto& [part, why] : broken)
+    if ((parts & part) != 0)
+      return why;
+  return {};
+}
+
+result<std::string> contract_reader::read_version(const contracts& at) {
+  WEIR_TRY(const auto reply, call_address(at.service, "VERSION()", {}, no_epoch));
+  if (reply.empty())
+    return fail(errc::unsupported, "This chain has no Warm Storage contract. Use mainnet, Calibration or the devnet.",
+                std::to_string(at.chain_id));
+  const auto version = only_text(reply);
+  if (!version)
+    return unexpected_reply("VERSION()", version.error());
+  return untrusted_text(*version, max_version_size);
+}
+
+status contract_reader::read_proving_period(contracts& at) {
+  WEIR_TRY(const auto config, call_address(at.view, "getPDPConfig()", {}, no_epoch));
+  const ethereum::abi_reader in{config};
+  const auto period = in.u64(0), window = in.u64(1);
+  if (!in.check() || window >= period || period > UINT32_MAX)
+    return unexpected_reply("getPDPConfig()", fail(errc::malformed, "The proving period is invalid."));
+  at.proving_period = static_cast<std::int64_t>(period);
+  at.challenge_window = static_cast<std::int64_t>(window);
+  return {};
+}
+
+result<contract_reader::discovery> contract_reader::discover() {
+  discovery made;
+  auto& found = made.found;
   WEIR_TRY(const auto chain_id, request_quantity("eth_chainId", "[]"));
   if (!chain_id.u64())
     return lotus::bad_answer("the chain id has more than 64 bits");
@@ -121,62 +183,58 @@ result<contracts> contract_reader::discover() {
   WEIR_TRY(found.service, ethereum::parse_address(built_in.service));
   WEIR_TRY(found.endorsements, ethereum::parse_address(built_in.endorsements));
 
-  WEIR_TRY(const auto version_reply, call_address(found.service, "VERSION()", {}, no_epoch));
-  if (version_reply.empty())
-    return fail(errc::unsupported, "This chain has no Warm Storage contract. Use mainnet, Calibration or the devnet.",
-                std::to_string(found.chain_id));
-  const auto version = only_text(version_reply);
-  if (!version)
-    return unexpected_reply("VERSION()", version.error());
-  found.version = untrusted_text(*version, max_version_size);
+  const auto version = read_version(found);
+  WEIR_CHECK(made.note(contract_parts::version, version ? status{} : status{version.error()}));
+  found.version = version.value_or({});
   const bool has_view_contract = found.version.starts_with("1.3.") || found.version.starts_with("1.4.");
   found.is_known_version = has_view_contract || found.version.starts_with("1.5.") || found.version.starts_with("1.6.");
 
-  std::vector<std::pair<contract, const char*>> getters{{&contracts::verifier, "pdpVerifierAddress()"},
-                                                        {&contracts::payments, "paymentsContractAddress()"},
-                                                        {&contracts::registry, "serviceProviderRegistry()"},
-                                                        {&contracts::token, "usdfcTokenAddress()"}};
-  found.view = found.service; // from 1.5 on the service has the views, and upgrades no longer replace the view contract
-  if (has_view_contract || !call_address(found.service, "getPDPConfig()", {}, no_epoch))
-    getters.emplace_back(&contracts::view, "viewContractAddress()");
-  for (const auto& [member, signature] : getters) {
-    WEIR_TRY(const auto reply, call_address(found.service, signature, {}, no_epoch));
+  const auto read_address = [&](const address_getter& getter) -> status {
+    WEIR_TRY(const auto reply, call_address(found.service, getter.signature, {}, no_epoch));
     const auto target = only_address(reply);
     if (!target || target->zero())
-      return unexpected_reply(signature, fail(errc::malformed, "It is not the address of a contract."));
-    found.*member = *target;
-  }
-
-  WEIR_TRY(const auto config, call_address(found.view, "getPDPConfig()", {}, no_epoch));
-  const ethereum::abi_reader in{config};
-  const auto period = in.u64(0), window = in.u64(1);
-  if (!in.check() || window >= period || period > UINT32_MAX)
-    return unexpected_reply("getPDPConfig()", fail(errc::malformed, "The proving period is invalid."));
-  found.proving_period = static_cast<std::int64_t>(period);
-  found.challenge_window = static_cast<std::int64_t>(window);
-  return found;
+      return unexpected_reply(getter.signature, fail(errc::malformed, "It is not the address of a contract."));
+    found.*getter.member = *target;
+    return {};
+  };
+  found.view = found.service; // from 1.5 on the service has the views, and upgrades no longer replace the view contract
+  const bool serves_views = !has_view_contract && read_proving_period(found).ok();
+  for (const auto& getter : address_getters)
+    if (getter.part != contract_parts::view || !serves_views)
+      WEIR_CHECK(made.note(getter.part, read_address(getter)));
+  if (!has_view_contract) // the service is then asked for the views
+    made.broken.erase(contract_parts::view);
+  if (!serves_views)
+    WEIR_CHECK(made.note(contract_parts::proving, read_proving_period(found)));
+  return made;
 }
 
 result<contracts> contract_reader::read(const get_contracts& request) {
   const auto now = std::chrono::steady_clock::now();
-  if (const std::lock_guard lock{mutex_}; known_ && !request.refresh && now - known_since_ < contracts_lifetime)
-    return *known_;
-  WEIR_TRY(auto found, discover());
+  if (const std::lock_guard lock{mutex_};
+      known_ && !request.refresh && now - known_since_ < contracts_lifetime && known_->require(request.needs))
+    return known_->found;
+  WEIR_TRY(const auto made, discover());
   const std::lock_guard lock{mutex_};
-  known_ = found;
+  known_ = made;
   known_since_ = now;
-  return found;
+  WEIR_CHECK(made.require(request.needs));
+  return made.found;
 }
 
 result<price_list> contract_reader::read(const get_prices&) {
-  WEIR_TRY(const auto known, read(get_contracts{}));
+  WEIR_TRY(const auto known, read(get_contracts{.needs = contract_parts::view}));
   if (known.view == known.service) { // no failing view contract shows an upgrade
-    WEIR_TRY(const auto version, call(&contracts::service, "VERSION()", {}, only_text));
-    if (untrusted_text(version, max_version_size) != known.version)
-      if (const auto fresh = read(get_contracts{.refresh = true}); !fresh)
-        return fresh.error();
+    WEIR_TRY(const auto version, unless_broken(read_version(known)));
+    if (version != known.version)
+      WEIR_CHECK(read(get_contracts{.refresh = true, .needs = contract_parts::view}));
   }
   return call(&contracts::view, "getPriceList()", {}, decode_price_list);
+}
+
+/// Endorsements only order the choice of providers.
+result<id_list> contract_reader::endorsed_providers() {
+  return unless_broken(call(&contracts::endorsements, "getProviderIds()", {}, only_ids));
 }
 
 result<provider_info> contract_reader::registry_entry(std::uint64_t id) {
@@ -198,7 +256,7 @@ result<std::vector<provider_info>> contract_reader::read(const list_providers&) 
     if (page.size() < contract_page_size)
       break;
   }
-  WEIR_TRY(const auto endorsed, call(&contracts::endorsements, "getProviderIds()", {}, only_ids));
+  WEIR_TRY(const auto endorsed, endorsed_providers());
   std::vector<provider_info> providers;
   for (const auto id : approved) {
     auto found = registry_entry(id);
@@ -213,23 +271,34 @@ result<std::vector<provider_info>> contract_reader::read(const list_providers&) 
 }
 
 result<provider_info> contract_reader::read(const get_provider& request) {
-  WEIR_TRY(auto provider, registry_entry(request.id));
-  WEIR_TRY(provider.approved, call(&contracts::view, "isProviderApproved(uint256)", {request.id}, only_flag));
-  WEIR_TRY(const auto endorsed, call(&contracts::endorsements, "getProviderIds()", {}, only_ids));
-  provider.endorsed = std::ranges::count(endorsed, request.id) > 0;
+  auto id = request.id;
+  if (id == 0) {
+    WEIR_TRY(id, call(&contracts::registry, "getProviderIdByAddress(address)", {request.registered_as}, only_number));
+  }
+  WEIR_TRY(auto provider, registry_entry(id));
+  WEIR_TRY(provider.approved, call(&contracts::view, "isProviderApproved(uint256)", {id}, only_flag));
+  WEIR_TRY(const auto endorsed, endorsed_providers());
+  provider.endorsed = std::ranges::count(endorsed, id) > 0;
   return provider;
 }
 
 result<account> contract_reader::read(const get_account& request) {
-  WEIR_TRY(const auto known, read(get_contracts{}));
-  WEIR_TRY(auto found, call(&contracts::payments, "getAccountInfoIfSettled(address,address)",
-                            {known.token, request.payer}, decode_account));
-  WEIR_TRY(found.allowed, call(&contracts::payments, "operatorApprovals(address,address,address)",
-                               {known.token, request.payer, known.service}, decode_allowance));
-  WEIR_TRY(const auto tokens, call(&contracts::token, "balanceOf(address)", {request.payer}, only_word));
+  WEIR_TRY(const auto known, read(get_contracts{.needs = contract_parts::token}));
+  account found;
+  if (request.with_deposit) {
+    WEIR_TRY(found, call(&contracts::payments, "getAccountInfoIfSettled(address,address)", {known.token, request.payer},
+                         decode_account));
+  }
+  if (request.with_allowance) {
+    WEIR_TRY(found.allowed, call(&contracts::payments, "operatorApprovals(address,address,address)",
+                                 {known.token, request.payer, known.service}, decode_allowance));
+  }
+  if (request.with_tokens) {
+    WEIR_TRY(const auto tokens, call(&contracts::token, "balanceOf(address)", {request.payer}, only_word));
+    found.tokens = tokens.amount();
+  }
   WEIR_TRY(const auto fil,
            request_quantity("eth_getBalance", R"([")" + ethereum::data_text(request.payer.data) + R"(","latest"])"));
-  found.tokens = tokens.amount();
   found.fil = fil.amount();
   return found;
 }
@@ -331,11 +400,11 @@ result<piece_state> contract_reader::read(const get_piece& request) {
 }
 
 result<piece_page> contract_reader::read(const list_pieces& request) {
-  WEIR_TRY(const auto known, read(get_contracts{}));
+  WEIR_TRY(const auto known, read(get_contracts{.needs = contract_parts::verifier}));
   const auto verifier = [&](auto name, auto& given) { return call_address(known.verifier, name, given, request.at); };
   auto page = list_piece_page(verifier, request.set, request.first_id);
   if (!page && page.error().code == errc::malformed)
-    return unexpected_reply("getActivePiecesByCursor", page.error());
+    return unexpected_reply("getActivePiecesByCursor(uint256,uint256,uint256)", page.error());
   return reverted_with(page, "DataSetNotLive()") ? piece_page{} : page;
 }
 
@@ -356,8 +425,9 @@ result<rail_state> contract_reader::read(const get_rail& request) {
 }
 
 // The removals are read first: one that takes effect meanwhile is then missing from the pieces instead.
+// Without them a recovery keeps a few pieces too many, which do not count as copies before their set is read.
 result<std::vector<stored_piece>> contract_reader::kept_pieces(std::uint64_t set, std::size_t max_count) {
-  WEIR_TRY(const auto removal_list, scheduled_removals(set, no_epoch));
+  WEIR_TRY(const auto removal_list, unless_broken(scheduled_removals(set, no_epoch)));
   const std::set<std::uint64_t> removals(removal_list.begin(), removal_list.end());
   std::vector<stored_piece> kept;
   for (std::optional<std::uint64_t> next = 0; next;) {
@@ -381,7 +451,7 @@ result<std::vector<stored_set>> contract_reader::read(const list_stored_sets& re
     WEIR_TRY(auto entries, read(get_metadata{set.id}));
     if (std::ranges::find(entries, source) == entries.end())
       continue;
-    WEIR_TRY(auto provider, read(get_provider{set.provider_id}));
+    WEIR_TRY(auto provider, registry_entry(set.provider_id));
     WEIR_TRY(auto pieces, kept_pieces(set.id, max_listed_pieces - piece_count));
     piece_count += pieces.size();
     stored.push_back({set, std::move(entries), std::move(provider), std::move(pieces)});

@@ -6,6 +6,7 @@
 #include "storage/ethereum/abi.hpp"
 
 #include <chrono>
+#include <map>
 #include <mutex>
 
 namespace weir::warm {
@@ -39,6 +40,15 @@ private:
   using arguments = std::vector<ethereum::abi_value>;
   using contract = eth_address contracts::*;
 
+  struct discovery {
+    contracts found;
+    std::map<unsigned, error> broken; ///< by the bit of `contract_parts`
+
+    /// Notes a broken getter, and returns any other error.
+    status note(unsigned part, status outcome);
+    status require(unsigned parts) const;
+  };
+
   result<std::string> request_text(std::string method, std::string params);
   result<uint256> request_quantity(std::string method, std::string params);
   result<bytes> call_address(const eth_address& to, std::string_view signature, const arguments& given, epoch at);
@@ -47,7 +57,10 @@ private:
   auto call(contract to, std::string_view signature, const arguments& given, Decode decode, epoch at = no_epoch)
       -> decltype(decode(bytes_view{}));
 
-  result<contracts> discover();
+  result<discovery> discover();
+  result<std::string> read_version(const contracts& at);
+  status read_proving_period(contracts& at);
+  result<std::vector<std::uint64_t>> endorsed_providers();
   result<provider_info> registry_entry(std::uint64_t id);
   result<std::vector<std::uint64_t>> scheduled_removals(std::uint64_t set, epoch at);
   result<std::vector<data_set>> walk_data_sets(const eth_address& payer);
@@ -55,7 +68,7 @@ private:
 
   rpc send_;
   std::mutex mutex_; ///< for the two members below
-  std::optional<contracts> known_;
+  std::optional<discovery> known_;
   std::chrono::steady_clock::time_point known_since_;
 };
 

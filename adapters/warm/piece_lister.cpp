@@ -1,6 +1,7 @@
 #include "adapters/warm/piece_lister.hpp"
 
 #include "adapters/warm/contract_replies.hpp"
+#include "messages/types/warm_errors.hpp"
 
 namespace weir::warm {
 
@@ -13,19 +14,21 @@ public:
   piece_lister(const verifier_call& call, std::uint64_t set) : call_{call}, set_{set} {}
 
   result<piece_page> page_from(std::uint64_t first_id) const {
-    if (first_id == 0) {
-      WEIR_TRY(const auto leaves, leaf_count());
+    if (first_id == 0) { // these two calls only save the cursor from scanning removed ids
+      WEIR_TRY(const auto leaves, unless_broken(leaf_count(), std::uint64_t{1}));
       if (leaves == 0)
         return piece_page{};
-      WEIR_TRY(first_id, piece_of_leaf(0));
+      WEIR_TRY(first_id, unless_broken(piece_of_leaf(0)));
     }
     const auto reply = call_("getActivePiecesByCursor(uint256,uint256,uint256)", {set_, first_id, pieces_per_page});
     if (reply)
       return decode_piece_page(*reply, first_id);
-    // Lotus reports a lack of gas as a revert without data, and other nodes as an error of their own.
+    // Lotus reports a lack of gas as a revert without data, and other nodes as an error of their own. The search
+    // also stands in for a getter that an upgrade has dropped.
     const auto& why = reply.error();
-    const bool may_lack_gas = why.code == errc::chain_error || (why.code == errc::precondition && why.value.empty());
-    return may_lack_gas ? search_page(first_id) : why;
+    const bool is_deleted = why.value == to_hex(ethereum::selector_of("DataSetNotLive()"));
+    return why.code == errc::chain_error || (why.code == errc::precondition && !is_deleted) ? search_page(first_id)
+                                                                                            : why;
   }
 
 private:

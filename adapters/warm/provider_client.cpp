@@ -201,7 +201,12 @@ status provider_client::put_piece(const upload_piece& request, const std::string
     return feed.outcome();
   if (!reply)
     return reply.error();
-  if (reply->status != 204 && reply->status != 409) // 409: it has the bytes already
+  if (reply->status == 409) { // it has the bytes, or an upload of them is still open and may yet fail
+    WEIR_TRY(const bool is_stored, send(find_piece{request.url, request.piece}));
+    return is_stored ? status{}
+                     : fail(errc::overloaded, "The provider is still receiving another upload of the piece.");
+  }
+  if (reply->status != 204)
     return provider_error(*reply, false);
   return {};
 }
@@ -275,7 +280,7 @@ result<pull_state> provider_client::send(const pull_piece& request, const eth_ad
 }
 
 result<nothing> provider_client::send(const remove_pieces& request) {
-  WEIR_CHECK(check_batch(request.ids.size(), max_pieces_per_removal));
+  WEIR_CHECK(check_batch(request.ids.size(), max_pieces_per_large_removal));
   auto body = body_with_permission(request.permission) + R"(,"pieceIds":[)";
   for (const auto id : request.ids)
     body += std::to_string(id) + ',';

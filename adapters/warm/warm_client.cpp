@@ -95,7 +95,7 @@ private:
   template <class Request>
   result<typename Request::response> send(provider_client& client, const Request& request) {
     if constexpr (std::is_same_v<Request, add_pieces> || std::is_same_v<Request, pull_piece>) {
-      WEIR_TRY(const auto known, reader_.read(get_contracts{}));
+      WEIR_TRY(const auto known, reader_.read(get_contracts{.needs = contract_parts::none}));
       return client.send(request, known.service);
     } else {
       return client.send(request);

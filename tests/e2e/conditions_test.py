@@ -13,6 +13,7 @@ from support.node.signals import DAY, Rig, flip_bit, refusing_writes, signal_rig
 from support.polling import eventually
 from support.recovery.condition_rows import RECOVERY_ROWS
 from support.recovery.steps import seed_words
+from support.warm.contract_proxy import ContractProxy
 from support.warm.devnet import WarmDevnet
 from support.warm.site import Site
 
@@ -230,6 +231,34 @@ def the_deposit_runs_low(rig: Rig) -> Steps:
     rig.api.post("/api/v1/warm/withdraw", {"amount": str(int(site.account()["available"]) - int(site.account()["rent"]) // 2)})
     yield lambda: (rig.advance(1), site.account())
     site.deposit()
+
+
+@row("warm-sets-unread", "serious")
+def an_upgrade_drops_the_getter_of_proofs(rig: Rig) -> Steps:
+    chain = ContractProxy(rig.cluster)
+    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site.deposit()
+    site.await_safe(site.add("film", copies=1))
+    chain.broken = "provenPeriods"
+    rig.advance(4 * DAY)
+    yield
+    chain.broken = ""
+    site.deposit()  # which has the sets read before the next retry
+
+
+@row("service-failing", "serious")
+def an_upgrade_drops_the_price_list(rig: Rig) -> Steps:
+    chain = ContractProxy(rig.cluster)
+    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site.deposit()
+    chain.broken = "getPriceList"
+    site.account()
+    check(not rig.severity("service-failing"), "it is raised too early")
+    rig.advance(4 * DAY)
+    yield
+    check("getPriceList" in rig.conditions()["service-failing:warm_account"]["problem"]["message"], f"{rig.conditions()}")
+    chain.broken = ""
+    site.account()
 
 
 @row("sync-failing", "serious", chain=False)

@@ -64,9 +64,11 @@ result<token_amount> gas_of_last_message(const records::reader& state, const add
   return filecoin::max_cost(last) - last.value;
 }
 
-problem provider_problem(const provider_info& entry, const error& ping) {
-  if (!entry.approved || !entry.active)
-    return {errc::forbidden, entry.approved ? "The provider is not active." : "The provider is not approved."};
+problem provider_problem(const provider_info& entry, const error& ping, bool is_named) {
+  if (!entry.approved && !is_named)
+    return {errc::forbidden, "The provider is not approved."};
+  if (!entry.active)
+    return {errc::forbidden, "The provider is not active."};
   if (multiaddr_of(entry.url).empty())
     return {errc::unsupported, "The provider has no service URL that Weir can use."};
   return ping.code == errc::none ? problem{}
@@ -162,7 +164,7 @@ std::string multiaddr_of(std::string_view url) {
 }
 
 result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
-                                            epoch now) {
+                                            epoch now, bool is_named) {
   using records::fact;
   transaction_builder t;
   const auto id = entry.account.to_filecoin();
@@ -174,6 +176,8 @@ result<transaction_builder> record_provider(const records::reader& state, const 
   after.kind = deal_kind::warm;
   after.registry_id = entry.id;
   after.owner = entry.payee.to_filecoin();
+  after.name = entry.name;
+  after.unapproved = !entry.approved;
   after.endorsed = entry.endorsed;
   after.indexes_ipfs = entry.indexes_ipfs;
   after.max_piece = std::bit_floor(entry.max_piece_size / 127 * 128);
@@ -181,7 +185,7 @@ result<transaction_builder> record_provider(const records::reader& state, const 
     after.service_url = entry.url;
     after.multiaddrs = {reached_at};
   }
-  const auto why = provider_problem(entry, ping);
+  const auto why = provider_problem(entry, ping, is_named);
   if (why.any() || !after.reachable)
     after.problem = why;
   after.reachable = !why.any();

@@ -28,9 +28,9 @@ result<transaction_builder> record_account(const records::reader& state, const a
 /// at most the funds after the deposit, besides what it uses now. An allowance that is higher already stays.
 allowance allowance_after(const account& before, const token_amount& deposit, const price_list& prices);
 
-/// `ping` is the error of asking the provider, or errc::none.
+/// `ping` is the error of asking the provider, or errc::none. A provider without approval is usable only if `is_named`.
 result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
-                                            epoch now);
+                                            epoch now, bool is_named = false);
 
 /// The multiaddress of an http or https URL without a path; empty for any other.
 std::string multiaddr_of(std::string_view url);

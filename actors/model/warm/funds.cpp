@@ -97,7 +97,7 @@ status check_removal(const funds_snapshot& funds, const std::string& set, const 
   if (const auto found = funds.balances.find(set); found != funds.balances.end()) {
     auto balance = found->second;
     demand.rent = rent_rise(funds.prices, balance, balance.size - std::min(balance.size, removal.size));
-    demand.reserves = pay_fee(funds.prices, balance, removal_fees(funds.prices, removal.pieces));
+    demand.reserves = pay_fee(funds.prices, balance, funds.prices.removal_fee);
   }
   // The other sets hold the other copies, so their removals are checked against the same funds at the same time.
   const bool raises_rent = !demand.rent.zero(), takes_funds = raises_rent || !demand.reserves.zero();

@@ -7,7 +7,8 @@
 namespace weir::warm {
 
 std::vector<dead_piece> removal_batch(std::vector<dead_piece> dead, const removal_facts& facts) {
-  if (dead.empty() || facts.queued >= max_pieces_per_removal)
+  const auto max_queued = facts.is_limited ? max_pieces_per_removal : max_verifier_removals;
+  if (dead.empty() || facts.queued >= max_queued)
     return {};
   std::ranges::sort(dead, {}, [](const dead_piece& p) { return std::pair{p.since, p.id}; });
   // The next decision is up to a period away, and takes effect up to a period later.
@@ -19,7 +20,7 @@ std::vector<dead_piece> removal_batch(std::vector<dead_piece> dead, const remova
   if (!is_costly && dead.size() < max_pieces_per_removal && (facts.queued != 0 || facts.now < facts.wait_until))
     return {};
   std::ranges::stable_sort(dead.begin() + 1, dead.end(), std::greater{}, &dead_piece::size);
-  dead.resize(std::min(dead.size(), max_pieces_per_removal - facts.queued));
+  dead.resize(std::min({dead.size(), max_queued - facts.queued, max_pieces_per_large_removal}));
   return dead;
 }
 

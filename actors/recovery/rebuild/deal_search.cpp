@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/deal_search.hpp"
 
 #include "actors/model/warm/tables.hpp"
+#include "messages/types/warm_errors.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/tables.hpp"
 
@@ -89,7 +90,7 @@ status deal_search::add_warm_payer(const eth_address& payer) {
   has_warm_storage_ = true;
   list_warm_copies();
   if (!warm_copies_.empty()) {
-    WEIR_TRY(const auto prices, from_.get_warm_prices());
+    WEIR_TRY(const auto prices, warm::unless_broken(from_.get_warm_prices())); // only for showing the rent
     warm_tib_price_ = prices.per_tib_month;
   }
   return {};

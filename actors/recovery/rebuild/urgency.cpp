@@ -9,6 +9,7 @@
 #include "actors/recovery/rebuild/steps.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/varint.hpp"
+#include "messages/types/warm_errors.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/pieces/car_spacer.hpp"
@@ -63,8 +64,17 @@ public:
   status read_warm_account(const eth_address& payer) {
     if (c_.search.warm_copies().empty())
       return {};
-    WEIR_TRY(const auto account, c_.chain.get_warm_account(payer));
-    WEIR_TRY(const auto prices, c_.chain.get_warm_prices());
+    auto read = c_.chain.get_warm_account(payer);
+    if (!read && warm::is_broken_getter(read.error())) {
+      c_.found.warn("unknown-warm-funds",
+                    "The funds of warm storage cannot be read, so its copies may end at any time. "
+                        + read.error().message);
+      return {};
+    }
+    WEIR_TRY(const auto account, std::move(read));
+    warm::price_list usual;
+    usual.lockup_epochs = warm::epochs_per_month;
+    WEIR_TRY(const auto prices, warm::unless_broken(c_.chain.get_warm_prices(), usual));
     const auto funded_until = std::min(account.funded_until, c_.chain.head + max_funded_epochs);
     rent_ends_ = std::max(funded_until + prices.lockup_epochs, c_.chain.head);
     if (funded_until < c_.chain.head + warm::funds_warning)
@@ -116,6 +126,8 @@ public:
     };
     found.has_read_failures =
         found.unreadable_count > 0 || ended_pieces_ > 0 || std::ranges::any_of(found.missing_parts, should_be_readable);
+    if (rent_ends_ == no_epoch && !c_.search.warm_copies().empty())
+      found.kept_until = no_epoch;
     if (found.kept_until == no_epoch)
       return {};
     found.kept_until_time = time_of(found.kept_until);

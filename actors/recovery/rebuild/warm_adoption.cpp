@@ -53,7 +53,9 @@ status adopt_warm_sets(const warm_adoption& c) {
   for (const auto& listed : c.search.warm_sets()) {
     WEIR_CHECK(c.writer.commit());
     const auto state = c.writer.state();
-    WEIR_TRY(auto provider_change, warm::record_provider(*state, listed.provider, error{errc::none}, c.chain.head));
+    auto holder = listed.provider;
+    holder.approved = true; // the node reads the approvals before it plans a copy
+    WEIR_TRY(auto provider_change, warm::record_provider(*state, holder, error{errc::none}, c.chain.head));
     if (!provider_change.empty()) {
       auto changes = provider_change.take();
       changes.events.clear();

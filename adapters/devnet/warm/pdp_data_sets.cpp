@@ -50,8 +50,6 @@ std::vector<cid> requested_pieces(const json::value& body) {
 
 std::vector<std::uint64_t> requested_removals(const http::request& request, const json::value& body) {
   const auto& items = body["pieceIds"].items;
-  if (items.size() > warm::max_pieces_per_removal)
-    throw pdp_refusal{400, "piece count exceeds the maximum allowed per DeletePiece call (35)"};
   std::vector<std::uint64_t> ids;
   for (const auto& item : items) {
     const auto id = json::strict_u64(item);
@@ -254,11 +252,14 @@ http::response warm_provider::show_set(const http::request& request, const json:
 http::response warm_provider::remove_pieces(const http::request& request, const json::value& body) {
   const auto id = number_in_path(request, "set");
   const auto& set = require_set(id);
+  const bool has_limits = state().version.starts_with("1.3."); // Curio dropped them after the next upgrade
+  if (has_limits && body["pieceIds"].items.size() > warm::max_pieces_per_removal)
+    throw pdp_refusal{400, "piece count exceeds the maximum allowed per DeletePiece call (35)"};
   const auto ids = requested_removals(request, body);
   const auto newest = std::ranges::max(ids);
   if (newest >= set.next_piece || !has_noticed(contracts::row_of(*set.pieces, newest).added_at))
     throw pdp_refusal{404, "One or more piece not found"};
-  if (set.removals.size() >= warm::max_pieces_per_removal)
+  if (has_limits && set.removals.size() >= warm::max_pieces_per_removal)
     throw pdp_refusal{429, "the data set's removal queue is full (limit 35); retry after the next proving period"};
   const auto call = ethereum::abi_call("schedulePieceDeletions(uint256,uint256[],bytes)",
                                        {id, contracts::number_list(ids), abi_value::blob(extra_data_of(body))});

@@ -142,7 +142,9 @@ result<std::unique_ptr<remote_sources>> remote_sources::open(const node_options&
   s.get_miner = [&c](const address& id) { return c.ask_chain<miner_info>(chain::get_miner{id}); };
   s.list_warm_sets = [&c](const eth_address& payer) { return c.ask_warm(warm::list_stored_sets{payer}); };
   s.get_warm_prices = [&c] { return c.ask_warm(warm::get_prices{}); };
-  s.get_warm_account = [&c](const eth_address& payer) { return c.ask_warm(warm::get_account{payer}); };
+  s.get_warm_account = [&c](const eth_address& payer) {
+    return c.ask_warm(warm::get_account{.payer = payer, .with_allowance = false, .with_tokens = false});
+  };
   s.fetch = [&c](const fetch_range& range) { return c.fetch(range); };
   if (!listing.explorer.empty()) {
     s.list_deals = [&c, url = listing.explorer](const client_keys& of) { return c.list_from_explorer(url, of); };

@@ -76,6 +76,20 @@ TEST_F(warm_provider, uploads_from_a_generator_and_returns_its_error) {
   EXPECT_EQ(provider.send(broken).error().code, errc::corrupt);
 }
 
+TEST_F(warm_provider, a_conflict_with_an_open_upload_is_no_success) {
+  replies("POST", "/pdp/piece", [] { return located(201, "/pdp/piece/upload/a-1"); });
+  replies("PUT", "/pdp/piece/upload/a-1", [] { return http::response::text(409, "already being uploaded"); });
+  replies("GET", "/pdp/piece", [this, requests = std::make_shared<int>(0)] {
+    return (*requests)++ == 0 ? http::response::text(404, "")
+                              : http::response::json(200, R"({"pieceCid":")" + piece.text() + R"("})");
+  });
+  start();
+  const auto early = provider.send(generated_upload());
+  ASSERT_FALSE(early);
+  EXPECT_EQ(early.error().code, errc::overloaded);
+  EXPECT_TRUE(provider.send(generated_upload()));
+}
+
 TEST_F(warm_provider, does_not_offer_a_piece_that_is_mostly_padding) {
   start();
   const upload_piece enlarged{base, piece_cid_v2({{}, 4096, 2032}), "unused"};
