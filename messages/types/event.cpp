@@ -178,7 +178,7 @@ constexpr std::array kinds{
     event_info{invariant_violated, "invariant.violated",
                "A transaction was refused, because it would have broken a rule that protects stored data."},
     event_info{risk_raised, "risk.raised",
-               "A renewal is blocked or overdue, a read and its check failed, or the chain's head is over a day old."},
+               "A renewal is blocked or overdue, a read and its check failed, or the head or a warm proof is too old."},
     event_info{risk_cleared, "risk.cleared", "The cause of a `risk.raised` has ended."},
     event_info{deletion_released, "deletion.released",
                "Deletions in a collection no longer keep the copies of a piece at its providers."},
