@@ -77,6 +77,7 @@
 #include "actors/recovery/catalog/limit_recorder.hpp"
 #include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/recovery/monitor/catalog_monitor.hpp"
+#include "actors/recovery/runs/run_service.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -194,6 +195,7 @@ WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
 WEIR_SERVICE(settings_recorder, has_stored_settings(options.archive), make_settings_recorder())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
 WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
+WEIR_SERVICE(runs,             makes_deals(), recovery::make_run_service())
 WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
              recovery::make_catalog_monitor(parts.chain, actors.warm_fetcher))
 

@@ -3,6 +3,7 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/folder_sync/planned_file.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -53,8 +54,9 @@ struct permitted_version {
 /// Decides what is due at one path, from its versions in the order of `each_version`.
 class prune_plan {
 public:
-  prune_plan(const domain& env, const records::reader& state, const collection_policy& policy, const change_time& now)
-      : state_{state}, gate_{env, state}, policy_{policy}, now_{now} {}
+  prune_plan(const domain& env, const records::reader& state, const collection_policy& policy, const change_time& now,
+             std::span<const unix_ms> spared)
+      : state_{state}, gate_{env, state}, policy_{policy}, now_{now}, spared_{spared} {}
 
   /// Reads the whole history once, and appends the ranges that have something due, newest first.
   status search(const std::string& path, std::vector<version_range>& found) {
@@ -185,7 +187,10 @@ private:
       const auto latest = longest == policy_.keep.within_s ? time : removal_time(old, longest);
       const auto newer = successors_of(old.entry);
       WEIR_TRY(const auto permit, ask({old.entry, newer, *time, *latest, head_when_replaced(old).lead}));
-      if (permit) {
+      if (permit && is_spared(old)) {
+        add_outcome(due,
+                    {.held = 1, .held_because = old.entry.path + ": Its run stays whole until a later run is safe."});
+      } else if (permit) {
         remove(std::move(old), *permit);
         return {};
       }
@@ -226,6 +231,11 @@ private:
     return sequences;
   }
 
+  bool is_spared(const entry_version& old) const {
+    return std::ranges::any_of(spared_,
+                               [&old](unix_ms end) { return old.entry.modified <= end && end < old.replaced; });
+  }
+
   /// When a delete marker goes that hides nothing.
   std::optional<unix_ms> marker_removal_time(const found_version& marker) const {
     if (!policy_.keep.keeps_all())
@@ -262,6 +272,7 @@ private:
   release_gate gate_;
   const collection_policy& policy_;
   const change_time& now_;
+  std::span<const unix_ms> spared_;       ///< the ends of the runs that stay whole
   std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
   bool is_deleted_ = false;
   std::vector<kept_version> kept_; ///< newer versions that stay
@@ -273,6 +284,12 @@ private:
 result<transaction_builder> expire_entry(const records::reader& state, const collection_id& id, const std::string& path,
                                          const release_permit& /* permit */, const change_time& when) {
   return remove_entry(state, id, path, false, when);
+}
+
+/// Without the catalog no run becomes safe, so none is spared.
+result<std::vector<unix_ms>> runs_to_spare(const domain& env, const records::reader& state, const collection_id& id) {
+  WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
+  return settings.catalog ? spared_run_ends(state, id) : result<std::vector<unix_ms>>{std::vector<unix_ms>{}};
 }
 
 void keep_earlier_time(unix_ms& time, unix_ms other) {
@@ -302,13 +319,14 @@ result<prune_scan> find_due_paths(const domain& env, const records::reader& stat
                                   const std::string& after, const change_time& now) {
   if (!has_expiry(policy))
     return prune_scan{};
+  WEIR_TRY(const auto spared, runs_to_spare(env, state, policy.collection));
   prune_scan scan{.next = after};
   path_cursor paths{state, policy.collection, {}, std::ranges::none_of(policy.lifecycle, expires_current_files)};
   for (std::size_t scanned = 0; scanned < max_scanned_paths && scan.paths.size() < max_pruned_at_once; ++scanned) {
     WEIR_TRY(scan.next, paths.next(scan.next));
     if (scan.next.empty())
       break;
-    prune_plan plan{env, state, policy, now};
+    prune_plan plan{env, state, policy, now, spared};
     WEIR_CHECK(plan.search(scan.next, scan.paths));
     add_outcome(scan.due, plan.due);
   }
@@ -320,11 +338,12 @@ result<transaction_builder> prune_paths(const domain& env, const records::reader
                                         prune_outcome& removed) {
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
+  WEIR_TRY(const auto spared, runs_to_spare(env, state, id));
   records::transaction_batch batch{state};
   std::vector<entry_version> gone;
   // The oldest range goes first, so that the delete markers of the next one are then at the end of the history.
   while (!paths.empty() && removed.versions + removed.expired < max_pruned_at_once) {
-    prune_plan plan{env, batch, policy, when};
+    prune_plan plan{env, batch, policy, when, spared};
     WEIR_CHECK(plan.decide(paths.back()));
     for (const auto& [version, permit] : plan.removals) {
       WEIR_CHECK(batch.add(remove_version(batch, version, permit, when)));

@@ -82,15 +82,21 @@ bool writes_to_folder(const sync_run& run, const std::string& folder) {
 
 /// Makes room for one more run. It drops the older run that followed its predecessor soonest, so the history thins out
 /// evenly, and a flood of runs displaces only itself.
-void thin_runs(const std::vector<sync_run>& runs, transaction_builder& t) {
-  if (runs.size() >= recent_runs)
+void thin_runs(const std::vector<sync_run>& runs, const run_marks& marks, transaction_builder& t) {
+  // The catalog may have only these of the runs that are safe, and a change of their records would not be in it.
+  const auto last_ended = std::ranges::find_if(runs, has_reached_end);
+  const auto is_needed = [&](const sync_run& run) {
+    return run.number == marks.safe_run || (last_ended != runs.end() && run.number == first_equal_run(*last_ended));
+  };
+  if (runs.size() >= recent_runs && !is_needed(runs[recent_runs - 1]))
     if (auto shortened = runs[recent_runs - 1]; drop_details(shortened.outcome))
       t.put(shortened);
   if (runs.size() < max_runs)
     return;
   const auto last_complete = std::ranges::find_if(runs, is_complete_run);
   const auto gap = [&](auto run) {
-    return run == last_complete ? INT64_MAX : std::abs(run->started.value - std::next(run)->started.value);
+    return run == last_complete || is_needed(*run) ? INT64_MAX
+                                                   : std::abs(run->started.value - std::next(run)->started.value);
   };
   auto dropped = runs.begin() + recent_runs;
   for (auto run = dropped; std::next(run) != runs.end(); ++run)
@@ -128,12 +134,35 @@ task<run_view> on_begin_run(const request_context& c, const begin_run_request& q
                      {},        {},     q.attributes};
         run.mount_points = stored_mount_points(q.mount_points);
         out = run_view::of(run);
-        thin_runs(runs, t);
+        WEIR_TRY(const auto marks, marks_of(state, parent.id));
+        thin_runs(runs, marks, t);
         announce_run(parent, out, t.create(run));
         WEIR_CHECK(accounts::charge(state, c.env().records(), t));
         return t;
       },
       {.patient = false});
+}
+
+/// Records the collection's totals, and the earlier run that left the same files, if there is one.
+status record_totals(const records::reader& state, const std::vector<sync_run>& runs, sync_run& run) {
+  WEIR_TRY(const auto parent, state.get<collection>(run.collection));
+  WEIR_TRY(const auto totals, totals_of(state, run.collection));
+  WEIR_TRY(const auto policy, policy_of(state, run.collection));
+  run.has_totals = true;
+  run.entries = parent.value.entries;
+  run.size = parent.value.size;
+  run.last_sequence = totals.last_sequence;
+  const auto last = std::ranges::find_if(runs, has_reached_end);
+  if (last == runs.end() || last->thinned || last->is_altered || last->origin.folder != run.origin.folder
+      || last->attributes != run.attributes || run.outcome.files + run.outcome.deleted > 0)
+    return {};
+  // Each change of an entry writes the collection, but so does pruning. With versions, it takes a sequence number.
+  WEIR_TRY(const auto recorded, state.get<sync_run>({run.collection, ~last->number}));
+  const auto totals_in = [](const sync_run& r) { return std::tuple{r.entries, r.size, r.last_sequence}; };
+  const bool has_sequence = policy.versioning == versioning_state::on && last->has_totals;
+  if (has_sequence ? totals_in(*last) == totals_in(run) : parent.rev <= recorded.rev)
+    run.same_as = first_equal_run(*last);
+  return {};
 }
 
 task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
@@ -160,6 +189,7 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         run.has_all_mount_points = q.mount_points.has_value();
         run.mount_points = stored_mount_points(q.mount_points.value_or(run.mount_points));
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
+        WEIR_CHECK(record_totals(state, runs, run));
         if (runs.front().number - run.number >= recent_runs)
           drop_details(run.outcome);
         if (transaction_builder probe; !accounts::charge(state, c.env().records(), probe.put(run))) {
@@ -194,6 +224,14 @@ std::string_view state_of_run(const sync_run& run) {
   if (!run.outcome.problem.empty())
     return "failed";
   return run.outcome.failed > 0 ? "partial" : "complete";
+}
+
+bool has_reached_end(const sync_run& run) {
+  return run.has_totals ? run.outcome.reached_end : run.ended.value != 0 && run.outcome.problem.empty();
+}
+
+bool writes_to(const sync_run& run, const std::string& path) {
+  return writes_to_folder(run, run_text(as_folder(path)));
 }
 
 run_view run_view::of(const sync_run& run) {
@@ -320,6 +358,30 @@ result<std::optional<std::vector<std::string>>> mount_points_of(const records::r
   return known;
 }
 
+result<run_marks> marks_of(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(auto found, state.find<run_marks>(id));
+  return found ? std::move(found->value) : run_marks{id};
+}
+
+result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const collection_id& id) {
+  constexpr std::ptrdiff_t max_newest = 7;
+  WEIR_TRY(const auto marks, marks_of(state, id));
+  std::vector<unix_ms> ends;
+  std::uint64_t previous = 0;
+  const auto take = [&](const stored<sync_run>& row) {
+    const auto& run = row.value;
+    const auto first = first_equal_run(run);
+    if (run.is_backup && has_reached_end(run) && !run.thinned && !run.is_altered && first >= marks.safe_run
+        && std::exchange(previous, first) != first)
+      ends.push_back(run.ended);
+    return run.number > marks.safe_run;
+  };
+  WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(id), {}}));
+  if (const std::ptrdiff_t oldest = marks.safe_run == 0 ? 0 : 2; std::ssize(ends) > max_newest + oldest)
+    ends.erase(ends.begin() + max_newest, ends.end() - oldest);
+  return ends;
+}
+
 result<transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
                                               const std::vector<entry_version>& removed) {
   transaction_builder t;
@@ -341,6 +403,8 @@ status remove_runs(const records::reader& state, const collection_id& id, transa
   WEIR_TRY(const auto runs, runs_of(state, id));
   for (const auto& run : runs)
     t.erase(run);
+  if (!runs.empty())
+    t.erase(run_marks{id});
   t.must_be_absent<sync_run>({id, ~(runs.empty() ? 1 : runs.front().number + 1)});
   return {};
 }

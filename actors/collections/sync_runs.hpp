@@ -18,6 +18,15 @@ inline constexpr std::size_t max_run_failures = 10, max_run_attributes = 6144, m
 /// "unfinished", "failed" (it stopped early), "partial" (some paths failed) or "complete".
 std::string_view state_of_run(const sync_run& run);
 
+/// Whether the run has walked its whole source, whatever it left out and named.
+bool has_reached_end(const sync_run& run);
+/// The number of the first run that left the same files.
+inline std::uint64_t first_equal_run(const sync_run& run) {
+  return run.same_as != 0 ? run.same_as : run.number;
+}
+/// Whether the run's folder is at, above or below the path.
+bool writes_to(const sync_run& run, const std::string& path);
+
 struct run_view : sync_run {
   std::string state;
 
@@ -66,6 +75,11 @@ status check_deletion(const records::reader& state, const collection_id& id, con
 /// The folders below the source that may be mount points, by its earlier runs. Unset if any folder may be one.
 result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
                                                                 const sync_origin& origin);
+result<run_marks> marks_of(const records::reader& state, const collection_id& id);
+/// The ends of the runs of a backup whose versions no rule removes: the newest that was safe, the next after it, and
+/// the seven newest after it. Without the later ones, a strict rule would thin each run before it became safe.
+result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const collection_id& id);
+
 /// Marks the runs that have left one of these versions, for the transaction in which a rule removes them.
 result<transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
                                               const std::vector<entry_version>& removed);

@@ -230,6 +230,8 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/collections/{id}/documents", "suo"},
     {"GET /api/v1/collections/{id}/runs", "ruo"},
     {"GET /api/v1/collections/{id}/last-runs", "ruo"},
+    {"GET /api/v1/collections/{id}/safe-run", "ruo"},
+    {"GET /api/v1/collections/{id}/moment", "ruo"},
     {"GET /api/v1/collections/{id}/check-deletion", "ruo"},
     {"GET /api/v1/collections/{id}/mount-points", "ruo"},
     {"POST /api/v1/collections/{id}/runs", "suno"},

@@ -27,6 +27,13 @@ struct write_catalog_request {
   void describe(schema::builder& /* f */) {}
 };
 
+/// Gives the catalog a piece of its own now, unless a part has this revision. It overrules no other history.
+struct carry_revision_request {
+  static constexpr service_id service = service_ids::catalog;
+  using response = nothing;
+  revision through;
+};
+
 struct catalog_reading {
   std::uint64_t parts = 0, unreadable = 0;
   void describe(schema::builder& f) {

@@ -69,6 +69,7 @@ public:
                             event_kind::piece_approved, event_kind::deal_published}}},
         ledger_{std::move(ledger)}, policy_{std::move(policy)} {
     serve(&catalog_service::write);
+    serve(&catalog_service::carry);
   }
 
 private:
@@ -110,6 +111,14 @@ private:
     requested_through_ = env().records().head();
     WEIR_AWAIT_CHECK(await_pass(catalog_item));
     co_return catalog_write{!review.is_up_to_date(), review.waiting_for};
+  }
+
+  task<nothing> carry(const request_context&, const carry_revision_request& q) {
+    if (q.through > marked_through_) {
+      wanted_through_ = std::max(wanted_through_, q.through);
+      mark(catalog_item);
+    }
+    return nothing{};
   }
 
   journal_moment present() const { return {env().records().head(), current_epoch(), now()}; }
@@ -235,6 +244,8 @@ private:
     if (!has_pending_changes_ || complete_at_ == no_epoch || through > carried_through_)
       complete_at_ = began;
     carried_through_ = through;
+    if (wanted_through_ <= through)
+      wanted_through_ = {};
     reviewed_at_ = review.at;
     const bool lacks_nothing = !review.current.empty() && find_rival(review.survey, review.current) == nullptr
                                && review.unchanged_until >= requested_through_;
@@ -253,6 +264,8 @@ private:
     if (!can_add_marker(review))
       return no_epoch;
     if (requested_through_ != revision{} && requested_through_ <= review.at)
+      return current_epoch();
+    if (wanted_through_ > marked_through_ && wanted_through_ <= review.at)
       return current_epoch();
     if (!review.unfinished.empty()) {
       const auto is_attempt = [&review](const known_part& p) {
@@ -294,6 +307,7 @@ private:
     if (is_renewal)
       marker.bucket_name = base_marker_bucket;
     WEIR_AWAIT_CHECK(commit_marker(marker));
+    marked_through_ = reviewed_at_;
     if (requested_through_ <= reviewed_at_)
       requested_through_ = {};
     WEIR_AWAIT_CHECK(finish_upload(id));
@@ -319,6 +333,8 @@ private:
   epoch renewed_until_ = no_epoch; ///< the last end of a deal that renews data
   bool has_read_renewals_ = false;
   revision requested_through_; ///< 0, or the head at a request to write that has no marker yet
+  revision wanted_through_;    ///< 0, or a revision that a run needs in a part
+  revision marked_through_;    ///< the part of the newest marker has at least this one
   bool is_on_ = false, has_pending_changes_ = false;
   revision reviewed_at_, carried_through_;
   epoch complete_at_ = no_epoch; ///< when the catalog last had every change, or got a new part

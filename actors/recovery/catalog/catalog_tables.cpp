@@ -7,6 +7,7 @@
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/group_expansion.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>
@@ -77,6 +78,11 @@ std::string counted_fields(const queue::queue_job& j) {
                            s.one_file_system, s.no_watch, s.at);
 }
 
+/// Only the end of a run that has changed something counts.
+std::string counted_fields(const sync_run& run) {
+  return run.outcome.reached_end && run.same_as == 0 ? summary_of_fields(run.ended) : std::string{};
+}
+
 /// Judges the mutations of one transaction.
 class change_counter {
 public:
@@ -134,6 +140,8 @@ public:
       return differs_in_counted_fields<replication>(m);
     case queue_jobs:
       return differs_in_counted_fields<queue::queue_job>(m);
+    case sync_runs:
+      return m.value ? differs_in_counted_fields<sync_run>(m) : result<bool>{false};
     case tracked_clients:
       return m.value ? is_new(m) : result<bool>{true};
     case tokens:
@@ -319,7 +327,8 @@ private:
     return p.catalog.exists() ? result<bool>{false} : is_new(m);
   }
 
-  /// The header of a part lists the contents that were packed into its piece, but not those that share it later.
+  /// The header of a part lists the contents that were packed into its piece, and a recovery finds the first
+  /// place of a duplicate by its CID.
   result<bool> is_placement_outside_header(const mutation& m) {
     if (!m.value)
       return false;
@@ -328,6 +337,11 @@ private:
     WEIR_TRY(const auto carrier, newest_.find<piece>(at.piece));
     if (!placed || !carrier || placed->value.owner == catalog_owner)
       return false;
+    if (placed->value.bucket != carrier->value.bucket && !placed->value.terms.own) {
+      WEIR_TRY(const auto old, content_before(records::encode_key(at.content)));
+      if (old && old->state < content_state::packed)
+        return false;
+    }
     if (!carrier->value.catalog.exists())
       return true;
     if (placed->value.bucket == carrier->value.bucket)

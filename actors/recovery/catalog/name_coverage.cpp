@@ -125,8 +125,11 @@ result<bool> name_coverage::covers(const content_id& id, revision named_at, revi
       break;
     }
     is_listed = is_listed && was_packed_here && p.listed_at != revision{} && named_at <= p.listed_at;
-    is_located =
-        is_located && (at.rev <= through_ || (p.has_placements && (was_packed_here || at.rev <= unchanged_until_)));
+    bool has_place = at.rev <= through_ || (p.has_placements && was_packed_here);
+    if (!has_place && (at.rev <= unchanged_until_ || (!was_packed_here && was_waiting(id)))) {
+      WEIR_TRY(has_place, may_cover_piece(at.value.piece)); // a recovery places a duplicate beside its twin
+    }
+    is_located = is_located && has_place;
   }
   has_used_catalog_ = has_used_catalog_ || is_name_in_catalog;
   return is_name_in_catalog ? is_located : is_listed && named_at != revision{};
@@ -143,6 +146,15 @@ result<bool> name_coverage::may_cover_piece(const cid& id) {
     return true;
   WEIR_TRY(const auto recorded, (*then)->find<piece>(id));
   return recorded.has_value();
+}
+
+/// Whether the catalog has the content, but in no piece yet.
+bool name_coverage::was_waiting(const content_id& id) const {
+  if (through_ == revision{})
+    return false;
+  const auto then = store_->view_at(through_);
+  const auto record = then ? (*then)->get<content>(id) : then.error();
+  return record && record->value.state < content_state::packed && !record->value.terms.own;
 }
 
 /// Whether the catalog has the content in that piece.

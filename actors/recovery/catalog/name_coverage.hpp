@@ -42,6 +42,8 @@ public:
   /// Whether a recovery would open the content's pieces without the catalog. It rebuilds a data set from those.
   result<bool> finds_pieces(const content_id& id);
 
+  /// A recovery gets the records of this revision; 0 if it gets none.
+  revision through() const { return through_; }
   /// Whether an answer so far has rested on the catalog, and so ends with its deals.
   bool has_used_catalog() const { return has_used_catalog_; }
 
@@ -55,6 +57,7 @@ private:
 
   result<bool> covers(const content_id& id, revision named_at, revision placed_at = {});
   result<piece_facts> facts_of(const cid& id);
+  bool was_waiting(const content_id& id) const;
   result<bool> was_placed_in(const content_id& id, const cid& piece_id) const;
   result<revision> last_renaming(table_id table, const std::string& key) const;
 

@@ -8,6 +8,7 @@
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/verdict/verdict.hpp"
+#include "actors/model/warm/proof_age.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "storage/records/set_counts.hpp"
 
@@ -24,7 +25,7 @@ public:
   missing_write_search(const domain& env, const records::reader& state, name_coverage* coverage,
                        const held_deletion& oldest)
       : state_{state}, coverage_{coverage}, oldest_{oldest}, id_{oldest.removed.entry.collection},
-        assess_{state, evidence_of(env.world)}, now_{env.world.wall()} {}
+        assess_{state, evidence_of(env.world)}, now_{env.world.wall()}, epoch_{env.clock->now()} {}
 
   /// Stops at a write that precedes all deletions. The sets without copies come first, because they usually have one,
   /// and a set that has lost a member since the last part of the catalog has to be read file by file.
@@ -73,7 +74,7 @@ private:
     if (const auto known = sound_.find(piece_id); known != sound_.end())
       return known->second;
     WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
-    return sound_[piece_id] = tally(deals).sound;
+    return sound_[piece_id] = tally(warm::without_unread_copies(deals, epoch_)).sound;
   }
 
   result<bool> is_stored(const content& c) {
@@ -147,6 +148,7 @@ private:
   collection_id id_;
   assessor assess_;
   unix_ms now_;
+  epoch epoch_;
   std::map<cid, std::uint32_t> sound_;
 };
 

@@ -8,6 +8,7 @@
 #include "actors/recovery/rebuild/gap_repair.hpp"
 #include "actors/recovery/rebuild/staged_records.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 #include <algorithm>
 
@@ -244,7 +245,12 @@ private:
     WEIR_TRY(auto newest, newest_version(entry));
     transaction_builder t;
     collections::version_writer versions{totals, t};
-    const auto time = std::max(when_.time, current ? current->modified : newest ? newest->entry.modified : unix_ms{});
+    auto time = std::max(when_.time, current ? current->modified : newest ? newest->entry.modified : unix_ms{});
+    const auto follow_last_run = [&time](const stored<sync_run>& run) { // this clock may be behind the lost node's
+      time = std::max(time, unix_ms{run.value.ended.value + 1});
+      return run.value.ended.value == 0;
+    };
+    WEIR_CHECK(staged_.state().each<sync_run>(follow_last_run, {records::encode_prefix(entry.collection), {}}));
     if (current) {
       versions.keep(*current, time, when_);
     } else if (newest) {

@@ -106,6 +106,9 @@ status erase_dangling_records(batch_writer& writer) {
   WEIR_CHECK(writer.erase_each<sync_run>([](const records::reader& state, const sync_run& run) {
     return lacks_record<collection>(state, run.collection);
   }));
+  WEIR_CHECK(writer.erase_each<run_marks>([](const records::reader& state, const run_marks& marks) {
+    return lacks_record<collection>(state, marks.collection);
+  }));
   return writer.erase_each<collection_name>([](const records::reader& state, const collection_name& name) {
     return lacks_record<collection>(state, name.id);
   });

@@ -9,6 +9,7 @@
 #include "actors/recovery/rebuild/gap_repair.hpp"
 #include "actors/recovery/rebuild/name_merger.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 #include <algorithm>
 
@@ -239,14 +240,21 @@ result<catalog_coverage> read_coverage(const step_context& c, std::span<const ci
   for (const auto& id : applied)
     parts.push_back(c.pieces.all().at(id).part);
   catalog_coverage coverage{std::move(parts)};
+  std::set<std::string> later_runs;
   for (auto i = coverage.exact_parts(); i < applied.size(); ++i) {
     part_visitor visitor;
-    visitor.row = [&coverage, i](const mutation& row) {
+    visitor.row = [&, i](const mutation& row) {
+      if (row.table == table_id::sync_runs)
+        later_runs.insert(row.key);
       coverage.add_row(i, row);
       return status{};
     };
     WEIR_CHECK(c.pieces.read(c.pieces.all().at(applied[i]), visitor));
   }
+  // A missing part may have had changes that the totals of a later run do not show.
+  WEIR_CHECK(c.writer.change_each<sync_run>([&later_runs](sync_run& run) {
+    return later_runs.contains(records::table_of<sync_run>::encoded_key(run)) && !std::exchange(run.is_altered, true);
+  }));
   return coverage;
 }
 
@@ -293,38 +301,6 @@ result<std::vector<const remote_piece*>> choose_name_lists(const step_context& c
   return chosen;
 }
 
-/// A content that waited in one bucket while another packed the same bytes shares those pieces, and is in no list.
-status place_waiting_duplicates(const step_context& c) {
-  const auto state = c.writer.state();
-  std::map<cid, std::vector<placement>> listed; // of the CIDs that several contents have
-  WEIR_CHECK(each_waiting(*state, [&](const content& waiting) -> status {
-    if (waiting.state >= content_state::packed || waiting.use != content_use::promise || waiting.terms.own
-        || waiting.encryption == encryption_choice::off)
-      return {};
-    if (!listed.contains(waiting.cid)) {
-      WEIR_TRY(const auto keys, state->keys<records::cid_contents>(waiting.cid));
-      if (keys.size() == 1)
-        return {};
-      auto& found = listed[waiting.cid];
-      for (auto key = keys.begin(); key != keys.end() && found.empty(); ++key) {
-        WEIR_TRY(const auto other, state->get<content>(std::get<1>(*key)));
-        WEIR_TRY(const auto places, places_of(*state, other.value.id));
-        if (!other.value.unverified && c.is_stored(places.parts) && c.pieces.all().at(places.parts[0].piece).list)
-          found = places.parts;
-      }
-    }
-    auto packed = waiting;
-    packed.encryption = encryption_choice::on;
-    reach(packed, content_state::packed, c.chain.head, c.chain.time);
-    for (auto at : listed[waiting.cid]) {
-      at.content = waiting.id;
-      c.writer.batch().put(packed, &waiting).put(at, static_cast<const placement*>(nullptr));
-    }
-    return c.writer.commit_if_full();
-  }));
-  return c.writer.commit();
-}
-
 } // namespace
 
 status adopt_name_lists(const step_context& c, std::span<const cid> applied) {
@@ -340,10 +316,9 @@ status adopt_name_lists(const step_context& c, std::span<const cid> applied) {
   WEIR_TRY(const auto changed, adopter.finish());
   if (coverage.has_gap())
     WEIR_CHECK(erase_dangling_records(c.writer));
-  WEIR_CHECK(c.writer.for_each<collection>([&](const records::reader&, const collection& record) {
+  return c.writer.for_each<collection>([&](const records::reader&, const collection& record) {
     return coverage.has_gap() || changed.contains(record.id) ? repair_collection(c.writer, record) : status{};
-  }));
-  return place_waiting_duplicates(c);
+  });
 }
 
 } // namespace weir::recovery

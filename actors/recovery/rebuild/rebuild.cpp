@@ -60,6 +60,7 @@ public:
     WEIR_CHECK(adopt_name_lists(c, plan_.pieces));
     WEIR_CHECK(adopt_datasets(c, folder_));
     WEIR_CHECK(adopt_pieces(c));
+    WEIR_CHECK(place_duplicates(c));
     WEIR_CHECK(reverse_uncounted_deletions(c));
     WEIR_CHECK(settle_contents(c));
     WEIR_CHECK(settle_deals(c));
@@ -67,6 +68,7 @@ public:
     WEIR_CHECK(check_files(c, folder_));
     WEIR_TRY(const auto keys, restore_wallets(c, line));
     WEIR_CHECK(assess_urgency(c, warm_payer));
+    WEIR_CHECK(settle_runs(c));
     WEIR_CHECK(start_generation(c, history_.is_overridden()));
     warn_of_unreadable_pieces();
     WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));

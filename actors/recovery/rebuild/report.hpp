@@ -4,6 +4,7 @@
 #include "storage/encrypted/name_list.hpp"
 
 #include <map>
+#include <set>
 
 namespace weir::recovery {
 
@@ -40,6 +41,14 @@ struct listed_totals {
   encrypted::name_list_header newest{}; ///< of the last list whose names were used
 };
 
+/// A collection that has runs.
+struct recovered_run {
+  owner_id owner;
+  std::string collection;
+  unix_ms ended{};       ///< of its newest whole run; 0 if none is whole
+  bool is_mixed = false; ///< its present files are not that run's
+};
+
 struct report {
   static constexpr std::size_t max_listed_lost = 10'000;
 
@@ -56,6 +65,8 @@ struct report {
   std::vector<address> missing_keys; ///< of wallet addresses that do not derive from the words
   listed_totals listed;
   std::vector<std::string> rebuilt_datasets; ///< their names
+  std::vector<recovered_run> runs;
+  std::set<cid> unreadable_pieces;
   std::vector<warning> warnings;
 
   std::vector<history_summary> histories;

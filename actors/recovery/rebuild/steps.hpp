@@ -37,6 +37,8 @@ status adopt_name_lists(const step_context& c, std::span<const cid> applied);
 status adopt_datasets(const step_context& c, const std::filesystem::path& folder);
 /// Records the other pieces that the catalog lacks, and places contents in them. No piece is left without a content.
 status adopt_pieces(const step_context& c);
+/// Places the contents that still wait for packing where providers have their bytes.
+status place_duplicates(const step_context& c);
 /// Brings back what was deleted or overwritten after a write that does not come back, if providers still have it.
 status reverse_uncounted_deletions(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
@@ -49,6 +51,8 @@ status settle_indexes(const step_context& c);
 status check_files(const step_context& c, const std::filesystem::path& folder);
 /// Reports until when the data is kept, and which contents no provider returns. `warm_payer` is the seed's account.
 status assess_urgency(const step_context& c, const eth_address& warm_payer);
+/// Reports the newest whole run of each collection, and warns where the present files are not that run.
+status settle_runs(const step_context& c);
 /// Returns the number of keys to derive from the seed.
 result<std::uint32_t> restore_wallets(const step_context& c, const filecoin::key_line& line);
 /// Resets what depended on the lost machine, starts the next generation and pauses the payments.

@@ -108,6 +108,7 @@ public:
 
   status finish() {
     auto& found = c_.found;
+    found.unreadable_pieces = unreadable_;
     for (const auto& id : unreadable_)
       WEIR_CHECK(list_unreadable_contents(id));
     if (found.unreadable_count > 0)

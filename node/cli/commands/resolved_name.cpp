@@ -94,7 +94,7 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
   if (!rules.quiet)
     for (const auto& other : a["others"].items)
       c.note(fill("note: using the {kind} '{name}'.", a) + fill(" For the {kind} of that name, give {id}.", other));
-  if (!rules.quiet && found.kind == "collection" && !found.time.empty())
+  if (!rules.quiet && found.kind == "collection" && !found.time.empty() && !a.has("run"))
     warn_of_missing_versions(c, found);
   return found;
 }

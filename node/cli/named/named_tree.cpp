@@ -1,11 +1,17 @@
 #include "node/cli/named/named_tree.hpp"
 
+#include "node/cli/commands/api_command.hpp"
 #include "node/cli/datasets/dataset_tree.hpp"
 #include "node/cli/trees/node_trees.hpp"
 
 namespace weir::cli {
 
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name) {
+  const bool is_run = name.answer.has("run");
+  if (is_run)
+    c.note(fill("note: the newest whole run ended at {time:minute}.", name.answer));
+  if (name.answer.has("warning"))
+    c.note((is_run ? "note: " : "warning: ") + printable(name.answer["warning"].text));
   return open_named_tree(c, name, c.given().get("from"));
 }
 

@@ -4,6 +4,7 @@
 #include "adapters/json/build.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/named/run_headline.hpp"
 
 namespace weir::cli {
 
@@ -43,6 +44,19 @@ std::string encryption_text(const json::value& status, const std::vector<json::v
     if (each["encryption"].text == "off")
       plain.push_back(each["name"].text);
   return "on for new data" + (plain.empty() ? "" : ", but providers can read that of " + join_with(plain, ", "));
+}
+
+void print_headlines(context& c, const std::vector<json::value>& collections) {
+  const auto jobs = c.node().get("/queue/jobs").value_or({}); // not every key may list them
+  bool has_any = false;
+  for (const auto& each : collections)
+    for (const auto& text : {run_headline(each["runs"]), backup_progress_text(jobs, each)})
+      if (!text.empty()) {
+        c.line(printable(each["name"].text) + ": " + text);
+        has_any = true;
+      }
+  if (has_any)
+    c.line("");
 }
 
 void print_facts(context& c, const json::value& status, const std::vector<json::value>& collections) {
@@ -179,6 +193,7 @@ result<int> show_node_status(context& c) {
   if (c.json()) {
     c.object(status_object(catalog.value_or(json::object()), *status, std::move(collections)));
   } else {
+    print_headlines(c, collections);
     print_facts(c, *status, collections);
     print_recovery_state(c, catalog.value_or({}), "recovery    ");
     print_conditions(c, *status);

@@ -4,6 +4,7 @@
 #include "messages/types/times.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/named/run_headline.hpp"
 
 #include <map>
 
@@ -41,6 +42,9 @@ result<int> list_runs(context& c) {
     return true;
   }));
   std::ranges::reverse(runs);
+  const auto safety = read_run_safety(c, name);
+  for (auto& run : runs)
+    member_at(run, "newestSafe") = {json::value::kind::boolean, run["number"].u64() == safety["safe"]["number"].u64()};
   if (c.json()) {
     for (const auto& run : runs)
       c.object(run);
@@ -48,7 +52,8 @@ result<int> list_runs(context& c) {
   }
   const auto time = [](const json::value& run) { return run["time"].is_null() ? "-" : run["time"].text; };
   const auto state = [](const json::value& run) {
-    return run["state"].text + (run["thinned"].boolean() && run["state"].text != "thinned" ? ", thinned" : "");
+    return run["state"].text + (run["thinned"].boolean() && run["state"].text != "thinned" ? ", thinned" : "")
+           + (run["newestSafe"].boolean() ? ", safe" : "");
   };
   print_table(c,
               {{"TIME", time},
@@ -61,6 +66,8 @@ result<int> list_runs(context& c) {
                {"FAILED", "{failed}"},
                {"SOURCE", source_text}},
               runs);
+  if (const auto headline = run_headline(safety); !headline.empty())
+    c.line(headline);
   if (std::ranges::any_of(runs, [](const json::value& run) { return run["thinned"].boolean(); }))
     c.note("A thinned run cannot be restored whole: the retention rules have removed some of its files.");
   WEIR_TRY(const auto settings, c.node().get(name.route() + "/settings"));
@@ -155,15 +162,25 @@ json::value read_last_runs(context& c, const resolved_name& name) {
   return c.node().get(name.route() + "/last-runs" + query_text({{"path", name.path}})).value_or({});
 }
 
+json::value read_run_safety(context& c, const resolved_name& name) {
+  if (name.kind != "collection" || !name.time.empty())
+    return {};
+  return c.node().get(name.route() + "/safe-run" + query_text({{"path", name.path}})).value_or({});
+}
+
 void print_last_runs(context& c, const json::value& runs) {
   using snapshot_command::source_text;
   const auto &complete = runs["lastCompleteRun"], &other = runs["incompleteRun"];
   if (complete.is_object())
     c.line(printable("  sync      last complete at " + snapshot_command::selecting_time(complete) + ", from "
                      + source_text(complete)));
+  const auto& state = other["state"].text;
+  for (const auto& note : (state == "partial" ? other : complete)["notes"].items)
+    c.line(printable("  note      " + note.text));
   if (!other.is_object())
     return;
-  const auto& state = other["state"].text;
+  if (runs["running"].boolean() && state == "unfinished")
+    return c.line(printable(fill("  sync      running since {started:minute}, from ", other) + source_text(other)));
   const auto outcome = state == "unfinished" ? " did not finish, or is still running. Files may be missing."
                        : state == "failed"
                            ? " did not finish: " + other["problem"].text

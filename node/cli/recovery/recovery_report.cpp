@@ -85,6 +85,13 @@ std::string recovery_json(const recovery::report& found) {
   for (const auto& name : found.rebuilt_datasets)
     w.value(name);
   w.end_array();
+  w.key("runs").begin_array();
+  for (const auto& run : found.runs) {
+    w.begin_object().member("owner", run.owner.value).member("collection", run.collection);
+    write_time_member(w, "wholeRunEnded", run.ended);
+    w.member("mixed", run.is_mixed).end_object();
+  }
+  w.end_array();
   w.key("limits").begin_object();
   for (const auto& [name, value] : found.limits)
     w.member(name, value);
@@ -120,6 +127,10 @@ void print_recovery(context& c, const recovery::report& found) {
     c.line("kept      until " + report_time(found.kept_until_time) + " without further payments");
   for (const auto& limit : found.limits)
     c.line("limit     " + limit.first + " = " + limit.second);
+  print_findings(c, "The newest whole runs:", found.runs, [](const recovery::recovered_run& run) {
+    return run.collection + (run.ended.value == 0 ? "  none" : "@whole  " + report_time(run.ended)) + "  ("
+           + run.owner.value + ")";
+  });
   print_findings(c, "Histories:", found.histories, [](const recovery::history_summary& h) {
     return history_text(h) + (h.is_chosen ? "  (taken)" : h.has_other_changes ? "  (has other changes)" : "");
   });

@@ -3,6 +3,7 @@
 #include "actors/maintenance/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
+#include "node/operations/collections/safe_runs.hpp"
 #include "storage/records/set_counts.hpp"
 
 #include <algorithm>
@@ -16,14 +17,17 @@ void assessed_collection::describe(schema::builder& f) {
   schema::describe_assessment(f, safety);
   runs.describe(f);
   f("files", files, "The entries that are not folders.");
+  f("runs", safe_runs);
 }
 
 namespace {
 
-result<assessed_collection> assess_collection(const records::reader& state, assessor& judge, collection_view view) {
+result<assessed_collection> assess_collection(const records::reader& state, assessor& judge, recovery::run_judge& runs,
+                                              collection_view view) {
   assessed_collection found{std::move(view)};
   WEIR_TRY(found.safety, judge(found));
   WEIR_TRY(found.runs, collections::last_runs_of(state, found.id));
+  WEIR_TRY(found.safe_runs, runs.judge(found.id));
   WEIR_CHECK(records::each_collection_share(state, found.id, [&found](const records::collection_share& share) {
     found.files += share.files;
     return true;
@@ -50,7 +54,8 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
                       + "Files were written while the clock was ahead. A read of a time may get the version before "
                         "such a file.";
     assessor judge{*state, evidence_for(c)};
-    auto assessed = assess_collection(*state, judge, std::move(view));
+    auto runs = make_run_judge(c, *state, judge);
+    auto assessed = assess_collection(*state, judge, runs, std::move(view));
     merge_if_scattered(c, judge);
     return assessed;
   });
@@ -62,8 +67,9 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
     assessor judge{*state, evidence_for(c)};
+    auto runs = make_run_judge(c, *state, judge);
     for (const auto& each : listed.items) {
-      WEIR_TRY(found.items.emplace_back(), assess_collection(*state, judge, each));
+      WEIR_TRY(found.items.emplace_back(), assess_collection(*state, judge, runs, each));
     }
     merge_if_scattered(c, judge);
     return found;

@@ -1,8 +1,8 @@
 #pragma once
 // Collections with their verdicts. A verdict reads every group of its collection, so these run in the background.
-#include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_reads.hpp"
 #include "actors/model/verdict/verdict_fields.hpp"
+#include "actors/recovery/runs/safe_runs.hpp"
 #include "node/operations/collections/collections.hpp"
 #include "node/operations/core/evidence.hpp"
 
@@ -12,6 +12,7 @@ struct assessed_collection : collection_view {
   assessment safety{};
   collections::last_runs runs{};
   std::uint64_t files = 0;
+  recovery::run_safety safe_runs{};
   void describe(schema::builder& f);
 };
 

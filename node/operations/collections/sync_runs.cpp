@@ -4,6 +4,7 @@
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/collections/safe_runs.hpp"
 
 namespace weir::api::sync_run_ops {
 
@@ -98,6 +99,10 @@ operations table() {
                    "List the runs of `weir sync` and of folder jobs, newest first."),
       define<last>("collections.lastRuns", "GET /collections/{id}/last-runs", allow::reader,
                    "Show the last complete run, and a later one that is not complete."),
+      define<get_run_safety>("collections.safeRun", "GET /collections/{id}/safe-run", allow::reader,
+                             "Show the newest run that the seed words would bring back whole."),
+      define<get_moment_safety>("collections.moment", "GET /collections/{id}/moment", allow::reader,
+                                "Show whether the files of an earlier moment are safe, whatever was stored since."),
       define<check_deletion>("collections.checkDeletion", "GET /collections/{id}/check-deletion", allow::reader,
                              "Fail if a run would delete most of the files that another source has stored."),
       define<mount_points>("collections.mountPoints", "GET /collections/{id}/mount-points", allow::reader,

@@ -6,6 +6,7 @@
 #include "actors/model/buckets/succession.hpp"
 #include "actors/model/buckets/warm_wait.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/recovery/runs/run_service.hpp"
 #include "node/operations/contents/uploads.hpp"
 #include "node/operations/contents/views.hpp"
 
@@ -150,6 +151,8 @@ task<flush_response> flush(const context& c, const flush_request& q) {
       co_return closed.error();
     response.closed += closed ? 1 : 0;
   }
+  if (q.content.empty())
+    c.node->actors.directory->notify(recovery::send_runs_request{c.who.admin ? owner_id{} : c.who.owner});
   co_return response;
 }
 
@@ -173,10 +176,11 @@ operations table() {
       define<get>("buckets.get", "GET /buckets/{id}", allow::reader, "Show a bucket."),
       define<close>("buckets.close", "POST /buckets/{id}/close", allow::writer, "Close a bucket and pack it now.")
           .owned_by(service_ids::bucket_creator),
-      define<flush>(
-          "buckets.flush", "POST /buckets/flush", allow::writer,
-          "Pack the warm buckets in which your contents wait for more data. A schedule still applies.",
-          {.description = "It also packs a market bucket if all your contents in it were left over from a full one."})
+      define<flush>("buckets.flush", "POST /buckets/flush", allow::writer,
+                    "Pack the warm buckets in which your contents wait for more data. A schedule still applies.",
+                    {.description =
+                         "It also packs a market bucket if all your contents in it were left over from a full one, "
+                         "and sends the renames and deletions of your backups."})
           .owned_by(service_ids::bucket_creator),
       define<remove>("buckets.remove", "DELETE /buckets/{id}", allow::writer,
                      "Close a bucket and open no successor. Its contents stay, and are packed now.")

@@ -3,6 +3,7 @@
 #include "actors/collections/version_reads.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/recovery/runs/whole_runs.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/content_paths.hpp"
 #include "node/operations/resolve/candidate_search.hpp"
@@ -177,6 +178,8 @@ private:
 
   /// `found` is in the order of precedence.
   result<resolved_name> choose(name_candidates found, const name_reading& reading) const {
+    if (is_whole_run_time(reading.time.value_or("")))
+      return choose_whole_run(std::move(found), reading);
     std::optional<unix_ms> time;
     if (reading.time) {
       WEIR_TRY(time, parse_name_time(*reading.time, c_.node->world.wall())); // the clock that dates the versions
@@ -202,6 +205,31 @@ private:
       resolved.time = time;
     if (time && kind == "dataset")
       WEIR_CHECK(select_index(resolved));
+    if (kind == "collection" && !resolved.time) {
+      WEIR_TRY(resolved.warning, recovery::mixed_files_warning(state_, collection_id{resolved.id}));
+    }
+    return resolved;
+  }
+
+  result<resolved_name> choose_whole_run(name_candidates found, const name_reading& reading) const {
+    std::erase_if(found, [](const name_candidate& each) { return each.kind != "collection"; });
+    if (found.empty())
+      return fail(errc::invalid_argument, "Only a collection has runs. Leave out @whole.", q_.name);
+    if (found.size() > 1)
+      return ambiguous("collection", found, reading.name, false);
+    auto resolved = merged(found, reading.path);
+    const collection_id id{resolved.id};
+    WEIR_TRY(const auto whole, recovery::find_whole_run(state_, id, resolved.path));
+    if (!whole.run)
+      return fail(errc::not_found,
+                  "No run of this collection is whole. `weir get " + reading.name
+                      + " -o DIR` downloads the files that survive, which may be of different runs.",
+                  q_.name);
+    resolved.time = whole.run->ended;
+    resolved.run = whole.run->number;
+    if (!whole.is_present)
+      resolved.warning = "The collection has later changes than this run. `weir diff " + reading.name + "@whole "
+                         + reading.name + "` lists them.";
     return resolved;
   }
 

@@ -35,6 +35,10 @@ result<unix_ms> parse_name_time(std::string_view text, unix_ms now) {
   return unix_ms{is_date ? *time + day_ms - 1 : *time};
 }
 
+bool is_whole_run_time(std::string_view text) {
+  return ascii_lower(trim_spaces(text)) == "whole";
+}
+
 bool is_latest_time(std::string_view text) {
   return ascii_lower(trim_spaces(text)) == "latest";
 }

@@ -24,5 +24,6 @@ name_parts split_name(std::string_view text);
 result<unix_ms> parse_name_time(std::string_view text, unix_ms now);
 
 bool is_latest_time(std::string_view text);
+bool is_whole_run_time(std::string_view text);
 
 } // namespace weir::api

@@ -41,6 +41,8 @@ struct resolved_name : name_candidate {
   std::vector<content_id> contents{};
   std::vector<name_candidate> others{};
   std::optional<name_summary> summary{};
+  std::optional<std::uint64_t> run{};
+  std::string warning{};
   void describe(schema::builder& f);
 };
 

@@ -1,0 +1,273 @@
+#include "actors/recovery/runs/run_service.hpp"
+
+#include "actors/buckets/requests.hpp"
+#include "actors/recovery/catalog/catalog_requests.hpp"
+#include "actors/recovery/runs/safe_runs.hpp"
+#include "actors/support/subscription.hpp"
+
+#include <algorithm>
+
+namespace weir::recovery {
+
+namespace {
+
+constexpr const char* counted_runs_table = "counted-runs";
+/// Nightly runs differ in length, so one may end this much less than a day after the last.
+constexpr epoch_delta run_end_tolerance = epochs_per_day / 6;
+
+struct waiting_buckets {
+  std::vector<bucket> open_warm;
+  bool is_packing = false;
+};
+
+result<waiting_buckets> find_waiting_buckets(const records::reader& state, const collection_id& id) {
+  waiting_buckets found;
+  WEIR_CHECK(each_share_sample(state, id, [&](const records::collection_share&, const content& c) -> status {
+    if (c.state != content_state::in_bucket || std::ranges::count(found.open_warm, c.bucket, &bucket::id) > 0)
+      return {};
+    WEIR_TRY(const auto b, state.get<bucket>(c.bucket));
+    if (b.value.ready != bucket_ready::open)
+      found.is_packing = true;
+    else if (c.providers.is_warm() && b.value.every == 0)
+      found.open_warm.push_back(b.value);
+    return {};
+  }));
+  return found;
+}
+
+struct run_review {
+  run_safety safety;
+  revision uncarried{}; ///< that of the sent run, if it is packed and no piece has taken its record along
+};
+
+result<run_review> review_runs(const domain& env, const records::reader& state, const collection_id& id) {
+  assessor assess{state, evidence_of(env.world)};
+  run_judge judge{env.records(), state, *env.archive, assess, *env.stopping};
+  run_review review;
+  WEIR_TRY(review.safety, judge.judge(id));
+  WEIR_TRY(const auto marks, collections::marks_of(state, id));
+  WEIR_TRY(const auto sent, state.find<sync_run>({id, ~marks.sent_run}));
+  WEIR_TRY(const bool needs_part, sent&& may_be_whole(sent->value) ? judge.needs_part(*sent) : result<bool>{false});
+  if (needs_part) {
+    WEIR_TRY(const auto waiting, find_waiting_buckets(state, id));
+    review.uncarried = waiting.is_packing ? revision{} : sent->rev;
+  }
+  return review;
+}
+
+result<std::vector<sync_run>> newly_altered_runs(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(auto runs, candidate_runs(state, id));
+  if (!runs.empty())
+    WEIR_CHECK(find_altered_runs(state, id, runs));
+  std::erase_if(runs, may_be_whole);
+  return runs;
+}
+
+result<transaction_builder> record_altered_runs(const records::reader& state, const std::vector<sync_run>& runs) {
+  transaction_builder t;
+  for (const auto& run : runs) {
+    WEIR_TRY(const auto before, state.find<sync_run>({run.collection, ~run.number}));
+    if (!before || before->value.is_altered)
+      continue;
+    auto after = before->value;
+    after.is_altered = true;
+    t.update(*before, after);
+  }
+  return t;
+}
+
+result<transaction_builder> change_run_marks(const records::reader& state, const collection_id& id,
+                                             const std::function<void(run_marks&)>& change) {
+  using records::fact;
+  transaction_builder t;
+  WEIR_TRY(const auto parent, state.find<collection>(id));
+  WEIR_TRY(const auto found, state.find<run_marks>(id));
+  const auto before = found ? found->value : run_marks{id};
+  auto after = before;
+  change(after);
+  if (!parent || records::encode(after) == records::encode(before))
+    return t;
+  (found ? t.update(*found, after) : t.create(after)).must_be_present<collection>(id);
+  if (const auto& named = parent->value; after.safe_run != before.safe_run)
+    t.say(event_kind::collection_changed, id.value, named.owner,
+          {fact("name", named.name), fact("cid", named.cid), fact("safeRun", after.safe_run)});
+  return t;
+}
+
+/// An item is a collection that has runs.
+class run_service final : public service {
+public:
+  run_service() : service{{.events = kinds(), .contents = content_events::per_set}} { serve(&run_service::send_all); }
+
+private:
+  struct tracked_collection {
+    /// These grow with the duration of the work, so that events cannot keep it running.
+    unix_ms next_review{}, next_count{};
+    bool is_waiting = true; ///< its last run may not be safe yet
+    bool is_requested = false;
+  };
+
+  static std::vector<event_kind> kinds() {
+    using enum event_kind;
+    return {entry_stored,   entry_removed, collection_changed, collection_removed, bucket_complete,
+            content_active, deal_checked,  archive_changed,    chain_back};
+  }
+
+  status start(const records::reader& state) override {
+    return state.each<sync_run>([this](const stored<sync_run>& run) {
+      if (const auto& key = run.value.collection.value; tracked_.try_emplace(key).second)
+        mark(key);
+    });
+  }
+
+  void on_event(const event& e) override {
+    if (e.kind == event_kind::collection_changed && !fact_of(e, "run").empty()) {
+      tracked_.try_emplace(e.subject);
+      mark(e.subject);
+    } else if (const auto kind = to_string(e.kind); kind.starts_with("entry.") || kind.starts_with("collection.")) {
+      if (const auto known = tracked_.find(e.subject); known != tracked_.end())
+        mark_at(e.subject, std::max(known->second.next_review, known->second.next_count));
+    } else {
+      for (const auto& [key, each] : tracked_)
+        if (each.is_waiting || e.kind == event_kind::archive_changed)
+          mark_at(key, each.next_review);
+    }
+  }
+
+  task<nothing> send_all(const request_context& c, const send_runs_request& q) {
+    for (auto& [key, each] : tracked_) {
+      WEIR_TRY(const auto parent, c.newest()->find<collection>(collection_id{key}));
+      if (parent && (q.owner.value.empty() || parent->value.owner == q.owner)) {
+        each.is_requested = true;
+        mark(key);
+      }
+    }
+    return nothing{};
+  }
+
+  unix_ms pause_after(unix_ms began, std::int64_t factor) const {
+    constexpr std::int64_t min_ms = 100, max_ms = 3'600'000;
+    return unix_ms{now().value + std::clamp(factor * (now().value - began.value), min_ms, max_ms)};
+  }
+
+  task<nothing> reconcile(const std::string& key) override {
+    const collection_id id{key};
+    WEIR_CO_TRY(const auto parent, newest()->find<collection>(id));
+    if (!parent) {
+      tracked_.erase(key);
+      co_return to_result(save_count(key, std::nullopt));
+    }
+    if (const auto level_in = env().archive->feature_level; level_in != nullptr) {
+      WEIR_CO_TRY(const auto level, level_in(*newest()));
+      if (level < 7) // the first run after the upgrade starts another pass
+        co_return nothing{};
+    }
+    WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
+    tracked_[key].is_waiting = settings.catalog;
+    if (settings.catalog)
+      WEIR_AWAIT_CHECK(count_if_changed(id, parent->rev));
+    if (!env().is_chain_current()) {
+      mark_at(key, current_epoch() == no_epoch ? epoch{0} : current_epoch() + 1);
+      co_return nothing{};
+    }
+    WEIR_AWAIT_CHECK(send_if_due(id));
+    if (settings.catalog)
+      WEIR_AWAIT_CHECK(review(id));
+    co_return nothing{};
+  }
+
+  /// Finds the runs that have lost an entry in any way, so that a status need not read each file.
+  task<nothing> count_if_changed(collection_id id, revision changed) {
+    constexpr std::int64_t pause_per_count = 50;
+    WEIR_CO_TRY(const auto runs, candidate_runs(*newest(), id));
+    if (runs.empty())
+      co_return nothing{};
+    const auto position =
+        std::to_string(changed.value) + " " + std::to_string(collections::first_equal_run(runs.front()));
+    if (env().records().local_find(counted_runs_table, id.value).value_or({}) == position)
+      co_return nothing{};
+    const auto began = now();
+    if (began < tracked_[id.value].next_count) {
+      mark_at(id.value, tracked_[id.value].next_count);
+      co_return nothing{};
+    }
+    const auto count = [state = newest(), id] { return newly_altered_runs(*state, id); };
+    WEIR_AWAIT(const auto altered, run_blocking(pool_lane::read, count));
+    tracked_[id.value].next_count = pause_after(began, pause_per_count);
+    WEIR_AWAIT_CHECK(commit([&altered](const records::reader& state) { return record_altered_runs(state, altered); }));
+    co_return to_result(save_count(id.value, position));
+  }
+
+  status save_count(const std::string& key, std::optional<std::string> position) const {
+    const records::local_mutation row{counted_runs_table, key, std::move(position)};
+    return env().records().local_write({&row, 1}, records::durability::lazy);
+  }
+
+  /// A run that ends too soon after the last sent one waits for the next run, but at most two days. Sending it as soon
+  /// as a day has passed would delay every later night by the same hours.
+  task<nothing> send_if_due(collection_id id) {
+    WEIR_CO_TRY(const auto runs, collections::runs_of(*newest(), id));
+    WEIR_CO_TRY(const auto marks, collections::marks_of(*newest(), id));
+    const bool is_requested = std::exchange(tracked_[id.value].is_requested, false);
+    const auto run = std::ranges::find_if(runs, collections::has_reached_end);
+    if (run == runs.end() || !run->is_backup || collections::first_equal_run(*run) <= marks.sent_run)
+      co_return nothing{};
+    const auto at = current_epoch();
+    const auto ended_at = at - std::max<std::int64_t>(now().value - run->ended.value, 0) / (1000 * epoch_seconds);
+    const auto next_at = marks.sent_at == no_epoch ? ended_at : marks.sent_at + epochs_per_day;
+    const bool is_due = ended_at + run_end_tolerance >= next_at || at >= next_at + epochs_per_day;
+    if (!is_due && !is_requested) {
+      mark_at(id.value, next_at + epochs_per_day);
+      co_return nothing{};
+    }
+    WEIR_AWAIT_CHECK(close_buckets(id));
+    const auto note_sent = [&](run_marks& changed) {
+      changed.sent_run = collections::first_equal_run(*run);
+      changed.sent_at = is_due ? std::max(at, next_at) : marks.sent_at;
+    };
+    WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return change_run_marks(state, id, note_sent); }));
+    co_return nothing{};
+  }
+
+  task<nothing> close_buckets(collection_id id) {
+    WEIR_AWAIT_CHECK(ask(await_assignments{}));
+    const auto find = [state = newest(), id] { return find_waiting_buckets(*state, id); };
+    WEIR_AWAIT(const auto waiting, run_blocking(pool_lane::read, find));
+    for (const auto& b : waiting.open_warm) {
+      const close_bucket_request request{{b.owner, b.id, {}, false}};
+      WEIR_AWAIT_RESULT(const auto closed, ask(request));
+      if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
+        co_return closed.error();
+    }
+    co_return nothing{};
+  }
+
+  task<nothing> review(collection_id id) {
+    constexpr std::int64_t pause_per_review = 10;
+    const auto began = now();
+    const auto judge = [d = env(), state = newest(), id] { return review_runs(d, *state, id); };
+    WEIR_AWAIT(const auto found, run_blocking(pool_lane::read, judge));
+    tracked_[id.value].next_review = pause_after(began, pause_per_review);
+    tracked_[id.value].is_waiting = found.safety.has_later_changes;
+    if (found.safety.has_later_changes) // a retrieval check that passes has no event
+      mark_at(id.value, current_epoch() + epochs_per_day / 24);
+    if (found.uncarried != revision{})
+      WEIR_AWAIT_CHECK(ask(carry_revision_request{found.uncarried}));
+    const auto note_safe = [&found](run_marks& marks) {
+      if (found.safety.safe)
+        marks.safe_run = std::max(marks.safe_run, collections::first_equal_run(*found.safety.safe));
+    };
+    WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return change_run_marks(state, id, note_safe); }));
+    co_return nothing{};
+  }
+
+  std::map<std::string, tracked_collection> tracked_;
+};
+
+} // namespace
+
+std::shared_ptr<service> make_run_service() {
+  return std::make_shared<run_service>();
+}
+
+} // namespace weir::recovery

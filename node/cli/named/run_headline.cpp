@@ -1,0 +1,61 @@
+#include "node/cli/named/run_headline.hpp"
+
+#include "node/cli/commands/api_command.hpp"
+
+#include <array>
+#include <ctime>
+
+namespace weir::cli {
+
+namespace {
+
+std::string local_time_text(std::time_t time, const char* format) {
+  std::tm parts{};
+  ::localtime_r(&time, &parts);
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
+}
+
+} // namespace
+
+std::string run_time_text(std::int64_t time, std::int64_t now) {
+  const auto date = local_time_text(time, "%F"), clock = local_time_text(time, "%H:%M");
+  if (date == local_time_text(now, "%F"))
+    return (clock < "06:00" && local_time_text(now, "%H") >= "06" ? "last night, " : "today, ") + clock;
+  if (date == local_time_text(now - 86'400, "%F"))
+    return (clock >= "21:00" ? "last night, " : "yesterday, ") + clock;
+  return date + " " + clock;
+}
+
+std::string run_headline(const json::value& runs) {
+  if (!runs["newest"].is_object())
+    return {};
+  if (const auto& obstacle = runs["obstacle"].text; !obstacle.empty())
+    return runs["newest"]["isBackup"].boolean() ? "No run is safe. " + obstacle : "";
+  const auto& safe = runs["safe"];
+  std::string text = "No run is safe.";
+  if (safe.is_object())
+    text = "Safe as of " + run_time_text(safe["started"].i64().value_or(0) / 1000, std::time(nullptr)) + ".";
+  if (const auto failed = safe["failed"].u64().value_or(0); failed > 0)
+    text += " That run left out " + counted(failed, "path") + ".";
+  if (const auto busy = safe["busy"].u64().value_or(0); busy > 0)
+    text += " " + counted(busy, "file") + " changed while being read.";
+  if (const auto pending = runs["pendingFiles"].u64().value_or(0); pending > 0)
+    return text + " " + counted(pending, "file") + (pending == 1 ? " is on its way." : " are on their way.");
+  return text + (safe.is_object() && runs["laterChanges"].boolean() ? " Later changes are not safe yet." : "");
+}
+
+std::string backup_progress_text(const json::value& jobs, const json::value& collection) {
+  for (const auto& job : jobs["items"].items) {
+    const auto& done = job["progress"];
+    if (done.is_object() && job["target"].text == collection["name"].text
+        && job["owner"].text == collection["owner"].text)
+      return fill("A backup is running: {files} of {totalFiles} new and changed files, {bytes:size} of "
+                  "{totalBytes:size}.",
+                  done)
+             + (done["scanning"].boolean() ? " It is still searching the folder." : "");
+  }
+  return {};
+}
+
+} // namespace weir::cli
