@@ -50,10 +50,10 @@ std::string backup_progress_text(const json::value& jobs, const json::value& col
     const auto& done = job["progress"];
     if (done.is_object() && job["target"].text == collection["name"].text
         && job["owner"].text == collection["owner"].text)
-      return fill("A backup is running: {files} of {totalFiles} new and changed files, {bytes:size} of "
-                  "{totalBytes:size}.",
-                  done)
-             + (done["scanning"].boolean() ? " It is still searching the folder." : "");
+      return "A backup is running: "
+             + (done["scanning"].boolean()
+                    ? "it is searching the folder for changes."
+                    : fill("{files} of {totalFiles} new and changed files, {bytes:size} of {totalBytes:size}.", done));
   }
   return {};
 }
