@@ -9,6 +9,7 @@
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/pieces/provider_sources.hpp"
 #include "actors/retrieval/download_plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -242,7 +243,7 @@ struct reader_state {
     if (std::exchange(counted_piece, r->piece) != r->piece)
       counted.clear();
     if (counted.insert(who).second) // not for each of a million small files
-      plans.traffic.record(who, r->piece, fail(errc::none));
+      plans.traffic.record(who, r->piece, fail(errc::none), {});
     deliver(r, *std::move(data), answer);
   }
 
@@ -291,9 +292,9 @@ dataset_reader_actor::behavior_type run_reader(self_of<dataset_reader_actor, rea
   prepare(self);
   self->state.d = std::move(d);
   self->state.parts = std::move(parts);
-  self->state.plans = {{self, &self->state.d, self->state.parts.fetcher}, [self](std::function<void()> work) {
-                         run_after(self, self->state.d.commits.timer, {}, std::move(work));
-                       }};
+  self->state.plans = {
+      provider_traffic::of_actor(self, self->state.d, self->state.parts.fetcher), &self->state.d,
+      [self](std::function<void()> work) { run_after(self, self->state.d.commits.timer, {}, std::move(work)); }};
   return {
       [self](const read_part& request) {
         auto answer = self->make_response_promise<chunk>();

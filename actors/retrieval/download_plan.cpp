@@ -122,7 +122,7 @@ std::optional<address> download_plan::take(const cid& id, bytes& out) {
     advance_to(at);
   if (passed_bytes_ >= window_ / 2 || added_blocks_ > items_.size() / 4) { // in large steps, which keep ranges long
     fill_window();
-    scheduler_->start_queued();
+    reader_->start_queued();
   }
   return at->provider;
 }
@@ -138,17 +138,17 @@ void download_plan::supply(const cid& id, bytes_view block, bool advances) {
 
 bool download_plan::wait(const cid& id, std::function<void()> done) {
   const auto at = find(id);
-  if (at == items_.end() || context_.waiting.contains(this) || (!scheduler_ && items_.size() == 1))
+  if (at == items_.end() || context_.waiting.contains(this) || (!reader_ && items_.size() == 1))
     return false;
-  if (!scheduler_)
-    scheduler_ = std::make_shared<range_scheduler>(context_.traffic);
+  if (!reader_)
+    reader_ = std::make_shared<piece_reader>(context_.traffic);
   if (at->state == stage::announced) {
     if (at->follows != wanted_block::links::all)
       advance_to(at);
     fill_window();
   }
   if (const auto range = at->range)
-    scheduler_->prioritize(range);
+    reader_->prioritize(range);
   if (at->state != stage::requested)
     return false;
   awaited_ = id;
@@ -182,14 +182,14 @@ std::uint64_t download_plan::usable_size(const cid& piece_id, piece_sizes& sizes
   const auto [known, is_new] = sizes.try_emplace(piece_id);
   if (!is_new)
     return known->second;
-  const auto& d = *context_.traffic.d;
+  const auto& d = *context_.d;
   const auto state = d.look();
   if (d.cluster && !only_providers_)
     for (const auto& holder : cluster::holders_of(*d.cluster, *state, cluster::piece_object(piece_id)).value_or({}))
       if (holder.id != d.cluster->self && cluster::is_responsive(*d.cluster, holder.id))
         return 0;
   const auto found = state->get<piece>(piece_id);
-  if (found && !context_.traffic.sources.get(*state, piece_id).value_or({}).empty())
+  if (found && !context_.traffic.sources(piece_id).empty())
     known->second = found->value.file_size();
   return known->second;
 }
@@ -204,7 +204,7 @@ bool download_plan::locate(item& block, piece_sizes& sizes) {
     return true;
   if (block.id.hash_code() == hash_code::identity || (!only_providers_ && context_.is_local(block.id)))
     return false;
-  const auto places = block_index{context_.traffic.d->commits.records}.find(block.id).value_or({});
+  const auto places = block_index{context_.d->commits.records}.find(block.id).value_or({});
   const auto place = std::ranges::find_if(places, is_usable);
   if (place != places.end())
     block.place = *place;
@@ -247,29 +247,29 @@ void download_plan::merge(const std::vector<position>& blocks) {
         || (place.length >= large_block_size && place.offset - range->offset >= large_block_range))
       range = make_range(place);
     range->length = std::max(range->length, end - range->offset);
-    range->is_verified = at->id.hash_code() != hash_code::identity;
+    range->records_success = at->id.hash_code() != hash_code::identity;
     at->range = range;
     at->slot = range->items.size();
     range->items.emplace_back(at);
   }
   for (const auto at : blocks) // in the order in which the reader needs them
     if (at->range->wanted++ == 0)
-      scheduler_->add(at->range);
+      reader_->add(at->range);
 }
 
 std::shared_ptr<download_plan::merged_range> download_plan::make_range(const block_place& start) {
   auto range = std::make_shared<merged_range>();
   range->piece = start.piece;
   range->offset = start.offset;
-  range->accept = [weak = weak_from_this(), &own = *range](bytes_view data, const address& from) {
+  range->verify = [weak = weak_from_this(), &own = *range](bytes_view data, const address& from) {
     const auto me = weak.lock();
     return me ? me->accept(own, data, from) : status{};
   };
-  range->missing_block = [weak = weak_from_this(), &own = *range] {
+  range->describe = [weak = weak_from_this(), &own = *range] {
     return weak.expired() ? records::facts{} : own.describe_missing_block();
   };
-  range->abandon = [weak = weak_from_this(), &own = *range] {
-    if (const auto me = weak.lock())
+  range->done = [weak = weak_from_this(), &own = *range](const result<retrieved_range>& outcome) {
+    if (const auto me = weak.lock(); me && !outcome)
       me->abandon(own);
   };
   return range;
@@ -280,10 +280,8 @@ records::facts download_plan::merged_range::describe_missing_block() const {
     if (!slot)
       continue;
     const auto& block = **slot;
-    records::facts details{records::fact("offset", block.place.offset), records::fact("length", block.place.length)};
-    if (block.id.hash_code() != hash_code::identity) // which stands for frames of a data set
-      details.push_back(records::fact("block", block.id));
-    return details;
+    const bool is_frames = block.id.hash_code() == hash_code::identity; // of a data set
+    return range_facts(block.place.offset, block.place.length, is_frames ? cid{} : block.id);
   }
   return {};
 }
@@ -334,8 +332,7 @@ void download_plan::abandon(const merged_range& range) {
   if (range.wanted == 0)
     return;
   for (auto& block : items_)
-    if (block.range
-        && (block.range.get() == &range || (block.range->piece == range.piece && block.range->tried.empty())))
+    if (block.range && (block.range.get() == &range || (block.range->piece == range.piece && !block.range->is_started)))
       set_state(block, stage::skipped);
   wake_reader();
 }

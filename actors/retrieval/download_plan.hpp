@@ -4,7 +4,7 @@
 //
 // A plan reports no errors. The reader retrieves a block that the plan does not deliver with a request of its own.
 // It runs in the turns of one actor, and may be destroyed on any thread.
-#include "actors/retrieval/range_scheduler.hpp"
+#include "actors/piece_reader/piece_reader.hpp"
 #include "actors/retrieval/wanted_block.hpp"
 
 #include <list>
@@ -17,6 +17,7 @@ class download_plan;
 /// What the plans of one actor share. The actor owns it.
 struct plan_context {
   provider_traffic traffic;
+  const domain* d = nullptr;
   std::function<void(std::function<void()>)> post{};          ///< calls its argument in a later turn
   std::function<bool(const cid&)> is_local{};                 ///< not needed if all blocks have a place
   std::function<bool(const cid&, bytes&)> find_node{};        ///< in a cache; not needed if all blocks are raw
@@ -39,7 +40,7 @@ public:
   void append(std::vector<wanted_block> blocks) { insert(items_.end(), std::move(blocks)); }
   void prepend(std::vector<wanted_block> blocks) { insert(items_.begin(), std::move(blocks)); }
   bool contains(const cid& id) const { return counts_.contains(id); }
-  bool has_started() const { return scheduler_ != nullptr; }
+  bool has_started() const { return reader_ != nullptr; }
 
   /// Copies a block that has arrived, and returns its provider. Taking a leaf drops the blocks before it.
   std::optional<address> take(const cid& id, bytes& out);
@@ -94,7 +95,7 @@ private:
   const bool only_providers_;
   std::list<item> items_; ///< in the order of reading; a block that is read twice is there twice
   std::unordered_map<cid, std::size_t> counts_;
-  std::shared_ptr<range_scheduler> scheduler_;
+  std::shared_ptr<piece_reader> reader_;
   std::uint64_t window_ = 0, reserved_ = 0;
   std::uint64_t passed_bytes_ = 0, added_blocks_ = 0; ///< since the window was filled
   cid awaited_;

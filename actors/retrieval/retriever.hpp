@@ -4,8 +4,7 @@
 // in:  open_read, read_dag, list_folder, read_attributes, close_read (API); run_read_step (gateway)
 // out: ranges from providers for blocks that are not here (fetcher);
 //      retrieval.done, retrieval.failed; good copies of damaged blocks (local_store)
-// A provider that lies or vanishes is not asked again in this read; the next
-// one is. A local block that turns out damaged is fetched and put back.
+// A local block that turns out damaged is fetched and put back.
 // Survives a restart: nothing; reads are opened again.
 #include "actors/model/contents/options.hpp"
 #include "actors/retrieval/read_source.hpp"

@@ -1,11 +1,8 @@
-// How the retriever gets a block that is not here: by range, from one provider
-// after the other, until the bytes are what the CID says.
+// How the retriever gets a block that is not here: from its plan, a member or the piece reader.
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/retrieval/retriever_state.hpp"
 #include "actors/support/self.hpp"
-#include "actors/support/service/ask.hpp"
-#include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/unixfs/folder_node.hpp"
 
@@ -97,7 +94,8 @@ bool retriever_state::fetch_planned(const read_ptr& r, const cid& block, const f
 }
 
 plan_context retriever_state::make_plan_context() {
-  return {{self, &d, parts.fetcher},
+  return {provider_traffic::of_actor(self, d, parts.fetcher),
+          &d,
           [this](std::function<void()> work) { post(std::move(work)); },
           [this](const cid& id) { return parts.blocks->has(id); },
           [this](const cid& id, bytes& out) { return fetched_folders.get(id, out); },
@@ -107,57 +105,51 @@ plan_context retriever_state::make_plan_context() {
           }};
 }
 
-void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
-  if (const auto& root = r->source->current_root(); std::exchange(r->avoided_for, root) != root)
-    r->avoid.clear();
-  auto ranges = ranges_of(*d.look(), *index, block, r->avoid, &plans.traffic.sources);
-  if (!ranges) {
-    done(ranges.error());
-    return;
-  }
-  if (ranges->empty() && parts.fetcher)
-    return fetch_by_scan(r, block, damaged, done);
-  if (!damaged && r->plan && !r->plan->has_started() && fetch_planned(r, block, done))
-    return;
-  // Whoever gave the last block gives the next one too.
-  std::stable_partition(ranges->begin(), ranges->end(), [&](auto& x) { return r->used.contains(x.from.provider); });
-  std::ranges::stable_partition(*ranges, [&](auto& x) { return !plans.traffic.is_suspect(x.from.provider); });
-  next_source(r, block, damaged, std::make_shared<std::vector<fetch_range>>(*std::move(ranges)), {}, done);
+piece_reader& retriever_state::reader_of(open_one& r) {
+  if (!r.reader)
+    r.reader = std::make_shared<piece_reader>(plans.traffic);
+  return *r.reader;
 }
 
-void retriever_state::next_source(read_ptr r, const cid& block, bool damaged,
-                                  std::shared_ptr<std::vector<fetch_range>> sources, std::string problems,
-                                  finish done) {
-  if (sources->empty()) {
-    auto what = problems.empty() ? "No available provider has the block."
-                                 : "The block could not be retrieved from any provider:";
-    done(fail(errc::unreachable, (damaged ? "The local copy of a block is damaged. " : "") + (what + problems),
-              block.text()));
-    return;
-  }
-  auto range = sources->front();
-  sources->erase(sources->begin());
-  auto failed = [this, r, block, damaged, sources, range, problems, done](const error& e) {
-    r->avoid.insert(range.from.provider);
-    plans.traffic.suspect(range.from.provider);
-    plans.traffic.record(
-        range.from.provider, range.piece, e,
-        {records::fact("block", block), records::fact("offset", range.offset), records::fact("length", range.length)});
-    next_source(r, block, damaged, sources, problems + " " + filecoin::to_text(range.from.provider) + ": " + e.message,
-                [this, from = range.from.provider, e, done](const status& from_another) {
-                  if (from_another)
-                    confirm_failure(self, d.commits, from, e);
-                  done(from_another);
-                });
+result<std::vector<block_place>> retriever_state::remote_places(const cid& block) {
+  WEIR_TRY(auto places, index->find(block));
+  std::erase_if(places, [this](const block_place& at) { return plans.traffic.sources(at.piece).empty(); });
+  return places;
+}
+
+void retriever_state::fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
+  auto places = remote_places(block);
+  if (!places)
+    return done(places.error());
+  if (places->empty() && parts.fetcher)
+    return fetch_by_scan(r, block, damaged, done);
+  if (damaged || !r->plan || r->plan->has_started() || !fetch_planned(r, block, done))
+    read_block(r, block, damaged, *std::move(places), done);
+}
+
+void retriever_state::read_block(const read_ptr& r, const cid& block, bool damaged, std::vector<block_place> places,
+                                 const finish& done, std::vector<provider_endpoint> providers) {
+  piece_range how;
+  how.providers = std::move(providers);
+  how.fetch = [this](const fetch_range& range) {
+    const task_promise<chunk> answer;
+    read_ahead.fetch(range, answer);
+    return answer.get_task();
   };
-  read_ahead.fetch(range, [this, r, block, damaged, range, failed, done](const result<chunk>& data) {
+  const auto take = [this, r, block, damaged, done](const result<chunk>& data) {
     if (!data)
-      return failed(data.error());
-    if (!*data || !verify_block(block, **data))
-      return failed(fail(errc::corrupt, "The data that the provider returned does not match the block's CID."));
-    fetched(r, block, damaged, range, **data);
+      return done(fail(errc::unreachable,
+                       (damaged ? "The local copy of a block is damaged. " : "") + data.error().message, block.text()));
+    if (damaged && r->what.local)
+      d.directory->notify(report_damaged_block{block, *data});
+    if (is_folder_node(block, **data))
+      fetched_folders.put(block, **data);
+    if (r->plan)
+      r->plan->supply(block, **data, true);
+    r->cache.put(block, **data);
     done({});
-  });
+  };
+  reader_of(*r).read_block(block, std::move(places), std::move(how)).then(take);
 }
 
 void retriever_state::post(std::function<void()> work) {
@@ -168,7 +160,7 @@ void retriever_state::post(std::function<void()> work) {
 range_read_ahead::ports retriever_state::read_ahead_ports() {
   return {
       [this](const fetch_range& range, const range_read_ahead::callback& done) {
-        ask_actor(self, own_timeout, parts.fetcher, range).then(done);
+        plans.traffic.fetch(range).then(done);
       },
       [this](const cid& id) {
         const auto found = d.look()->get<piece>(id);
@@ -179,18 +171,6 @@ range_read_ahead::ports retriever_state::read_ahead_ports() {
         run_after(self, d.commits.timer, read_ahead_lifetime, std::move(expire));
       },
   };
-}
-
-void retriever_state::fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data) {
-  if (damaged && r->what.local)
-    d.directory->notify(report_damaged_block{block, std::make_shared<bytes>(data)});
-  if (r->used.insert(from.from.provider).second)
-    plans.traffic.record(from.from.provider, from.piece, fail(errc::none));
-  if (is_folder_node(block, data))
-    fetched_folders.put(block, data);
-  if (r->plan)
-    r->plan->supply(block, data, true);
-  r->cache.put(block, std::move(data));
 }
 
 } // namespace weir

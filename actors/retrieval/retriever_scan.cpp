@@ -1,7 +1,5 @@
 // Retrieves a block that the block index cannot locate, by scanning the segments of the content that is being read.
 #include "actors/retrieval/retriever_state.hpp"
-#include "messages/support/download_meter.hpp"
-#include "storage/filecoin/address_text.hpp"
 
 namespace weir {
 
@@ -19,13 +17,12 @@ struct retriever_state::offset_search {
 
   void add_failure(const address& provider, const error& e) {
     avoid.insert(provider);
-    problems += " " + filecoin::to_text(provider) + ": " + e.message;
+    problems += " " + e.message;
   }
 };
 
 void retriever_state::fetch_by_scan(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
   const auto search = std::make_shared<offset_search>(offset_search{r, block, damaged, done});
-  search->avoid = r->avoid;
   const auto state = d.look();
   for (const auto& root : {block, r->source->current_root(), r->source->first_block()})
     if (search->segments.empty() && !root.empty())
@@ -42,19 +39,15 @@ void retriever_state::load_offsets(const search_ptr& search, std::size_t next) {
     const auto id = search->segments[next].piece;
     if (!offsets->is_needed(*state, id))
       continue;
-    auto providers = sources_of(*state, id).value_or({});
-    std::erase_if(providers, [&](const provider_endpoint& from) { return search->avoid.contains(from.provider); });
-    if (!providers.empty())
+    if (auto providers = plans.traffic.sources(id); !providers.empty())
       return offsets->load(id, std::move(providers), [this, search, next] {
         if (search->read->plan)
           search->read->plan->retry_skipped();
         load_offsets(search, next + 1);
       });
   }
-  auto ranges = ranges_of(*state, *index, search->block, search->avoid).value_or({});
-  if (!ranges.empty())
-    return next_source(search->read, search->block, search->damaged,
-                       std::make_shared<std::vector<fetch_range>>(std::move(ranges)), {}, search->done);
+  if (auto places = remote_places(search->block).value_or({}); !places.empty())
+    return read_block(search->read, search->block, search->damaged, std::move(places), search->done);
   if (search->is_certain)
     std::erase_if(search->segments, [this](const placement& at) { return index->contains(at.piece); });
   continue_search(search);
@@ -64,18 +57,19 @@ void retriever_state::continue_search(const search_ptr& search) {
   if (search->read->closed)
     return search->done(fail(errc::cancelled, "The read was closed."));
   if (const auto scan = scans.find(search->block, search->avoid)) {
-    const auto ranges = std::make_shared<std::vector<fetch_range>>(1, scan->range_of(search->block).value());
-    return next_source(search->read, search->block, search->damaged, ranges, {}, [this, search, scan](const status& s) {
+    const auto done = [this, search, scan](const status& s) {
       if (s)
         return search->done(s);
       scans.erase(scan);
       search->add_failure(scan->source.provider, s.error());
       search->next = 0;
       continue_search(search);
-    });
+    };
+    return read_block(search->read, search->block, search->damaged, {*scan->place_of(search->block)}, done,
+                      {scan->source});
   }
-  for (const auto state = d.look(); search->next < search->segments.size(); ++search->next) {
-    const auto scan = scans.open(*state, search->segments[search->next], search->avoid);
+  for (; search->next < search->segments.size(); ++search->next) {
+    const auto scan = scans.open(plans.traffic, search->segments[search->next], search->avoid);
     if (scan && !scan->cursor.done())
       return advance_scan(search, scan);
     if (scan)
@@ -86,30 +80,29 @@ void retriever_state::continue_search(const search_ptr& search) {
     search->next = 0;
     return continue_search(search);
   }
-  next_source(search->read, search->block, search->damaged, std::make_shared<std::vector<fetch_range>>(),
-              search->problems, search->done);
+  if (search->problems.empty())
+    return read_block(search->read, search->block, search->damaged, {}, search->done);
+  search->done(fail(errc::unreachable, "The block could not be retrieved from any provider:" + search->problems,
+                    search->block.text()));
 }
 
 void retriever_state::advance_scan(const search_ptr& search, const scan_ptr& scan) {
-  const auto timeout = download_meter::of_process().allow_for_limit(std::chrono::minutes{2});
-  const auto range = scan->next_range();
-  const auto failed = [this, search, scan](const error& e) {
-    if (e.code == errc::too_large)
-      return search->done(e);
-    scans.erase(scan);
-    search->read->avoid.insert(scan->source.provider);
-    search->add_failure(scan->source.provider, e);
-    plans.traffic.record(scan->source.provider, scan->segment.piece, e);
-    continue_search(search);
+  if (scan->blocks.size() >= segment_scans::max_blocks)
+    return search->done(
+        fail(errc::too_large, "The content has too many blocks to be read without an index. Restore it."));
+  piece_range range{scan->segment.piece, scan->cursor.offset(), scan->cursor.length()};
+  range.providers = {scan->source};
+  range.records_success = false;
+  range.verify = [scan, offset = range.offset](bytes_view data, const address&) {
+    return offset == scan->cursor.offset() ? scan->feed(data) : status{}; // another read may have advanced the scan
   };
-  self->request(parts.fetcher, timeout, range)
-      .then(
-          [this, search, scan, failed, offset = range.offset](const chunk& data) {
-            const bool is_next = offset == scan->cursor.offset(); // another read may have advanced the scan
-            const auto fed = is_next ? scan->feed(data ? bytes_view{*data} : bytes_view{}) : status{};
-            fed ? continue_search(search) : failed(fed.error());
-          },
-          [failed](const caf::error& e) { failed(from_caf(e)); });
+  reader_of(*search->read).read(std::move(range)).then([this, search, scan](const result<retrieved_range>& got) {
+    if (!got) {
+      scans.erase(scan);
+      search->add_failure(scan->source.provider, got.error());
+    }
+    continue_search(search);
+  });
 }
 
 } // namespace weir

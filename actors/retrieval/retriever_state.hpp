@@ -87,9 +87,7 @@ struct retriever_state {
     block_cache cache{read_cache_bytes};
     std::shared_ptr<download_plan> plan; ///< null if the read may not use providers
     std::unique_ptr<read_source> source;
-    std::set<address> avoid; ///< lied or vanished during this read
-    cid avoided_for;         ///< a read of many contents tries them again for the next one
-    std::set<address> used;
+    std::shared_ptr<piece_reader> reader; ///< of the blocks that the plan does not bring; made on demand
     std::string member;                   ///< of the cluster, which gave the last block
     std::unique_ptr<dag_reading> dag;     ///< once it was begun
     bool closed = false;                  ///< nobody waits for it any more
@@ -120,8 +118,12 @@ struct retriever_state {
   /// Returns false if the read's plan does not bring the block.
   bool fetch_planned(const read_ptr& r, const cid& block, const finish& done);
   void fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done);
-  void next_source(read_ptr r, const cid& block, bool damaged, std::shared_ptr<std::vector<fetch_range>> sources,
-                   std::string problems, finish done);
+  piece_reader& reader_of(open_one& r);
+  /// The places of the block in pieces that have a provider.
+  result<std::vector<block_place>> remote_places(const cid& block);
+  /// `providers` replaces those of the records, unless it is empty.
+  void read_block(const read_ptr& r, const cid& block, bool damaged, std::vector<block_place> places,
+                  const finish& done, std::vector<provider_endpoint> providers = {});
   struct offset_search;
   using search_ptr = std::shared_ptr<offset_search>;
   void fetch_by_scan(const read_ptr& r, const cid& block, bool damaged, const finish& done);
@@ -129,7 +131,6 @@ struct retriever_state {
   void load_offsets(const search_ptr& search, std::size_t next);
   void continue_search(const search_ptr& search);
   void advance_scan(const search_ptr& search, const scan_ptr& scan);
-  void fetched(const read_ptr& r, const cid& block, bool damaged, const fetch_range& from, bytes data);
   range_read_ahead::ports read_ahead_ports();
   plan_context make_plan_context();
   /// Calls `work` after the messages that wait, which keeps the stack flat.

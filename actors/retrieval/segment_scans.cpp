@@ -30,16 +30,14 @@ result<std::vector<placement>> scannable_segments(const records::reader& state, 
 
 } // namespace
 
-std::optional<fetch_range> segment_scan::range_of(const cid& block) const {
+std::optional<block_place> segment_scan::place_of(const cid& block) const {
   const auto found = blocks.find(std::string{as_text(block.multihash())});
   if (found == blocks.end())
     return std::nullopt;
-  return fetch_range{source, segment.piece, found->second.first, found->second.second};
+  return block_place{segment.piece, found->second.first, found->second.second};
 }
 
 status segment_scan::feed(bytes_view data) {
-  if (blocks.size() >= segment_scans::max_blocks)
-    return fail(errc::too_large, "The content has too many blocks to be read without an index. Restore it.");
   WEIR_TRY(const auto found, cursor.feed(data));
   for (const auto& each : found)
     if (each.length <= max_block_size)
@@ -49,18 +47,20 @@ status segment_scan::feed(bytes_view data) {
 
 scan_ptr segment_scans::find(const cid& block, const std::set<address>& avoid) const {
   const auto found = std::ranges::find_if(
-      scans_, [&](const scan_ptr& scan) { return !avoid.contains(scan->source.provider) && scan->range_of(block); });
+      scans_, [&](const scan_ptr& scan) { return !avoid.contains(scan->source.provider) && scan->place_of(block); });
   return found == scans_.end() ? nullptr : *found;
 }
 
-scan_ptr segment_scans::open(const records::reader& state, const placement& segment, const std::set<address>& avoid) {
+scan_ptr segment_scans::open(const provider_traffic& traffic, const placement& segment,
+                             const std::set<address>& avoid) {
   const auto known = std::ranges::find_if(scans_, [&](const scan_ptr& scan) {
     return is_same_segment(scan->segment, segment) && !avoid.contains(scan->source.provider);
   });
   if (known != scans_.end()) {
     scans_.splice(scans_.begin(), scans_, known);
   } else {
-    const auto sources = sources_of(state, segment.piece).value_or({});
+    auto sources = traffic.sources(segment.piece);
+    std::ranges::stable_partition(sources, [&](const auto& s) { return !traffic.is_suspect(s.provider); });
     const auto source = std::ranges::find_if(sources, [&](const auto& s) { return !avoid.contains(s.provider); });
     if (source == sources.end())
       return nullptr;

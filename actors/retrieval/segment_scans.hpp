@@ -2,7 +2,7 @@
 // Block offsets in pieces that the block index lacks, as after a restore or an import of the records. They are rebuilt
 // on demand by skimming a provider's copy of the segment. Nothing proves that a provider's offsets are right, so they
 // are used with that provider only and never enter the block index. For one thread.
-#include "actors/pieces/provider_sources.hpp"
+#include "actors/piece_reader/piece_reader.hpp"
 #include "storage/car/car_skimmer.hpp"
 
 #include <list>
@@ -16,9 +16,8 @@ struct segment_scan {
   car_skimmer cursor;
   std::unordered_map<std::string, std::pair<std::uint64_t, std::uint32_t>> blocks{}; ///< offset and length by multihash
 
-  fetch_range next_range() const { return {source, segment.piece, cursor.offset(), cursor.length()}; }
-  std::optional<fetch_range> range_of(const cid& block) const;
-  /// Takes the bytes of `next_range`. errc::malformed, errc::too_large.
+  std::optional<block_place> place_of(const cid& block) const;
+  /// Takes the bytes that the cursor wants. errc::malformed.
   status feed(bytes_view data);
 };
 using scan_ptr = std::shared_ptr<segment_scan>;
@@ -31,7 +30,7 @@ public:
   /// Returns a scan that has found the block at a provider that is not in `avoid`, or null.
   scan_ptr find(const cid& block, const std::set<address>& avoid) const;
   /// Returns the scan of the segment, or starts one. Null if no provider outside `avoid` has the piece.
-  scan_ptr open(const records::reader& state, const placement& segment, const std::set<address>& avoid);
+  scan_ptr open(const provider_traffic& traffic, const placement& segment, const std::set<address>& avoid);
   void erase(const scan_ptr& scan) { scans_.remove(scan); }
   std::vector<placement> unfinished() const;
 
