@@ -9,7 +9,6 @@
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/replicas.hpp"
-#include "actors/pieces/provider_sources.hpp"
 #include "actors/retrieval/download_plan.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -21,7 +20,6 @@
 #include "storage/blocks/unusable_copy.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/part_reader.hpp"
-#include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
 
@@ -147,15 +145,6 @@ struct reader_state {
     co_return r->reader->accept(*data);
   }
 
-  void read_supplied(const read_ptr& r, const chunk_promise& answer) {
-    read_from_source(r).then([this, r, to = answer](const result<bytes>& data) mutable {
-      if (data)
-        deliver(r, *data, to);
-      else
-        to.deliver(to_caf(fail(errc::unreachable, data.error().message, data.error().value)));
-    });
-  }
-
   result<bytes> read_local(const part_read& r, const std::filesystem::path& path) {
     const auto range = r.reader->wanted();
     WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
@@ -164,16 +153,13 @@ struct reader_state {
     return r.reader->accept(bytes_view{buffer}.first(got));
   }
 
-  result<provider_endpoint> next_provider(const part_read& r) const {
+  result<std::vector<provider_endpoint>> providers_of(const part_read& r) const {
     if (r.from == read_from::local)
       return fail(errc::not_found, "The file's CAR is not readable on this node." + r.problems, r.piece.text());
-    WEIR_TRY(const auto sources, sources_of(*d.look(), r.piece));
-    for (const auto& source : sources)
-      if (parts.fetcher && !r.failed.contains(source.provider)
-          && (r.only_provider.empty() || r.only_provider == source.provider))
-        return source;
-    if (!r.failed.empty())
-      return fail(errc::unreachable, "The file could not be retrieved from any provider." + r.problems, r.piece.text());
+    auto sources = plans.traffic.sources(r.piece);
+    std::erase_if(sources, [&](const auto& at) { return !r.only_provider.empty() && at.provider != r.only_provider; });
+    if (parts.fetcher && !sources.empty())
+      return sources;
     return fail(errc::unreachable,
                 r.from == read_from::provider ? "No provider has an active deal for the file's CAR."
                 : r.only_provider.empty()
@@ -205,56 +191,68 @@ struct reader_state {
   }
 
   void fetch(const read_ptr& r, const chunk_promise& answer) {
-    if (parts.fetcher && r->only_provider.empty() && r->from != read_from::local) {
+    if (parts.fetcher && r->only_provider.empty() && r->from != read_from::local && r->failed.empty()) {
       auto& plan = plan_of(r);
-      const auto id = wanted_range(r->piece, r->reader->wanted()).id;
-      if (const auto from = plan.take(id, buffer))
-        return accept(r, answer, *from, buffer);
-      if (plan.wait(id, [this, r, answer] { fetch(r, answer); }))
+      const auto range = r->reader->wanted();
+      const auto id = wanted_range(r->piece, range).id;
+      if (const auto from = plan.take(id, buffer)) {
+        auto data = accept(*r, *from, buffer);
+        if (data)
+          return deliver(r, *std::move(data), answer);
+        plan.reject(*from, {r->piece, range.offset, range.length}, data.error());
+      } else if (plan.wait(id, [this, r, answer] { fetch(r, answer); })) {
         return;
+      }
     }
-    fetch_alone(r, answer);
+    fetch_alone(r).then([this, r, to = answer](result<bytes> data) mutable {
+      if (data)
+        deliver(r, *std::move(data), to);
+      else
+        to.deliver(to_caf(data.error()));
+    });
   }
 
-  void fetch_alone(const read_ptr& r, chunk_promise answer) {
-    const auto from = next_provider(*r);
-    if (!from && parts.supplier && r->only_provider.empty() && r->from != read_from::provider
-        && has_car_source(*d.look(), r->piece))
-      return read_supplied(r, answer);
-    if (!from) {
-      answer.deliver(to_caf(from.error()));
-      return;
+  /// Once the source has stood in for the providers, it serves the rest of the part.
+  task<bytes> fetch_alone(read_ptr r) {
+    if (r->failed.empty()) {
+      WEIR_AWAIT_RESULT(auto data, read_from_providers(r));
+      if (data || !parts.supplier || !r->only_provider.empty() || r->from == read_from::provider
+          || !has_car_source(*d.look(), r->piece))
+        co_return data;
+      for (const auto& source : plans.traffic.sources(r->piece))
+        r->failed.insert(source.provider);
     }
-    const auto range = r->reader->wanted();
-    ask_actor(self, own_timeout, parts.fetcher, fetch_range{*from, r->piece, range.offset, range.length})
-        .then([this, r, answer, who = from->provider](const result<chunk>& fetched) {
-          if (!fetched)
-            return retry(r, answer, who, fetched.error());
-          accept(r, answer, who, *fetched ? bytes_view{**fetched} : bytes_view{});
-        });
+    WEIR_AWAIT_RESULT(auto supplied, read_from_source(r));
+    if (!supplied)
+      co_return fail(errc::unreachable, supplied.error().message, supplied.error().value);
+    co_return supplied;
   }
 
-  void accept(const read_ptr& r, const chunk_promise& answer, const address& who, bytes_view fetched) {
-    auto data = r->reader->accept(fetched);
-    if (!data && r->plan)
-      plan_of(r).reject(who);
-    if (!data)
-      return retry(r, answer, who, data.error());
-    if (std::exchange(counted_piece, r->piece) != r->piece)
+  task<bytes> read_from_providers(read_ptr r) {
+    bytes data;
+    piece_range range{r->piece, r->reader->wanted().offset, r->reader->wanted().length};
+    WEIR_CO_TRY(range.providers, providers_of(*r));
+    range.records_success = false;
+    range.describe = std::bind_front(range_facts, range.offset, range.length, cid{});
+    range.verify = [this, &r, &data](bytes_view fetched, const address& from) -> status {
+      WEIR_TRY(data, accept(*r, from, fetched));
+      return {};
+    };
+    WEIR_AWAIT_RESULT(const auto got, std::make_shared<piece_reader>(plans.traffic)->read(std::move(range)));
+    if (!got)
+      co_return fail(errc::unreachable,
+                     "The file could not be retrieved from any provider." + r->problems + " " + got.error().message,
+                     r->piece.text());
+    co_return data;
+  }
+
+  result<bytes> accept(const part_read& r, const address& from, bytes_view fetched) {
+    WEIR_TRY(auto data, r.reader->accept(fetched));
+    if (std::exchange(counted_piece, r.piece) != r.piece)
       counted.clear();
-    if (counted.insert(who).second) // not for each of a million small files
-      plans.traffic.record(who, r->piece, fail(errc::none), {});
-    deliver(r, *std::move(data), answer);
-  }
-
-  void retry(const read_ptr& r, const chunk_promise& answer, const address& who, const error& e) {
-    const auto range = r->reader->wanted();
-    if (r->failed.insert(who).second) {
-      r->problems += " " + filecoin::to_text(who) + ": " + e.message;
-      plans.traffic.record(who, r->piece, e,
-                           {records::fact("offset", range.offset), records::fact("length", range.length)});
-    }
-    fetch_alone(r, answer);
+    if (counted.insert(from).second) // not for each of a million small files
+      plans.traffic.record(from, r.piece, fail(errc::none), {});
+    return data;
   }
 
   result<generation_files> list(const list_generation& wanted) const {

@@ -1,6 +1,6 @@
 #pragma once
 // Reads the files of data sets out of their CARs, verified: from the local piece file, or by range from the providers
-// that have a deal for it. A source that fails is not asked again by the same read.
+// that have a deal for it.
 //
 // in:  read_part, list_generation
 // out: ranges from providers (fetcher); retrieval.done, retrieval.failed

@@ -165,7 +165,8 @@ void download_plan::wake_reader() {
   context_.post(std::move(context_.waiting.extract(this).mapped()));
 }
 
-void download_plan::reject(const address& provider) {
+void download_plan::reject(const address& provider, const block_place& wrong, const error& why) {
+  context_.traffic.record(provider, wrong.piece, why, range_facts(wrong.offset, wrong.length));
   context_.traffic.suspect(provider);
   for (auto& block : items_)
     if (block.state == stage::arrived && block.provider == provider)

@@ -48,8 +48,8 @@ public:
   bool wait(const cid& id, std::function<void()> done);
   /// Tells the plan that the reader has the block from elsewhere. With `advances` it counts as taken.
   void supply(const cid& id, bytes_view block, bool advances);
-  /// Requests again what has arrived from a provider whose unverified bytes were wrong.
-  void reject(const address& provider);
+  /// Reports a provider whose unverified bytes were wrong, and requests again what has arrived from it.
+  void reject(const address& provider, const block_place& wrong, const error& why);
   /// Looks up again the blocks that had no place, because a piece has been indexed.
   void retry_skipped();
 
