@@ -2,7 +2,6 @@
 
 #include "actors/holdings/pieces/block_index.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
-#include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "messages/support/log.hpp"
 #include "storage/encrypted/attachments.hpp"
@@ -40,6 +39,18 @@ status index_block_offsets(block_index index, const piece& p, const encrypted::a
   return index.add(p.cid, entries);
 }
 
+task<bytes> read_extent(piece_reader& reader, piece_range range, encrypted::extent wanted) {
+  bytes all;
+  while (all.size() < wanted.size) {
+    range.offset = wanted.offset + all.size();
+    range.length = std::min<std::uint64_t>(offsets_range_size, wanted.size - all.size());
+    range.describe = std::bind_front(range_facts, range.offset, range.length, cid{});
+    WEIR_AWAIT(const auto got, reader.read(range));
+    all.insert(all.end(), got.data->begin(), got.data->end());
+  }
+  co_return all;
+}
+
 } // namespace
 
 bool block_offsets_loader::is_needed(const records::reader& state, const cid& piece_id) const {
@@ -54,7 +65,7 @@ void block_offsets_loader::load(const cid& piece_id, std::vector<provider_endpoi
   waiting->second.push_back(std::move(done));
   if (!is_first)
     return;
-  load_from_any(piece_id, std::move(providers)).then([this, piece_id](const result<nothing>& loaded) {
+  load_from(piece_id, std::move(providers)).then([this, piece_id](const result<nothing>& loaded) {
     if (!loaded && loaded.error().code == errc::unsupported) {
       if (unusable_.size() == max_unusable)
         unusable_.clear();
@@ -68,44 +79,21 @@ void block_offsets_loader::load(const cid& piece_id, std::vector<provider_endpoi
   });
 }
 
-task<nothing> block_offsets_loader::load_from_any(cid piece_id, std::vector<provider_endpoint> providers) {
-  WEIR_CO_TRY(const auto p, domain_.look()->get<piece>(piece_id));
-  result<nothing> loaded = fail(errc::unreachable, "No provider has the piece.");
-  for (const auto& from : providers) {
-    WEIR_AWAIT_RESULT(loaded, load_from(p.value, from));
-    if (loaded || loaded.error().code == errc::unsupported || loaded.error().code == errc::precondition)
-      break;
-  }
-  co_return loaded;
-}
-
-task<nothing> block_offsets_loader::load_from(piece p, provider_endpoint from) {
-  const fetch_range request{from, p.cid};
+task<nothing> block_offsets_loader::load_from(cid piece_id, std::vector<provider_endpoint> providers) {
+  WEIR_CO_TRY(const auto stored, domain_.look()->get<piece>(piece_id));
+  const auto& p = stored.value;
+  const auto reader = std::make_shared<piece_reader>(traffic_);
+  const piece_range request{.piece = piece_id, .providers = std::move(providers)};
   const auto tail_size = std::min<std::uint64_t>(encrypted::directory_frame_size, p.cipher.pack_size);
-  WEIR_AWAIT(const auto tail, fetch(request, {p.cipher.pack_size - tail_size, tail_size}));
+  WEIR_AWAIT(const auto tail, read_extent(*reader, request, {p.cipher.pack_size - tail_size, tail_size}));
   WEIR_CO_TRY(const auto entry, find_block_offsets(tail, p));
-  WEIR_AWAIT(auto fetched, fetch(request, entry.frames));
+  WEIR_AWAIT(auto fetched, read_extent(*reader, request, entry.frames));
   const auto frames = std::make_shared<const bytes>(std::move(fetched));
   const auto store = [index = block_index{domain_.commits.records}, p, entry, frames] {
     return index_block_offsets(index, p, entry, *frames);
   };
   WEIR_AWAIT_CHECK(domain_.pool->run(self_, {pool_lane::file}, store));
   co_return nothing{};
-}
-
-task<bytes> block_offsets_loader::fetch(fetch_range request, encrypted::extent range) const {
-  bytes all;
-  while (all.size() < range.size) {
-    request.offset = range.offset + all.size();
-    request.length = static_cast<std::uint32_t>(std::min<std::uint64_t>(offsets_range_size, range.size - all.size()));
-    WEIR_AWAIT_RESULT(const auto data, ask_actor(self_, own_timeout, fetcher_, request));
-    if (!data && data.error().code == errc::unsupported) // of this provider; the next one may have the offsets
-      co_return fail(errc::unreachable, data.error().message);
-    if (!data)
-      co_return data.error();
-    all.insert(all.end(), (*data)->begin(), (*data)->end());
-  }
-  co_return all;
 }
 
 } // namespace weir

@@ -1,9 +1,7 @@
 #pragma once
 // Fills the block index for an encrypted piece that this node has never held, as after a recovery. The piece carries
 // its own block offsets, and the decrypting fetcher verifies them against its root. It belongs to one actor.
-#include "actors/support/domain.hpp"
-#include "actors/support/service/task.hpp"
-#include "messages/actors/fetch.hpp"
+#include "actors/piece_reader/piece_reader.hpp"
 #include "storage/encrypted/range_reader.hpp"
 
 #include <map>
@@ -16,25 +14,23 @@ public:
   /// About 6 million blocks. The blocks of a larger piece are found by a scan.
   static constexpr std::uint64_t max_offsets_size = 256 << 20;
 
-  block_offsets_loader(caf::scheduled_actor* self, domain d, fetcher_actor fetcher)
-      : self_{self}, domain_{std::move(d)}, fetcher_{std::move(fetcher)} {}
+  block_offsets_loader(caf::scheduled_actor* self, domain d, const fetcher_actor& fetcher)
+      : self_{self}, domain_{std::move(d)}, traffic_{provider_traffic::of_actor(self, domain_, fetcher)} {}
 
   /// Whether the piece is encrypted, belongs in the block index, and is not there.
   bool is_needed(const records::reader& state, const cid& piece_id) const;
 
-  /// Tries the providers in order, and then calls `done`. A failure is logged, and leaves the piece unindexed.
+  /// Indexes the piece, and then calls `done`. A failure is logged, and leaves the piece unindexed.
   void load(const cid& piece_id, std::vector<provider_endpoint> providers, std::function<void()> done);
 
 private:
   static constexpr std::size_t max_unusable = 4096;
 
-  task<nothing> load_from_any(cid piece_id, std::vector<provider_endpoint> providers);
-  task<nothing> load_from(piece p, provider_endpoint from);
-  task<bytes> fetch(fetch_range request, encrypted::extent range) const;
+  task<nothing> load_from(cid piece_id, std::vector<provider_endpoint> providers);
 
   caf::scheduled_actor* self_;
   domain domain_;
-  fetcher_actor fetcher_;
+  provider_traffic traffic_;
   std::map<cid, std::vector<std::function<void()>>> running_;
   std::set<cid> unusable_; ///< pieces without offsets, such as a data set's index, or with too many
 };
