@@ -132,8 +132,8 @@ private:
     const auto from = endpoint_for(p->value);
     last_probed_[x.provider] = r.now;
     for (const auto& next : r.probes) {
-      WEIR_AWAIT_RESULT(const auto data, ask(download_meter::of_process().allow_for_limit(probe_timeout), fetcher_,
-                                             fetch_range{from, r.piece, next.offset, next.length}));
+      WEIR_AWAIT_RESULT(const auto data, read_copy(self(), fetcher_, {from, r.piece, next.offset, next.length},
+                                                   download_meter::of_process().allow_for_limit(probe_timeout)));
       if (!data || !*data || !verify_probe(next, **data))
         co_return note_failed_probe(r, x.uuid, data);
     }
