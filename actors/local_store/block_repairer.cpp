@@ -5,7 +5,6 @@
 #include "actors/member_copies/member_reads.hpp"
 #include "actors/pieces/provider_sources.hpp"
 #include "messages/support/log.hpp"
-#include "storage/hash/block_cid.hpp"
 
 #include <algorithm>
 
@@ -94,8 +93,8 @@ task<nothing> block_repairer::fetch_queued() {
   for (; !to_fetch_.empty(); to_fetch_.pop_front()) {
     const auto block = to_fetch_.front();
     WEIR_CO_CHECK(check_running(parts_.env()));
-    std::set<address> failed_providers;
-    WEIR_AWAIT_RESULT(auto intact, fetch(block, failed_providers));
+    auto reader = std::make_shared<piece_reader>(pieces_.traffic());
+    WEIR_AWAIT_RESULT(auto intact, fetch(block, reader));
     result<nothing> outcome = nothing{};
     if (intact) {
       WEIR_AWAIT_RESULT(outcome, rewrite(block, *std::move(intact)));
@@ -112,7 +111,7 @@ task<nothing> block_repairer::fetch_queued() {
   co_return nothing{};
 }
 
-task<bytes> block_repairer::fetch(cid block, std::set<address>& failed_providers) {
+task<bytes> block_repairer::fetch(cid block, std::shared_ptr<piece_reader>& reader) {
   const auto& d = parts_.env();
   if (const auto supplied = supplied_.extract(block))
     co_return bytes{*supplied.mapped()};
@@ -124,17 +123,15 @@ task<bytes> block_repairer::fetch(cid block, std::set<address>& failed_providers
     if (from_member)
       co_return from_member;
   }
-  WEIR_CO_TRY(const auto ranges, ranges_of(*d.look(), block_index{d.commits.records}, block, failed_providers));
-  for (const auto& range : ranges) {
-    WEIR_AWAIT_RESULT(const auto data, parts_.owner.ask(own_timeout, parts_.fetcher, range));
-    if (data && *data && verify_block(block, **data))
-      co_return bytes{**data};
-    failed_providers.insert(range.from.provider);
-  }
-  co_return fail(errc::unreachable,
-                 failed_providers.empty() ? "No provider has the block."
-                                          : "A missing block could not be retrieved from any provider.",
-                 block.text());
+  if (!reader)
+    co_return fail(errc::unreachable, "A missing block could not be retrieved from any provider.", block.text());
+  WEIR_CO_TRY(auto places, block_index{d.commits.records}.find(block));
+  WEIR_AWAIT_RESULT(const auto data, reader->read_block(block, std::move(places)));
+  if (data)
+    co_return bytes{**data};
+  if (data.error().code == errc::unreachable)
+    reader.reset();
+  co_return fail(errc::unreachable, data.error().message, block.text());
 }
 
 /// Finishes the block after a success.
@@ -197,7 +194,7 @@ task<nothing> block_repairer::complete(content_id holder) {
   if (missing.empty())
     co_return nothing{};
   spdlog::warn("{}: {} blocks are missing locally; fetching them", holder_text(holder), missing.size());
-  std::set<address> failed_providers;
+  auto reader = std::make_shared<piece_reader>(pieces_.traffic());
   result<nothing> outcome = nothing{};
   for (const auto& block : missing) {
     WEIR_CO_CHECK(check_running(parts_.env()));
@@ -205,7 +202,7 @@ task<nothing> block_repairer::complete(content_id holder) {
                parts_.run([block](const domain&, piece_shelf& shelf) { return shelf.blocks().review(block); }));
     if (found.is_served)
       continue;
-    WEIR_AWAIT_RESULT(auto intact, fetch(block, failed_providers));
+    WEIR_AWAIT_RESULT(auto intact, fetch(block, reader));
     if (intact) {
       WEIR_AWAIT_CHECK(parts_.run([block, data = *std::move(intact)](const domain&, piece_shelf& shelf) -> status {
         WEIR_TRY(const bool is_referenced, shelf.ledger().held(block.multihash()));

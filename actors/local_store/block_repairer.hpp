@@ -53,7 +53,8 @@ private:
   task<nothing> inspect_queued();
   task<nothing> fetch_queued();
   task<nothing> inspect(cid block);
-  task<bytes> fetch(cid block, std::set<address>& failed_providers);
+  /// Resets `reader` when all providers of the block fail, and asks none without it.
+  task<bytes> fetch(cid block, std::shared_ptr<piece_reader>& reader);
   task<nothing> rewrite(cid block, bytes intact);
   /// Returns whether it has begun a restore.
   bool restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued);

@@ -50,6 +50,12 @@ bool is_own_failure(const error& e, const piece& p) {
 
 } // namespace
 
+provider_traffic& piece_restorer::traffic() {
+  if (!traffic_)
+    traffic_ = provider_traffic::of_actor(parts_.owner.self(), parts_.env(), parts_.fetcher);
+  return *traffic_;
+}
+
 task<nothing> piece_restorer::restore(const restore_piece& request) {
   const auto id = request.piece;
   queue_.want(request);

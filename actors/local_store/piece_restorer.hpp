@@ -5,6 +5,7 @@
 #include "actors/local_store/fetch_queue.hpp"
 #include "actors/local_store/losses.hpp"
 #include "actors/local_store/piece_verifier.hpp"
+#include "actors/piece_reader/piece_reader.hpp"
 
 namespace weir::local_store {
 
@@ -18,6 +19,7 @@ public:
   task<nothing> restore(const cid& id) { return restore(restore_piece{id}); }
 
   fetch_queue& queue() { return queue_; }
+  provider_traffic& traffic();
 
 private:
   struct attempt {
@@ -38,6 +40,7 @@ private:
   piece_losses losses() const;
 
   const store_parts& parts_;
+  std::optional<provider_traffic> traffic_; ///< made on demand, because it needs the running actor
   piece_verifier verifier_{parts_};
   fetch_queue queue_{parts_};
   std::map<cid, std::vector<task_promise<nothing>>> waiting_;

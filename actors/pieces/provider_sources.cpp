@@ -2,7 +2,6 @@
 
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/providers/endpoint.hpp"
-#include "storage/blocks/block_io.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -55,19 +54,6 @@ result<std::vector<provider_endpoint>> piece_sources_cache::get(const records::r
     return found->second;
   WEIR_TRY(auto sources, sources_of(state, piece));
   return sources_[piece] = std::move(sources);
-}
-
-result<std::vector<fetch_range>> ranges_of(const records::reader& state, const block_index& index, const cid& block,
-                                           const std::set<address>& avoid, piece_sources_cache* cache) {
-  std::vector<fetch_range> ranges;
-  WEIR_TRY(auto places, index.find(block));
-  for (auto& place : places) {
-    WEIR_TRY(auto sources, cache != nullptr ? cache->get(state, place.piece) : sources_of(state, place.piece));
-    for (auto& s : sources)
-      if (!avoid.contains(s.provider) && place.length <= max_block_size)
-        ranges.push_back({s, place.piece, place.offset, static_cast<std::uint32_t>(place.length)});
-  }
-  return ranges;
 }
 
 result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece_id,
