@@ -6,9 +6,9 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/piece_reader/piece_download.hpp"
 #include "actors/pieces/provider_sources.hpp"
 #include "messages/support/log.hpp"
-#include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/records/content_groups.hpp"
 
@@ -96,8 +96,8 @@ task<nothing> piece_restorer::run(cid id) {
   for (auto member = members.begin(); !is_here && member != members.end(); ++member) {
     WEIR_AWAIT(is_here, copy_from_member(x, *member));
   }
-  for (auto provider = providers.begin(); !is_here && provider != providers.end(); ++provider) {
-    WEIR_AWAIT(is_here, download(x, *provider));
+  if (!is_here && !providers.empty()) {
+    WEIR_AWAIT(is_here, download(x));
   }
   WEIR_CO_TRY(const bool has_no_source, repair::has_no_source(*parts_.newest(), id));
   if (!is_here && is_lost && (providers.empty() || has_no_source)) {
@@ -141,30 +141,19 @@ task<bool> piece_restorer::copy_from_member(attempt& x, std::string member) {
   co_return false;
 }
 
-task<bool> piece_restorer::download(attempt& x, provider_endpoint from) {
-  const auto id = x.what.cid;
+task<bool> piece_restorer::download(attempt& x) {
   const auto file = parts_.shelf->path_for(x.what).string() + ".fetch";
-  const fetch_piece request{from, id, x.what.unpadded_size(), file};
-  WEIR_AWAIT_RESULT(const auto fetched, parts_.owner.ask(own_timeout, parts_.fetcher, request));
-  WEIR_AWAIT_RESULT(const auto kept, fetched ? keep_if_intact(x, file) : task<bool>{fetched.error()});
-  if (!kept && is_own_failure(kept.error(), x.what))
-    co_return kept.error();
-  auto problem = kept ? fail(errc::none) : kept.error();
-  if (kept && !*kept)
-    problem = fail(errc::corrupt, "The data that the provider returned does not match the piece CID.");
-  parts_.announce([provider = from.provider, id, problem](const records::reader& state) {
-    return count_retrieval(state, provider, id, problem);
-  });
-  if (problem.code == errc::none) {
-    for (const auto& earlier : x.failures)
-      confirm_failure(parts_.owner.self(), parts_.env().commits, earlier.first, earlier.second);
+  const auto keep = [this, &x, file] { return keep_if_intact(x, file); };
+  WEIR_AWAIT_RESULT(const auto kept,
+                    download_piece(traffic(), {parts_.owner.self(), parts_.env(), x.what, file, keep}));
+  if (kept) {
     WEIR_AWAIT_CHECK(attach(x.what, true));
     co_return true;
   }
-  if (fetched)
-    std::ignore = remove_file(file);
-  x.failures.emplace_back(from.provider, problem);
-  x.problems += " " + filecoin::to_text(from.provider) + ": " + problem.message;
+  if (is_own_failure(kept.error(), x.what))
+    co_return kept.error();
+  std::ignore = remove_file(file);
+  x.problems += " " + kept.error().message;
   co_return false;
 }
 

@@ -25,14 +25,13 @@ private:
   struct attempt {
     piece what;
     std::vector<std::shared_ptr<const void>> claims{};
-    std::vector<std::pair<address, error>> failures{}; ///< of providers
-    std::string problems{};                            ///< of the sources that were tried
+    std::string problems{}; ///< of the sources that were tried
   };
 
   task<nothing> run(cid id);
   task<bool> verify_local_file(attempt& x);
   task<bool> copy_from_member(attempt& x, std::string member);
-  task<bool> download(attempt& x, provider_endpoint from);
+  task<bool> download(attempt& x);
   task<bool> keep_if_intact(const attempt& x, std::filesystem::path file);
   task<bool> is_leader();
   task<nothing> restore_former_pieces(attempt& x);

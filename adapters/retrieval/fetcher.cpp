@@ -26,6 +26,7 @@ struct trip {
   std::optional<loop::timer> progress_timer;
   download_counts counts; ///< at the start of the timer's period
   bool is_too_slow = false;
+  unsigned busy_retries = 0;
 };
 using trip_ptr = std::shared_ptr<trip>;
 
@@ -121,11 +122,30 @@ struct fetcher_state {
     if (awaits_transports(t, [this, what, promise](const trip_ptr& ready) { ask_range(ready, what, promise); }))
       return;
     const auto url = t->bases[t->next++] + "/piece/" + what.piece.text();
-    if (pauses->remaining(url).count() > 0) {
-      if (goes_on(t, refused_range(429, url)))
-        ask_range(t, what, promise);
-      return;
-    }
+    if (pauses->remaining(url).count() == 0)
+      ask_url(t, what, promise, url);
+    else if (!waits_for_busy(t, what, promise, url) && goes_on(t, refused_range(429, url)))
+      ask_range(t, what, promise);
+  }
+
+  /// Returns whether the request will be repeated after a pause.
+  bool waits_for_busy(const trip_ptr& t, const fetch_range& what, const caf::typed_response_promise<chunk>& promise,
+                      const std::string& url) {
+    constexpr unsigned max_retries = 3;
+    const auto pause =
+        std::max<loop::milliseconds>(pauses->remaining(url), options.busy_pause * (1 << t->busy_retries));
+    if (!what.retries_if_busy || t->busy_retries == max_retries || pause > std::chrono::minutes{1})
+      return false;
+    ++t->busy_retries;
+    t->progress_timer.emplace(*loop).start(pause, [this, weak = std::weak_ptr{t}, what, promise, url] {
+      if (const auto waiting = weak.lock())
+        ask_url(waiting, what, promise, url);
+    });
+    return true;
+  }
+
+  void ask_url(const trip_ptr& t, const fetch_range& what, const caf::typed_response_promise<chunk>& promise,
+               const std::string& url) {
     t->received = partials.take(what, loop->now());
     t->received.reserve(what.length);
     t->is_too_slow = false;
@@ -182,6 +202,8 @@ struct fetcher_state {
         return request_rest(own, what, answer, url);
       if (may_resume)
         partials.keep(what, std::move(own->received), loop->now());
+      if ((*http_status == 429 || *http_status >= 500) && waits_for_busy(own, what, answer, url))
+        return;
       if (goes_on(own, why))
         ask_range(own, what, answer);
     };

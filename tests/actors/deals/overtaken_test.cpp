@@ -42,23 +42,23 @@ TEST_F(slow_money, a_cancelled_job_leaves_no_proposals) {
   EXPECT_TRUE(providers->taken().empty());
 }
 
-/// Downloads of whole pieces end when the test asks for a range, and fail.
+/// Downloads of whole pieces end when the test asks for an empty range, and fail.
 struct hanging_download : domain_fixture {
   fetcher_actor hanging;
-  std::vector<caf::typed_response_promise<nothing>> held;
+  std::vector<caf::typed_response_promise<chunk>> held;
 
   void dress(tree_parts& parts) override {
     hanging = sys.spawn([this](fetcher_actor::pointer me) -> fetcher_actor::behavior_type {
       return {
-          [this](const fetch_range&) -> caf::result<chunk> {
-            for (auto& download : std::exchange(held, {}))
-              download.deliver(to_caf(fail(errc::unreachable, "It does not answer.")));
+          [this, me](const fetch_range& range) -> caf::result<chunk> {
+            if (range.retries_if_busy)
+              return held.emplace_back(me->make_response_promise<chunk>());
+            if (range.length == 0)
+              for (auto& download : std::exchange(held, {}))
+                download.deliver(to_caf(fail(errc::unreachable, "It does not answer.")));
             return to_caf(fail(errc::unreachable));
           },
-          [this, me](const fetch_piece&) {
-            held.push_back(me->make_response_promise<nothing>());
-            return held.back();
-          },
+          [](const fetch_piece&) { return nothing{}; },
       };
     });
     parts.fetcher = hanging;
