@@ -189,7 +189,7 @@ private:
     from.get_miner = [this](const address& id) { return outside_.ask(outside_.chain, chain::get_miner{id}); };
     from.list_warm_sets = [this](const eth_address&) { return result<std::vector<warm::stored_set>>{unknown_sets_}; };
     from.get_warm_prices = [this] { return outside_.ask_warm(warm::get_prices{}); };
-    from.fetch = [this](const fetch_range& range) { return outside_.fetch(range); };
+    from.providers = outside_.providers();
     from.progress = [](const std::string&) {};
     return from;
   }

@@ -1,11 +1,10 @@
 #pragma once
 // The chain and the providers in blocking calls, for a thread of the pool. The readers of pieces and parts pull their
 // input, so they cannot run inside an actor.
+#include "actors/piece_reader/provider_link.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/ask.hpp"
-#include "messages/actors/fetch.hpp"
 #include "messages/actors/warm.hpp"
-#include "messages/support/download_meter.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
@@ -32,9 +31,7 @@ struct outside_calls {
     if (*env.stopping)
       return fail(errc::shutting_down, "The node is stopping.");
     const auto asker = system->spawn(std::function<void(caf::event_based_actor*)>{[to, message, promise](auto* self) {
-      ask_actor(self, download_meter::of_process().allow_for_limit(timeout), to, message).then([promise](answer got) {
-        promise->set_value(std::move(got));
-      });
+      ask_actor(self, timeout, to, message).then([promise](answer got) { promise->set_value(std::move(got)); });
     }});
     while (future.wait_for(stop_latency) != std::future_status::ready)
       if (*env.stopping) {
@@ -50,12 +47,7 @@ struct outside_calls {
     return warm::unpack<Request>(std::move(answer));
   }
 
-  result<bytes> fetch(const fetch_range& range) const {
-    WEIR_TRY(const auto got, ask(fetcher, range));
-    if (!got || got->size() != range.length)
-      return fail(errc::protocol, "The provider sent a range of another length.");
-    return *got;
-  }
+  provider_link providers() const { return provider_link::through(*system, fetcher, env.stopping); }
 };
 
 } // namespace weir::recovery

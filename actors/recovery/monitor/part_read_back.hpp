@@ -1,9 +1,8 @@
 #pragma once
 // Reads the node's own parts of the catalog from providers, and opens them with nothing but the keys of the seed.
 #include "actors/model/encryption/archive_keys.hpp"
+#include "actors/piece_reader/blocking_reader.hpp"
 #include "actors/recovery/monitor/outside_calls.hpp"
-
-#include <set>
 
 namespace weir::recovery {
 
@@ -16,11 +15,11 @@ public:
   result<problem> read(const cid& piece_id, bool is_whole);
 
 private:
-  status read_from(const provider_endpoint& from, const piece& p, bool is_whole) const;
+  status read_from(const std::vector<provider_endpoint>& from, const piece& p, bool is_whole);
 
   const outside_calls& outside_;
   seed_keys keys_;
-  std::set<address> failed_; ///< these providers are asked last
+  blocking_piece_reader reader_{outside_.providers(), 1 << 20};
 };
 
 } // namespace weir::recovery

@@ -26,7 +26,7 @@ void provider_pool::add_warm(const cid& piece_id, const listed_copy& copy) {
   known.endpoint = {id, {}};
   if (auto reached_at = warm::multiaddr_of(copy.in->provider.url); !reached_at.empty())
     known.endpoint.multiaddrs.push_back(std::move(reached_at));
-  known.warm_copies.emplace(piece_id, copy);
+  add_warm_copy(id, piece_id, copy.stored.piece, copy.size);
 }
 
 std::vector<address> provider_pool::ranked(std::span<const chain_deal> deals) const {
@@ -35,41 +35,20 @@ std::vector<address> provider_pool::ranked(std::span<const chain_deal> deals) co
     for (const auto& d : deals)
       if ((d.sector_start != no_epoch) == active && std::ranges::find(ids, d.provider) == ids.end())
         ids.push_back(d.provider);
-  std::ranges::stable_sort(ids, {}, [this](const address& id) { return providers_.at(id).failures; });
+  std::ranges::stable_partition(ids, [this](const address& id) { return !is_suspect(id); });
+  std::ranges::stable_partition(ids, [this](const address& id) { return !is_down(id); });
   return ids;
 }
 
-encrypted::range_reader provider_pool::reader(const address& id, const cid& piece_id) {
-  return [this, id, piece_id](std::uint64_t offset, std::span<std::uint8_t> out) -> status {
-    constexpr std::size_t max_fetched_range = 4 << 20;
-    auto& from = providers_.at(id);
-    auto served_id = piece_id;
-    if (const auto copy = from.warm_copies.find(piece_id); copy != from.warm_copies.end()) {
-      const auto present = std::min<std::uint64_t>(out.size(), copy->second.size - std::min(copy->second.size, offset));
-      std::ranges::fill(out.subspan(present), std::uint8_t{0});
-      out = out.first(present);
-      served_id = copy->second.stored.piece;
-    }
-    while (!out.empty()) {
-      const auto length = std::min(out.size(), max_fetched_range);
-      const auto got = from_.fetch({from.endpoint, served_id, offset, static_cast<std::uint32_t>(length)});
-      const bool is_silent = !got && (got.error().code == errc::unreachable || got.error().code == errc::timeout);
-      from.silences = is_silent ? from.silences + 1 : 0;
-      if (!got)
-        return got.error();
-      if (got->size() != length)
-        return fail(errc::protocol, "The provider sent a range of another length.");
-      std::ranges::copy(*got, out.begin());
-      fetched_bytes_ += length;
-      offset += length;
-      out = out.subspan(length);
-    }
-    return {};
-  };
+std::vector<provider_endpoint> provider_pool::endpoints(std::span<const chain_deal> deals) const {
+  std::vector<provider_endpoint> found;
+  for (const auto& id : ranked(deals))
+    found.push_back(providers_.at(id).endpoint);
+  return found;
 }
 
 error provider_pool::blame(const address& id, error why) {
-  ++providers_.at(id).failures;
+  suspect(id);
   return fail(errc::unreachable, filecoin::to_text(id) + ": " + std::move(why.message));
 }
 

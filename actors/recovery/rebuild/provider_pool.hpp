@@ -1,14 +1,15 @@
 #pragma once
-// Reads ranges of pieces from the providers that have deals for them, and remembers which providers fail.
+// The piece reader of a recovery, with the providers that the chain names.
+#include "actors/piece_reader/blocking_reader.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "messages/types/records.hpp"
-#include "storage/encrypted/range_reader.hpp"
 
 namespace weir::recovery {
 
-class provider_pool {
+/// Thread-safe while no provider is added.
+class provider_pool : public blocking_piece_reader {
 public:
-  explicit provider_pool(const sources& from) : from_{from} {}
+  explicit provider_pool(const sources& from) : blocking_piece_reader{from.providers, cache_size}, from_{from} {}
 
   /// Reads the provider's entry on chain, once.
   status add(const address& id);
@@ -16,28 +17,26 @@ public:
   void add_warm(const cid& piece_id, const listed_copy& copy);
   const miner_info& entry_of(const address& id) const { return providers_.at(id).entry; }
 
-  /// The providers of the deals, each once, with the fewest failures first. All must have been added.
+  /// The providers of the deals, each once, with those that have failed last. All must have been added.
   std::vector<address> ranked(std::span<const chain_deal> deals) const;
-  /// Nothing verifies the bytes. The reader must not outlive the pool.
-  encrypted::range_reader reader(const address& id, const cid& piece_id);
-  /// Counts a failure. Returns the error with the provider's name.
+  std::vector<provider_endpoint> endpoints(std::span<const chain_deal> deals) const;
+  /// For comparing the answers of providers, where nothing verifies a range.
+  encrypted::range_reader reader(const address& id, const cid& piece_id) {
+    return copy(piece_id, providers_.at(id).endpoint);
+  }
+  /// Has the provider asked last. Returns the error with its name.
   error blame(const address& id, error why);
-  /// Its last requests got no answer, so it is asked only when no other provider has answered.
-  bool is_down(const address& id) const { return providers_.at(id).silences >= 2; }
-
-  std::uint64_t fetched_bytes() const { return fetched_bytes_; }
 
 private:
+  static constexpr std::uint64_t cache_size = 128 << 20;
+
   struct known_provider {
     miner_info entry;
     provider_endpoint endpoint;
-    std::uint64_t failures = 0, silences = 0;
-    std::map<cid, listed_copy> warm_copies{};
   };
 
   const sources& from_;
   std::map<address, known_provider> providers_;
-  std::uint64_t fetched_bytes_ = 0;
 };
 
 } // namespace weir::recovery

@@ -10,16 +10,11 @@
 #include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
+#include <thread>
 
 namespace weir::recovery {
 
 namespace {
-
-result<bytes> fetch_piece_front(const encrypted::range_reader& outer, const remote_piece& p) {
-  bytes front(std::min(encrypted::max_front_size(p.padded_size), p.unpadded_size()));
-  WEIR_CHECK(outer(0, front));
-  return front;
-}
 
 const encrypted::attachment_entry* find_attachment_of(const remote_piece& p, encrypted::attachment_kind kind) {
   const auto& entries = p.directory.entries;
@@ -38,9 +33,7 @@ chain_deal stand_in_for(const cid& piece_id, const listed_copy& copy, epoch head
   return made;
 }
 
-result<cid> read_first_root(const encrypted::range_reader& outer, const remote_piece& p) {
-  WEIR_TRY(const auto front, fetch_piece_front(outer, p));
-  bytes_view rest = front;
+result<cid> first_root_of(bytes_view rest, const remote_piece& p) {
   const auto size = take_varint(rest).value_or(0);
   if (size > rest.size() && size <= max_car_header) // only a plain piece has so many roots, and none is its label
     return p.id;
@@ -53,7 +46,8 @@ result<cid> read_first_root(const encrypted::range_reader& outer, const remote_p
 /// Downloads the piece. The root is taken from the same bytes that are verified.
 result<cid> read_verified_root(const encrypted::range_reader& outer, const remote_piece& p) {
   constexpr std::uint64_t slice_size = 4 << 20;
-  WEIR_TRY(const auto front, fetch_piece_front(outer, p));
+  bytes front(encrypted::max_front_size(p.padded_size));
+  WEIR_CHECK(outer(0, front));
   commp_stream hashed;
   hashed.update(front);
   for (bytes slice; hashed.size() < p.unpadded_size(); hashed.update(slice)) {
@@ -62,11 +56,7 @@ result<cid> read_verified_root(const encrypted::range_reader& outer, const remot
   }
   if (piece_cid_v1(hashed.finish().root) != p.id)
     return fail(errc::corrupt, "Its bytes do not match the piece CID.");
-  const auto from_front = [&front](std::uint64_t, std::span<std::uint8_t> out) {
-    std::ranges::copy(front, out.begin());
-    return status{};
-  };
-  return read_first_root(from_front, p);
+  return first_root_of(front, p);
 }
 
 } // namespace
@@ -96,17 +86,37 @@ status remote_pieces::probe(const deal_search& search) {
       p.deals.push_back(stand_in_for(id, copy, from_.head));
     }
   std::erase_if(pieces_, [](const auto& entry) { return entry.second.deals.empty(); }); // in the sets of another node
-  std::size_t number = 0;
+  std::vector<remote_piece*> unread;
   for (auto& [id, p] : pieces_) {
-    ++number;
     const bool is_settled = p.part.exists() || (p.kind == piece_kind::encrypted && p.problem.empty());
     const bool keys_may_help = p.kind != piece_kind::plain && p.tried_keys < keys_.size();
     if (is_settled || (p.tried_deals == p.deals.size() && !keys_may_help))
       continue;
-    from_.progress("Reading piece " + std::to_string(number) + " of " + std::to_string(pieces_.size()));
-    WEIR_CHECK(probe_piece(p));
+    unread.push_back(&p);
   }
-  return {};
+  return for_each("Reading piece", unread, [this](remote_piece& p) { return probe_piece(p); });
+}
+
+status remote_pieces::for_each(const std::string& action, const std::vector<remote_piece*>& pieces,
+                               const std::function<status(remote_piece&)>& work, std::size_t max_threads) {
+  std::mutex mutex;
+  std::size_t next = 0;
+  status outcome;
+  const auto take_pieces = [&] {
+    for (std::unique_lock lock{mutex}; outcome && next < pieces.size();) {
+      auto& p = *pieces[next++];
+      from_.progress(action + " " + std::to_string(next) + " of " + std::to_string(pieces.size()));
+      lock.unlock();
+      const auto done = work(p);
+      lock.lock();
+      outcome = outcome ? done : outcome;
+    }
+  };
+  std::vector<std::jthread> threads;
+  while (threads.size() < std::min(max_threads, pieces.size()))
+    threads.emplace_back(take_pieces);
+  threads.clear(); // joins them
+  return outcome;
 }
 
 result<bool> remote_pieces::verify_warm_roots(const records::reader& catalog) {
@@ -117,7 +127,7 @@ result<bool> remote_pieces::verify_warm_roots(const records::reader& catalog) {
     if (const auto same = pieces_by_root.find(known.value.root); same != pieces_by_root.end())
       same->second.insert(known.value.cid);
   }));
-  bool has_changed = false;
+  std::vector<remote_piece*> unconfirmed;
   for (auto& [id, p] : pieces_) {
     if (!p.has_only_warm_copies() || p.root.empty() || p.needs_download)
       continue;
@@ -127,14 +137,21 @@ result<bool> remote_pieces::verify_warm_roots(const records::reader& catalog) {
         known && (known->value.root == p.root || (!known->value.encrypted && p.kind == piece_kind::plain));
     if (is_confirmed || (!known && p.root_witnesses > 1 && pieces_by_root[p.root].size() == 1))
       continue;
-    from_.progress("Verifying piece " + id.text());
-    remote_piece verified{id, p.padded_size, p.deals};
+    unconfirmed.push_back(&p);
+  }
+  std::atomic<bool> has_changed = false;
+  const auto verify = [&](remote_piece& p) -> status {
+    remote_piece verified{p.id, p.padded_size, p.deals};
     verified.needs_download = true;
     WEIR_CHECK(probe_piece(verified));
-    has_changed = has_changed || verified.root != p.root || verified.part.exists() != p.part.exists();
+    if (verified.root != p.root || verified.part.exists() != p.part.exists())
+      has_changed = true;
     p = std::move(verified);
-  }
-  return has_changed;
+    return {};
+  };
+  constexpr std::size_t max_downloads = 8;
+  WEIR_CHECK(for_each("Verifying piece", unconfirmed, verify, max_downloads));
+  return has_changed.load();
 }
 
 status remote_pieces::probe_piece(remote_piece& p) {
@@ -146,9 +163,11 @@ status remote_pieces::probe_piece(remote_piece& p) {
   for (const auto& d : p.deals)
     if (d.id != deal_id{} && p.kind != piece_kind::encrypted && labels.insert(d.label).second)
       read_front(p, cid::parse(d.label).value_or({}));
-  if (labels.empty())
-    if (const auto root = find_warm_root(p); !root.empty())
-      read_front(p, root);
+  if (labels.empty()) {
+    const auto fronts = read_all_fronts(p);
+    if (const auto root = find_warm_root(p, fronts); !root.empty())
+      read_front(p, root, fronts);
+  }
   if (p.kind != piece_kind::encrypted)
     return {};
   const auto plain = open_plain(p);
@@ -169,14 +188,31 @@ status remote_pieces::probe_piece(remote_piece& p) {
   return {};
 }
 
+/// Providers that are down are asked only if no other has sent the start of a CAR.
+std::vector<retrieved_range> remote_pieces::read_all_fronts(remote_piece& p) {
+  std::array<std::vector<piece_range>, 2> rounds;
+  for (const auto& from : providers_.endpoints(p.deals))
+    rounds[providers_.is_down(from.provider) ? 1 : 0].push_back(
+        {p.id, 0, encrypted::max_front_size(p.padded_size), {}, {}, {from}});
+  std::vector<retrieved_range> fronts;
+  for (const auto& ranges : rounds) {
+    for (const auto& front : providers_.read_all(ranges))
+      if (front)
+        fronts.push_back(*front);
+      else if (fronts.empty())
+        p.problem = front.error().message;
+    if (std::ranges::any_of(fronts, [&](const auto& front) { return first_root_of(*front.data, p).ok(); }))
+      break;
+  }
+  return fronts;
+}
+
 /// A warm copy has no label, so its providers are asked for the root. If they disagree, the piece CID decides. Empty if
 /// no root was found.
-cid remote_pieces::find_warm_root(remote_piece& p) {
+cid remote_pieces::find_warm_root(remote_piece& p, std::span<const retrieved_range> fronts) {
   std::vector<std::pair<cid, address>> claims;
-  for (const auto& id : providers_.ranked(p.deals)) {
-    if (!claims.empty() && providers_.is_down(id))
-      continue;
-    if (const auto root = read_first_root(providers_.reader(id, p.id), p))
+  for (const auto& [front, id] : fronts) {
+    if (const auto root = first_root_of(*front, p))
       claims.emplace_back(*root, id);
     else
       p.problem = providers_.blame(id, root.error()).message;
@@ -193,37 +229,55 @@ cid remote_pieces::find_warm_root(remote_piece& p) {
   return {};
 }
 
+status remote_pieces::open_front(remote_piece& p, const cid& label, bytes_view front) const {
+  auto why = fail(errc::forbidden);
+  for (auto keys = keys_.begin(); keys != keys_.end() && why.code == errc::forbidden; ++keys) {
+    const auto opened = encrypted::piece_reader::open(front, {&keys->pieces, 1}, label);
+    if (opened) {
+      p.kind = piece_kind::encrypted;
+      p.root = label;
+      p.seed = keys->seed;
+      p.envelope = opened->envelope();
+      p.opened = *opened;
+      return {};
+    }
+    why = opened.error();
+  }
+  return why;
+}
+
 /// A provider could hide a part of the catalog by sending any other bytes, so a piece counts as plain only if its
 /// front has the label, and after every provider was asked. The label of an aggregate can be in any of its segments.
-void remote_pieces::read_front(remote_piece& p, const cid& label) {
+void remote_pieces::read_front(remote_piece& p, const cid& label, std::vector<retrieved_range> fronts) {
   if (p.root.empty())
     p.root = label;
   if (label.empty() || label.codec() != codec::dag_pb) {
     p.kind = piece_kind::plain;
     return;
   }
-  for (const auto& id : providers_.ranked(p.deals)) {
-    if (p.kind != piece_kind::unreadable && providers_.is_down(id))
-      continue;
-    const auto front = fetch_piece_front(providers_.reader(id, p.id), p);
-    auto why = front ? error{errc::none} : front.error();
-    for (std::size_t i = 0; front && i < keys_.size() && (i == 0 || why.code == errc::forbidden); ++i) {
-      const auto opened = encrypted::piece_reader::open(*front, {&keys_[i].pieces, 1}, label);
-      if (opened) {
-        p.kind = piece_kind::encrypted;
-        p.root = label;
-        p.seed = keys_[i].seed;
-        p.envelope = opened->envelope();
-        return;
-      }
-      why = opened.error();
-    }
-    if (front && why.code == errc::forbidden) {
+  if (fronts.empty()) {
+    const auto verify = [&](bytes_view front, const address&) {
+      const auto opened = open_front(p, label, front);
+      return opened || opened.error().code == errc::corrupt ? opened : status{};
+    };
+    const auto first =
+        providers_.read({p.id, 0, encrypted::max_front_size(p.padded_size), verify, {}, providers_.endpoints(p.deals)});
+    if (!first)
+      p.problem = first.error().message;
+    else if (p.kind != piece_kind::encrypted)
+      fronts = read_all_fronts(p);
+  }
+  for (const auto& [front, id] : fronts) {
+    const auto opened = open_front(p, label, *front);
+    if (opened)
+      return;
+    const auto& why = opened.error();
+    if (why.code == errc::forbidden) {
       p.kind = piece_kind::foreign;
       p.problem = "It is encrypted with the key of another seed.";
-    } else if (front && why.code == errc::unsupported && !std::ranges::search(*front, label.data()).empty()) {
+    } else if (why.code == errc::unsupported && !std::ranges::search(*front, label.data()).empty()) {
       p.kind = p.kind == piece_kind::unreadable ? piece_kind::plain : p.kind;
-    } else if (front && why.code == errc::unsupported && is_aggregate(providers_.reader(id, p.id), p)) {
+    } else if (why.code == errc::unsupported && is_aggregate(providers_.reader(id, p.id), p)) {
       p.kind = piece_kind::plain;
       return;
     } else if (auto blamed = providers_.blame(id, why); p.kind == piece_kind::unreadable) {
@@ -233,27 +287,9 @@ void remote_pieces::read_front(remote_piece& p, const cid& label) {
 }
 
 result<encrypted::range_reader> remote_pieces::open_plain(const remote_piece& p) {
-  const auto keys = std::ranges::find(keys_, p.seed, &seed_keys::seed);
-  auto why = fail(errc::unreachable, "The piece has no provider.");
-  for (const auto& first : providers_.ranked(p.deals)) {
-    const auto front = fetch_piece_front(providers_.reader(first, p.id), p);
-    const auto opened = front ? encrypted::piece_reader::open(*front, {&keys->pieces, 1}, p.root) : front.error();
-    if (!opened) {
-      why = providers_.blame(first, opened.error());
-      continue;
-    }
-    return encrypted::range_reader{[this, &p, reader = *opened](std::uint64_t offset, std::span<std::uint8_t> out) {
-      status outcome;
-      for (const auto& id : providers_.ranked(p.deals)) {
-        outcome = reader.plain_reader(providers_.reader(id, p.id))(offset, out);
-        if (outcome)
-          break;
-        outcome = providers_.blame(id, outcome.error());
-      }
-      return outcome;
-    }};
-  }
-  return why;
+  if (!p.opened)
+    return fail(errc::unreachable, p.problem);
+  return providers_.plain(p.id, *p.opened, providers_.endpoints(p.deals));
 }
 
 status remote_pieces::read_with(const remote_piece& p, std::span<const seed_keys> keys, const part_visitor& visitor) {
@@ -301,10 +337,16 @@ status remote_pieces::read_list(const remote_piece& p, const encrypted::name_lis
   return encrypted::read_name_list(produce, {&std::ranges::find(keys_, p.seed, &seed_keys::seed)->catalog, 1}, visitor);
 }
 
+void remote_pieces::probe_lists(const std::vector<remote_piece*>& pieces) {
+  std::ignore = for_each("Reading the name list of piece", pieces, [this](remote_piece& p) {
+    probe_list(p);
+    return status{};
+  });
+}
+
 void remote_pieces::probe_list(remote_piece& p) {
   if (p.list || !p.list_problem.empty() || find_attachment_of(p, encrypted::attachment_kind::name_list) == nullptr)
     return;
-  from_.progress("Reading the name list of piece " + p.id.text());
   piece_list found;
   encrypted::name_list_visitor visitor;
   visitor.header = [&found](const encrypted::name_list_header& header) {

@@ -36,6 +36,7 @@ struct remote_piece {
   // Of an encrypted piece.
   std::string seed{};
   encrypted::envelope envelope{};
+  std::optional<encrypted::piece_reader> opened{};
   encrypted::attachment_directory directory{};
   catalog_part part{};              ///< does not exist if the piece has none, or if it cannot be read
   bool has_current_key = false;     ///< the part opens with the key of the words, and not only with a replaced seed's
@@ -70,18 +71,26 @@ public:
   result<part_header> read_header(remote_piece& p);
   /// Downloads and authenticates the piece's name list, once. `probe` does not, because all lists can be gigabytes.
   void probe_list(remote_piece& p);
+  /// The same for several pieces at once.
+  void probe_lists(const std::vector<remote_piece*>& pieces);
   /// Streams the list. After `probe_list` has accepted it, every item is authentic: the piece's root fixes the bytes.
   status read_list(const remote_piece& p, const encrypted::name_list_visitor& visitor);
-  /// The verified plain CAR of an encrypted piece. Each range comes from the first provider that has it intact.
+  /// The verified plain CAR of an encrypted piece.
   result<encrypted::range_reader> open_plain(const remote_piece& p);
+  /// Calls `work` for several pieces at once, each on a thread, and shows the progress. `work` may read through this
+  /// object and change its own piece. It stops at the first error.
+  status for_each(const std::string& action, const std::vector<remote_piece*>& pieces,
+                  const std::function<status(remote_piece&)>& work, std::size_t max_threads = 32);
 
   std::map<cid, remote_piece>& all() { return pieces_; }
   provider_pool& providers() { return providers_; }
 
 private:
   status probe_piece(remote_piece& p);
-  cid find_warm_root(remote_piece& p);
-  void read_front(remote_piece& p, const cid& label);
+  std::vector<retrieved_range> read_all_fronts(remote_piece& p);
+  cid find_warm_root(remote_piece& p, std::span<const retrieved_range> fronts);
+  status open_front(remote_piece& p, const cid& label, bytes_view front) const;
+  void read_front(remote_piece& p, const cid& label, std::vector<retrieved_range> fronts = {});
   status read_with(const remote_piece& p, std::span<const seed_keys> keys, const part_visitor& visitor);
 
   const sources& from_;

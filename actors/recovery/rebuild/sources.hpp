@@ -1,7 +1,7 @@
 #pragma once
 // What a recovery reads from outside: the chain and the providers. Every function blocks, and has done its own retries.
+#include "actors/piece_reader/provider_link.hpp"
 #include "messages/actors/chain.hpp"
-#include "messages/actors/fetch.hpp"
 #include "messages/types/warm.hpp"
 
 #include <functional>
@@ -30,7 +30,7 @@ struct sources {
   /// errc::unsupported if the chain or its node has no Warm Storage.
   std::function<result<std::vector<warm::stored_set>>(const eth_address& payer)> list_warm_sets;
   std::function<result<warm::price_list>()> get_warm_prices;
-  std::function<result<bytes>(const fetch_range&)> fetch;
+  provider_link providers;
   std::function<void(const std::string&)> progress;
   std::function<result<warm::account>(const eth_address& payer)> get_warm_account{};
 };

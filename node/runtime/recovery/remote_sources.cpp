@@ -76,11 +76,6 @@ struct remote_sources::clients {
     });
   }
 
-  result<bytes> fetch(const fetch_range& range) {
-    WEIR_TRY(const auto got, ask_and_wait<chunk>(system, recovery_call_timeout, net->fetcher, range));
-    return *got;
-  }
-
   result<std::vector<chain_deal>> list_from_market(const std::string& token, const client_keys& wanted) {
     std::set<address> ids;
     for (const auto& [id, key] : wanted)
@@ -145,7 +140,7 @@ result<std::unique_ptr<remote_sources>> remote_sources::open(const node_options&
   s.get_warm_account = [&c](const eth_address& payer) {
     return c.ask_warm(warm::get_account{.payer = payer, .with_allowance = false, .with_tokens = false});
   };
-  s.fetch = [&c](const fetch_range& range) { return c.fetch(range); };
+  s.providers = provider_link::through(c.system, c.net->fetcher);
   if (!listing.explorer.empty()) {
     s.list_deals = [&c, url = listing.explorer](const client_keys& of) { return c.list_from_explorer(url, of); };
   } else if (listing.is_enabled) {

@@ -29,10 +29,10 @@ struct list_adoption : testing::Test {
     chain.get_market_balance = [](const address&) { return market_balance{}; };
     chain.get_miner = [](const address&) { return miner_info{}; };
     chain.list_deals = [this](const client_keys&) { return deals; };
-    chain.fetch = [this](const fetch_range& range) -> result<bytes> {
-      bytes out(range.length);
-      WEIR_CHECK(hosted.at(range.piece).read(range.offset, out));
-      return out;
+    chain.providers.fetch = [this](const fetch_range& range, const provider_link::callback& done) {
+      const auto out = std::make_shared<bytes>(range.length);
+      const auto read = hosted.at(range.piece).read(range.offset, *out);
+      done(read ? result<chunk>{chunk{out}} : read.error());
     };
     chain.progress = [](const std::string&) {};
   }
