@@ -276,6 +276,7 @@ result<std::vector<const remote_piece*>> choose_name_lists(const step_context& c
   const auto state = c.writer.state();
   std::vector<const remote_piece*> chosen;
   counted_warning foreign, bad;
+  std::vector<remote_piece*> needed;
   for (auto& [id, remote] : c.pieces.all()) {
     WEIR_TRY(const auto known, state->find<piece>(id));
     if (known) {
@@ -284,13 +285,18 @@ result<std::vector<const remote_piece*>> choose_name_lists(const step_context& c
       if (is_placed || known->value.state == piece_state::retired)
         continue;
     }
-    c.pieces.probe_list(remote);
+    needed.push_back(&remote);
+  }
+  c.pieces.probe_lists(needed);
+  for (const auto* each : needed) {
+    const auto& remote = *each;
+    WEIR_TRY(const auto known, state->find<piece>(remote.id));
     const auto& list = remote.list;
     if (list && c.history.includes(list->lineage, list->at, list->time)
         && (list->has_current_key || precedes(*list, c.found.newest)))
       chosen.push_back(&remote);
     else if (!known && (list ? list->added != unix_ms{} : !remote.list_problem.empty()))
-      (list ? foreign : bad).add(id.text());
+      (list ? foreign : bad).add(remote.id.text());
   }
   foreign.report_to(c.found, "unused-name-lists", "The name lists of these pieces belong to another history",
                     "The pieces are kept, and what the catalog lacks of them is named by its CID.");

@@ -136,15 +136,14 @@ private:
     const bool has_new_keys = pieces_.set_keys(std::move(keys));
     if (has_new_keys || search_.deals().size() > known_deals)
       return true;
-    bool has_new_lists = false;
+    std::vector<remote_piece*> unknown;
     for (auto& [id, p] : pieces_.all()) {
       WEIR_TRY(const auto known, state->find<piece>(id));
-      if (known || p.list)
-        continue;
-      pieces_.probe_list(p);
-      has_new_lists = has_new_lists || p.list.has_value();
+      if (!known && !p.list)
+        unknown.push_back(&p);
     }
-    return has_new_lists;
+    pieces_.probe_lists(unknown);
+    return std::ranges::any_of(unknown, [](const remote_piece* p) { return p->list.has_value(); });
   }
 
   /// Checks what the replayed records rest on. Returns whether the parts have to be chosen again.

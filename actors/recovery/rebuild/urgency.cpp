@@ -101,9 +101,24 @@ public:
     const auto& remote = c_.pieces.all().at(p.cid);
     if (const auto end = last_copy_end(remote); c_.found.kept_until == no_epoch || end < c_.found.kept_until)
       c_.found.kept_until = end;
-    if (has_active_copy(remote) && !is_readable(remote, *sample))
-      unreadable_.insert(p.cid);
+    if (has_active_copy(remote))
+      samples_.emplace(p.cid, *sample);
     return {};
+  }
+
+  status read_samples() {
+    std::vector<remote_piece*> sampled;
+    sampled.reserve(samples_.size());
+    for (const auto& entry : samples_)
+      sampled.push_back(&c_.pieces.all().at(entry.first));
+    std::mutex mutex;
+    return c_.pieces.for_each("Checking piece", sampled, [&](const remote_piece& p) {
+      if (!is_readable(p, samples_.at(p.id))) {
+        const std::lock_guard lock{mutex};
+        unreadable_.insert(p.id);
+      }
+      return status{};
+    });
   }
 
   status finish() {
@@ -202,7 +217,6 @@ private:
   bool is_readable(const remote_piece& p, const placement& sample) const {
     if (p.kind != piece_kind::plain)
       return p.kind == piece_kind::encrypted && (p.problem.empty() || !p.directory.entries.empty());
-    c_.chain.progress("Checking piece " + p.id.text());
     auto& providers = c_.pieces.providers();
     const auto end = sample.length > 0 ? sample.offset + sample.length : p.unpadded_size();
     for (const auto& id : providers.ranked(p.deals)) {
@@ -242,6 +256,7 @@ private:
   const step_context& c_;
   std::shared_ptr<const records::reader> state_;
   epoch rent_ends_ = no_epoch;
+  std::map<cid, placement> samples_; ///< of the pieces to read
   std::set<cid> unreadable_;
   std::uint64_t ended_pieces_ = 0, removed_pieces_ = 0;
 };
@@ -254,6 +269,7 @@ status assess_urgency(const step_context& c, const eth_address& warm_payer) {
   WEIR_CHECK(check.read_warm_account(warm_payer));
   WEIR_CHECK(
       c.writer.for_each<piece>([&check](const records::reader&, const piece& p) { return check.check_piece(p); }));
+  WEIR_CHECK(check.read_samples());
   return check.finish();
 }
 
