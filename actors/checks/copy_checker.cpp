@@ -2,7 +2,6 @@
 
 #include "actors/checks/probe.hpp"
 #include "actors/checks/prompt_checks.hpp"
-#include "actors/encryption/reading/block_offsets_loader.hpp"
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -10,6 +9,7 @@
 #include "actors/model/providers/endpoint.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/warm/requests.hpp"
+#include "actors/piece_reader/block_offsets_loader.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"

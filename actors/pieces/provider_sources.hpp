@@ -25,10 +25,6 @@ private:
   std::map<cid, std::vector<provider_endpoint>> sources_;
 };
 
-/// Where providers have a block: a range of a piece for each place and provider, but for those in `avoid`.
-result<std::vector<fetch_range>> ranges_of(const records::reader& state, const block_index& index, const cid& block,
-                                           const std::set<address>& avoid = {}, piece_sources_cache* cache = nullptr);
-
 /// A retrieval went well, or did not: counted, with retrieval.done or retrieval.failed. `details` are added to the
 /// event. A failure that an outage of our own link can cause has the event, and is counted only by `confirm_failure`.
 result<transaction_builder> count_retrieval(const records::reader& state, const address& from, const cid& piece,

@@ -13,7 +13,6 @@ namespace weir::retrieval {
 namespace {
 
 constexpr std::size_t chunks_per_sync = 8;
-constexpr std::chrono::seconds max_retry_wait{60};
 
 /// Trying again can help.
 bool passing(errc code) {
@@ -44,7 +43,6 @@ struct download::range_call {
   std::uint64_t end = 0;
   std::uint64_t begin = 0;
   status problem;
-  bool busy = false; ///< the host answered 429 or 5xx
   std::optional<std::uint64_t> served_size;
 };
 
@@ -111,9 +109,6 @@ status download::open() {
 void download::fill() {
   if (!outcome_)
     return sync_then_mark(true);
-  if (what_.pauses && !over_ && !paused_ && !missing_.empty())
-    if (const auto wait = what_.pauses->remaining(what_.url); wait.count() > 0)
-      return wait > max_retry_wait ? give_up(refused_range(429, what_.url)) : pause_for(wait);
   while (!over_ && outcome_ && !paused_ && !missing_.empty() && running_.size() < what_.parallel) {
     auto chunk = *missing_.begin();
     missing_.erase(missing_.begin());
@@ -134,20 +129,14 @@ void download::fetch(std::uint64_t chunk) {
   r.range = http::byte_range{c->at, c->end - c->at};
   r.max_body = error_text_limit;
   r.stall_timeout = loop::milliseconds{15'000};
-  if (what_.pace)
-    r.pace = [c, pace = what_.pace](std::size_t size) { return c->problem ? pace(size) : loop::milliseconds{0}; };
   http::call_events events;
-  events.head = [c, url = what_.url, pauses = what_.pauses, size = what_.size,
-                 expects = what_.expects](const http::client_head& h) {
-    if (pauses)
-      pauses->note(url, h.status, h.fields);
+  events.head = [c, url = what_.url, size = what_.size, expects = what_.expects](const http::client_head& h) {
     c->served_size = size_in_answer(h);
     if (expects == served_file::exactly_size && c->served_size.value_or(size) != size)
       c->problem = fail(errc::changed, "The server's file does not have the expected size.",
                         std::to_string(c->served_size.value_or(size)), std::to_string(size));
     else if (h.status != 206)
       c->problem = refused_range(h.status, url);
-    c->busy = h.status == 429 || h.status >= 500;
   };
   auto self = shared_from_this();
   events.data = [self, c](bytes_view data) { self->on_data(*c, data); };
@@ -176,27 +165,10 @@ void download::on_data(range_call& c, bytes_view data) {
     loop_.post([self = shared_from_this()] { self->cancel(); });
 }
 
-/// Completes the call's chunk, and all that begin after the end of the server's file. Cutting the file there discards
-/// what an earlier run has written.
-status download::fill_with_zeros(range_call& c) {
-  const auto end = c.served_size.value_or(what_.size);
-  WEIR_CHECK(cut_file(part_.get(), end, part_path_));
-  WEIR_CHECK(cut_file(part_.get(), what_.size, part_path_));
-  c.at = c.end;
-  set_present(c.chunk, length_of(c.chunk));
-  for (auto next = missing_.lower_bound((end + what_.chunk - 1) / what_.chunk); next != missing_.end();
-       next = missing_.erase(next))
-    set_present(*next, length_of(*next));
-  return {};
-}
-
 void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s) {
   running_.erase(chunk);
   if (over_ || !outcome_ || breaking_off_)
     return;
-  if (what_.expects == served_file::may_lack_zeros && c->served_size && c->at >= *c->served_size
-      && (s || c->at == c->begin) && continues_with_zeros(*c->served_size, what_.size))
-    s = fill_with_zeros(*c);
   if (s && c->at != c->end)
     s = fail(errc::protocol, "The server sent fewer bytes than requested.", what_.url);
   if (s) {
@@ -217,8 +189,7 @@ void download::on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c
   }
   if (paused_)
     return;
-  const auto pause = c->busy ? std::max(what_.first_pause, what_.busy_pause) : what_.first_pause;
-  const retry_policy retries{.first = pause, .max = 64 * pause};
+  const retry_policy retries{.first = what_.first_pause, .max = 64 * what_.first_pause};
   pause_for(retries.delay_after(static_cast<unsigned>(failures_)));
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+// How the devnet's providers take a deal's data.
 // Downloads a file of known size by parallel ranges and takes up a broken
 // download where it stopped. While unfinished the bytes lie in `into + ".part"`
 // and `into + ".done"` marks how much of each chunk is there (after a sync of the
@@ -11,7 +12,6 @@
 // unreachable, timeout, protocol (not 206 with exactly the range), not_found
 // (404), unauthenticated (401, 403), io, disk_full, cancelled.
 #include "adapters/http/client.hpp"
-#include "adapters/http/retry_after_gate.hpp"
 #include "storage/support/file.hpp"
 
 #include <atomic>
@@ -23,8 +23,7 @@ namespace weir::retrieval {
 /// What the size of the server's file must be.
 enum class served_file : std::uint8_t {
   at_least_size,
-  exactly_size,   ///< any other ends the download with errc::changed
-  may_lack_zeros, ///< a piece; see `continues_with_zeros`
+  exactly_size, ///< any other ends the download with errc::changed
 };
 
 struct download_request {
@@ -36,12 +35,8 @@ struct download_request {
   std::size_t parallel = 5;
   int attempts = 4;
   loop::milliseconds first_pause{100}; ///< doubled at each failure in a row
-  loop::milliseconds busy_pause{0};    ///< the same after a 429 or 5xx, if it is longer
   /// Stops with `cancelled` after so many bytes of this run; for tests and the devnet's faults.
   std::uint64_t break_off_after = UINT64_MAX;
-  /// If set, no range starts before a Retry-After has passed. One of more than a minute fails the download.
-  std::shared_ptr<http::retry_after_gate> pauses = {};
-  decltype(http::client_request::pace) pace = {}; ///< for the bytes of the file
   served_file expects = served_file::at_least_size;
 };
 
@@ -74,7 +69,6 @@ private:
   void pause_for(loop::milliseconds time);
   void fetch(std::uint64_t chunk);
   void on_data(range_call& c, bytes_view data);
-  status fill_with_zeros(range_call& c);
   void on_done(std::uint64_t chunk, const std::shared_ptr<range_call>& c, status s);
   void sync_then_mark(bool last);
   void finish(status s);

@@ -1,7 +1,7 @@
 #include "adapters/retrieval/fetcher.hpp"
 
 #include "adapters/deals/boost_client.hpp"
-#include "adapters/retrieval/download.hpp"
+#include "adapters/http/retry_after_gate.hpp"
 #include "adapters/retrieval/partial_ranges.hpp"
 #include "adapters/retrieval/refusal.hpp"
 #include "messages/support/download_meter.hpp"
@@ -20,7 +20,6 @@ struct trip {
   std::size_t next = 0;
   std::optional<libp2p::peer_info> peer; ///< that has not been asked for its transports yet
   http::call_ptr call;
-  std::shared_ptr<download> whole;
   std::function<void(const error&)> give_up;
   bytes received; ///< of a range
   std::optional<loop::timer> progress_timer;
@@ -45,8 +44,6 @@ struct fetcher_state {
     for (auto& t : leaving) {
       if (t->call)
         t->call->cancel();
-      if (t->whole)
-        t->whole->cancel();
       t->give_up(fail(errc::shutting_down, "The node is stopping."));
     }
   }
@@ -100,19 +97,21 @@ struct fetcher_state {
     return true;
   }
 
-  /// Calls `stop` at the end of the first period in which the provider has made too little progress.
-  void watch_progress(const trip_ptr& t, const address& provider, loop::milliseconds period,
-                      const std::function<void(trip&)>& stop) {
+  /// Cancels the request at the end of the first period in which the provider has made too little progress.
+  void watch_progress(const trip_ptr& t, const address& provider) {
+    const auto period = options.progress_period;
     const auto read = [provider] { return download_meter::of_process().read({provider}); };
     const auto min_bytes = options.min_rate * static_cast<std::uint64_t>(period.count()) / 1000;
-    const auto check = [weak = std::weak_ptr{t}, read, min_bytes, stop] {
+    const auto check = [weak = std::weak_ptr{t}, read, min_bytes] {
       const auto watched = weak.lock();
       if (!watched)
         return;
       const auto now = read();
       const auto gained = now.since(std::exchange(watched->counts, now));
-      if (!gained.was_held && gained.own < min_bytes && (gained.total < min_bytes || gained.is_stalled()))
-        stop(*watched);
+      watched->is_too_slow =
+          !gained.was_held && gained.own < min_bytes && (gained.total < min_bytes || gained.is_stalled());
+      if (const auto call = watched->call; watched->is_too_slow)
+        call->cancel();
     };
     t->counts = read();
     t->progress_timer.emplace(*loop).start(period, check, period);
@@ -149,12 +148,7 @@ struct fetcher_state {
     t->received = partials.take(what, loop->now());
     t->received.reserve(what.length);
     t->is_too_slow = false;
-    watch_progress(t, what.from.provider, options.progress_period, [](trip& slow) {
-      slow.is_too_slow = true;
-      http::call_ptr {
-        slow.call
-        } -> cancel();
-    });
+    watch_progress(t, what.from.provider);
     request_rest(t, what, promise, url);
   }
 
@@ -227,50 +221,6 @@ struct fetcher_state {
     return promise;
   }
 
-  void ask_piece(const trip_ptr& t, const fetch_piece& what, caf::typed_response_promise<nothing> promise) {
-    if (awaits_transports(t, [this, what, promise](const trip_ptr& ready) { ask_piece(ready, what, promise); }))
-      return;
-    download_request r;
-    r.url = t->bases[t->next++] + "/piece/" + what.piece.text();
-    r.size = what.size;
-    r.expects = served_file::may_lack_zeros;
-    r.into = what.into;
-    r.parallel = options.parallel;
-    r.busy_pause = options.busy_pause;
-    r.pauses = pauses;
-    r.pace = [from = what.from.provider](std::size_t size) { return download_meter::of_process().add(from, size); };
-    watch_progress(t, what.from.provider, 4 * options.progress_period, // longer than a pause for Retry-After
-                   [url = r.url](trip& slow) { slow.whole->give_up(too_slow(url)); });
-    std::weak_ptr<trip> weak = t;
-    // `done` may come before `start` is back: it is looked at on the loop's next round.
-    auto started = download::start(*loop, *client, std::move(r), [this, weak, what, promise](status s) mutable {
-      loop->wake([this, weak, what, promise, s]() mutable {
-        auto t = weak.lock();
-        if (!t || !running.contains(t))
-          return;
-        if (s) {
-          running.erase(t);
-          promise.deliver(nothing{});
-        } else if (goes_on(t, s.error())) {
-          ask_piece(t, what, promise);
-        }
-      });
-    });
-    t->whole = std::move(started);
-  }
-
-  caf::typed_response_promise<nothing> piece(const fetch_piece& what) {
-    auto promise = self->make_response_promise<nothing>();
-    auto t = set_out(what.from);
-    if (!t) {
-      promise.deliver(to_caf(t.error()));
-      return promise;
-    }
-    (*t)->give_up = [promise](const error& why) mutable { promise.deliver(to_caf(why)); };
-    ask_piece(*t, what, promise);
-    return promise;
-  }
-
   pointer self;
   loop::uv_loop* loop = nullptr;
   http::client* client = nullptr;
@@ -287,7 +237,6 @@ fetcher_actor::behavior_type fetcher(fetcher_state::pointer self, loop::uv_loop*
   self->state.options = options;
   return {
       [self](const fetch_range& what) { return self->state.range(what); },
-      [self](const fetch_piece& what) { return self->state.piece(what); },
   };
 }
 

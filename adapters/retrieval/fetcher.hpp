@@ -20,14 +20,13 @@ namespace weir::retrieval {
 
 struct fetcher_options {
   loop::milliseconds connect_timeout{10'000};
-  /// The period over which the progress of a range is measured. For a piece it is four times as long.
+  /// The period over which the progress of a range is measured.
   loop::milliseconds progress_period{30'000};
   /// Bytes a second. A slower provider times out, unless it has its share of a link that others keep busy.
   std::uint64_t min_rate = 8 << 10;
   std::uint32_t max_range = 12 << 20; ///< bytes: errc::too_large above it
   std::size_t max_waiting = 256;      ///< requests under way; more are errc::overloaded
-  std::size_t parallel = 5;           ///< ranges of one whole piece
-  /// First pause of a download after a 429 or 5xx. Its three pauses outlast the 5 s for which Curio caches an error.
+  /// First pause for `retries_if_busy`. The three pauses outlast the 5 s for which Curio caches an error.
   loop::milliseconds busy_pause{1000};
   deals::boost_client* boost = nullptr; ///< outlives the actor; without it, only addresses on chain are used
 };

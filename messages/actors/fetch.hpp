@@ -15,25 +15,16 @@ struct fetch_range {
   /// After a 429 or 5xx the request is repeated three times, and waits up to a minute for a Retry-After.
   bool retries_if_busy = false;
 };
-/// A whole piece into a file: parallel ranges, resumed where an earlier try stopped.
-struct fetch_piece {
-  provider_endpoint from;
-  cid piece;
-  std::uint64_t size = 0; ///< unpadded bytes
-  std::string into;       ///< path of the file; `into + ".part"` while unfinished
-};
 
 } // namespace weir
 
 CAF_BEGIN_TYPE_ID_BLOCK(weir_fetch, WEIR_TYPE_IDS(6))
 WEIR_MESSAGE(weir_fetch, (weir::fetch_range))
-WEIR_MESSAGE(weir_fetch, (weir::fetch_piece))
 CAF_END_TYPE_ID_BLOCK(weir_fetch)
 
 namespace weir {
 
-/// Errors: unreachable, timeout, protocol (wrong status or length), not_found, io, disk_full.
-using fetcher_actor =
-    caf::typed_actor<caf::replies_to<fetch_range>::with<chunk>, caf::replies_to<fetch_piece>::with<nothing>>;
+/// Errors: unreachable, timeout, protocol (wrong status or length), not_found.
+using fetcher_actor = caf::typed_actor<caf::replies_to<fetch_range>::with<chunk>>;
 
 } // namespace weir

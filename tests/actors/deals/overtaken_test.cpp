@@ -58,7 +58,6 @@ struct hanging_download : domain_fixture {
                 download.deliver(to_caf(fail(errc::unreachable, "It does not answer.")));
             return to_caf(fail(errc::unreachable));
           },
-          [](const fetch_piece&) { return nothing{}; },
       };
     });
     parts.fetcher = hanging;

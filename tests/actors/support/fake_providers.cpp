@@ -96,14 +96,6 @@ fetcher_actor::behavior_type fake_fetcher(fetcher_actor::pointer, provider_world
         auto at = data->begin() + static_cast<std::ptrdiff_t>(q.offset);
         return chunk{std::make_shared<bytes>(at, at + q.length)};
       },
-      [find](const fetch_piece& q) -> caf::result<nothing> {
-        auto data = find(q.from.provider, q.piece);
-        if (!data)
-          return to_caf(data.error());
-        std::ofstream{q.into, std::ios::binary}.write(reinterpret_cast<const char*>(data->data()),
-                                                      static_cast<std::streamsize>(data->size()));
-        return nothing{};
-      },
   };
 }
 

@@ -1,10 +1,13 @@
 #include "adapters/retrieval/fetcher.hpp"
 
 #include "adapters/http/content.hpp"
+#include "adapters/retrieval/download.hpp"
+#include "storage/filecoin/multiaddr.hpp"
 #include "storage/support/file.hpp"
 #include "tests/adapters/client_fixture.hpp"
 #include "tests/support/temp_dir.hpp"
 
+#include <future>
 #include <thread>
 
 #include <netinet/in.h>
@@ -53,7 +56,16 @@ struct fetcher : test::client_fixture {
   result<chunk> range(std::uint64_t offset, std::uint32_t length, cid what = piece_id) {
     return ask<chunk>(actor, fetch_range{here, what, offset, length});
   }
-  result<nothing> whole() { return ask<nothing>(actor, fetch_piece{here, piece_id, piece.size(), dir / "p"}); }
+  result<chunk> retried_range() { return ask<chunk>(actor, fetch_range{here, piece_id, 0, 100, true}); }
+  status whole() {
+    const auto url = filecoin::base_urls(here.multiaddrs)->front() + "/piece/" + piece_id.text();
+    const auto done = std::make_shared<std::promise<status>>();
+    loop.run([&] {
+      retrieval::download::start(loop, *client, {url, {}, piece.size(), dir / "p"},
+                                 [done](const status& outcome) { done->set_value(outcome); });
+    });
+    return done->get_future().get();
+  }
 
   test::temp_dir dir;
   bytes piece;
@@ -125,8 +137,6 @@ TEST_F(fetcher, a_piece_that_is_served_without_its_zeros_is_completed) {
     ASSERT_TRUE(got.ok()) << to_string(got.error());
     EXPECT_EQ(**got, to_bytes(bytes_view{padded}.subspan(offset, 100)));
   }
-  ASSERT_TRUE(ask<nothing>(actor, fetch_piece{here, piece_id, size, dir / "p"}).ok());
-  EXPECT_TRUE(*read_small_file(dir / "p", 1 << 26) == as_text(padded));
 }
 
 TEST_F(fetcher, nothing_is_requested_before_a_retry_after_has_passed) {
@@ -134,8 +144,16 @@ TEST_F(fetcher, nothing_is_requested_before_a_retry_after_has_passed) {
   retry_after = 3000;
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(range(0, 100).error().code, errc::unreachable);
-  EXPECT_EQ(whole().error().code, errc::unreachable);
+  EXPECT_EQ(retried_range().error().code, errc::unreachable);
   EXPECT_EQ(requests, 1);
+}
+
+TEST_F(fetcher, a_range_can_wait_three_times_for_a_busy_provider) {
+  actor = retrieval::spawn_fetcher(*host, loop, *client, {.busy_pause = loop::milliseconds{1}});
+  busy_for = 7;
+  EXPECT_EQ(retried_range().error().code, errc::unreachable);
+  EXPECT_TRUE(retried_range().ok());
+  EXPECT_EQ(requests, 8);
 }
 
 TEST_F(fetcher, every_way_to_fail_has_its_code) {
@@ -218,7 +236,6 @@ TEST_F(interrupted_fetcher, a_provider_that_stalls_times_out) {
   budget = 1'000'000;
   stalls = true;
   EXPECT_EQ(range(0, 1'000'000).error().code, errc::timeout);
-  EXPECT_EQ(whole().error().code, errc::timeout);
 }
 
 TEST_F(interrupted_fetcher, a_piece_continues_inside_its_chunks_after_an_outage) {

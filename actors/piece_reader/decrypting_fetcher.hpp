@@ -1,11 +1,9 @@
 #pragma once
-// The fetcher that every actor uses. It passes requests for plain pieces on unchanged. For an encrypted piece,
-// `fetch_range` counts in the plain CAR and `fetch_piece` leaves the plain CAR in `into`. Those bytes are verified
-// against the piece's root before they are decrypted.
+// The fetcher of every actor's piece readers. It passes requests for plain pieces on unchanged. For an encrypted piece,
+// a range counts in the plain CAR, and its bytes are verified against the piece's root before they are decrypted.
 //
 // Errors: those of the fetcher; errc::corrupt if the provider's bytes are wrong; errc::precondition if this node lacks
 // the key, which says nothing about the provider.
-// Survives a restart: an unfinished download, as `into + ".part"`.
 #include "actors/support/domain.hpp"
 #include "messages/actors/fetch.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/encryption/reading/decrypting_fetcher.hpp"
+#include "actors/piece_reader/decrypting_fetcher.hpp"
 
 #include "actors/holdings/pieces/piece_keys.hpp"
 #include "actors/piece_reader/range_decryption.hpp"
@@ -98,7 +98,6 @@ fetcher_actor::behavior_type decrypting_fetcher(self_of<fetcher_actor, decryptin
   self->state.providers = std::move(providers);
   return {
       [self](const fetch_range& request) { return self->state.serve(request); },
-      [self](const fetch_piece& request) { return self->delegate(self->state.providers, request); },
   };
 }
 

@@ -1,4 +1,4 @@
-#include "actors/encryption/reading/block_offsets_loader.hpp"
+#include "actors/piece_reader/block_offsets_loader.hpp"
 
 #include "actors/holdings/pieces/block_index.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
