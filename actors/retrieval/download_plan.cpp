@@ -2,6 +2,7 @@
 
 #include "actors/model/replicas/replicas.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/hash/verify_many.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/directory_node.hpp"
 #include "storage/unixfs/folder_node.hpp"
@@ -287,16 +288,13 @@ records::facts download_plan::merged_range::describe_missing_block() const {
   return {};
 }
 
-bool download_plan::accept_block(position at, bytes_view block, const address& from) {
-  if (at->id.hash_code() != hash_code::identity && !verify_block(at->id, block))
-    return false;
+void download_plan::accept_block(position at, bytes_view block, const address& from) {
   set_state(*at, stage::arrived, block.size());
   at->data = to_bytes(block);
   at->provider = from;
   if (at->id.codec() == codec::dag_pb)
     context_.cache_node(at->id, at->data);
   expand(at, block);
-  return true;
 }
 
 status download_plan::accept(merged_range& range, bytes_view data, const address& from) {
@@ -307,6 +305,12 @@ status download_plan::accept(merged_range& range, bytes_view data, const address
     return place.piece == range.piece && place.offset >= range.offset
            && place.offset + place.length <= range.offset + range.length;
   };
+  std::vector<named_block> hashed;
+  for (const auto& slot : range.items)
+    if (slot && (*slot)->id.hash_code() != hash_code::identity)
+      hashed.push_back({&(*slot)->id, bytes_at((*slot)->place)});
+  const auto verified = verify_blocks(hashed);
+  auto next_verified = verified.begin();
   status outcome;
   piece_sizes sizes;
   bool has_new_blocks = false;
@@ -314,13 +318,17 @@ status download_plan::accept(merged_range& range, bytes_view data, const address
     if (!slot)
       continue;
     const auto at = *slot, after = std::next(at);
-    if (!accept_block(at, bytes_at(at->place), from))
+    if (at->id.hash_code() == hash_code::identity || (next_verified++)->ok())
+      accept_block(at, bytes_at(at->place), from);
+    else
       outcome =
           fail(errc::corrupt, "The data that the provider returned does not match the block's CID.", at->id.text());
     for (auto below = std::next(at); below != after; ++below)
       if (!locate(*below, sizes) || !is_inside(below->place) || reserved_ + below->place.length > window_
-          || !accept_block(below, bytes_at(below->place), from))
+          || !verify_block(below->id, bytes_at(below->place)))
         has_new_blocks = true;
+      else
+        accept_block(below, bytes_at(below->place), from);
   }
   if (has_new_blocks)
     fill_window();

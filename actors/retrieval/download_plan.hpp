@@ -87,7 +87,7 @@ private:
   void merge(const std::vector<position>& blocks);
   std::shared_ptr<merged_range> make_range(const block_place& start);
   status accept(merged_range& range, bytes_view data, const address& from);
-  bool accept_block(position at, bytes_view block, const address& from);
+  void accept_block(position at, bytes_view block, const address& from);
   void abandon(const merged_range& range);
   void wake_reader();
 

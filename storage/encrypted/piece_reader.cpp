@@ -2,6 +2,7 @@
 
 #include "storage/encrypted/outer_blocks.hpp"
 #include "storage/encrypted/piece_writer.hpp"
+#include "storage/hash/sha256_many.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -56,11 +57,14 @@ struct piece_reader::state {
     return leaves;
   }
 
-  status decrypt_leaf(std::uint64_t chunk, const digest_list& leaves, bytes_view frame, bytes& plain) const {
+  /// `digest` is that of the frame's block.
+  status decrypt_leaf(std::uint64_t chunk, const digest_list& leaves, bytes_view frame, const sha256_digest& digest,
+                      bytes& plain) const {
     const auto index = chunk % layout.group_chunks();
     plain.resize(layout.plain_extent(chunk).size);
     const auto size = plain.size() + age::tag_size;
-    if (index >= leaves.size() || !is_frame_of(frame, codec::raw, leaves[index], size))
+    if (index >= leaves.size() || digest != leaves[index]
+        || !std::ranges::equal(frame_prefix(codec::raw, digest, size), frame.first(frame.size() - size)))
       return fail(errc::corrupt, "A block of the encrypted piece does not match its CID.",
                   "offset " + std::to_string(layout.leaf_frame(chunk).offset));
     return cipher.decrypt_chunk(chunk, chunk + 1 == layout.chunks(), frame.last(size), plain);
@@ -125,6 +129,15 @@ result<bytes> piece_reader::decrypt(const read_plan& plan, std::span<const bytes
   WEIR_CHECK(check_plain_range(layout, plan.plain));
   if (!std::ranges::equal(plan.fetch, fetched, {}, &extent::size, [](const bytes& data) { return data.size(); }))
     return fail(errc::corrupt, "A range of the encrypted piece has another size than requested.");
+  const auto first = plan.plain.offset / age::chunk_size;
+  std::vector<bytes_view> frames, blocks;
+  for (auto chunk = first; plan.plain.size > 0 && chunk * age::chunk_size < plan.plain.end(); ++chunk) {
+    WEIR_TRY(const auto frame, fetched_frame(plan, fetched, layout.leaf_frame(chunk)));
+    frames.push_back(frame);
+    blocks.push_back(frame.last(layout.plain_extent(chunk).size + age::tag_size));
+  }
+  digest_list digests(blocks.size());
+  sha2_256_many(blocks, digests);
   bytes out, plain;
   out.reserve(plan.plain.size);
   shared_digests leaves;
@@ -137,8 +150,7 @@ result<bytes> piece_reader::decrypt(const read_plan& plan, std::span<const bytes
         WEIR_TRY(leaves, state_->take_node(group, node));
       }
     }
-    WEIR_TRY(const auto frame, fetched_frame(plan, fetched, layout.leaf_frame(chunk)));
-    WEIR_CHECK(state_->decrypt_leaf(chunk, *leaves, frame, plain));
+    WEIR_CHECK(state_->decrypt_leaf(chunk, *leaves, frames[chunk - first], digests[chunk - first], plain));
     const auto rest = bytes_view{plain}.subspan(offset % age::chunk_size);
     const auto part = rest.first(std::min<std::uint64_t>(rest.size(), plan.plain.end() - offset));
     out.insert(out.end(), part.begin(), part.end());
