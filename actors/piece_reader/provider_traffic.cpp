@@ -39,9 +39,10 @@ provider_traffic provider_traffic::of_actor(caf::scheduled_actor* self, const do
     return cache.get(*d.look(), id).value_or({});
   };
   made.record = [self, d](const address& from, const cid& id, const error& e, const records::facts& details) {
-    const auto build = [counted = std::make_shared<bool>(false), from, id, e,
+    constexpr int failure_tries = 20; // a failure is evidence, so it outlasts conflicts
+    const auto build = [tries = std::make_shared<int>(e.code == errc::none ? 1 : failure_tries), from, id, e,
                         details](const records::reader& newest) -> result<transaction_builder> {
-      return std::exchange(*counted, true) ? transaction_builder{} : count_retrieval(newest, from, id, e, details);
+      return (*tries)-- == 0 ? transaction_builder{} : count_retrieval(newest, from, id, e, details);
     };
     d.commits.commit_or_report(self, "cannot count a retrieval", build);
   };
