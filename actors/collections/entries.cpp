@@ -2,6 +2,7 @@
 
 #include "actors/collections/version_changes.hpp"
 #include "actors/model/contents/unverified.hpp"
+#include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ status check_headers(const std::vector<entry_header>& headers) {
 result<listing> list(const records::reader& state, const collection_id& id, const list_query& query) {
   listing page;
   const auto base = records::encode_prefix(id);
-  const auto search = ascii_lower(query.search);
+  const auto search = fold_for_search(query.search);
   records::scan_range range{base + query.prefix, query.after < query.prefix ? std::string{} : base + query.after};
   std::string last = query.after;
   std::size_t examined = 0;
@@ -70,7 +71,8 @@ result<listing> list(const records::reader& state, const collection_id& id, cons
         return false;
       }
       last = folder.empty() ? path : folder;
-      const bool matches = search.empty() || ascii_lower(last).find(search, query.prefix.size()) != std::string::npos;
+      const bool matches =
+          search.empty() || fold_for_search(last.substr(query.prefix.size())).find(search) != std::string::npos;
       if (matches && folder.empty())
         page.entries.push_back(std::move(found.value));
       else if (matches)

@@ -1,5 +1,6 @@
 #include "actors/collections/version_reads.hpp"
 
+#include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
 #include "storage/records/set_counts.hpp"
 
@@ -22,7 +23,7 @@ std::string listed_folder_of(const list_query& query, const std::string& path) {
 
 bool matches_search(const list_query& query, const std::string& name) {
   return query.search.empty()
-         || ascii_lower(name).find(ascii_lower(query.search), query.prefix.size()) != std::string::npos;
+         || fold_for_search(name.substr(query.prefix.size())).find(fold_for_search(query.search)) != std::string::npos;
 }
 
 /// Greater than every path in the folder, because no UTF-8 text has this byte.

@@ -53,6 +53,32 @@ def a_file_is_found_by_every_path_that_it_had(folder: pathlib.Path) -> None:
         check("home/wedding.jpg" in weir(api, "ls", "--search", "WEDD", json_lines=False), "ls does not find the present path")
 
 
+def a_search_ignores_case_and_composition_in_every_script(folder: pathlib.Path) -> None:
+    searches = {"Ärzte.pdf": ("ärzte", "a\u0308RZ", "?rzte.*", "[äö]*"), "ΟΔΟΣ": ("οδος", "οδ??"), "Straße": ("STRASSE", "stra?e"),
+                "re\u0301sume\u0301": ("RÉSUMÉ", "r?sum?"), "İzmir": ("izmir",)}
+    write_tree(folder / "source", {name: name.encode() for name in searches})
+    with devnet_node(folder) as (_, api, _):
+        weir(api, "sync", folder / "source", "home")
+        for name, patterns in searches.items():
+            for pattern in patterns:
+                same((pattern, [match["path"] for match in weir(api, "find", pattern)]), (pattern, [name]))
+            same([content["name"] for content in weir(api, "ls", "--search", patterns[0])], [name])
+            same([entry["path"] for entry in api.everything("/api/v1/collections/home/entries", search=patterns[0])], [name])
+        same(weir(api, "find", "arzte"), [])
+
+
+def each_of_many_equal_files_is_found_at_its_new_path(folder: pathlib.Path) -> None:
+    source, names = folder / "source", [f"{number}/LICENSE" for number in range(150)]
+    write_tree(source / "old", dict.fromkeys(names, b"equal"))
+    for number, name in enumerate(names):
+        os.utime(source / "old" / name, (1_700_000_000, 1_700_000_000 + max(number, 20)))
+    with devnet_node(folder) as (_, api, _):
+        weir(api, "sync", source, "home", "--versions")
+        (source / "old").rename(source / "new")
+        weir(api, "sync", source, "home", "--delete")
+        same({m["path"]: m.get("renamedTo") for m in weir(api, "find", "old/")}, {f"old/{name}": f"new/{name}" for name in names})
+
+
 def latest_and_yesterday_are_times(folder: pathlib.Path) -> None:
     write_tree(folder / "source", {"a": b"1"})
     with devnet_node(folder) as (_, api, _):
@@ -95,4 +121,5 @@ def a_thinned_run_says_so(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_new_name_cannot_hide_a_part_of_a_collection, a_file_is_found_by_every_path_that_it_had, latest_and_yesterday_are_times,
-               a_restore_repairs_attributes, a_thinned_run_says_so])
+               a_restore_repairs_attributes, a_thinned_run_says_so,
+               a_search_ignores_case_and_composition_in_every_script, each_of_many_equal_files_is_found_at_its_new_path])

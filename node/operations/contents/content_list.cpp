@@ -1,6 +1,7 @@
 #include "node/operations/contents/content_list.hpp"
 
 #include "actors/holdings/usage.hpp"
+#include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/contents/content_paths.hpp"
 #include "storage/hash/cid_names.hpp"
@@ -94,14 +95,15 @@ private:
   }
 
   result<bool> matches(const content& c) const {
-    if (search_.empty() || ascii_lower(c.name).find(search_) != std::string::npos)
+    if (search_.empty() || fold_for_search(c.name).find(search_) != std::string::npos)
       return true;
     const auto text = c.cid.text();
     if (text.starts_with(search_) || text.starts_with(q_.search)) // version 0 is case-sensitive
       return true;
     WEIR_TRY(const auto entries, records_.keys<records::content_entries>(c.id)); // a rename leaves the content's name
-    return std::ranges::any_of(
-        entries, [this](const auto& key) { return ascii_lower(std::get<2>(key)).find(search_) != std::string::npos; });
+    return std::ranges::any_of(entries, [this](const auto& key) {
+      return fold_for_search(std::get<2>(key)).find(search_) != std::string::npos;
+    });
   }
 
   status take(const content_id& id) {
@@ -180,7 +182,7 @@ private:
   const records::reader& records_;
   std::size_t limit_;
   std::size_t paths_ = 0;
-  std::string search_ = ascii_lower(q_.search);
+  std::string search_ = fold_for_search(q_.search);
   deal_lookup deals_;
   page<content_with_deals> page_;
 };

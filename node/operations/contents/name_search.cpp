@@ -1,4 +1,5 @@
 // Searches a folder and everything below it for names, breadth first, so that the nearest matches come first.
+#include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/contents/files.hpp"
 
@@ -24,7 +25,7 @@ struct name_search {
     const auto path = folder.empty() ? e.name : folder + "/" + e.name;
     if (e.type == directory_entry::kind::directory)
       waiting.push_back(path);
-    if (ascii_lower(e.name).find(text) != std::string::npos)
+    if (fold_for_search(e.name).find(text) != std::string::npos)
       found.entries.push_back({entry_view::of(e), path, encoded_unless_utf8(path)});
   }
 };
@@ -77,7 +78,7 @@ void search_result::describe(schema::builder& f) {
 /// An unreadable folder does not end the search, unless it is the first.
 task<search_result> search_names(const context& c, const search_request& q) {
   WEIR_AWAIT(const auto root, open_path(c, q));
-  name_search search{ascii_lower(q.text), q.limit, c.now()};
+  name_search search{fold_for_search(q.text), q.limit, c.now()};
   auto& found = search.found;
   auto folder = root.dag.read;
   std::uint64_t unreadable = 0;

@@ -1,6 +1,7 @@
 #include "node/operations/datasets/index_reads.hpp"
 
 #include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/support/search_text.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
 
@@ -81,9 +82,10 @@ status search_index(datasets::index_reader& index, const list_request& q, search
   WEIR_TRY(const auto folder, index.find(q.path));
   if (folder.kind != datasets::entry_kind::folder)
     return fail(errc::invalid_path, "The path is not a folder.", q.path);
+  const search_pattern pattern{q.pattern};
   const auto take = [&](const datasets::index_entry& entry) {
     found.next = entry.path;
-    if (datasets::matches_pattern(q.pattern, entry.path))
+    if (q.pattern.empty() || pattern.matches(entry.path))
       found.items.push_back(entry_view::of(entry));
     return found.items.size() < q.page.limit && ++progress.searched < max_searched;
   };
