@@ -7,6 +7,9 @@ namespace weir::queue {
 struct backup_settings {
   std::string source, name, at;
   std::optional<std::vector<std::string>> exclude;
+  std::optional<bool> delete_excluded;
+  bool allow_deletions = false;
+  std::string caller_folder;
   void describe(schema::builder& f);
 };
 
@@ -16,6 +19,11 @@ struct put_backup_request : backup_settings {
   using response = job_view;
   std::string default_name;
 };
+
+/// Returns the number of stored files that the backup would begin to delete, because its folder lacks them.
+/// errc::precondition if that needs `allow_deletions`. It blocks. `member` is empty outside a cluster.
+result<std::uint64_t> check_first_deletions(const records::reader& state, const put_backup_request& q,
+                                            const std::string& member);
 
 void serve_backup_requests(service& jobs);
 

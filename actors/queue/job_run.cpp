@@ -5,6 +5,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
+#include "storage/datasets/source_folder.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <map>
@@ -25,8 +26,14 @@ void job_run::finish(const result<std::string>& outcome) {
   std::string place; // a backup stays on the member that was the leader
   if (d.cluster && job.settings.kind == "backup")
     place = "Member " + d.look()->get<cluster::member>(d.cluster->self).value_or({}).value.name + ": ";
-  auto build = [this, state = outcome ? "done" : "failed", text = place + message](const records::reader& newest) {
-    return finish_run(newest, {job.owner, job.name}, job.runs, state, text, d.world.wall());
+  // An error that names the folder itself says that it is gone, unreadable or empty, as without its disk.
+  const auto& source = job.settings.source;
+  const bool lacks_source =
+      !outcome && job.settings.kind == "folder"
+      && (outcome.error().value == source || outcome.error().value == datasets::printable_path(source));
+  auto build = [this, lacks_source, state = outcome ? "done" : "failed",
+                text = place + message](const records::reader& newest) {
+    return finish_run(newest, {job.owner, job.name}, job.runs, state, text, d.world.wall(), lacks_source);
   };
   d.commits.commit_or_report(self, "cannot record the end of a run", build, [this] { self->quit(); });
 }

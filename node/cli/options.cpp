@@ -211,6 +211,8 @@ result<parsed> parse_arguments(const command& c, std::span<const std::string> ty
       return fail(errc::usage, "--" + std::string{bare} + " needs a value: " + o->argument + ".");
     values.push_back(equals == name.npos ? words[++i] : std::string{name.substr(equals + 1)});
     WEIR_TRY(values.back(), checked_value(*o, values.back()));
+    if (i + 1 < words.size() && !words[i + 1].starts_with('-'))
+      out.preceding_options[out.arguments.size()] = o->name;
   }
   if (out.has("help"))
     return out;

@@ -63,7 +63,7 @@ def a_search_ignores_case_and_composition_in_every_script(folder: pathlib.Path) 
             for pattern in patterns:
                 same((pattern, [match["path"] for match in weir(api, "find", pattern)]), (pattern, [name]))
             same([content["name"] for content in weir(api, "ls", "--search", patterns[0])], [name])
-            same([entry["path"] for entry in api.everything("/api/v1/collections/home/entries", search=patterns[0])], [name])
+            same([entry["path"] for entry in api.everything("/api/v1/collections/home/entries", q=patterns[0])], [name])
         same(weir(api, "find", "arzte"), [])
 
 

@@ -8,7 +8,10 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/path_filter.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/support/folder_identity.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace weir::cli {
@@ -33,6 +36,63 @@ result<json::value> exclude_patterns(const context& c, const std::string& source
   return patterns;
 }
 
+/// Whether the word can continue a time of day, as "pm", "UTC", "+01:00" and a second time do.
+bool continues_time(const std::string& word) {
+  const auto consists_of = [&word](const char* characters) {
+    return word.find_first_not_of(characters) == std::string::npos;
+  };
+  const auto endings = split_at("am pm a.m. p.m. a.m p.m h o'clock daily utc gmt", ' ');
+  std::error_code ignored;
+  return std::ranges::count(endings, ascii_lower(word)) > 0 || consists_of("0123456789:+")
+         || (word.size() <= 4 && word.ends_with('T') && consists_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
+         || (word.find('/') != std::string::npos && std::filesystem::exists("/usr/share/zoneinfo/" + word, ignored));
+}
+
+/// Says what else NAME was probably meant to be; empty if it looks like a name.
+std::string mistake_in_name(const parsed& given, const std::string& source) {
+  namespace fs = std::filesystem;
+  const auto& name = given.arguments.at(1);
+  std::error_code ignored;
+  const auto folder = (fs::path{source} / "").lexically_normal().parent_path();
+  const bool is_home = folder.parent_path() == "/home" || fs::equivalent(folder, expand_pattern("~/"), ignored);
+  if (name.empty() || name == folder.filename() || (name == "home" && is_home))
+    return {};
+  const auto option = given.preceding_options.contains(1) ? given.preceding_options.at(1) : "";
+  if (option == "exclude" || option == "ignore-file" || name.find('*') != std::string::npos)
+    return "NAME looks like a further pattern or file of an option. Repeat the option for each, and quote wildcards.";
+  if (option == "at" && continues_time(name))
+    return "NAME looks like the rest of the time. Give one time on the node's 24-hour clock, such as 21:00.";
+  const auto first = name.substr(0, name.find('/'));
+  if (first.empty() || first == "." || first == ".." || first == "~" || fs::exists(name, ignored))
+    return "NAME looks like a second folder or file, which would not be stored. Run the command once for each folder.";
+  return {};
+}
+
+status check_new_name(context& c, const std::string& source) {
+  const auto mistake = c.given().has("allow-name") ? "" : mistake_in_name(c.given(), source);
+  if (mistake.empty())
+    return {};
+  bool exists = false;
+  WEIR_CHECK(c.node().each("/collections", {}, [&](const json::value& each) {
+    exists = each["name"].text == c.argument(1);
+    return !exists;
+  }));
+  if (exists)
+    return {};
+  return fail(errc::usage, mistake + " If it is the name of the backup, pass --allow-name.", c.argument(1));
+}
+
+result<json::value> save_backup(context& c, const json::value& body, const std::string& source) {
+  if (!c.given().has("on-node")) {
+    auto checked = body;
+    member_at(checked, "callerFolder") = json_string(folder_identity(source));
+    if (auto job = c.node().send("POST", "/queue/backups", checked.dump()); job || job.error().value != "callerFolder")
+      return job;
+    c.note("warning: the node is too old to check that its folder is yours, and that it has all stored files.");
+  }
+  return c.node().send("POST", "/queue/backups", body.dump());
+}
+
 result<int> run(context& c) {
   const auto& given = c.given();
   std::error_code failed;
@@ -40,13 +100,19 @@ result<int> run(context& c) {
                           ? expand_pattern(c.argument(0) + "/")
                           : std::filesystem::absolute(c.argument(0), failed).string();
   auto body = json::object({{"source", source}, {"at", given.get("at")}});
-  if (given.arguments.size() > 1)
+  if (given.arguments.size() > 1) {
+    WEIR_CHECK(check_new_name(c, source));
     member_at(body, "name") = json_string(c.argument(1));
+  }
+  if (given.has("delete-excluded"))
+    member_at(body, "deleteExcluded") = json::scalar(given.get("delete-excluded") == "true");
+  if (given.has("allow-deletions"))
+    member_at(body, "allowDeletions") = json::scalar(true);
   if (given.has("exclude") || given.has("ignore-file")) {
     WEIR_TRY(auto patterns, exclude_patterns(c, source));
     member_at(body, "exclude") = std::move(patterns);
   }
-  WEIR_TRY(const auto job, c.node().send("POST", "/queue/backups", body.dump()));
+  WEIR_TRY(const auto job, save_backup(c, body, source));
   c.print(job,
           fill(job["at"].text.empty() ? "Backing up {source} to the collection {target}, now and then once a day."
                                       : "Backing up {source} to the collection {target}, now and every day at {at}.",
@@ -55,6 +121,11 @@ result<int> run(context& c) {
     c.note(weir::folder_sync::left_out_note(weir::folder_sync::remark::other_file_system, printable(path.text)));
   if (!job["exclude"].items.empty())
     c.note(fill("Excluded: {exclude:list}", job));
+  if (job["deleteExcluded"].boolean())
+    c.note("Stored files that are excluded count as deleted, and their versions expire.");
+  if (const auto missing = job["missingFiles"].u64().value_or(0); missing > 0)
+    c.note("warning: this run deletes " + counted(missing, "stored file")
+           + " that the folder lacks. Deleted files stay as versions until those expire.");
   if (const auto settings = c.node().get("/collections/" + coded(job["target"].text) + "/settings"))
     warn_of_plain_data(c, (*settings)["encryption"].text);
   c.note("Caches are left out. `weir status` shows whether the files are safe.");
@@ -72,7 +143,15 @@ std::vector<command> backup_commands() {
            backup_command::run,
            {{"at", "HH:MM", "the time of the daily run, in the node's time zone (default: a day after the last run)"},
             exclude_option,
-            ignore_file_option}}};
+            ignore_file_option,
+            {"delete-excluded",
+             "true|false",
+             "delete stored files that are excluded, so that their versions expire",
+             false,
+             {"true", "false"}},
+            {"allow-deletions", "", "start although the collection has files that DIR lacks, and delete them"},
+            {"allow-name", "", "accept a new NAME that looks like a folder or the rest of an option"},
+            {"on-node", "", "back up the node's DIR although this command sees another folder there"}}}};
 }
 
 } // namespace weir::cli

@@ -1,7 +1,9 @@
 // The operation behind `weir backup`. It examines the folder as the node's user, before the job is saved.
 #include "actors/folder_sync/mount_table.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "actors/queue/folder_backups.hpp"
 #include "node/operations/core/operation.hpp"
+#include "node/support/folder_identity.hpp"
 #include "storage/datasets/source_folder.hpp"
 #include "storage/import/ignore_rules.hpp"
 #include "storage/support/data_folder_guard.hpp"
@@ -13,19 +15,37 @@ namespace fs = std::filesystem;
 
 struct backup_view : queue::job_view {
   std::vector<std::string> left_out;
+  std::uint64_t missing = 0;
   void describe(schema::builder& f) {
     job_view::describe(f);
     f.named("Backup");
     f("leftOut", left_out, "The file systems that are mounted below the folder now, and are not stored.");
+    f("missingFiles", missing, "For a paused backup that continues, the stored files that its next run deletes.");
   }
 };
 
 struct examined_folder {
-  std::string path, default_name;
+  queue::put_backup_request request;
   std::vector<std::string> left_out{};
+  std::uint64_t missing = 0;
 };
 
-result<examined_folder> examine(const std::string& given) {
+/// Rewrites a pattern that reaches the folder through a link. Only one that starts with the job's source can follow
+/// that to another machine.
+std::string with_canonical_source(const std::string& pattern, const fs::path& source) {
+  const std::size_t start = pattern.starts_with('!') ? 1 : pattern.starts_with("- ") ? 2 : 0;
+  const auto path = pattern.substr(start), top = (source / "").string();
+  if (!path.starts_with('/') || path.starts_with(top))
+    return pattern;
+  std::error_code ignored;
+  for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1))
+    if (fs::canonical(path.substr(0, slash), ignored) == source)
+      return pattern.substr(0, start).append(top).append(path, slash + 1);
+  return pattern;
+}
+
+result<examined_folder> examine(const context& c, const queue::backup_settings& q) {
+  const auto& given = q.source;
   const fs::path named = given.starts_with('~') ? expand_pattern(given + "/") : given;
   if (!named.is_absolute())
     return fail(errc::invalid_argument, "`source` must be an absolute path, or start with ~/.", given);
@@ -39,20 +59,31 @@ result<examined_folder> examine(const std::string& given) {
         "The node cannot read the folder: " + failed.message()
             + ". A backup runs on the node's machine, as the node's user. For any other folder, use `weir sync`.",
         given);
+  if (!folder_identity(path.string()).starts_with(q.caller_folder))
+    return fail(errc::precondition,
+                "The node has another folder at this path than this command sees, and a backup would store the node's. "
+                "To store yours, use `weir sync`. To back up the node's folder, pass --on-node.",
+                given);
   WEIR_CHECK(check_outside_data_folders(path));
   const bool is_home = path.parent_path() == "/home" || fs::equivalent(path, expand_pattern("~/"), failed);
-  examined_folder found{path.string(), is_home ? "home" : path.has_filename() ? path.filename().string() : "root"};
-  for (const auto& inside : folder_sync::mount_table{found.path, {.one_file_system = true}}.skipped())
+  examined_folder found{{q, is_home ? "home" : path.has_filename() ? path.filename().string() : "root"}};
+  auto& request = found.request;
+  request.source = path.string();
+  if (request.exclude)
+    for (auto& pattern : *request.exclude)
+      pattern = with_canonical_source(pattern, path);
+  WEIR_TRY(found.missing,
+           queue::check_first_deletions(*c.newest(), request, c.node->cluster ? c.node->cluster->self : ""));
+  for (const auto& inside : folder_sync::mount_table{request.source, {.one_file_system = true}}.skipped())
     found.left_out.push_back(datasets::printable_path((path / inside).parent_path().string()));
   return found;
 }
 
 task<backup_view> put(const context& c, const queue::backup_settings& q) {
-  WEIR_AWAIT(auto folder, c.run_blocking(pool_lane::read, [source = q.source] { return examine(source); }));
-  queue::put_backup_request request{q, folder.default_name};
-  request.source = folder.path;
-  WEIR_AWAIT(auto job, c.ask(std::move(request)));
-  co_return backup_view{std::move(job), std::move(folder.left_out)};
+  const auto examine_folder = [c, q] { return examine(c, q); };
+  WEIR_AWAIT(auto folder, c.run_blocking(pool_lane::read, examine_folder));
+  WEIR_AWAIT(auto job, c.ask(std::move(folder.request)));
+  co_return backup_view{std::move(job), std::move(folder.left_out), folder.missing};
 }
 
 operations table() {

@@ -12,6 +12,7 @@ function Started({ backup }: { backup: Backup }) {
         Weir stores <bdi>{shown(backup.source)}</bdi> in the collection <b><bdi>{shown(backup.target)}</bdi></b>, now
         and {backup.at ? `every day at ${backup.at}` : 'then once a day'}.
       </p>
+      {backup.missingFiles > 0 && <p class="wait">The folder lacks {backup.missingFiles} of the stored files. This run deletes them, and their versions expire.</p>}
       {backup.leftOut.length > 0 && (
         <>
           <p class="wait">These are other file systems, and are left out. Give each a backup of its own if you need it.</p>
@@ -24,8 +25,8 @@ function Started({ backup }: { backup: Backup }) {
 }
 
 export function askNewBackup(): void {
-  const run = async ({ exclude, ...fields }: Fields) => {
-    const backup = await send<Backup>('POST', '/queue/backups', { ...fields, exclude: exclude?.split(/\r?\n/).filter(Boolean) })
+  const run = async ({ exclude, allowDeletions, ...fields }: Fields) => {
+    const backup = await send<Backup>('POST', '/queue/backups', { ...fields, allowDeletions: Boolean(allowDeletions), exclude: exclude?.split(/\r?\n/).filter(Boolean) })
     return () => ask(<Started backup={backup} />)
   }
   ask(
@@ -35,6 +36,7 @@ export function askNewBackup(): void {
       <Field label="Collection" name="name" hint="The folder's name" />
       <Field label="Time of day on the node" name="at" value="02:00" />
       <label>Patterns to exclude, one on each line<textarea name="exclude" rows={3} spellcheck={false} /></label>
+      <label class="check"><input type="checkbox" name="allowDeletions" /> Allow deletions of stored files that the folder lacks</label>
     </FormDialog>,
   )
 }
