@@ -182,7 +182,9 @@ def newer_requests(old_level, dataset):
     """An old member would ignore these limits and rights, and could not run the job."""
     requests = ((5, "POST", "users", {"name": "limited", "maxCopies": 2}), (5, "POST", "tokens", {"name": "backup", "appendOnly": True}),
                 (5, "POST", "s3/keys", {"appendOnly": True}), (6, "POST", "s3/keys", {"appendOnly": True, "allowLocks": True}),
-                (6, "PUT", "queue/jobs/nightly", {"kind": "rescan", "source": dataset}))
+                (6, "PUT", "queue/jobs/nightly", {"kind": "rescan", "source": dataset}),
+                (7, "PUT", "queue/jobs/mirror", {"kind": "folder", "source": "/absent", "target": "mirror", "delete": True,
+                                                 "deleteExcluded": True}))
     return [(verb, f"/api/v1/{path}", body) for needed, verb, path, body in requests if needed > old_level]
 
 

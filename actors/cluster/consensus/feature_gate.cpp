@@ -58,7 +58,8 @@ constexpr std::tuple last_enumerators{
     bucket_ready::closed, piece_state::retired,     deal_state::expired,         message_state::failed,
     ffs::job_state::done, ffs::job_cause::move,     ffs::job_step::finish,       dataset_state::removed,
     fetch_state::failed,  replica_state::releasing, replication_state::removed,  encryption_choice::off,
-    storage_choice::warm, deal_kind::warm,          versioning_state::suspended, lock_mode::compliance};
+    storage_choice::warm, deal_kind::warm,          versioning_state::suspended, lock_mode::compliance,
+    risk_cause::retrieval};
 
 template <class E>
 bool is_known_enumerator(E value) {
@@ -118,6 +119,25 @@ void drop_fields_of_level_6([[maybe_unused]] R& record) {
   }
 }
 
+template <class R>
+void drop_fields_of_level_7([[maybe_unused]] R& record) {
+  // The next retrieval check then draws its ranges at random.
+  if constexpr (std::same_as<R, deal>)
+    record.failed_ranges.clear();
+  // An older leader would choose a provider that is not approved for any copy.
+  if constexpr (std::same_as<R, provider>) {
+    record.reachable = record.reachable && !record.unapproved;
+    record.unapproved = false;
+    record.name.clear();
+  }
+  // The run then refuses to delete most of what another source has stored.
+  if constexpr (std::same_as<R, queue::queue_job>)
+    record.forces_deletions = false;
+  // The run is then judged like one of an earlier release.
+  if constexpr (std::same_as<R, sync_run>)
+    record = records::decode<R>(records::encode_as_version(record, 2)).value_or(record);
+}
+
 /// Returns false if the level's version cannot hold the record.
 template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4,
           std::uint32_t Level5, std::uint32_t Level6>
@@ -148,6 +168,7 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, warm::set_record>)
     if (level < 4)
       record->fees.clear();
+  drop_fields_of_level_7(*record);
   if (level < 6)
     drop_fields_of_level_6(*record);
   // An older leader would fail every run.
@@ -315,6 +336,9 @@ status restrict_to_level(transaction& t, std::uint64_t level) {
   const auto is_postponed = [&last](const mutation& m) { return m.table > last.table && writes_derived_record(m); };
   if (std::erase_if(t.mutations, is_postponed) > 0)
     t.events.clear(); // they would announce a change that is not made, and cause the next attempt
+  const auto is_run_mark = [](const mutation& m) { return m.value && m.table == table_id::run_marks; };
+  if (std::erase_if(t.mutations, is_run_mark) > 0 && t.mutations.empty())
+    t.events.clear(); // else they belong to the other changes, such as the closing of a bucket
   for (auto& m : t.mutations) {
     const auto* format = std::ranges::find(table_formats, m.table, &table_format::table);
     if (m.value && (m.table > last.table || (format != table_formats.end() && !format->rewrite(*m.value, level))))

@@ -5,10 +5,12 @@
 #include "actors/model/queue/job_records.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/records/layout.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
 #include "storage/replication/state_copy.hpp"
+#include "tests/storage/records/samples.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <gtest/gtest.h>
@@ -78,6 +80,42 @@ TEST(feature_level, a_rescan_job_waits_for_level_6) {
   auto t = records::transaction_builder{}.put(job).take();
   EXPECT_FALSE(restrict_to_level(t, 5));
   EXPECT_TRUE(restrict_to_level(t, 6));
+}
+
+template <class R>
+void expect_version_at_level_6(const R& record, std::uint32_t version) {
+  transaction t{{}, {{records::table_of<R>::id, "key", records::encode(record)}}, {}};
+  ASSERT_TRUE(restrict_to_level(t, 6));
+  EXPECT_EQ(t.mutations.at(0).value, records::encode_as_version(record, version));
+}
+
+TEST(feature_level, level_6_keeps_its_own_fields_and_loses_later_ones) {
+  expect_version_at_level_6(test::sample<deal>(), 5);
+  expect_version_at_level_6(test::sample<piece>(), 6);
+  expect_version_at_level_6(test::sample<sync_run>(), 2);
+  auto approved = test::sample<provider>();
+  approved.unapproved = false;
+  expect_version_at_level_6(approved, 6);
+  auto job = test::sample<queue::queue_job>();
+  auto deleting_excluded = records::transaction_builder{}.put(job).take();
+  EXPECT_FALSE(restrict_to_level(deleting_excluded, 6));
+  job.settings.delete_excluded = false;
+  expect_version_at_level_6(job, 3);
+}
+
+TEST(feature_level, an_unapproved_provider_is_unreachable_at_level_6) {
+  provider named;
+  named.reachable = named.unapproved = true;
+  transaction t{{}, {{table_id::providers, "key", records::encode(named)}}, {}};
+  ASSERT_TRUE(restrict_to_level(t, 6));
+  EXPECT_FALSE(records::decode<provider>(*t.mutations.at(0).value)->reachable);
+}
+
+TEST(feature_level, run_marks_are_dropped_without_the_events_of_other_changes) {
+  auto t = records::transaction_builder{}.put(run_marks{}).put(member{}).say(event_kind::member_seen, "a").take();
+  ASSERT_TRUE(restrict_to_level(t, 6));
+  EXPECT_EQ(std::ranges::count(t.mutations, table_id::run_marks, &mutation::table), 0);
+  EXPECT_EQ(t.events.size(), 1U);
 }
 
 TEST(feature_level, a_url_template_waits_for_level_2) {
