@@ -2,7 +2,7 @@
 # the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
-previous_release=67786e4b
+previous_release=da5495ca
 
 build_previous_release() { # prints the program's path
   local folder=$root/build/previous-$previous_release

@@ -9,10 +9,9 @@ from support.cluster.fixture import Cluster
 from support.disks.mounts import enter_mount_namespace, mounted
 from support.harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import run_weir
-from support.node.jobs import ended
+from support.node.jobs import back_up, ended
 from support.polling import eventually
 from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, lose, recover, seed_words, start_recovered
-from support.values import Json
 
 HOUR_MS = 3_600_000
 
@@ -27,20 +26,6 @@ def refusal(api: Api, *words: object, cwd: pathlib.Path | None = None) -> str:
     check(done.returncode != 0, done)
     same((weir(api, "queue", "ls"), weir(api, "collection", "ls")), before)
     return done.stderr
-
-
-def back_up(api: Api, *words: object) -> Json:
-    """Returns the command's answer once its run is done."""
-    [job] = weir(api, "backup", *words)
-
-    def is_done() -> bool:
-        run = api.get(f"/api/v1/queue/jobs/{job['name']}")["lastRun"]
-        if not run or run == job["lastRun"] or run["state"] == "running":
-            return False
-        check(run["state"] == "done", run)
-        return True
-    eventually(is_done, "the run")
-    return job
 
 
 def an_archive_becomes_a_mirror_only_on_request(folder: pathlib.Path) -> None:

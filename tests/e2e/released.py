@@ -5,7 +5,8 @@ usage: WEIR_BINARY=PATH released.py NAME
 
 Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
 folder), node.json (what is in that folder, and what the release answered about it), cluster.tar.gz (the folders of
-three members and their devnet) and archive.tar.gz (a devnet with the pieces of a lost node, and its seed words).
+three members and their devnet), archive.tar.gz (a devnet with the pieces of a lost node, and its seed words) and
+backup.tar.gz (a node with two runs of `weir backup`, and its devnet).
 support/releases/header_functions.py writes functions.txt. A recording is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
@@ -22,6 +23,7 @@ from support.releases import released_features
 from support.releases.recording import (RELEASES, answer_to, fields_of, files_of, flags_of, metric_names, open_node, stored_records,
                                         tenant_bytes)
 from support.releases.released_archive import fill_archive
+from support.releases.released_backup import fill_backup
 from support.releases.released_cluster import fill_cluster
 
 RUNTIME_FILES = ("reserve", "addresses.json", "addresses.spare", "LOG", "LOG.old")
@@ -128,7 +130,7 @@ def record(target):
             write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
             node.kill()
         archive(folder, ["node"], target / "node.tar.gz")
-    for fill_folder, name in ((fill_cluster, "cluster.tar.gz"), (fill_archive, "archive.tar.gz")):
+    for fill_folder, name in ((fill_cluster, "cluster.tar.gz"), (fill_archive, "archive.tar.gz"), (fill_backup, "backup.tar.gz")):
         with scratch() as folder:
             archive(folder, fill_folder(folder), target / name)
 

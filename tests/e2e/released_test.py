@@ -10,7 +10,7 @@ import tarfile
 from support.clients.ffs_tenant import HOT, Tenant
 from support.harness import ROOT, Skipped, check, devnet_node, run_tests, weir
 from support.node.faults import event, run_weir, six_with_six
-from support.releases import released_archive, released_cluster, released_features
+from support.releases import released_archive, released_backup, released_cluster, released_features
 from support.releases.recording import (RELEASES, UNVERSIONED_ROUTES, answer_to, fields_of, files_of, flags_of, metric_names, open_node,
                                         stored_records, tenant_bytes)
 from support.servers.webhook_receiver import Receiver, is_signed
@@ -98,6 +98,25 @@ def a_released_node_is_recovered_from_its_seed_words(folder):
         with tarfile.open(archive) as tar:
             tar.extractall(folder / archive.parent.name)
         released_archive.check_archive(folder / archive.parent.name)
+
+
+def released_backups(folder):
+    archives = sorted(RELEASES.glob("*/backup.tar.gz"))
+    check(archives, "no release has a recorded backup")
+    for archive in archives:
+        with tarfile.open(archive) as tar:
+            tar.extractall(folder / archive.parent.name)
+        yield folder / archive.parent.name
+
+
+def a_released_backup_continues_after_an_upgrade(folder):
+    for place in released_backups(folder):
+        released_backup.check_upgraded(place)
+
+
+def a_released_backup_continues_after_a_recovery(folder):
+    for place in released_backups(folder):
+        released_backup.check_recovered(place)
 
 
 def released_answers_keep_their_fields(folder):
@@ -196,5 +215,6 @@ def released_commands_and_routes_are_still_offered(folder):
 
 
 run_tests([a_released_data_folder_opens_and_makes_deals, a_released_cluster_opens_and_makes_deals,
-           a_released_node_is_recovered_from_its_seed_words, released_answers_keep_their_fields,
+           a_released_node_is_recovered_from_its_seed_words, a_released_backup_continues_after_an_upgrade,
+           a_released_backup_continues_after_a_recovery, released_answers_keep_their_fields,
            released_commands_and_routes_are_still_offered])

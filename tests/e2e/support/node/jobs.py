@@ -1,5 +1,7 @@
 """The runs of the jobs in a node's queue."""
-from support.harness import check
+from support.harness import Api, check, weir
+from support.polling import eventually
+from support.values import Json
 
 
 def ended(watch, name, run, kind="done"):
@@ -8,3 +10,17 @@ def ended(watch, name, run, kind="done"):
                            and e["subject"] == name and e["fields"]["run"] == str(run))
     check(event["kind"] == "queue." + kind, event)
     return event["fields"]["message"]
+
+
+def back_up(api: Api, *words: object) -> Json:
+    """Runs `weir backup`, and returns its answer once its run is done."""
+    [job] = weir(api, "backup", *words)
+
+    def is_done() -> bool:
+        run = api.get(f"/api/v1/queue/jobs/{job['name']}")["lastRun"]
+        if not run or run == job["lastRun"] or run["state"] == "running":
+            return False
+        check(run["state"] == "done", run)
+        return True
+    eventually(is_done, "the run")
+    return job
