@@ -3,6 +3,7 @@
 #include "actors/checks/probe.hpp"
 #include "actors/checks/prompt_checks.hpp"
 #include "actors/model/checks/copy_health.hpp"
+#include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/outages.hpp"
@@ -45,7 +46,8 @@ public:
 private:
   /// The checks of one piece.
   struct running_round : check_round {
-    std::vector<probe> probes;
+    std::vector<checked_range> probes;
+    bool is_encrypted = false;
     pass_listener on_pass;
     std::string local_failure; ///< why this node could not fetch a block
     status outcome;            ///< of this node's part
@@ -121,6 +123,8 @@ private:
 
   status add_probes(running_round& r) const {
     WEIR_TRY(r.probes, choose_probes(env(), r.piece, options_.blocks));
+    WEIR_TRY(const auto p, newest()->get<piece>(r.piece));
+    r.is_encrypted = p.value.encrypted;
     prompt_->add_failed_range(r.piece, r.probes);
     return {};
   }
@@ -129,13 +133,18 @@ private:
     WEIR_CO_TRY(const auto p, newest()->find<provider>(x.provider));
     if (!p)
       co_return nothing{};
+    auto probes = x.failed_ranges;
+    for (const auto& next : r.probes)
+      if (std::ranges::count(probes, next) == 0)
+        probes.push_back(next);
     const auto from = endpoint_for(p->value);
     last_probed_[x.provider] = r.now;
-    for (const auto& next : r.probes) {
+    for (const auto& next : probes) {
       WEIR_AWAIT_RESULT(const auto data, read_copy(self(), fetcher_, {from, r.piece, next.offset, next.length},
                                                    download_meter::of_process().allow_for_limit(probe_timeout)));
-      if (!data || !*data || !verify_probe(next, **data))
-        co_return note_failed_probe(r, x.uuid, data);
+      if (!data || !*data || !verify_probe(next, r.is_encrypted, **data))
+        co_return note_failed_probe(r, x.uuid, next, data);
+      r.results[x.uuid].returned.push_back(next);
     }
     last_answered_[x.provider] = r.now;
     if (offsets_->is_needed(*newest(), r.piece))
@@ -147,8 +156,10 @@ private:
   }
 
   /// Returns the error if it is this node's and will not pass by itself.
-  static result<nothing> note_failed_probe(running_round& r, const deal_uuid& id, const result<chunk>& data) {
+  static result<nothing> note_failed_probe(running_round& r, const deal_uuid& id, const checked_range& range,
+                                           const result<chunk>& data) {
     if (data || !is_local_failure(data.error().code)) {
+      r.results[id].failed = range;
       r.results[id].retrieval =
           data ? problem{errc::corrupt, "The bytes that the provider returned do not match their CID."}
                : as_check_problem(data.error());
@@ -262,7 +273,7 @@ private:
     WEIR_CO_TRY(const auto deals, active_deals_of(*newest(), piece_id));
     const auto is_due = [&](const deal& x) { return needs_retrieval(*newest(), x, head, last_probed_, options_); };
     const auto is_stale = [head](const deal& x) {
-      return x.checked_at == no_epoch || head - x.checked_at >= epochs_per_hour;
+      return x.checked_at == no_epoch || head - x.checked_at >= epochs_per_hour || has_unchecked_failure(x);
     };
     std::vector<deal> fetched;
     if (std::ranges::any_of(deals, is_due))

@@ -1,8 +1,8 @@
 #include "actors/checks/prompt_checks.hpp"
 
+#include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/support/subscription.hpp"
-#include "messages/types/units.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace {
 constexpr std::chrono::seconds slow_provider_timeout{10};
 /// Between two checks of one piece that reads have started.
 constexpr std::chrono::seconds read_check_gap{2};
-constexpr std::size_t max_failed_ranges = 1024;
+constexpr std::size_t max_pieces_with_failed_reads = 1024;
 constexpr std::size_t max_waiting_checks = 1000, max_running_checks = 8;
 
 } // namespace
@@ -36,17 +36,15 @@ void prompt_checks::on_read(const event& e) {
 }
 
 void prompt_checks::keep_failed_range(const cid& piece_id, const event& e) {
-  const auto block = cid::parse(fact_of(e, "block")).value_or({}); // a data set is read by ranges of frames
-  const auto offset = parse_number(fact_of(e, "offset"));
-  const auto length = parse_number(fact_of(e, "length"));
-  if (!offset || !length)
+  const auto range = failed_range_in(e.fields);
+  if (!range)
     return;
-  if (failed_ranges_.size() == max_failed_ranges)
+  if (failed_ranges_.size() == max_pieces_with_failed_reads)
     failed_ranges_.erase(failed_ranges_.begin());
-  failed_ranges_[piece_id] = {*offset, static_cast<std::uint32_t>(*length), block};
+  failed_ranges_[piece_id] = *range;
 }
 
-void prompt_checks::add_failed_range(const cid& piece_id, std::vector<probe>& probes) const {
+void prompt_checks::add_failed_range(const cid& piece_id, std::vector<checked_range>& probes) const {
   if (const auto failed = failed_ranges_.find(piece_id); failed != failed_ranges_.end())
     probes.insert(probes.begin(), failed->second);
 }

@@ -24,9 +24,9 @@ public:
   void on_read(const event& e);
   /// See `check_piece_copies`.
   task<nothing> request(const cid& piece_id, const content_id& own);
-  /// Random blocks would miss the damage of a provider that has lost a part of the piece, so each check begins with the
-  /// block of the last failed read.
-  void add_failed_range(const cid& piece_id, std::vector<probe>& probes) const;
+  /// Adds the range of the piece's last failed read, which its other providers are asked for too. The deal of the
+  /// provider that failed stores it, except in a cluster below feature level 7.
+  void add_failed_range(const cid& piece_id, std::vector<checked_range>& probes) const;
 
 private:
   struct waiting_request {
@@ -43,7 +43,7 @@ private:
   service& owner_;
   round_function run_;
   work_queue<cid> after_read_{8};
-  std::map<cid, probe> failed_ranges_;
+  std::map<cid, checked_range> failed_ranges_;
   std::deque<waiting_request> requests_;
   std::size_t running_requests_ = 0;
 };

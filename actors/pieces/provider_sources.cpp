@@ -1,5 +1,6 @@
 #include "actors/pieces/provider_sources.hpp"
 
+#include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/providers/endpoint.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -67,6 +68,8 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
   if (!may_be_own_link(problem))
     ++(good ? after.retrievals_ok : after.retrievals_failed);
   t.update(*p, after);
+  if (!good)
+    WEIR_CHECK(record_failed_read(state, from, piece_id, details, t));
   records::facts fields{fact("provider", filecoin::to_text(from)), fact("piece", piece_id)};
   if (!good)
     fields.push_back(fact("message", problem.message));

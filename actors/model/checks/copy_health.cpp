@@ -1,5 +1,6 @@
 #include "actors/model/checks/copy_health.hpp"
 
+#include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/providers/operators.hpp"
@@ -27,6 +28,16 @@ std::string days_text(epoch_delta epochs) {
 
 std::string fault_text(const deal& d) {
   return d.is_warm() ? "The last proof is missing." : "The sector is faulty.";
+}
+
+bool has_returned(const check_result& found, const checked_range& range) {
+  return std::ranges::count(found.returned, range) != 0;
+}
+
+/// Whether the copy is failing at a range that this check did not cover, because it began before that failure.
+bool is_outdated_pass(const deal& d, const check_result& found) {
+  return found.retrieval && !found.retrieval->any() && d.check_problem.any()
+         && !std::ranges::all_of(d.failed_ranges, [&](const checked_range& x) { return has_returned(found, x); });
 }
 
 void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoch now) {
@@ -89,6 +100,11 @@ struct health_update {
       if (r && r->faulty && *r->faulty != (d.faulty_since != no_epoch))
         d.faulty_since = *r->faulty ? round.now : no_epoch;
       if (!r || !r->retrieval)
+        continue;
+      std::erase_if(d.failed_ranges, [r](const checked_range& x) { return has_returned(*r, x); });
+      if (r->failed)
+        add_failed_range(d, *r->failed);
+      if (is_outdated_pass(d, *r))
         continue;
       bool passed = !r->retrieval->any();
       bool counted = !passed && others_answered(d);
@@ -226,7 +242,7 @@ struct health_update {
     const auto& old = before.value;
     bool changed = health(old) != health(d);
     bool new_alert = d.alert.any() && d.alert.message != old.alert.message;
-    if (!changed && !new_alert && old.checked_at == d.checked_at)
+    if (!changed && !new_alert && old.checked_at == d.checked_at && old.failed_ranges == d.failed_ranges)
       return {};
     WEIR_TRY(const bool has_passed_again, is_repeated_pass(old, d));
     if (has_passed_again)
@@ -255,7 +271,7 @@ std::string objection_to(const deal& d, const check_results& results) {
   auto found = results.find(d.uuid);
   if (found == results.end() || !found->second.retrieval)
     return "The check could not be run; try again.";
-  return found->second.retrieval->message;
+  return is_outdated_pass(d, found->second) ? d.check_problem.message : found->second.retrieval->message;
 }
 
 } // namespace
@@ -315,6 +331,8 @@ bool is_decided(const deal& d) {
 epoch next_check_at(const deal& d, const copy_check_options& options) {
   if (d.checked_at == no_epoch)
     return no_epoch;
+  if (has_unchecked_failure(d))
+    return d.checked_at;
   if (!d.check_problem.any() || is_decided(d))
     return d.checked_at + options.interval;
   // A first failure is often transient: Curio serves a piece only once it has indexed it.

@@ -15,6 +15,8 @@ namespace weir {
 struct check_result {
   std::optional<problem> retrieval; ///< code none: the blocks were fetched and verified
   std::optional<bool> faulty;
+  std::vector<checked_range> returned{};
+  std::optional<checked_range> failed{}; ///< the range at which the check has ended
 };
 using check_results = std::map<deal_uuid, check_result>;
 

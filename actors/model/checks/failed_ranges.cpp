@@ -1,0 +1,42 @@
+#include "actors/model/checks/failed_ranges.hpp"
+
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/support/subscription.hpp"
+#include "messages/types/units.hpp"
+
+#include <algorithm>
+
+namespace weir {
+
+bool add_failed_range(deal& d, const checked_range& range) {
+  if (d.failed_ranges.size() >= max_failed_ranges || std::ranges::count(d.failed_ranges, range) != 0)
+    return false;
+  d.failed_ranges.push_back(range);
+  return true;
+}
+
+std::optional<checked_range> failed_range_in(const records::facts& fields) {
+  constexpr std::uint64_t max_length = 12 << 20; // the fetcher's limit
+  const event failed{event_kind::retrieval_failed, {}, {}, fields};
+  const auto offset = parse_number(fact_of(failed, "offset"));
+  const auto length = parse_number(fact_of(failed, "length"));
+  if (!offset || !length || *length == 0 || *length > max_length)
+    return std::nullopt;
+  return checked_range{*offset, static_cast<std::uint32_t>(*length), cid::parse(fact_of(failed, "block")).value_or({})};
+}
+
+status record_failed_read(const records::reader& state, const address& from, const cid& piece_id,
+                          const records::facts& fields, transaction_builder& t) {
+  const auto range = failed_range_in(fields);
+  if (!range)
+    return {};
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  for (auto& d : deals)
+    if (d.provider == from && is_good(d.state) && d.state >= deal_state::activated && add_failed_range(d, *range)) {
+      WEIR_TRY(const auto before, state.get<deal>(d.uuid));
+      t.update(before, d);
+    }
+  return {};
+}
+
+} // namespace weir

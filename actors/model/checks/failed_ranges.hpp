@@ -1,0 +1,28 @@
+#pragma once
+// The ranges that a provider has failed to return. Random ranges would miss the damage of a provider that has lost a
+// part of a piece, so the deal stores these, and each retrieval check begins with them.
+#include "actors/support/committer.hpp"
+
+#include <optional>
+
+namespace weir {
+
+/// For each deal. Further ranges are not stored until one of these has been returned.
+inline constexpr std::size_t max_failed_ranges = 32;
+
+/// Returns false if the deal has the range already, or has too many.
+bool add_failed_range(deal& d, const checked_range& range);
+
+/// Whether a read has failed, and no check has followed yet.
+inline bool has_unchecked_failure(const deal& d) {
+  return !d.failed_ranges.empty() && !d.check_problem.any();
+}
+
+/// The range that the fields of a `retrieval.failed` name, if any.
+std::optional<checked_range> failed_range_in(const records::facts& fields);
+
+/// Stores that range in the provider's deals of the piece. The check that follows decides whether the copy is failing.
+status record_failed_read(const records::reader& state, const address& from, const cid& piece_id,
+                          const records::facts& fields, transaction_builder& t);
+
+} // namespace weir
