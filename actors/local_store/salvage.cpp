@@ -2,9 +2,11 @@
 
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/contents/same_cid.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/pieces/leaving_contents.hpp"
@@ -21,11 +23,30 @@ bool was_never_active(const content& c) {
          || (c.state == content_state::failed && c.local);
 }
 
-/// In this piece alone, which keeps it no more, or never has: it can be packed as if it had not been. Maybe another one
-/// keeps it. What is lost under terms of its own is its job's.
+/// Whether the daily cleanup will move the content to the pieces of a twin, which needs no packing and no room.
+result<bool> can_join_twin(const records::reader& state, const content& c) {
+  bool found = false;
+  WEIR_CHECK(each_with_cid(state, c.cid, [&](const stored<content>& other) -> result<bool> {
+    const auto& twin = other.value;
+    if (twin.state != content_state::active || twin.terms.own || twin.unverified || twin.copies == 0
+        || needs_encryption(twin) != needs_encryption(c))
+      return true;
+    WEIR_TRY(const auto places, places_of(state, twin.id));
+    WEIR_TRY(const bool is_missing, repair::is_out_of_reach(state, places));
+    found = !is_missing && !places.old;
+    return !found;
+  }));
+  return found;
+}
+
+/// Whether the content can be packed again now that this piece gives it no copies. One that spans several pieces leaves
+/// them all, because the others alone do not restore it. A lost content with terms of its own is left to its job.
 result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
   WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
-  if (at.parts != 1 || at.part == old_part || managed || c.unverified)
+  if ((at.parts != 1 && c.terms.own) || at.part == old_part || managed || c.unverified)
+    return false;
+  WEIR_TRY(const bool will_join, at.parts != 1 ? can_join_twin(state, c) : result<bool>{false});
+  if (will_join)
     return false;
   if (was_never_active(c) || (c.state == content_state::degraded && !c.terms.own))
     return true;
@@ -44,7 +65,7 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     WEIR_TRY(auto at, state.get<placement>({id, part}));
     WEIR_TRY(auto c, state.find<content>(id));
     WEIR_TRY(bool can, c ? can_leave(state, c->value, at.value) : result<bool>{false});
-    if (!can)
+    if (!can || whole.contains(id))
       continue;
     const auto is_whole = hold_blocks(shelf, c->value, go_on);
     if (!is_whole && is_whole.error().code != errc::disk_full && is_whole.error().code != errc::overloaded)
