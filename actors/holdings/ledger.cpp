@@ -6,6 +6,7 @@
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/stored_copies.hpp"
 #include "actors/holdings/unpinned.hpp"
+#include "actors/model/gate/unread_twins.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -16,6 +17,14 @@ namespace weir {
 using namespace ledger_rows;
 
 namespace {
+
+/// A removed duplicate of offloaded data is no garbage, because only the release gate may give it up.
+result<bool> holds_only_garbage(const records::reader& state, const content& c, twin_evidence& twins) {
+  if (c.state != content_state::removed)
+    return false;
+  WEIR_TRY(const auto pieces, find_offloaded_twin(state, c, twins));
+  return pieces.empty();
+}
 
 /// Answers "no" only if that can be relied on: see `check_complete`.
 result<bool> is_referenced(const records::record_store& records, bytes_view multihash, bool is_rebuilt,
@@ -187,13 +196,16 @@ result<content_id> block_ledger::next_holder(const content_id& after) const {
 result<std::uint64_t> block_ledger::release_removed(const records::reader& state,
                                                     const std::function<status()>& go_on) {
   std::uint64_t dropped = 0;
+  twin_evidence twins;
   for (content_id at;;) {
     WEIR_CHECK(go_on());
     WEIR_TRY(at, next_holder(at));
     if (at.value.empty())
       return dropped;
     WEIR_TRY(auto c, state.find<content>(at));
-    if (c ? c->value.state != content_state::removed : owner_of_unpinned(at).value.empty())
+    WEIR_TRY(const bool is_garbage,
+             c ? holds_only_garbage(state, c->value, twins) : result<bool>{!owner_of_unpinned(at).value.empty()});
+    if (!is_garbage)
       continue; // a pin, or an upload that goes on
     WEIR_TRY(auto blocks, c ? release(at) : release(at, [&at](const cid&) { return import_in_progress(at); }));
     dropped += blocks;
@@ -226,11 +238,13 @@ result<garbage> block_ledger::count_garbage(const records::reader& state, const 
   WEIR_CHECK(complete_);
   WEIR_CHECK(check_complete(*records_, true));
   damaged_pieces damaged{*records_, *blocks_};
-  auto needed = [this, &state, &damaged](bytes_view multihash) -> result<bool> {
+  twin_evidence twins;
+  auto needed = [this, &state, &damaged, &twins](bytes_view multihash) -> result<bool> {
     WEIR_TRY(const auto all, holders(cid::v1(codec::raw, multihash), SIZE_MAX));
     for (const auto& holder : all) {
       WEIR_TRY(const auto record, state.find<content>(holder));
-      if (!record || record->value.state != content_state::removed)
+      WEIR_TRY(const bool is_garbage, record ? holds_only_garbage(state, record->value, twins) : result<bool>{false});
+      if (!is_garbage)
         return true;
     }
     return damaged.need(multihash);

@@ -51,22 +51,6 @@ status remove_marks_of_dissolved_groups(const domain& d, const records::reader& 
   return rows.empty() ? status{} : d.records().local_write(rows, records::durability::lazy);
 }
 
-/// Visits at least the dropped sets that hold blocks. Usually few do, while the removed contents can be millions.
-status each_possible_holder(const records::reader& state, const block_ledger& ledger,
-                            const records::set_visitor& visit) {
-  constexpr std::size_t max_holders = 1024;
-  std::vector<content_id> holders{content_id{}};
-  do {
-    if (holders.size() > max_holders)
-      return records::each_set_if(
-          state, [](const content& shared) { return !shared.local; }, visit);
-    WEIR_TRY(auto next, ledger.next_holder(holders.back()));
-    holders.push_back(std::move(next));
-  } while (!holders.back().value.empty());
-  return each_share(state, std::span{holders}.subspan(1, holders.size() - 2),
-                    [&visit](set_share share) { return visit(std::move(share.set)); });
-}
-
 bool is_local_and_packed(const content& c) {
   return c.local && c.state >= content_state::packed && c.state <= content_state::degraded;
 }
@@ -131,6 +115,20 @@ status release_packed_groups(const domain& d, piece_shelf& shelf, const cid& pie
 
 } // namespace
 
+status each_possible_holder(const records::reader& state, const block_ledger& ledger,
+                            const records::group_filter& wanted, const records::set_visitor& visit) {
+  constexpr std::size_t max_holders = 1024;
+  std::vector<content_id> holders{content_id{}};
+  do {
+    if (holders.size() > max_holders)
+      return records::each_set_if(state, wanted, visit);
+    WEIR_TRY(auto next, ledger.next_holder(holders.back()));
+    holders.push_back(std::move(next));
+  } while (!holders.back().value.empty());
+  return each_share(state, std::span{holders}.subspan(1, holders.size() - 2),
+                    [&visit](set_share share) { return visit(std::move(share.set)); });
+}
+
 status check_running(const domain& d) {
   return d.stopping->load() ? status{fail(errc::cancelled, "The node is stopping.")} : status{};
 }
@@ -162,7 +160,7 @@ status release_packed_blocks(const domain& d, piece_shelf& shelf, const cid& pie
   return records::each_set_of_piece_if(*state, piece_id, unreleased_groups(d, *state), release_alone);
 }
 
-status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::string& key, held_contents& held) {
+status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::string& key, block_release_pass& pass) {
   WEIR_CHECK(check_running(d));
   auto& ledger = shelf.ledger();
   const auto lock = shelf.lock_moves();
@@ -179,7 +177,7 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
   }
   WEIR_TRY(const auto moving, count_moves(moves, *state, set->sample.id));
   if (moving > 0 && set->sample.state != content_state::removed) {
-    held.insert(set->sample.id);
+    pass.held.insert(set->sample.id);
     return {};
   }
   if (set->sample.state == content_state::removed)
@@ -187,12 +185,15 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
   else
     crash_point("offload.before_drop");
   WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
-  WEIR_TRY(const auto decision, release_gate(d, *state).content_blocks(set->sample, members));
+  pass.twins.is_exempt = [&ledger, is_forced = pass.forced.contains(key)](const content_id& id) {
+    return is_forced || !ledger.holds_anything(id);
+  };
+  WEIR_TRY(const auto decision, release_gate(d, *state, &pass.twins).content_blocks(set->sample, members));
   std::optional mark{release_mark(*set)};
   if (decision.permit) {
     WEIR_CHECK(ledger.release_copies(*decision.permit, members));
   } else if (std::ranges::any_of(members, [&](const content_id& id) { return ledger.holds_anything(id); })) {
-    held.insert(set->sample.id);
+    pass.held.insert(set->sample.id);
     mark.reset();
   } else {
     unlist_held_content(d, set->sample.id.value);
@@ -201,21 +202,20 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
   return write_release_mark(d, set->group(), std::move(mark));
 }
 
-result<held_contents> release_all_dropped_blocks(const domain& d, piece_shelf& shelf) {
+status release_all_dropped_blocks(const domain& d, piece_shelf& shelf, block_release_pass& pass) {
   const auto& ledger = shelf.ledger();
-  held_contents held;
+  const auto is_dropped = [](const content& shared) { return !shared.local; };
   status first_failure;
-  WEIR_CHECK(each_possible_holder(*d.look(), ledger, [&](const content_set& set) -> result<bool> {
+  WEIR_CHECK(each_possible_holder(*d.look(), ledger, is_dropped, [&](const content_set& set) -> result<bool> {
     WEIR_CHECK(check_running(d));
     if (!set.sample.local && may_hold_blocks(d, ledger, set))
-      if (auto released = release_dropped_blocks(d, shelf, set.key(), held); first_failure)
+      if (auto released = release_dropped_blocks(d, shelf, set.key(), pass); first_failure)
         first_failure = std::move(released);
     return true;
   }));
   if (!first_failure)
     return first_failure.error();
-  WEIR_CHECK(remove_marks_of_dissolved_groups(d, *d.look()));
-  return held;
+  return remove_marks_of_dissolved_groups(d, *d.look());
 }
 
 status forget_released_groups(const domain& d, const records::reader& state, const cid& piece_id) {

@@ -124,6 +124,8 @@ void evictor::on_dropped(const std::string& key, bool is_forced) {
   const auto pieces = pieces_of_subject(*parts_.newest(), key);
   if (!pieces || !*pieces)
     return mark_everything();
+  if (is_forced && forced_sets_.size() < max_listed_sets)
+    forced_sets_.insert(key);
   mark_set(key);
   for (const auto& id : **pieces) {
     if (is_forced)
@@ -168,7 +170,14 @@ void evictor::on_tick(epoch now) {
   }
 }
 
+void evictor::on_twins_read(const cid& subject) {
+  if (!subject.empty())
+    return mark_piece(subject, drop_sparse);
+  mark(all_sets);
+}
+
 void evictor::retry_held() {
+  twins_.forget_failures();
   downloads_.clear();
   if (!held_sets_.empty())
     mark(all_sets); // the member that stood for a group may have left it
@@ -206,22 +215,24 @@ task<nothing> evictor::run_pass(const std::string& key) {
 }
 
 task<nothing> evictor::release_sets(bool all) {
-  auto release = [d = env(), shelf = parts_.shelf, all, keys = std::exchange(changed_, {})]() -> result<held_contents> {
-    held_contents held;
+  const auto pass = std::make_shared<block_release_pass>();
+  pass->twins = twins_.take_evidence({});
+  pass->forced = std::exchange(forced_sets_, {});
+  all = all || !pass->twins.read.empty(); // the evidence serves only this pass
+  auto release = [d = env(), shelf = parts_.shelf, all, pass, keys = std::exchange(changed_, {})]() -> status {
     for (const auto& key : keys)
-      WEIR_CHECK(release_dropped_blocks(d, *shelf, key, held));
-    if (all)
-      return release_all_dropped_blocks(d, *shelf);
-    return held;
+      WEIR_CHECK(release_dropped_blocks(d, *shelf, key, *pass));
+    return all ? release_all_dropped_blocks(d, *shelf, *pass) : status{};
   };
-  WEIR_AWAIT_RESULT(auto held, parts_.owner.run_blocking(pool_lane::transfer, std::move(release)));
-  if (!held) {
+  WEIR_AWAIT_RESULT(const auto released, parts_.owner.run_blocking(pool_lane::transfer, std::move(release)));
+  if (!released) {
     if (!all)
       mark(all_sets);
-    co_return held.error();
+    co_return released.error();
   }
-  while (!held->empty() && held_sets_.size() < max_listed_sets)
-    held_sets_.insert(held->extract(held->begin()));
+  while (!pass->held.empty() && held_sets_.size() < max_listed_sets)
+    held_sets_.insert(pass->held.extract(pass->held.begin()));
+  twins_.request({}, std::move(pass->twins.unread));
   co_return nothing{};
 }
 
@@ -255,7 +266,12 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       retry,
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;
+  pass->twins = twins_.take_evidence(id);
   WEIR_AWAIT_RESULT(const auto outcome, run_steps(pass, steps));
+  twins_.request(id, std::move(pass->twins.unread));
+  if (!pass->twins.read.empty() && parts_.shelf->has_file(id)
+      && !parts_.newest()->get<piece>(id).value_or({}).value.local)
+    twins_.keep_evidence(id, std::move(pass->twins.read));  // a reader delays the deletion
   if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
     env().directory->notify(restore_piece{id});
   if (!pass->is_held)

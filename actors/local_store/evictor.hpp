@@ -5,6 +5,7 @@
 //   block store's own packs.
 // - It makes piece files packs of the block store, and deletes those that nothing needs (piece_eviction.hpp).
 // - It records missing piece files, and has the blocks that were lost with them restored.
+// - It has the twin of a duplicate read back first (twin_reader.hpp).
 // - It offloads borrowed contents again (actors/model/pieces/borrowed.hpp).
 //
 // A start examines every set and every piece. What the gate holds back is tried again after a retrieval check, and
@@ -13,6 +14,7 @@
 #include "actors/local_store/block_release.hpp"
 #include "actors/local_store/piece_eviction.hpp"
 #include "actors/local_store/store_parts.hpp"
+#include "actors/local_store/twin_reader.hpp"
 #include "actors/support/piece_throttle.hpp"
 
 namespace weir::local_store {
@@ -51,6 +53,7 @@ private:
   void on_dropped(const std::string& key, bool is_forced);
   void on_requeued(const std::string& key);
   void on_job_ended(const cid& root);
+  void on_twins_read(const cid& subject);
   void retry_held();
   task<nothing> run_pass(const std::string& key);
   task<nothing> release_sets(bool all);
@@ -65,10 +68,12 @@ private:
 
   const store_parts& parts_;
   deal_policy policy_;
+  twin_reader twins_{parts_, [this](const cid& subject) { on_twins_read(subject); }};
   piece_throttle throttle_;
   std::map<cid, unsigned> due_;
   unsigned due_for_all_ = 0;
   std::set<std::string> changed_;
+  std::set<std::string> forced_sets_; ///< those of them that were offloaded with `--force`
   held_contents held_sets_;
   std::set<cid> held_pieces_;
   std::set<cid> downloads_;     ///< of truncated files, requested since the last retry

@@ -102,8 +102,9 @@ void piece_eviction::unlist() {
 result<release_decision> piece_eviction::ask_gate(const records::reader& state) {
   // Where there is no file, only the records and the block index are left to remove.
   const bool has_file = shelf->has_file(id);
+  twins.is_exempt = [has_file](const content_id&) { return !has_file; };
   WEIR_TRY(auto decision,
-           release_gate(d, state).piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id)));
+           release_gate(d, state, &twins).piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id)));
   WEIR_TRY(const auto p, state.find<piece>(id));
   is_held = !decision.held_because.empty() && (has_file || (p && p->value.local));
   if (!is_held)

@@ -3,6 +3,7 @@
 #include "actors/local_store/losses.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/model/gate/unread_twins.hpp"
 
 #include <set>
 
@@ -37,6 +38,7 @@ struct piece_eviction {
   bool is_held = false;        ///< the gate holds the file back
   bool is_spare = false;       ///< other members have the piece, and this one no longer needs it
   bool needs_download = false; ///< the file is truncated, and providers have the piece
+  twin_evidence twins{};
 
 private:
   result<release_decision> ask_gate(const records::reader& state);

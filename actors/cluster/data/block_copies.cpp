@@ -4,6 +4,7 @@
 #include "actors/member_copies/release_check.hpp"
 #include "actors/member_copies/small_dags.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/model/gate/unread_twins.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "storage/support/crash_point.hpp"
@@ -83,7 +84,8 @@ status check_content(block_ledger& ledger, const content& c, const read_observer
 status release_some(const domain& d, block_ledger& ledger, std::span<const content_id> ids,
                     const object_id& releasing) {
   const auto state = d.look();
-  const release_gate gate{d, *state};
+  twin_evidence twins; // the evictor reads them, and releases what is held here
+  const release_gate gate{d, *state, &twins};
   block_needs needs{*d.cluster, *state};
   std::optional<release_permit> permit;
   std::vector<content_id> permitted;

@@ -7,6 +7,7 @@
 #include "actors/model/gate/failing_twins.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/model/gate/unread_twins.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/warm/proof_age.hpp"
 
@@ -110,6 +111,9 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
     return keep("piece", name);
   if (need.copies == 0) {
     WEIR_TRY(auto need_of_twins, find_need_of_twins(state_, piece_id));
+    if (need_of_twins.empty()) {
+      WEIR_TRY(need_of_twins, find_unread_twins(state_, piece_id, now, twins_));
+    }
     if (!need_of_twins.empty())
       return hold("piece", name, std::move(need_of_twins));
     WEIR_TRY(const bool is_accounted_for, are_contents_accounted_for(state_, p->value));
@@ -127,6 +131,9 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (!env_.is_chain_current())
     return hold("piece", name, chain_not_current);
   auto missing = missing_evidence(deals, need, now);
+  if (missing.empty()) {
+    WEIR_TRY(missing, find_unread_twins(state_, piece_id, now, twins_));
+  }
   return missing.empty() ? allow("piece", name, release_reason::redundant) : hold("piece", name, std::move(missing));
 }
 
@@ -134,16 +141,24 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
   const auto& name = c.id.value;
   if (c.local)
     return keep("content", name);
+  if (members.empty())
+    members = {&c.id, 1};
+  const auto unless_unread = [&](release_reason reason) -> result<release_decision> {
+    WEIR_TRY(auto unread, find_unread_twins(state_, members, env_.clock->now(), twins_));
+    return unread.empty() ? allow("content", name, reason) : hold("content", name, std::move(unread));
+  };
   if (is_given_up(c)) {
-    WEIR_TRY(auto need, find_need_of_twins(state_, members.empty() ? std::span{&c.id, 1} : members));
-    return need.empty() ? allow("content", name, release_reason::unwanted) : hold("content", name, std::move(need));
+    WEIR_TRY(auto need, find_need_of_twins(state_, members));
+    return need.empty() ? unless_unread(release_reason::unwanted) : hold("content", name, std::move(need));
   }
   WEIR_TRY(const auto places, places_of(state_, c.id));
   const auto parts = places.readable();
   if (parts.empty())
     return hold("content", name, "It is in no piece.");
+  bool has_files = true;
   for (const auto& at : parts) {
     WEIR_TRY(const auto p, state_.get<piece>(at.piece));
+    has_files = has_files && p.value.local;
     if (p.value.local && !env_.cluster) // the gate judges that file too
       continue;
     if (!env_.is_chain_current())
@@ -155,7 +170,7 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
         }))
       return hold("content", name, "No provider has a copy of piece " + at.piece.text() + ".");
   }
-  return allow("content", name, release_reason::redundant);
+  return has_files ? allow("content", name, release_reason::redundant) : unless_unread(release_reason::redundant);
 }
 
 } // namespace weir

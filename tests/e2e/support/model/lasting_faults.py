@@ -11,7 +11,7 @@ from collections.abc import Callable
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
 from support.harness import check
-from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, LastingItem, change_collection
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
 from support.model.properties import NOTICE
@@ -90,20 +90,6 @@ class LastingFaultsRun(YearsRun):
         """The owner still has a file that is in trouble, and uploads it under another name."""
         old = self.pick(lambda item: item.way is WAYS["add"] and not item.is_bulk and self.progress.is_short(item))
         self.add(old.way, old.data, old.terms["storage"])
-
-    def has_undetected_fault(self, item: LastingItem) -> bool:
-        """All its providers have a fault, but one has failed no check or read yet. A flipped bit can miss a small file."""
-        pieces = {copy.piece for copy in item.copies if copy.is_remote}
-        return not any(copy.is_remote for copy in self.properties.readable(item)) and any(
-            deal["piece"] in pieces and deal["checkProblem"]["code"] == "none"
-            for deal in self.site.api.everything("/api/v1/deals", state="active"))
-
-    def remove_item(self, item: LastingItem) -> None:
-        """The node keeps a removed duplicate only for a fault that it has seen."""
-        if any(other is not item and other.data == item.data and self.has_undetected_fault(other) for other in self.items.values()):
-            self.note("(keeps the duplicate)")
-        else:
-            super().remove_item(item)
 
     def remove_lost(self) -> None:
         """The alarm for lost data would hide every other. A lock can keep it, though."""
