@@ -182,7 +182,10 @@ private:
     WEIR_AWAIT(const auto found, survey());
     if (shortage != 0)
       close_buckets(found, shortage);
-    std::erase_if(failed_, [this](const auto& entry) { return !shelf_->has_file(entry.first); });
+    std::erase_if(failed_, [&found](const auto& entry) {
+      return std::ranges::count(found.safe, entry.first, &disk_survey::safe_file::piece) == 0;
+    });
+    missing -= std::min(missing, found.releasing);
     std::erase_if(offloaded_, [this](const auto& entry) { return entry.second <= now(); });
     for (const auto& [id, until] : offloaded_)
       missing -= std::min(missing, allocated_bytes(shelf_->path_of(id)));

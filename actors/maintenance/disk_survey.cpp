@@ -1,6 +1,8 @@
 #include "actors/maintenance/disk_survey.hpp"
 
 #include "actors/buckets/draft.hpp"
+#include "actors/local_store/block_release.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/repair_rule.hpp"
@@ -67,6 +69,8 @@ public:
       if (p && p->value.state != piece_state::retired)
         WEIR_CHECK(add_file(p->value));
     }
+    if (found_.outlook.offloads)
+      WEIR_CHECK(add_blocks());
     std::ranges::sort(found_.safe, {}, &disk_survey::safe_file::written);
     WEIR_CHECK(add_buckets());
     return std::move(found_);
@@ -97,6 +101,40 @@ private:
     return {};
   }
 
+  struct held_blocks {
+    std::uint64_t local = 0, offloaded = 0;
+  };
+
+  /// A content whose piece has no local file keeps blocks of its own. It is a duplicate of offloaded data, or the rest
+  /// of a sparse piece.
+  status add_blocks() {
+    std::map<cid, held_blocks> by_piece;
+    const auto is_active = [](const content& c) { return c.state == content_state::active; };
+    WEIR_CHECK(each_possible_holder(state_, shelf_.ledger(), is_active, [&](const content_set& set) -> result<bool> {
+      const bool is_local_group = set.is_group() && set.sample.local; // its sample may be inside its CID
+      if (!is_active(set.sample) || (!is_local_group && !shelf_.ledger().holds_anything(set.sample.id)))
+        return true;
+      WEIR_TRY(const auto places, places_of(state_, set.sample.id));
+      const auto at =
+          std::ranges::find_if(places.parts, [this](const placement& x) { return !shelf_.has_file(x.piece); });
+      if (at != places.parts.end())
+        (set.sample.local ? by_piece[at->piece].local : by_piece[at->piece].offloaded) += set.dag_size;
+      return true;
+    }));
+    for (const auto& [id, size] : by_piece) {
+      WEIR_TRY(const auto p, state_.get<piece>(id));
+      WEIR_TRY(const auto deals, deals_of_piece(state_, id));
+      if (p.value.local || tally(deals).sound == 0)
+        continue;
+      found_.releasing += size.offloaded;
+      if (size.local != 0)
+        WEIR_CHECK(add_local_file(p.value, size.local));
+    }
+    found_.outlook.leaving += found_.releasing;
+    return {};
+  }
+
+  /// Without a file the time of writing is the earliest possible, so blocks are offloaded first.
   status add_local_file(const piece& p, std::uint64_t size) {
     bool is_safe = true;
     const auto wants_copies = [this, &is_safe](const content_set& set, std::uint32_t) {

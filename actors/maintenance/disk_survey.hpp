@@ -17,6 +17,7 @@ struct disk_policy {
 };
 
 struct disk_survey {
+  /// The file of a piece, or without one the blocks of its local contents, such as duplicates.
   struct safe_file {
     cid piece;
     std::uint64_t size = 0;
@@ -27,6 +28,7 @@ struct disk_survey {
   std::vector<safe_file> safe;  ///< can be offloaded now; the oldest first
   std::vector<bucket> closable; ///< open, and large enough for the providers
   bool is_packing = false;      ///< a closed bucket waits for its packing or is in it
+  std::uint64_t releasing = 0;  ///< the blocks of duplicates that go once their twins have been read
 };
 
 result<packing_backlog> read_backlog(const records::reader& state);
