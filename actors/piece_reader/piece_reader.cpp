@@ -74,7 +74,8 @@ task<chunk> piece_reader::read_block(cid block, std::vector<block_place> places,
     if (place.length > max_block_size || traffic_.sources(place.piece).empty())
       continue;
     std::tie(options.piece, options.offset, options.length) = std::tie(place.piece, place.offset, place.length);
-    options.describe = std::bind_front(range_facts, place.offset, place.length, block);
+    if (options.providers.empty()) // a place that only one provider claims may be wrong, and no check could clear it
+      options.describe = std::bind_front(range_facts, place.offset, place.length, block);
     WEIR_AWAIT_RESULT(const auto got, read(options));
     if (got)
       co_return got->data;
