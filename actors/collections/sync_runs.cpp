@@ -4,6 +4,7 @@
 #include "actors/holdings/usage.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/queue/job_progress.hpp"
 #include "messages/types/text.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/records/content_groups.hpp"
@@ -124,6 +125,8 @@ task<run_view> on_begin_run(const request_context& c, const begin_run_request& q
         if (!has_table)
           return fail(errc::unsupported, "Runs are recorded once all members of the cluster are upgraded.");
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
+        if (!q.key.empty())
+          c.env().job_progress->note_heartbeat(parent.id.value, key);
         transaction_builder t;
         if (const auto repeated = std::ranges::find(runs, key, &sync_run::key); repeated != runs.end()) {
           out = run_view::of(*repeated);
@@ -255,7 +258,7 @@ void run_view::describe(schema::builder& f) {
   f("started", started);
   f("ended", ended, "As `asOf`, it selects the files that the run left. 0 while it is unfinished.");
   describe_outcome(f, outcome);
-  f("reachedEnd", outcome.reached_end, "It walked its whole source and tried every file, with room for each.");
+  f("reachedEnd", outcome.reached_end, "It walked its whole source and tried every file, whatever it left out.");
   f("isBackup", is_backup, "It is a run of a backup. This is set at its end.");
 }
 
@@ -269,7 +272,7 @@ void begin_run_request::describe(schema::builder& f) {
   describe_origin(f, origin);
   f("deletes", deletes, "Whether it deletes the files that its source lacks.");
   f("attributes", attributes, "The mode, owner and extended attributes of the source folder itself.");
-  f("key", key, "A random text. A repeated request with the same key returns the same run.");
+  f("key", key, "A random text. A repeated request with the same key returns the same run, and shows it as running.");
   f("mountPoints", mount_points, "The mount points below the source, as relative paths that end with a slash.");
 }
 

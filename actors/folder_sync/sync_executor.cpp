@@ -235,7 +235,7 @@ run_report sync_executor::report(const status& done, bool has_source) const {
   outcome.problem = done ? std::string{} : failure_of({}, done.error()).message;
   outcome.notes = notes_.to_record();
   outcome.busy = notes_.count(remark::busy);
-  outcome.reached_end = done && has_source && std::ranges::count(failures, errc::disk_full, &error::code) == 0;
+  outcome.reached_end = done && has_source;
   return {std::move(outcome), done ? plan_.mount_points : std::nullopt, options_.is_backup};
 }
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from support.cluster.fixture import Cluster
 from support.datasets.services import standalone_devnet
-from support.harness import CRASHED, Api, Process, check, run_tests, same_trees, weir, write_tree
+from support.harness import CRASHED, WEIR, Api, Process, check, run_tests, same_trees, weir, write_tree
 from support.node.faults import run_weir, small_disk
 from support.node.s3 import client
 from support.polling import eventually
@@ -107,7 +107,7 @@ def a_folder_job_waits_for_room_and_skips_what_never_fits(folder: pathlib.Path) 
                          "the end of the run", interval=0.2)
         check(run["message"].startswith("1 path was not stored") and "Stored 14 files." in run["message"], run)
         check("Job inbox waits" in node.log.read_text(), node.tail())
-        check(not weir(api, "snapshots", "photos")[0]["reachedEnd"], "a run that lacked room has reached its end")
+        check(weir(api, "snapshots", "photos")[0]["reachedEnd"], "one file that never fits keeps every run from being whole")
 
 
 def a_running_job_shows_how_far_it_is(folder: pathlib.Path) -> None:
@@ -119,8 +119,25 @@ def a_running_job_shows_how_far_it_is(folder: pathlib.Path) -> None:
         shown = api.get(job)["progress"]
         check((shown["scanning"], shown["totalFiles"], shown["totalBytes"]) == (False, 14, 28 * MIB), shown)
         check(0 < shown["files"] * 2 * MIB <= shown["bytes"] < 28 * MIB, shown)
+        check(api.get("/api/v1/collections/photos/last-runs")["running"], "the run does not count as running")
         api.post(f"{job}/cancel")
         check(api.get(job)["progress"] is None, "a job that has ended shows progress")
+
+
+def a_sync_counts_as_running_while_it_reports(folder: pathlib.Path) -> None:
+    source, runs = photos(folder, [2 * MIB] * 14), "/api/v1/collections/photos/last-runs"
+    with small_node(folder, "--keep-free", "8MiB", clock=("--clock", "still")) as (_, api):
+        with subprocess.Popen([WEIR, "sync", source, "photos", "--to", "a", "--api", api.base], stderr=subprocess.DEVNULL) as waiting:
+            try:
+                eventually(lambda: api.get(runs)["running"], "the start")
+                api.post("/api/v1/collections/photos/runs", {"key": "silent", "folder": "b"})
+                check(api.get(runs, path="b")["running"], "a new run does not count as running")
+                eventually(lambda: not api.get(runs, path="b")["running"], "the silent run to time out", interval=0.5)
+                check(api.get(runs)["running"], "the older run, which still waits for room, has timed out too")
+            finally:
+                waiting.kill()
+        api.post("/api/v1/collections/photos/end-run", {"run": 1})
+        check(not api.get(runs)["running"], "a run that has ended counts as running")
 
 
 def clients_are_told_to_retry_while_room_will_come(folder: pathlib.Path) -> None:
@@ -251,6 +268,7 @@ def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
                a_file_that_never_fits_does_not_stop_the_others, a_running_job_shows_how_far_it_is,
+               a_sync_counts_as_running_while_it_reports,
                a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
                add_waits_for_room_and_refuses_a_folder_that_never_fits, a_piece_that_could_not_come_back_is_reported_before_its_offload,
                the_index_and_the_padding_of_a_data_set_reserve_room, a_part_of_the_catalog_reserves_room,

@@ -1,7 +1,9 @@
 #pragma once
-// How far the running jobs of this process are. It is kept in memory, so progress costs no commit.
+// How far the running jobs of this process are, and which clients' runs are alive. Both are kept in memory, so they
+// cost no commit.
 #include "messages/types/ids.hpp"
 
+#include <chrono>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -13,6 +15,9 @@ struct job_progress {
   bool scanning = true; ///< the totals are not known yet
   std::uint64_t files = 0, total_files = 0, bytes = 0, total_bytes = 0;
 };
+
+/// A client repeats the request that began its run this often.
+inline constexpr std::chrono::seconds run_heartbeat_interval{5};
 
 /// Has one entry for each running job that reports its progress. Thread-safe.
 class job_progress_board {
@@ -33,9 +38,27 @@ public:
     return found == jobs_.end() ? std::nullopt : std::optional{found->second};
   }
 
+  /// `key` is that of the collection's run. Beyond `max_heartbeats` live runs, a further one is not noted.
+  void note_heartbeat(const std::string& collection, const std::string& key) {
+    const std::lock_guard guard{mutex_};
+    const auto now = std::chrono::steady_clock::now();
+    std::erase_if(alive_until_, [now](const auto& run) { return run.second <= now; });
+    if (alive_until_.size() < max_heartbeats || alive_until_.contains({collection, key}))
+      alive_until_[{collection, key}] = now + 3 * run_heartbeat_interval;
+  }
+
+  bool has_heartbeat(const std::string& collection, const std::string& key) const {
+    const std::lock_guard guard{mutex_};
+    const auto found = alive_until_.find({collection, key});
+    return found != alive_until_.end() && std::chrono::steady_clock::now() < found->second;
+  }
+
 private:
+  static constexpr std::size_t max_heartbeats = 4096;
+
   mutable std::mutex mutex_;
   std::map<std::pair<std::string, std::string>, job_progress> jobs_;
+  std::map<std::pair<std::string, std::string>, std::chrono::steady_clock::time_point> alive_until_;
 };
 
 } // namespace weir

@@ -1,11 +1,13 @@
 #include "node/cli/commands/run_recorder.hpp"
 
+#include "actors/model/queue/job_progress.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "storage/datasets/name_escape.hpp"
 
+#include <condition_variable>
 #include <filesystem>
 #include <sys/utsname.h>
 
@@ -27,6 +29,16 @@ void add_text_list(json::value& body, const std::string& name, const std::vector
   auto& listed = member_at(body, name) = json::array();
   for (const auto& text : texts)
     listed.items.push_back(json_string(text));
+}
+
+void send_run_heartbeats(const std::stop_token& stop, const client& node, const std::string& route,
+                         const std::string& body) {
+  client own{node};
+  std::mutex mutex;
+  std::condition_variable_any stopped;
+  std::unique_lock lock{mutex};
+  while (!stopped.wait_for(lock, stop, run_heartbeat_interval, [&stop] { return stop.stop_requested(); }))
+    (void)own.send("POST", route, body); // the run's own requests report an outage
 }
 
 } // namespace
@@ -68,6 +80,8 @@ status run_recorder::begin(bool deletes, const std::string& attributes, const pa
   const auto run = node_.send("POST", route_ + "/runs", body.dump());
   if (run)
     number_ = (*run)["number"].u64().value_or(0);
+  if (number_ != 0)
+    heartbeat_ = std::jthread{send_run_heartbeats, std::cref(node_), route_ + "/runs", body.dump()};
   return ignore_earlier_release(run);
 }
 
@@ -85,6 +99,7 @@ status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existi
 status run_recorder::end(const sync_outcome& outcome, const std::optional<path_list>& mount_points, bool is_backup) {
   if (number_ == 0)
     return {};
+  heartbeat_.request_stop();
   auto listed = json::array();
   for (const auto& e : outcome.failures)
     listed.items.push_back(json::object({{"path", as_utf8_text(e.path)}, {"message", as_utf8_text(e.message)}}));

@@ -3,6 +3,8 @@
 #include "node/cli/context.hpp"
 #include "storage/records/sync_run_table.hpp"
 
+#include <thread>
+
 namespace weir::cli {
 
 /// Every request may be repeated after an error.
@@ -15,7 +17,8 @@ public:
 
   /// The mount points that earlier runs of this source have recorded, if any has. Call it before `begin`.
   result<std::optional<path_list>> read_mount_points();
-  /// `attributes` are those of the source folder itself.
+  /// `attributes` are those of the source folder itself. A thread repeats the request until `end`, so that the node
+  /// can tell this run from one that was killed.
   status begin(bool deletes, const std::string& attributes = {}, const path_list& mount_points = {});
   /// errc::precondition if that is most of the folder's files, and another source has stored them.
   status check_deletion(std::uint64_t deleting, std::uint64_t existing);
@@ -28,6 +31,7 @@ private:
   std::string route_, host_, source_, folder_, key_;
   std::uint64_t number_ = 0;
   bool takes_mount_points_ = false;
+  std::jthread heartbeat_;
 };
 
 } // namespace weir::cli

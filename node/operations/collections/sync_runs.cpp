@@ -2,6 +2,8 @@
 #include "actors/collections/sync_runs.hpp"
 
 #include "actors/cluster/consensus/feature_gate.hpp"
+#include "actors/model/queue/job_progress.hpp"
+#include "actors/model/queue/job_records.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/collections/collections.hpp"
 #include "node/operations/collections/safe_runs.hpp"
@@ -41,10 +43,34 @@ struct last_request : collection_request {
   }
 };
 
-result<collections::last_runs> last(const context& c, const last_request& q) {
+struct last_view : collections::last_runs {
+  bool running = false;
+  void describe(schema::builder& f) {
+    last_runs::describe(f);
+    f("running", running, "An unfinished run is that of a running job, or has reported in the last 15 seconds.");
+  }
+};
+
+result<bool> has_live_run(const context& c, const records::reader& state, const collection& parent,
+                          const std::string& path) {
+  WEIR_TRY(const auto jobs, queue::list_jobs(state, parent.owner));
+  const bool has_running_job = std::ranges::any_of(jobs, [&parent](const queue::queue_job& job) {
+    return job.running && job.settings.kind == "folder" && job.settings.target == parent.name;
+  });
+  const auto folder = collections::as_folder(path);
+  WEIR_TRY(const auto runs, collections::runs_of(state, parent.id));
+  return std::ranges::any_of(runs, [&](const sync_run& run) {
+    return run.ended.value == 0 && (folder.starts_with(run.origin.folder) || run.origin.folder.starts_with(folder))
+           && (has_running_job || c.node->actors.job_progress->has_heartbeat(parent.id.value, run.key));
+  });
+}
+
+result<last_view> last(const context& c, const last_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
-  return collections::last_runs_of(*state, parent.id, q.path);
+  WEIR_TRY(auto found, collections::last_runs_of(*state, parent.id, q.path));
+  WEIR_TRY(const bool running, has_live_run(c, *state, parent, q.path));
+  return last_view{std::move(found), running};
 }
 
 struct deletion_request : collection_request {
