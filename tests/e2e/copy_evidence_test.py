@@ -104,7 +104,7 @@ def the_car_of_a_data_set_is_checked_beyond_its_start(folder: pathlib.Path) -> N
     write_tree(folder / "survey", {str(i): random.Random(i).randbytes(MIB + i) for i in range(12)})
     with signal_rig(folder) as rig:
         rig.start("--reference-root", folder / "survey")
-        rig.weir("prep", "start", "--name", "survey", "--path", folder / "survey", "--deal-size", "16MiB", "--watch")
+        rig.weir("prep", "start", "--name", "survey", "--path", folder / "survey", "--deal-size", "32MiB", "--watch")
         rig.weir("rep", "start", "--dataset-id", "survey", "--min-replicas", 2)
         rig.until(lambda: sum(bool(deal["checkedAt"]) for deal in active_deals(rig)) == 4, "the checks of the CAR and its index")
         check(failing(rig) == 0, "intact copies have failed")
