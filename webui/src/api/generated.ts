@@ -40,6 +40,8 @@ export type Attention = {
 }
 
 export type Backup = {
+  deleteExcluded: boolean
+  missingFiles: number
   name: string
   owner: string
   origin: 'built-in' | 'config' | 'api'
@@ -1798,6 +1800,7 @@ export type PublicRoot = {
 }
 
 export type QueueJob = {
+  deleteExcluded: boolean
   name: string
   owner: string
   origin: 'built-in' | 'config' | 'api'
