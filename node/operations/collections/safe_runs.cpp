@@ -1,5 +1,6 @@
 #include "node/operations/collections/safe_runs.hpp"
 
+#include "messages/types/text.hpp"
 #include "node/operations/core/evidence.hpp"
 
 namespace weir::api {
