@@ -56,6 +56,14 @@ test('the collections come before the pipeline, with their verdicts, files and l
   await reads('main', /Files\s+1,200/)
 })
 
+test('a backup is headed by its newest safe run', async () => {
+  const world = scenes.backedUp()
+  const safe = { ...world.collections[0].lastCompleteRun, failed: 2, busy: 0 }
+  world.collections[0].runs = { safe, newest: safe, pendingFiles: 14, laterChanges: true, obstacle: '' }
+  await show(world, '/')
+  await reads(collections, /papers: Safe as of .+\. That run left out 2 paths\. 14 files are on their way\./)
+})
+
 test('of many collections the overview shows the first, and links to the others', async () => {
   const world = scenes.done()
   for (let i = 10; i < 35; i++) scenes.collection(world, `host-${i}`)

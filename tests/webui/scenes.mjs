@@ -60,7 +60,7 @@ export function collection(w, name, fields = {}) {
   const lastCompleteRun = { state: 'complete', started: w.clock - 7_500_000, ended: w.clock - 7_200_000, problem: '' }
   const made = {
     id: make.uuid(), name, owner: 'local', created: w.startedAt, files: 1200, entries: 1234, size: 310 * MiB, oldVersions: 0, oldVersionsSize: 0,
-    verdict: 'safe', lastCompleteRun, incompleteRun: null, ...fields,
+    verdict: 'safe', lastCompleteRun, incompleteRun: null, runs: { safe: null, newest: null }, ...fields,
   }
   w.collections.push(made)
   return made

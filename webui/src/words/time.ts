@@ -18,6 +18,15 @@ export function absolute(ms: number, seconds = false): string {
   return `${day.format(date)} ${clock.format(date).slice(0, seconds ? 8 : 5)}`
 }
 
+/// "last night, 02:00" or "today, 14:30", as `weir status` dates a run.
+export function runTime(ms: number): string {
+  const [date, today] = [new Date(ms), new Date(now.peek())]
+  const at = clock.format(date).slice(0, 5)
+  if (date.toDateString() === today.toDateString()) return `${date.getHours() < 6 && today.getHours() >= 6 ? 'last night' : 'today'}, ${at}`
+  if (date.toDateString() === new Date(now.peek() - 86_400_000).toDateString()) return `${date.getHours() >= 21 ? 'last night' : 'yesterday'}, ${at}`
+  return absolute(ms)
+}
+
 export function timeOfDay(ms: number): string {
   return clock.format(new Date(ms))
 }

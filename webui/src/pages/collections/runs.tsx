@@ -1,8 +1,9 @@
 // The runs of `weir sync` and of folder jobs into a collection.
-import type { Collection, CollectionWithVerdict, SyncRun } from '../../api/generated'
+import type { CollectionWithVerdict, SyncRun } from '../../api/generated'
 import { useResource, type Items } from '../../live/resource'
 import { ask, closeDialog, Dialog } from '../../parts/dialog'
 import { Listing, type ListingColumn } from '../../parts/listing'
+import { RunHeadline } from '../../parts/runheadline'
 import { When } from '../../parts/text'
 import { Empty } from '../../parts/trouble'
 import { bytes, count, plural } from '../../words/amounts'
@@ -19,16 +20,16 @@ function outcomeOf(run: SyncRun): string {
 
 function Outcome({ run }: { run: SyncRun }) {
   const text = <span class={run.state === 'complete' ? '' : 'wait'}>{outcomeOf(run)}</span>
-  if (run.failures.length === 0) return text
-  return <details><summary>{text}</summary>{run.failures.map((f) => <p key={f.path}><bdi>{shown(f.path)}</bdi>: {shown(f.message)}</p>)}</details>
+  if (run.failures.length + run.notes.length === 0) return text
+  return <details><summary>{text}</summary>{run.failures.map((f) => <p key={f.path}><bdi>{shown(f.path)}</bdi>: {shown(f.message)}</p>)}{run.notes.map((note) => <p key={note}>{shown(note)}</p>)}</details>
 }
 
-function Runs({ parent }: { parent: Collection }) {
+function Runs({ parent }: { parent: CollectionWithVerdict }) {
   const loaded = useResource<Items<SyncRun>>(`/collections/${parent.id}/runs`, ['collection'], { limit: maxShown })
   const columns: ListingColumn<SyncRun>[] = [
     ['Started', (r) => <When ms={r.started} />, 'narrow'],
     ['Source', (r) => <bdi>{shown(`${r.host}:${r.source}`)}</bdi>, 'name wide'],
-    ['Result', (r) => <Outcome run={r} />],
+    ['Result', (r) => <>{r.number === parent.runs.safe?.number && <b>Safe. </b>}<Outcome run={r} /></>],
     [<span class="hidden">Actions</span>, (r) => r.ended > 0 && parent.versioning !== 'off' && <a href={folderLink(parent.id, r.folder, r.ended)} onClick={closeDialog}>Browse</a>, 'narrow'],
   ]
   return (
@@ -44,6 +45,7 @@ export function LastRuns({ parent }: { parent: CollectionWithVerdict }) {
   if (!complete && !incomplete) return null
   return (
     <section class="last-runs" aria-label="Last sync">
+      <p><b><RunHeadline parent={parent} /></b></p>
       <p class="quiet">
         {complete ? <>Last complete sync: <When ms={complete.ended} />, from <bdi>{shown(`${complete.host}:${complete.source}`)}</bdi>.</> : 'No sync has been completed.'}{' '}
         <button type="button" class="text" onClick={() => ask(<Runs parent={parent} />)}>All syncs</button>

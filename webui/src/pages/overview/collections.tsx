@@ -4,6 +4,7 @@ import type { CollectionWithVerdict } from '../../api/generated'
 import type { Summary } from '../../api/types'
 import { useResource, type Items } from '../../live/resource'
 import { throttle } from '../../live/throttle'
+import { RunHeadline, runHeadline } from '../../parts/runheadline'
 import { Bytes, When } from '../../parts/text'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
@@ -58,6 +59,7 @@ export function Collections({ s }: { s: Summary }) {
       <h2><a href={link('files')}>Your collections</a></h2>
       {error ? <Trouble error={error} command="weir collection ls" /> : !value && <Waiting />}
       {value?.items.length === 0 && <p class="quiet">You have no collections. <b>Add folder</b> or <code>weir sync DIR NAME</code> creates one.</p>}
+      {value?.items.filter((c) => runHeadline(c.runs)).map((c) => <p key={c.id}><b><bdi>{shortName(c.name, 40)}</bdi>:</b> <RunHeadline parent={c} /></p>)}
       {!!value?.items.length && (
         <table class="small stacks">
           <thead><tr><th>Name</th><th>Verdict</th><th class="right">Files</th><th class="right">Size</th><th class="last-run">Last complete run</th></tr></thead>
