@@ -98,7 +98,7 @@ interface BucketsApi @0xfe0a9ac2ea884e88 {
   # Close a bucket and open no successor. Its contents stay, and are packed now.
   # `buckets.remove`. For any caller. An FFS token needs the scope `store`.
   flush @1 (request :BucketsFlushRequest) -> FlushedBuckets;
-  # Pack the warm buckets in which your contents wait for more data. A schedule still applies. It also packs a market bucket if all your contents in it were left over from a full one.
+  # Pack the warm buckets in which your contents wait for more data. A schedule still applies. It also packs a market bucket if all your contents in it were left over from a full one, and sends the renames and deletions of your backups.
   # `buckets.flush`. For any caller. An FFS token needs the scope `store`.
   list @2 (request :BucketsListRequest) -> BucketsListResult;
   # List your buckets and the global ones.
@@ -253,6 +253,12 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   mountPoints @16 (request :CollectionsMountPointsRequest) -> RecordedMountPoints;
   # List the mount points that the runs of a source have recorded.
   # `collections.mountPoints`. For any caller. An FFS token needs the scope `read`.
+  safeRun @17 (request :CollectionsSafeRunRequest) -> RunSafety;
+  # Show the newest run that the seed words would bring back whole.
+  # `collections.safeRun`. For any caller. An FFS token needs the scope `read`.
+  moment @18 (request :CollectionsMomentRequest) -> MomentSafety;
+  # Show whether the files of an earlier moment are safe, whatever was stored since.
+  # `collections.moment`. For any caller. An FFS token needs the scope `read`.
 }
 
 interface ConditionsApi @0xdbe95220501e1705 {
@@ -1222,6 +1228,9 @@ struct Backup @0xff6147362a610cf6 {
   runsOn @26 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
   member @27 :Text; # The id of the member whose configuration or folder it is.
   leftOut @28 :List(Text); # The file systems that are mounted below the folder now, and are not stored.
+  deleteExcluded @29 :Bool; # For folder, let `delete` also delete what is excluded.
+  progress @30 :QueueProgress; # Of a folder job that is running on the member that answers.
+  missingFiles @31 :UInt64; # For a paused backup that continues, the stored files that its next run deletes.
 }
 
 struct BlocksGetRequest @0xbef136e812d0d9a0 {
@@ -1878,6 +1887,7 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   lastCompleteRun @36 :SyncRun;
   incompleteRun @37 :SyncRun; # The newest run that is not complete, unless a later one of its folder is.
   files @38 :UInt64; # The entries that are not folders.
+  runs @39 :RunSafety;
 }
 
 struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
@@ -1896,7 +1906,7 @@ struct CollectionsBeginRunRequest @0xf8543053fe13a29b {
   folder @3 :Text; # The folder of the collection that is written. The default is its top.
   deletes @4 :Bool; # Whether it deletes the files that its source lacks.
   attributes @5 :Text; # The mode, owner and extended attributes of the source folder itself.
-  key @6 :Text; # A random text. A repeated request with the same key returns the same run.
+  key @6 :Text; # A random text. A repeated request with the same key returns the same run, and shows it as running.
   mountPoints @7 :List(Text); # The mount points below the source, as relative paths that end with a slash.
 }
 
@@ -1975,6 +1985,10 @@ struct CollectionsEndRunRequest @0xf0edda713646235a {
   failures @7 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @8 :Text; # Why the run stopped early, if it did.
   mountPoints @9 :List(Text); # After a whole walk: all folders below the source that are or may be mount points.
+  notes @10 :List(Text); # Up to 32 sentences on what it left out or found busy. Only the newest 100 runs keep them.
+  busy @11 :UInt64; # The number of files that were rewritten while they were read, and are stored as read.
+  reachedEnd @12 :OptionalBool; # It walked its whole source and tried every file. By default, true if nothing failed.
+  isBackup @13 :Bool; # It is a run of a backup.
 }
 
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
@@ -1989,6 +2003,7 @@ struct CollectionsLastRunsRequest @0x9ea2a29e2b8d67ab {
 struct CollectionsLastRunsResult @0xc478452bba604dab {
   lastCompleteRun @0 :SyncRun;
   incompleteRun @1 :SyncRun; # The newest run that is not complete, unless a later one of its folder is.
+  running @2 :Bool; # An unfinished run is that of a running job, or has reported in the last 15 seconds.
 }
 
 struct CollectionsListRequest @0xe9468d848d95bc0f {
@@ -2002,6 +2017,12 @@ struct CollectionsListResult @0xc9da5b5badf19362 {
   items @0 :List(CollectionWithVerdict);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct CollectionsMomentRequest @0xbaab740c48db771a {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Only this path and those below it.
+  moment @2 :Text; # From an earlier response. Without it, the response only names the present moment.
 }
 
 struct CollectionsMountPointsRequest @0x9678f7d27cebfd49 {
@@ -2072,6 +2093,11 @@ struct CollectionsRunsResult @0xe0bbdedf0622b12a {
   items @0 :List(SyncRun);
   next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
   revision @2 :UInt64;
+}
+
+struct CollectionsSafeRunRequest @0xdfe35f781a8f3f96 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Only this path and those below it.
 }
 
 struct CollectionsSetDocumentRequest @0x8129f41f09af7971 {
@@ -4371,6 +4397,11 @@ struct MetricSourcesRecord @0xc717f3d0a3c43096 {
   problem @4 :Problem;
 }
 
+struct MomentSafety @0xc24fc2f284abd591 {
+  moment @0 :Text; # The given one, or the present one if files of that moment are no longer kept.
+  safe @1 :Bool; # Every file that the collection had at the given moment has the verdict `safe`.
+}
+
 struct MonitoringHealthResult @0x89d335b36bd68d14 {
   status @0 :Text;
 }
@@ -4995,6 +5026,10 @@ struct Provider @0x99509e9df0c6c2a7 {
   indexesIpfs @32 :Bool;
   lacksHttpRetrieval @33 :Bool;
   incidentAt @34 :Int64 = -1;
+  name @35 :Text;
+  unapproved @36 :Bool;
+  host @37 :Text; # The host of its first address.
+  domain @38 :Text; # The registered domain of that host. Empty for an IP address.
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -5068,6 +5103,10 @@ struct ProviderWithSelections @0xb6a8e018bffb40bb {
   lastSelections @33 :List(Selection); # The last 20 selections that considered the provider.
   lacksHttpRetrieval @34 :Bool;
   incidentAt @35 :Int64 = -1;
+  name @36 :Text;
+  unapproved @37 :Bool;
+  host @38 :Text; # The host of its first address.
+  domain @39 :Text; # The registered domain of that host. Empty for an IP address.
 }
 
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
@@ -5164,6 +5203,8 @@ struct ProvidersRecord @0x9aa1f346209c54fb {
   indexesIpfs @31 :Bool;
   lacksHttpRetrieval @32 :Bool;
   incidentAt @33 :Int64 = -1;
+  name @34 :Text;
+  unapproved @35 :Bool;
 }
 
 struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {
@@ -5224,6 +5265,9 @@ struct QueueBackupRequest @0xc5a6809ba162ebfb {
   name @1 :Text; # The collection. The default is the folder's name, or `home` for a home folder.
   at @2 :Text; # The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.
   exclude @3 :List(Text); # The patterns of paths to leave out, as for `weir sync`.
+  deleteExcluded @4 :OptionalBool; # Delete the stored files that are excluded, so that their versions expire.
+  allowDeletions @5 :Bool; # Start although the collection has files that the folder lacks.
+  callerFolder @6 :Text; # Sent by `weir backup` to identify its folder. It is refused if the node's is another.
 }
 
 struct QueueCancelRequest @0xda61b978ed85ee99 {
@@ -5276,6 +5320,8 @@ struct QueueJob @0x9376714cdd1a311b {
   excludeCaches @25 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem @26 :Bool; # For folder, leave out the other file systems that are mounted below it.
   noWatch @27 :Bool; # For folder, start no run when its files change.
+  deleteExcluded @28 :Bool; # For folder, let `delete` also delete what is excluded.
+  progress @29 :QueueProgress; # Of a folder job that is running on the member that answers.
 }
 
 struct QueueJobsRecord @0xa8cda6380f953d8f {
@@ -5311,6 +5357,14 @@ struct QueuePauseRequest @0xa0fc60f30d1946fb {
   owner @1 :Text; # The job belongs to this owner. Operator only.
 }
 
+struct QueueProgress @0x933ce894539efede {
+  scanning @0 :Bool = true; # The run is still looking for changes, so the totals are not known yet.
+  files @1 :UInt64; # The new and changed files that are done.
+  totalFiles @2 :UInt64;
+  bytes @3 :UInt64; # The bytes of those files that are done.
+  totalBytes @4 :UInt64;
+}
+
 struct QueueRemoveRequest @0x823315aab97ca3b8 {
   name @0 :Text; # The name of the job.
   owner @1 :Text; # The job belongs to this owner. Operator only.
@@ -5323,7 +5377,7 @@ struct QueueResumeRequest @0xf4e3b5085898f1f9 {
 
 struct QueueRun @0xeaaa7b02f812d25c {
   number @0 :UInt64;
-  trigger @1 :Text; # Why it ran: schedule, request, retry, folder, or the name of an event.
+  trigger @1 :Text; # Why it ran: schedule, request, retry, source (it was missing), folder, or the name of an event.
   state @2 :Text; # One of: running, done, failed, cancelled.
   started @3 :Int64;
   finished @4 :Int64;
@@ -5380,6 +5434,7 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   excludeCaches @19 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem @20 :Bool; # For folder, leave out the other file systems that are mounted below it.
   noWatch @21 :Bool; # For folder, start no run when its files change.
+  deleteExcluded @22 :Bool; # For folder, let `delete` also delete what is excluded.
 }
 
 struct Quota @0xc6843c4d00aae592 {
@@ -5754,6 +5809,8 @@ struct ResolvedName @0x81b24b958e7c60e8 {
   contents @9 :List(Text); # For the kind `content`: the ids of those that match. They have the same CID.
   others @10 :List(NameCandidate); # Objects of other kinds that have the same name. Their ids select them.
   summary @11 :NameSummary;
+  run @12 :OptionalUInt64; # For NAME@whole: the number of the run, whose end is `time`.
+  warning @13 :Text; # The files are a mix of several runs, or there are later changes than the run.
 }
 
 struct Retrieval @0xe0376f8fb36b9f9f {
@@ -5807,6 +5864,15 @@ struct RoutingStatusResult @0xf50048a1be80ebb3 {
 struct RunFailure @0xc5b91034babffe56 {
   path @0 :Text;
   message @1 :Text;
+}
+
+struct RunSafety @0xb82805af217ec2c6 {
+  safe @0 :SyncRun; # The newest run that the seed words would bring back whole.
+  newest @1 :SyncRun; # The newest run, in any state.
+  pendingFiles @2 :UInt64; # The collection's present files whose first copies are being made.
+  laterChanges @3 :Bool; # A later run than the safe one has reached its end, and has changed something.
+  expected @4 :Bool; # That run is a backup's, which `buckets.flush` sends at once with its names.
+  obstacle @5 :Text; # Why no run can become safe; empty if one can.
 }
 
 struct S3Key @0xdf2fdc0d0853a3eb {
@@ -6182,6 +6248,10 @@ struct SyncRun @0x8e8532ca5758f97c {
   failures @14 :List(RunFailure); # The first ten of those paths. Only the newest 100 runs keep them.
   problem @15 :Text; # Why the run stopped early, if it did.
   thinned @16 :Bool; # The collection's rules have removed files that the run left, so it cannot be restored whole.
+  notes @17 :List(Text); # Up to 32 sentences on what it left out or found busy. Only the newest 100 runs keep them.
+  busy @18 :UInt64; # The number of files that were rewritten while they were read, and are stored as read.
+  reachedEnd @19 :Bool; # It walked its whole source and tried every file, whatever it left out.
+  isBackup @20 :Bool; # It is a run of a backup. This is set at its end.
 }
 
 struct Tag @0xebbfa4fc05023ef1 {

@@ -254,6 +254,14 @@ public:
   template <class Fill = no_parameters>
   auto collections_last_runs(Fill fill = {}) { return call(api().getCollections().lastRunsRequest(), fill); }
 
+  /// Show the newest run that the seed words would bring back whole.
+  template <class Fill = no_parameters>
+  auto collections_safe_run(Fill fill = {}) { return call(api().getCollections().safeRunRequest(), fill); }
+
+  /// Show whether the files of an earlier moment are safe, whatever was stored since.
+  template <class Fill = no_parameters>
+  auto collections_moment(Fill fill = {}) { return call(api().getCollections().momentRequest(), fill); }
+
   /// Fail if a run would delete most of the files that another source has stored.
   template <class Fill = no_parameters>
   auto collections_check_deletion(Fill fill = {}) { return call(api().getCollections().checkDeletionRequest(), fill); }

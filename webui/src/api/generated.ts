@@ -40,8 +40,6 @@ export type Attention = {
 }
 
 export type Backup = {
-  deleteExcluded: boolean
-  missingFiles: number
   name: string
   owner: string
   origin: 'built-in' | 'config' | 'api'
@@ -60,6 +58,7 @@ export type Backup = {
   links: boolean // For folder, store symbolic links.
   folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder, delete the entries that the folder no longer has.
+  deleteExcluded: boolean // For folder, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder, let `delete` mirror a folder that has no files left.
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
@@ -68,9 +67,11 @@ export type Backup = {
   running: boolean
   due: number // When the next run starts; 0 if none is planned.
   lastRun: QueueRun | null
+  progress: QueueProgress | null // Of a folder job that is running on the member that answers.
   runsOn?: 'all' | 'leader' | 'member' // In a cluster: the members that run the job.
   member?: string // The id of the member whose configuration or folder it is.
   leftOut: string[] // The file systems that are mounted below the folder now, and are not stored.
+  missingFiles: number // For a paused backup that continues, the stored files that its next run deletes.
 }
 
 export type Bucket = {
@@ -416,6 +417,7 @@ export type CollectionWithVerdict = {
   lastCompleteRun: SyncRun | null
   incompleteRun: SyncRun | null // The newest run that is not complete, unless a later one of its folder is.
   files: number // The entries that are not folders.
+  runs: RunSafety
 }
 
 export type Conditions = {
@@ -1389,6 +1391,11 @@ export type MetricSource = {
   problem: Problem
 }
 
+export type MomentSafety = {
+  moment: string // The given one, or the present one if files of that moment are no longer kept.
+  safe: boolean // Every file that the collection had at the given moment has the verdict `safe`.
+}
+
 export type MonthlyBill = {
   market: string // The price of the running market deals for 30 days, in attoFIL, without gas.
   warm: string // The rent and fees of warm storage for 30 days, in attoUSDFC.
@@ -1734,7 +1741,11 @@ export type Provider = {
   indexesIpfs: boolean
   lacksHttpRetrieval: boolean
   incidentAt: number
+  name: string
+  unapproved: boolean
   operator: string // The lowest id among the providers that the same operator runs.
+  host: string // The host of its first address.
+  domain: string // The registered domain of that host. Empty for an IP address.
 }
 
 export type ProviderLookup = {
@@ -1787,7 +1798,11 @@ export type ProviderWithSelections = {
   indexesIpfs: boolean
   lacksHttpRetrieval: boolean
   incidentAt: number
+  name: string
+  unapproved: boolean
   operator: string // The lowest id among the providers that the same operator runs.
+  host: string // The host of its first address.
+  domain: string // The registered domain of that host. Empty for an IP address.
   lastSelections: Selection[] // The last 20 selections that considered the provider.
 }
 
@@ -1800,7 +1815,6 @@ export type PublicRoot = {
 }
 
 export type QueueJob = {
-  deleteExcluded: boolean
   name: string
   owner: string
   origin: 'built-in' | 'config' | 'api'
@@ -1819,6 +1833,7 @@ export type QueueJob = {
   links: boolean // For folder, store symbolic links.
   folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder, delete the entries that the folder no longer has.
+  deleteExcluded: boolean // For folder, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder, let `delete` mirror a folder that has no files left.
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
@@ -1827,13 +1842,22 @@ export type QueueJob = {
   running: boolean
   due: number // When the next run starts; 0 if none is planned.
   lastRun: QueueRun | null
+  progress: QueueProgress | null // Of a folder job that is running on the member that answers.
   runsOn?: 'all' | 'leader' | 'member' // In a cluster: the members that run the job.
   member?: string // The id of the member whose configuration or folder it is.
 }
 
+export type QueueProgress = {
+  scanning: boolean // The run is still looking for changes, so the totals are not known yet.
+  files: number // The new and changed files that are done.
+  totalFiles: number
+  bytes: number // The bytes of those files that are done.
+  totalBytes: number
+}
+
 export type QueueRun = {
   number: number
-  trigger: string // Why it ran: schedule, request, retry, folder, or the name of an event.
+  trigger: string // Why it ran: schedule, request, retry, source (it was missing), folder, or the name of an event.
   state: 'running' | 'done' | 'failed' | 'cancelled'
   started: number
   finished: number
@@ -1988,6 +2012,8 @@ export type ResolvedName = {
   contents: string[] // For the kind `content`: the ids of those that match. They have the same CID.
   others: NameCandidate[] // Objects of other kinds that have the same name. Their ids select them.
   summary?: NameSummary
+  run?: number // For NAME@whole: the number of the run, whose end is `time`.
+  warning?: string // The files are a mix of several runs, or there are later changes than the run.
 }
 
 export type Retrieval = {
@@ -2007,6 +2033,15 @@ export type Retrieval = {
 export type RunFailure = {
   path: string
   message: string
+}
+
+export type RunSafety = {
+  safe: SyncRun | null // The newest run that the seed words would bring back whole.
+  newest: SyncRun | null // The newest run, in any state.
+  pendingFiles: number // The collection's present files whose first copies are being made.
+  laterChanges: boolean // A later run than the safe one has reached its end, and has changed something.
+  expected: boolean // That run is a backup's, which `buckets.flush` sends at once with its names.
+  obstacle: string // Why no run can become safe; empty if one can.
 }
 
 export type S3Key = {
@@ -2240,6 +2275,10 @@ export type SyncRun = {
   failed: number // The number of paths that could not be stored.
   failures: RunFailure[] // The first ten of those paths. Only the newest 100 runs keep them.
   problem: string // Why the run stopped early, if it did.
+  notes: string[] // Up to 32 sentences on what it left out or found busy. Only the newest 100 runs keep them.
+  busy: number // The number of files that were rewritten while they were read, and are stored as read.
+  reachedEnd: boolean // It walked its whole source and tried every file, whatever it left out.
+  isBackup: boolean // It is a run of a backup. This is set at its end.
 }
 
 export type Tag = {
