@@ -44,7 +44,7 @@ class Home(Days):
         return (self.node.api.get("/api/v1/collections/home")["runs"]["safe"] or {"number": 0})["number"]
 
     def pieces(self) -> int:
-        return len(self.node.api.everything("/api/v1/pieces"))
+        return len(list(self.node.api.everything("/api/v1/pieces")))
 
     def is_sending(self) -> bool:
         self.await_idle()
