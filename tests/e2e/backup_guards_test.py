@@ -21,10 +21,12 @@ def files_of(api: Api, name: str) -> list[str]:
 
 
 def refusal(api: Api, *words: object, cwd: pathlib.Path | None = None) -> str:
-    before = weir(api, "queue", "ls"), weir(api, "collection", "ls")
+    def settings() -> object:
+        return weir(api, "queue", "ls"), [(each["name"], each["versioning"], each["entries"]) for each in weir(api, "collection", "ls")]
+    before = settings()
     done = run_weir("backup", *words, "--api", api.base, cwd=cwd)
     check(done.returncode != 0, done)
-    same((weir(api, "queue", "ls"), weir(api, "collection", "ls")), before)
+    same(settings(), before)
     return done.stderr
 
 

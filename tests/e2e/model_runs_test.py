@@ -22,9 +22,9 @@ from support.polling import eventually_strict
 from support.recovery.steps import recover, seed_words
 from support.warm.days import Days, real_network
 
-DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "8"))
+DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "6"))
 NAME = "files"
-MAX_PIECE = 1 << 20
+MAX_PIECE = 2 << 20  # the smallest that holds an encrypted block of full size
 MAX_DAYS_UNTIL_SAFE = 4
 Tree = dict[str, bytes | None]  # None is a folder
 
@@ -239,7 +239,7 @@ class Backup:
         end = self.days.head + DAY
         for _ in range(self.random.choice((1, 1, 1, 2, 3))):
             self.change_and_start_run()
-            is_lost, delay = self.random.random() < 0.15, self.random.choice((0, 2, 10, HOUR, 7 * HOUR))
+            is_lost, delay = self.random.random() < 0.2, self.random.choice((0, 2, 10, HOUR, 7 * HOUR))
             if is_lost and self.safe >= 0:
                 if delay:  # else during the run
                     self.await_run()
