@@ -136,7 +136,7 @@ def a_mix_is_kept_and_named(folder: pathlib.Path) -> None:
         first = h.run(db="1", log="1 log")
         h.await_run(1)
         h.node.api.post("/api/v1/collections/home/runs", {})  # it stores one file, and never ends
-        h.node.api.request("PUT", "/api/v1/collections/home/data?path=db", b"later")
+        h.node.api.request("PUT", "/api/v1/collections/home/data?overwrite=true&path=db", b"later")
         h.until(lambda: h.node.api.get("/api/v1/collections/home")["verdict"] == "safe", "the later file")
         same(h.safe_run(), 1)
         check("mixed-runs" in warnings(h.come_back()), "the report does not name the mix")
@@ -168,7 +168,7 @@ def a_wait_ignores_later_files(folder: pathlib.Path) -> None:
         weir(h.node.api, "sync", h.source, "home")
         with h.waiting() as child:
             def has_ended() -> bool:
-                h.node.api.request("PUT", f"/api/v1/collections/home/data?path={h.head}", str(h.head).encode())
+                h.node.api.request("PUT", f"/api/v1/collections/home/data?overwrite=true&path={h.head}", str(h.head).encode())
                 return child.poll() is not None
             h.pass_until(has_ended, "the wait")
             same((child.returncode, h.node.api.get("/api/v1/collections/home")["verdict"]), (0, "in-progress"))
@@ -181,11 +181,11 @@ def only_a_run_that_ended_and_has_its_files_is_whole(folder: pathlib.Path) -> No
         api.post("/api/v1/collections", {"name": "docs"})
         for outcome, is_whole in (({"problem": "The disk is full."}, False), ({"failed": 1, "reachedEnd": True}, True)):
             run = api.post("/api/v1/collections/docs/runs", {})["number"]
-            api.request("PUT", "/api/v1/collections/docs/data?path=a", b"first")
+            api.request("PUT", "/api/v1/collections/docs/data?overwrite=true&path=a", b"first")
             check("`weir get docs -o DIR`" in whole().stderr, whole())
             api.post("/api/v1/collections/docs/end-run", {"run": run, **outcome})
             same(whole().stdout, "first" if is_whole else "")
-        api.request("PUT", "/api/v1/collections/docs/data?path=a", b"other")  # the collection keeps no versions
+        api.request("PUT", "/api/v1/collections/docs/data?overwrite=true&path=a", b"other")  # the collection keeps no versions
         check("No run of this collection is whole" in whole().stderr, whole())
 
 

@@ -9,6 +9,7 @@
 #include "messages/support/log.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "storage/support/file.hpp"
 
 #include <mutex>
@@ -67,6 +68,20 @@ result<carrier_facts> examine_carrier(const records::reader& state, const catalo
       alike.insert(std::move(id.value));
   }
   return facts;
+}
+
+/// Warm storage charges for bytes and not for padding, so the end of a run may enlarge its piece instead of needing
+/// another. Up to this size a part needs no reservation on the disk.
+result<std::uint64_t> room_in_warm_piece(const records::reader& state, const catalog_carrier& carrier,
+                                         const part_chain& chain) {
+  constexpr std::uint64_t max_enlargement = 256 << 10;
+  const auto carried = chain.empty() ? revision{} : chain.back().part.through;
+  bool has_new_run = false;
+  WEIR_CHECK(state.each<sync_run>([&](const records::stored<sync_run>& run) {
+    has_new_run = run.rev > carried && run.value.outcome.reached_end;
+    return !has_new_run;
+  }));
+  return std::max(carrier.free_room, has_new_run ? std::min(carrier.max_room, max_enlargement) : 0);
 }
 
 bool has_outgrown_base(const part_chain& chain) {
@@ -289,7 +304,10 @@ private:
     WEIR_TRY(header.part.changed, newest_user_change(store, survey, now, *stopping_));
     WEIR_TRY(const bool has_fields, has_history_fields(state, archive_));
 
-    const auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
+    auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
+    if (facts.is_warm && !facts.is_marker) {
+      WEIR_TRY(room, room_in_warm_piece(state, carrier, current_chain(survey)));
+    }
     WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
     const row_source source{state, data_, *stopping_, !derives_indexes};
     part_draft draft{store, outgrown_, source, keys.catalog, std::move(header), carrier, room, room, facts.is_marker};
