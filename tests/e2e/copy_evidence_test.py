@@ -35,7 +35,7 @@ def flip_at_providers(rig: Rig, at: int) -> None:
 
 
 def damage_end_of_film(rig: Rig) -> None:
-    flip_at_providers(rig, provider_files(rig)[0].read_bytes().index(FILM[-100:]))
+    flip_at_providers(rig, provider_files(rig)[0].read_bytes().index(FILM[-100:]) - 1)
 
 
 def await_safe(rig: Rig, *contents: Json, step: int = 5) -> None:
