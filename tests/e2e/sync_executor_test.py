@@ -35,7 +35,8 @@ class Mirror:
         else:
             weir(self.api, "queue", "set", "job", "--kind", "folder", "--source", self.source, "--target", "backup", "--no-watch",
                  "--delete", "--links", "--folders", "--retries", 0, *options)
-            weir(self.api, "queue", "run", "job")
+            if self.runs:  # a new job starts by itself
+                weir(self.api, "queue", "run", "job")
             self.runs += 1
             ended(self.watch, "job", self.runs, "failed" if fails else "done")
         return self.api.get(f"{self.route}/runs")["items"][0]

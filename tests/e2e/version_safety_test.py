@@ -164,7 +164,7 @@ def an_undisturbed_version_outlives_the_busy_ones_after_it(folder: pathlib.Path)
         prune(files)
         same(files.history("db")[-1], b"undisturbed")
         store(newest)
-        eventually(lambda: len(files.versions()) == 18, "the undisturbed version to go")
+        eventually(lambda: prune(files) and len(files.versions()) == 18, "the undisturbed version to go")
 
         timed.api = restart(node, "3d")
         eventually(lambda: len(timed.versions()) < 3, "the rule")
