@@ -194,7 +194,8 @@ task<nothing> block_repairer::complete(content_id holder) {
   if (missing.empty())
     co_return nothing{};
   spdlog::warn("{}: {} blocks are missing locally; fetching them", holder_text(holder), missing.size());
-  auto reader = std::make_shared<piece_reader>(pieces_.traffic());
+  // By the pieces that have a block, so that an unreadable piece does not stop the reads from the others.
+  std::map<std::set<cid>, std::shared_ptr<piece_reader>> readers;
   result<nothing> outcome = nothing{};
   for (const auto& block : missing) {
     WEIR_CO_CHECK(check_running(parts_.env()));
@@ -202,6 +203,11 @@ task<nothing> block_repairer::complete(content_id holder) {
                parts_.run([block](const domain&, piece_shelf& shelf) { return shelf.blocks().review(block); }));
     if (found.is_served)
       continue;
+    WEIR_CO_TRY(const auto places, block_index{parts_.env().commits.records}.find(block));
+    std::set<cid> pieces;
+    for (const auto& place : places)
+      pieces.insert(place.piece);
+    auto& reader = readers.try_emplace(pieces, std::make_shared<piece_reader>(pieces_.traffic())).first->second;
     WEIR_AWAIT_RESULT(auto intact, fetch(block, reader));
     if (intact) {
       WEIR_AWAIT_CHECK(parts_.run([block, data = *std::move(intact)](const domain&, piece_shelf& shelf) -> status {

@@ -7,6 +7,7 @@ import random
 import re
 import socket
 import threading
+import urllib.error
 from collections.abc import Iterator
 
 from support.cluster.fixture import Cluster
@@ -241,6 +242,26 @@ def a_restore_continues_the_file_of_an_earlier_one(folder: pathlib.Path) -> None
         check(not any(p["retrievalsFailed"] for p in s.api.everything("/api/v1/providers")), "a provider was blamed")
 
 
+def an_unreadable_piece_does_not_stop_the_repair_from_another(folder: pathlib.Path) -> None:
+    other = DATA[::-1]
+    with Cluster(folder, 0, "--allow-padding", "--encrypt") as cluster:
+        s = Scene(cluster)
+        readable = add(s.api, "readable", other)
+        store(s.api, readable)
+        both = add(s.api, "both", DATA + other)  # its leaves are in the two pieces
+        packs, copies = s.local_files(s.file) + s.local_files(readable), provider_files(cluster, s.piece(s.file))
+        s.node.process.stop()
+        for path in (*packs, *copies):
+            path.unlink()
+        s.node.api = s.node.process.restart().api
+        with contextlib.suppress(urllib.error.HTTPError):
+            check(not s.api.post(f"/api/v1/contents/{both['id']}/restore"), "an incomplete content was restored")
+        for path in provider_files(cluster, s.piece(readable)):  # otherwise the read would repair the blocks
+            path.unlink()
+        got = s.api.request("GET", f"/api/v1/contents/{both['id']}/data/", headers={"Range": f"bytes={len(DATA)}-"}, raw=True)
+        check(got == other, "the bytes differ")
+
+
 def a_recovery_reads_its_pieces_at_once_and_each_range_once(folder: pathlib.Path) -> None:
     count, asked, all_asked, waited_out = 6, set(), threading.Event(), []
 
@@ -267,4 +288,5 @@ def a_recovery_reads_its_pieces_at_once_and_each_range_once(folder: pathlib.Path
 
 if __name__ == "__main__":
     run_tests([every_user_passes_over_every_kind_of_bad_provider, copies_that_are_damaged_in_different_places_give_the_piece,
-               a_restore_continues_the_file_of_an_earlier_one, a_recovery_reads_its_pieces_at_once_and_each_range_once])
+               a_restore_continues_the_file_of_an_earlier_one, an_unreadable_piece_does_not_stop_the_repair_from_another,
+               a_recovery_reads_its_pieces_at_once_and_each_range_once])
