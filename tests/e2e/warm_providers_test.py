@@ -66,7 +66,7 @@ def an_unapproved_provider_gets_only_the_copies_that_name_it(folder: pathlib.Pat
         net.set("warm1", approved="off")
         net.set("warm3", approved="on")
         site = funded_site(cluster)
-        named = site.add("named", copies=1, providers=address)
+        named = site.add("named", copies=1, providers=[address])
         check(holders(site, named) == {"warm1"} and holders(site, site.add("other", copies=1)) == {"warm3"}, f"{net.sets()}")
 
 
