@@ -85,9 +85,9 @@ class Home(Days):
 
 
 @contextlib.contextmanager
-def home(folder: pathlib.Path) -> Iterator[Home]:
+def home(folder: pathlib.Path, *options: str) -> Iterator[Home]:
     with real_network(folder) as cluster:
-        yield Home(cluster, cluster.node("node", "--encrypt", "--catalog", "--storage", "warm", "--warm-wait", "1d").restart())
+        yield Home(cluster, cluster.node("node", "--encrypt", "--catalog", "--storage", "warm", "--warm-wait", "1d", *options).restart())
 
 
 def duplicates_and_deletions_travel_with_the_runs_piece(folder: pathlib.Path) -> None:
@@ -174,6 +174,17 @@ def a_wait_ignores_later_files(folder: pathlib.Path) -> None:
             same((child.returncode, h.node.api.get("/api/v1/collections/home")["verdict"]), (0, "in-progress"))
 
 
+def few_pieces_of_a_large_run_carry_the_catalog(folder: pathlib.Path) -> None:
+    """Each that does stays rented after its files are gone."""
+    with home(folder, "--bucket-size", "2KiB") as h:
+        files = h.run(**{f"file{number}": str(number) for number in range(12)})
+        h.await_run(1)
+        parts = [e for t in h.node.api.get("/api/v1/events", kind="catalog.written")["items"] for e in t["events"]]
+        check(h.pieces() >= 12 and 0 < len(parts) <= 6, f"{len(parts)} parts in {h.pieces()} pieces")
+        h.come_back()
+        same(h.get("home@whole")[0], files)
+
+
 def only_a_run_that_ended_and_has_its_files_is_whole(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         def whole() -> subprocess.CompletedProcess[str]:
@@ -192,4 +203,4 @@ def only_a_run_that_ended_and_has_its_files_is_whole(folder: pathlib.Path) -> No
 if __name__ == "__main__":
     run_tests([duplicates_and_deletions_travel_with_the_runs_piece, a_second_run_of_the_day_waits_unless_a_command_waits_for_it,
                a_mix_is_kept_and_named, retention_spares_the_safe_run_and_a_removal_ends_it, a_wait_ignores_later_files,
-               only_a_run_that_ended_and_has_its_files_is_whole])
+               few_pieces_of_a_large_run_carry_the_catalog, only_a_run_that_ended_and_has_its_files_is_whole])

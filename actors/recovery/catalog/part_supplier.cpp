@@ -84,6 +84,21 @@ result<std::uint64_t> room_in_warm_piece(const records::reader& state, const cat
   return std::max(carrier.free_room, has_new_run ? std::min(carrier.max_room, max_enlargement) : 0);
 }
 
+/// A warm piece stays rented for as long as its part is needed. So while the newest part is not with providers yet, a
+/// backlog of buckets leaves the next one to its last pieces.
+result<bool> can_leave_to_later_piece(const records::reader& state, const part_chain& chain) {
+  constexpr unsigned last_buckets = 2;
+  if (chain.empty() || chain.back().kept_until != no_epoch)
+    return false;
+  unsigned waiting = 0;
+  WEIR_CHECK(state.each<bucket>([&waiting](const records::stored<bucket>& row) {
+    const auto& b = row.value;
+    waiting += b.state == bucket_state::init && b.ready == bucket_ready::size && !b.problem.any() ? 1 : 0;
+    return waiting <= last_buckets;
+  }));
+  return waiting > last_buckets;
+}
+
 bool has_outgrown_base(const part_chain& chain) {
   std::uint64_t base = 0, increments = 0;
   for (const auto& p : chain)
@@ -306,7 +321,11 @@ private:
 
     auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
     if (facts.is_warm && !facts.is_marker) {
-      WEIR_TRY(room, room_in_warm_piece(state, carrier, current_chain(survey)));
+      const auto current = current_chain(survey);
+      WEIR_TRY(const bool can_wait, can_leave_to_later_piece(state, current));
+      if (can_wait)
+        return optional_part{};
+      WEIR_TRY(room, room_in_warm_piece(state, carrier, current));
     }
     WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
     const row_source source{state, data_, *stopping_, !derives_indexes};
