@@ -93,7 +93,8 @@ definitions describe_values(std::span<const command> commands) {
       {"SIZE", "bytes, or a number with a unit: 4096, 64MiB, 1.5GiB, 2TB"},
       {"DURATION", "a number with a unit: 90s, 1h30m, 2d, 1y, 10epochs (an epoch is 30 seconds)"},
       {"AMOUNT", "a number with a unit: 2FIL, 20milliFIL, 500attoFIL; for warm storage, 10USDFC"},
-      {"TIME", "a date (2026-11-21), RFC 3339, Unix seconds or milliseconds, an age (2h), yesterday or latest"},
+      {"TIME", "a date (2026-11-21), RFC 3339, Unix seconds or milliseconds, an age (2h), yesterday or latest; after @ "
+               "also whole, the newest whole run"},
       {"REV", "a revision number, as `weir watch` prints it"},
       {"CID", "a CID; for data on the node, also a content's name or a CID prefix"},
       {"CONTENT", "a content's CID, id or name, or a prefix of its CID or id"},

@@ -61,7 +61,7 @@ test('a backup is headed by its newest safe run', async () => {
   const safe = { ...world.collections[0].lastCompleteRun, failed: 2, busy: 0 }
   world.collections[0].runs = { safe, newest: safe, pendingFiles: 14, laterChanges: true, obstacle: '' }
   await show(world, '/')
-  await reads(collections, /papers: Safe as of .+\. That run left out 2 paths\. 14 files are on their way\./)
+  await reads('[aria-label="Safe runs"]', /papers: Safe as of .+\. That run left out 2 paths\. 14 files are on their way\./)
 })
 
 test('of many collections the overview shows the first, and links to the others', async () => {

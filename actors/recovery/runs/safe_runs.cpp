@@ -16,6 +16,7 @@ void run_safety::describe(schema::builder& f) {
   f("pendingFiles", pending_files, "The collection's present files whose first copies are being made.");
   f("laterChanges", has_later_changes, "A later run than the safe one has reached its end, and has changed something.");
   f("expected", is_expected, "That run is a backup's, which `buckets.flush` sends at once with its names.");
+  f("awaitsCatalog", awaits_catalog, "The files of that run are safe, but no readable part of the catalog has it.");
   f("obstacle", obstacle, "Why no run can become safe; empty if one can.");
 }
 
@@ -123,6 +124,7 @@ result<run_safety> run_judge::judge(const collection_id& id, const std::string& 
   if (!runs.empty())
     found.safe = collections::run_view::of(runs.front());
   found.has_later_changes = !found.safe || found.safe->number != last.number;
+  found.awaits_catalog = found.has_later_changes && shares.pending.empty() && shares.other.empty();
   WEIR_TRY(found.is_expected, found.has_later_changes && last.is_backup ? has_warm_catalog() : result<bool>{false});
   return found;
 }

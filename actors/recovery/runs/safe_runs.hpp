@@ -11,7 +11,7 @@ namespace weir::recovery {
 struct run_safety {
   std::optional<collections::run_view> safe, newest;
   std::uint64_t pending_files = 0;
-  bool has_later_changes = false, is_expected = false;
+  bool has_later_changes = false, is_expected = false, awaits_catalog = false;
   std::string obstacle;
   void describe(schema::builder& f);
 };

@@ -42,6 +42,9 @@ std::string run_headline(const json::value& runs) {
     text += " " + counted(busy, "file") + " changed while being read.";
   if (const auto pending = runs["pendingFiles"].u64().value_or(0); pending > 0)
     return text + " " + counted(pending, "file") + (pending == 1 ? " is on its way." : " are on their way.");
+  if (runs["awaitsCatalog"].boolean())
+    return text + " The last run's files are safe, and its names wait for the catalog"
+           + (runs["expected"].boolean() ? "." : ", which the operator can send with `weir catalog write`.");
   return text + (safe.is_object() && runs["laterChanges"].boolean() ? " Later changes are not safe yet." : "");
 }
 

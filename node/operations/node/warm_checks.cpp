@@ -97,7 +97,8 @@ result<setup_check> check_warm_domains(const records::reader& state) {
               + " are in the domain " + provider_domain(group->front()) + ", so one company probably holds every copy.",
           "Keep another copy elsewhere. New copies go to a second domain once one is usable: see `weir provider ls`."};
   return setup_check{name, check_status::ok,
-                     "Domains with a provider that responds: " + std::to_string(count_domains(usable)) + "."};
+                     "Providers that respond and share no registered domain: " + std::to_string(count_domains(usable))
+                         + "."};
 }
 
 /// Only the leader reads the chain for the account. A follower uses the leader's last reading.

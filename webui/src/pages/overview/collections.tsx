@@ -1,4 +1,5 @@
 // The caller's collections with their verdicts and last runs.
+import { signal } from '@preact/signals'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import type { CollectionWithVerdict } from '../../api/generated'
 import type { Summary } from '../../api/types'
@@ -51,15 +52,31 @@ function Row({ c }: { c: CollectionWithVerdict }) {
   )
 }
 
+/** The listed collections that have a headline. The top of the page shows the first few. */
+const withRuns = signal<CollectionWithVerdict[]>([])
+const maxHeadlines = 5
+
+export function SafeRuns() {
+  if (withRuns.value.length === 0) return null
+  return (
+    <section aria-label="Safe runs">
+      {withRuns.value.slice(0, maxHeadlines).map((c) => <h2 key={c.id}><bdi>{shortName(c.name, 40)}</bdi>: <RunHeadline parent={c} /></h2>)}
+    </section>
+  )
+}
+
 export function Collections({ s }: { s: Summary }) {
   const { value, error } = useCollections(s)
+  useEffect(() => {
+    withRuns.value = value?.items.filter((c) => runHeadline(c.runs)) ?? []
+    return () => void (withRuns.value = [])
+  }, [value])
   if (s.contents.count === 0 && !value?.items.length) return null
   return (
     <section aria-label="Your collections">
       <h2><a href={link('files')}>Your collections</a></h2>
       {error ? <Trouble error={error} command="weir collection ls" /> : !value && <Waiting />}
       {value?.items.length === 0 && <p class="quiet">You have no collections. <b>Add folder</b> or <code>weir sync DIR NAME</code> creates one.</p>}
-      {value?.items.filter((c) => runHeadline(c.runs)).map((c) => <p key={c.id}><b><bdi>{shortName(c.name, 40)}</bdi>:</b> <RunHeadline parent={c} /></p>)}
       {!!value?.items.length && (
         <table class="small stacks">
           <thead><tr><th>Name</th><th>Verdict</th><th class="right">Files</th><th class="right">Size</th><th class="last-run">Last complete run</th></tr></thead>

@@ -15,7 +15,7 @@ import { Empty, Trouble, Waiting } from '../../parts/trouble'
 import { LookAt } from '../ffs/lookat'
 import { FirstStaged } from '../staged'
 import { WarmFunds } from '../warmfunds'
-import { Collections } from './collections'
+import { Collections, SafeRuns } from './collections'
 import { NeedsAttention, Notices } from './conditions'
 import { Headline } from './headline'
 import { Buckets, LastEvents } from './pipeline'
@@ -86,7 +86,7 @@ export function OverviewPage() {
   return (
     <div class="overview">
       <Headline s={s} isStale={!!error} />
-      {error && <Trouble error={error} command="weir status" />}
+      {error ? <Trouble error={error} command="weir status" /> : <SafeRuns />}
       <NeedsAttention s={s} isStale={!!error} />
       <NextStep />
       {hasData ? <Safety summary={s} /> : <Introduction />}
