@@ -27,7 +27,7 @@ const folderFlags = [
   ['links', 'Store symbolic links'],
   ['folders', 'Store empty folders and the attributes of folders'],
   ['delete', 'Delete what the folder no longer has'],
-  ['deleteExcluded', 'Also delete what is excluded'],
+  ['deleteExcluded', 'Also delete excluded files'],
   ['allowEmpty', 'Also delete if the folder has no files left'],
   ['excludeCaches', 'Leave out caches'],
   ['oneFileSystem', 'Leave out other file systems'],
