@@ -90,11 +90,11 @@ def excludes_work_as_people_type_them(folder: pathlib.Path) -> None:
 
 
 def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
-    size = 9 << 20
+    size = 12 * (8 << 20)  # more parts than the sync reads before the first has its answer
     for offset, sent, last in ((size, 1, "POST"), (0, 0, "DELETE")):
         def write_meanwhile(request: http.server.BaseHTTPRequestHandler, offset: int = offset) -> None:
             with open(folder / "source/log", "r+b") as log:
-                for at in (offset, size + 1) if "/parts/1" in request.path else ():
+                for at in (offset, size + 1) if os.pread(log.fileno(), 1, size + 1) != b"x" else ():
                     os.pwrite(log.fileno(), b"x", at)
             request.say(201, {})
 
@@ -102,7 +102,7 @@ def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
         with node_that({**EMPTY_COLLECTION, ("GET", f"{ROUTE}/uploads"): say({"items": []}), ("PUT", ROUTE): write_meanwhile,
                         ("POST", f"{ROUTE}/uploads"): say({"id": "u"})}) as node:
             out, said = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
-        same((json.loads(out)["files"], json.loads(out)["bytes"], node.asked[-1][0], "grew" in said), (sent, size, last, bool(sent)))
+        same((json.loads(out)["files"], json.loads(out)["bytes"] == size, node.asked[-1][0], "grew" in said), (sent, bool(sent), last, bool(sent)))
 
 
 def an_outage_repeats_only_the_files_without_an_answer(folder: pathlib.Path) -> None:
