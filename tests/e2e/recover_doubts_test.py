@@ -63,6 +63,8 @@ def a_wrong_piece_from_the_providers_is_reported_and_kept(folder: pathlib.Path) 
 def a_piece_whose_placements_were_in_a_missing_part_is_kept(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
+        for number in range(30):  # a base that the increments do not outgrow
+            site.api.post("/api/v1/collections", {"name": str(number), "description": data_of(str(number), 500).hex()})
         plain, words = site.add("plain", encryption="off"), seed_words(site.api)
         site.await_safe(plain)
         site.until(lambda: site.api.get("/api/v1/catalog")["upToDate"], "the base")

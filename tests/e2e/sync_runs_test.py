@@ -83,11 +83,13 @@ def runs_are_recovered_and_need_no_catalog_part_of_their_own(folder):
         weir(w.api, "sync", folder / "source", "files", "--versions", "--delete")
         w.settle()
         w.write_catalog()
+        w.until(lambda: w.api.get(FILES)["runs"]["safe"], "a safe run")
         recorded = weir(w.api, "snapshots", "files")
         weir(w.api, "sync", folder / "source", "files", "--versions", "--delete")
         same(len(weir(w.api, "snapshots", "files")), 2)
         check(w.api.get("/api/v1/catalog")["upToDate"], "an unchanged sync has outdated the catalog")
         w.come_back()
+        w.until(lambda: w.api.get(FILES)["runs"]["safe"], "the checks of the recovered node")
         same(weir(w.api, "snapshots", "files"), recorded)
 
 
