@@ -5873,6 +5873,7 @@ struct RunSafety @0xb82805af217ec2c6 {
   laterChanges @3 :Bool; # A later run than the safe one has reached its end, and has changed something.
   expected @4 :Bool; # That run is a backup's, which `buckets.flush` sends at once with its names.
   obstacle @5 :Text; # Why no run can become safe; empty if one can.
+  awaitsCatalog @6 :Bool; # The files of that run are safe, but no readable part of the catalog has it.
 }
 
 struct S3Key @0xdf2fdc0d0853a3eb {

@@ -2041,6 +2041,7 @@ export type RunSafety = {
   pendingFiles: number // The collection's present files whose first copies are being made.
   laterChanges: boolean // A later run than the safe one has reached its end, and has changed something.
   expected: boolean // That run is a backup's, which `buckets.flush` sends at once with its names.
+  awaitsCatalog: boolean // The files of that run are safe, but no readable part of the catalog has it.
   obstacle: string // Why no run can become safe; empty if one can.
 }
 
