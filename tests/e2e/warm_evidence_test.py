@@ -84,7 +84,8 @@ def unread_copies_stop_counting_and_are_not_replaced(folder: pathlib.Path) -> No
 
         run.chain.broken = ""
         run.await_verdict("safe")
-        check(len(run.content()["deals"]) == 2 and not run.conditions(), f"{run.content()} {run.conditions()}")
+        eventually(lambda: not run.conditions(), "the condition to end")
+        check(len(run.content()["deals"]) == 2, f"a copy was replaced: {run.content()}")
         weir(run.node.api, "offload", run.added["id"])
         eventually(lambda: not list((run.node.folder / "pieces").glob("*.piece")), "the piece's file to go")
 
