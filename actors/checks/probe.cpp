@@ -49,7 +49,7 @@ result<std::uint64_t> framed_size_of(const records::reader& state, const placeme
 
 /// Returns the window around a random byte of a random CAR of the piece.
 result<checked_range> draw_car_window(const domain& d, const records::reader& state, const piece& p) {
-  const auto head = car_head_at(0, is_one_car(p) ? p.payload_size : p.unpadded_size());
+  auto head = car_head_at(0, is_one_car(p) ? p.payload_size : p.unpadded_size());
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(p.cid));
   if (keys.empty())
     return head;

@@ -109,7 +109,8 @@ result<bytes> contract_reader::call_address(const eth_address& to, std::string_v
   const auto text = request_text("eth_call", params);
   if (!text && text.error().code == errc::precondition)
     return fail(errc::precondition, getter_failure(signature, "reverted", text.error()), text.error().value);
-  WEIR_CHECK(text);
+  if (!text)
+    return text.error();
   auto reply = ethereum::parse_data(*text);
   if (!reply)
     return lotus::bad_answer(reply.error().message);

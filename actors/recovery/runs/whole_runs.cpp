@@ -1,5 +1,6 @@
 #include "actors/recovery/runs/whole_runs.hpp"
 
+#include "actors/collections/entries.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/contents/old_place.hpp"

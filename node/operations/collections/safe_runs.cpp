@@ -43,7 +43,7 @@ result<sync_run> parse_moment(const collection_id& id, const std::string& text) 
 result<moment_safety> judge_moment(const context& c, const moment_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
-  const moment_safety present{moment_text(parent, c.node->world.wall())};
+  moment_safety present{moment_text(parent, c.node->world.wall())};
   if (q.moment.empty())
     return present;
   std::vector<sync_run> runs;

@@ -2,6 +2,7 @@
 // Requests the URL of a push monitor on a schedule while no condition stops it. The monitor raises the alarm when the
 // requests stop, so it also covers a node that is down. The URL is a secret and appears in no text.
 // HTTP thread only. Nothing survives a restart.
+#include "actors/support/service/task.hpp"
 #include "adapters/http/client.hpp"
 #include "node/operations/conditions/condition.hpp"
 #include "node/operations/conditions/setup_check.hpp"
