@@ -18,7 +18,8 @@ struct run_view : queue_run {
   void describe(schema::builder& f) {
     f.named("QueueRun");
     f("number", number);
-    f("trigger", trigger, "Why it ran: schedule, request, retry, source (it was missing), folder, or the name of an event.");
+    f("trigger", trigger,
+      "Why it ran: schedule, request, retry, source (it was missing), folder, or the name of an event.");
     f("state", state).one_of("running done failed cancelled");
     f("started", started);
     f("finished", finished);

@@ -102,7 +102,8 @@ def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
         with node_that({**EMPTY_COLLECTION, ("GET", f"{ROUTE}/uploads"): say({"items": []}), ("PUT", ROUTE): write_meanwhile,
                         ("POST", f"{ROUTE}/uploads"): say({"id": "u"})}) as node:
             out, said = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
-        same((json.loads(out)["files"], json.loads(out)["bytes"] == size, node.asked[-1][0], "grew" in said), (sent, bool(sent), last, bool(sent)))
+        same((json.loads(out)["files"], json.loads(out)["bytes"] == size, node.asked[-1][0], "grew" in said),
+             (sent, bool(sent), last, bool(sent)))
 
 
 def an_outage_repeats_only_the_files_without_an_answer(folder: pathlib.Path) -> None:

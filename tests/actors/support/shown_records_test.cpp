@@ -22,7 +22,8 @@ std::map<std::string, std::string> unwatched_tables() {
        "piece-contents piece-deals bucket-contents cid-contents content-order content-entries "
        "collection-names dataset-names dataset-contents ffs-cid-jobs ffs-open-jobs ffs-due "
        "pin-expiries serial-numbers numbered-objects content-versions replica-batches batched-contents"},
-      {"its changes are events of its collection", "collection-policies collection-documents entry-versions sync-runs run-marks"},
+      {"its changes are events of its collection",
+       "collection-policies collection-documents entry-versions sync-runs run-marks"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
       {"`datasets.get` shows it, after the event `dataset.changed`", "piece-lists"},
       {"it has a watch of its own", "ffs-jobs ffs-logs"},
