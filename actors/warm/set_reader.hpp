@@ -23,7 +23,7 @@ struct set_query {
   std::vector<deal> deals; ///< all of the set
   epoch now, finalized;
   unix_ms time;
-  bool wants_listing = false;          ///< else only the copies that are on their way are looked at
+  bool wants_listing = false;          ///< if false, only pending copies are checked
   epoch challenges_read_at = no_epoch; ///< when the challenged range was last asked for
 };
 
