@@ -11,6 +11,7 @@ namespace weir {
 void service_directory::add(const service_id& id, service_actor handle) {
   services_.emplace_back(id, std::move(handle));
   statuses_.push_back({.name = std::string{id.name}, .placement = id.placement});
+  subscriptions_.emplace_back();
 }
 
 void service_directory::add_actor(std::shared_ptr<const actor_health> health, actor_placement placement) {
@@ -36,6 +37,24 @@ service_actor service_directory::handle_of(const service_id& id) const {
 void service_directory::post(const service_id& to, std::any&& request) const {
   if (const auto handle = handle_of(to))
     caf::anon_send(handle, service_request{{}, std::move(request)});
+}
+
+void service_directory::publish(const notification& change) const {
+  std::vector<service_id> subscribers;
+  {
+    const std::lock_guard lock{mutex_};
+    for (std::size_t i = 0; i < services_.size(); ++i)
+      if (statuses_[i].running && std::ranges::count(subscriptions_[i], change.what) != 0)
+        subscribers.push_back(services_[i].first);
+  }
+  for (const auto& id : subscribers)
+    post(id, change);
+}
+
+void service_directory::subscribe(const service_id& id, std::vector<notification::kind> kinds) {
+  const std::lock_guard lock{mutex_};
+  if (const auto index = index_of(id); index < subscriptions_.size())
+    subscriptions_[index] = std::move(kinds);
 }
 
 detail::erased_task service_directory::send(caf::scheduled_actor* self, const service_id& to,

@@ -49,6 +49,18 @@ using service_actor = caf::typed_actor<caf::replies_to<service_request>::with<se
 /// A request can set another one with a member `timeout`, static or not.
 inline constexpr std::chrono::minutes service_timeout{15};
 
+/// A change of this member's state that commits no transaction, and so has no event.
+struct notification {
+  enum class kind : std::uint8_t {
+    room_returned, ///< the disk has more room than when work was last refused
+    check_passed,  ///< a copy of `piece` has passed a retrieval check
+    chain_current, ///< `domain::is_chain_current` has become true
+  };
+  using response = nothing;
+  kind what;
+  cid piece{};
+};
+
 // Every service answers these two requests.
 
 /// Brings the item `key` up to date. The answer comes after a pass that began after this request.
@@ -101,6 +113,10 @@ public:
   void notify(Request request) const {
     post(Request::service, std::move(request));
   }
+  /// Sends the notification to each running service that has subscribed to its kind.
+  void publish(const notification& change) const;
+  /// Replaces the kinds that the service gets.
+  void subscribe(const service_id& id, std::vector<notification::kind> kinds);
   /// Null when this node's role does not run the service. It stays valid across the service's restarts.
   service_actor handle_of(const service_id& id) const;
 
@@ -117,7 +133,8 @@ private:
   std::vector<std::pair<service_id, service_actor>> services_;
   std::vector<std::pair<std::shared_ptr<const actor_health>, actor_placement>> actors_;
   mutable std::mutex mutex_;
-  std::vector<service_status> statuses_; ///< parallel to `services_`
+  std::vector<service_status> statuses_;                       ///< parallel to `services_`
+  std::vector<std::vector<notification::kind>> subscriptions_; ///< the same
 };
 
 } // namespace weir

@@ -33,6 +33,8 @@ struct service::frame {
     if (f->parts.consensus)
       f->batcher.emplace(self, f->d.commits.records, caf::actor_cast<cluster::consensus_actor>(f->parts.consensus))
           .use_invariants_of(f->d.commits);
+    f->d.directory->subscribe(f->id, f->options.notifications);
+    f->publish();
     const auto state = f->d.look();
     f->start(*state, f->new_retries());
     if (!f->options.events.empty())
@@ -234,6 +236,10 @@ struct service::frame {
 
 service::service(service_options options) : frame_{std::make_unique<frame>(*this, std::move(options))} {
   serve_with<reconcile_key>([this](const request_context&, const reconcile_key& q) { return await_pass(q.key); });
+  serve_with<notification>([this](const request_context&, const notification& change) {
+    on_notification(change);
+    return task<nothing>{nothing{}};
+  });
   serve_with<remove_owner_data>(
       [this](const request_context&, const remove_owner_data& q) { return remove_owned(q.owner); });
 }

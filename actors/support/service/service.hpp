@@ -2,8 +2,8 @@
 // The frame of every service: an actor that owns a kind of resource, with its tables and rules.
 //
 // - It answers typed requests (directory.hpp), each with a task.
-// - It brings records to their wanted state. Events, requests and due times mark items by key, and each marked item
-//   gets one pass at a time. A pass that fails is repeated with back-off.
+// - It brings records to their wanted state. Events, notifications, requests and due times mark items by key, and each
+//   marked item gets one pass at a time. A pass that fails is repeated with back-off.
 // - It keeps nothing across a restart. `start` marks the items again from the records, so another member of a cluster
 //   can take over.
 #include "actors/support/domain.hpp"
@@ -23,6 +23,7 @@ struct service_options {
   std::size_t parallel = 1;         ///< the most items that are in a pass at once
   retry_policy retries{.first = std::chrono::seconds{1}, .max = std::chrono::minutes{30}};
   content_events contents = content_events::per_content;
+  std::vector<notification::kind> notifications{}; ///< the kinds that `on_notification` gets
 };
 
 /// What the frame needs from the layers above it.
@@ -103,6 +104,7 @@ protected:
   /// Marks the items that the records have. After an error it is called again with back-off.
   virtual status start(const records::reader& /* state */) { return {}; }
   virtual void on_event(const event& /* e */) {}
+  virtual void on_notification(const notification& /* change */) {}
   virtual void on_tick(epoch /* now */) {}
   /// One pass over an item. `key` lives until the task ends.
   virtual task<nothing> reconcile(const std::string& /* key */) { return nothing{}; }
