@@ -259,8 +259,13 @@ private:
   }
 
   disk_policy disk_settings() const {
-    return {options.api && makes_deals() ? options.keep_free : 0, options.core ? options.buckets.threshold : 0,
-            options.deals, options.pieces, options.limits};
+    return {options.api && makes_deals() ? options.keep_free : 0,
+            options.core ? options.buckets.threshold : 0,
+            options.deals,
+            options.pieces,
+            options.limits,
+            options.min_free,
+            options.offload_early};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {

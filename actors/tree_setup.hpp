@@ -40,6 +40,8 @@ struct tree_options {
   content_options contents;
   scrub_options scrubs;
   std::uint64_t keep_free = 0; ///< bytes of the disk, for which safe data is offloaded; 0: none is
+  std::uint64_t min_free = 0;  ///< bytes of the disk that new data leaves free
+  bool offload_early = false;  ///< while work waits for room, `keep_free` does not wait for a warm piece's first proof
   bucket_policy buckets;
   piece_options pieces;
   deal_policy deals;

@@ -14,6 +14,8 @@ struct disk_policy {
   deal_policy deals;
   piece_options pieces;
   selection_limits limits;
+  std::uint64_t min_free = 0; ///< new data leaves this much free
+  bool offloads_early = false;
 };
 
 struct disk_survey {

@@ -48,6 +48,8 @@ struct node_options {
   std::string log_level = "info";
   std::uint64_t bucket_size = 0;                   ///< threshold of buckets that name none, bytes; 0: the default
   std::uint64_t keep_free = 0;                     ///< bytes of the disk, for which safe data is offloaded; 0: off
+  std::uint64_t min_free = 0;                      ///< bytes of the disk that new data leaves free
+  bool offload_early = false;                      ///< `keep_free` may release warm pieces before their first proof
   std::uint64_t upload_limit = 0;                  ///< bytes a second to providers; 0: none
   std::uint64_t download_limit = 0;                ///< bytes a second from providers; 0: none
   std::uint64_t max_piece = 0;                     ///< largest padded piece, bytes; 0: the default

@@ -31,6 +31,8 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   if (o.scrubs_alone)
     t.scrubs = {o.cluster.scrub_interval_s, o.cluster.scrub_rate};
   t.keep_free = o.keep_free;
+  t.min_free = o.min_free;
+  t.offload_early = o.offload_early;
   t.upload_limit = o.upload_limit;
   t.versions = o.versions;
   t.ffs.history = o.history;
