@@ -37,6 +37,7 @@ struct change_local_copies {
   bool force = false; ///< skips the retrieval check
   bool dry_run = false;
   std::string after{}; ///< the service begins no further piece after 30 seconds, and then answers with a cursor
+  bool early = false;  ///< only for the disk service: asks the gate for a release before the first proof
 };
 
 /// `can_fetch` is false in a node without a network.
