@@ -43,6 +43,7 @@
 #include "actors/maintenance/disk_service.hpp"
 #include "actors/maintenance/move_completion.hpp"
 #include "actors/maintenance/regrouper.hpp"
+#include "actors/maintenance/room_service.hpp"
 #include "actors/maintenance/settings_recorder.hpp"
 
 // Collections
@@ -143,6 +144,7 @@ WEIR_SERVICE(bucket_gc,        options.core,  make_bucket_gc(options.buckets))
 // The disk
 WEIR_SERVICE(disk_space, parts.free_disk,
              make_disk_service(shelf, disk_settings(), [link = actors.link] { return link->rate(); }))
+WEIR_SERVICE(disk_room, true, make_room_service(shelf, disk_settings().keep_free != 0))
 
 // Accounts and credentials
 WEIR_SERVICE(credentials, true, std::make_shared<credentials::credential_service>(options.accounts))

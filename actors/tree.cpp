@@ -8,6 +8,7 @@
 #include "actors/holdings/pins.hpp"
 #include "actors/holdings/shared_pin_set.hpp"
 #include "actors/holdings/stored_copies.hpp"
+#include "actors/maintenance/disk_sources.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/encryption/archive_context.hpp"

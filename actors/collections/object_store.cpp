@@ -1,5 +1,6 @@
 #include "actors/collections/object_store.hpp"
 
+#include "actors/collections/object_room.hpp"
 #include "actors/collections/object_writer.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/support/prepare.hpp"
@@ -40,10 +41,7 @@ struct object_store_state {
     if (objects.empty())
       return object_outcomes{};
     const auto owner = objects.front().object.owner;
-    std::uint64_t size = 0;
-    for (const auto& each : objects)
-      size += each.data->size() + disk_account::file_overhead;
-    const auto room = services.ledger->disk().reserve(disk_use::upload, size);
+    const auto room = services.ledger->disk().reserve(disk_use::upload, collections::room_to_store(objects));
     const auto places = room ? take_places(owner, objects) : room.error();
     if (!places)
       return to_caf(places.error());

@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/object_folders.hpp"
 #include "actors/collections/requests.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/member_copies/cluster_waits.hpp"
 #include "actors/member_copies/dag_copy.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
@@ -17,6 +18,9 @@ namespace weir::collections {
 
 namespace {
 
+/// A shorter hold counts as this long, which limits their number.
+constexpr std::chrono::milliseconds min_hold{100};
+
 struct object_writer_state {
   explicit object_writer_state(object_writer_actor::pointer self) : self{self} {}
   object_writer_state(const object_writer_state&) = delete;
@@ -24,6 +28,24 @@ struct object_writer_state {
   ~object_writer_state() {
     if (completing) // the store outlives a writer that is stopped
       services.multiparts->unlock(*completing);
+  }
+
+  /// Holds the chunk, and all later messages, while room is being made for it.
+  void write_when_room(const chunk& data, caf::typed_response_promise<nothing> answer, bool may_hold = true) {
+    const auto room = usable && data ? session->take_room(data->size()) : status{};
+    if (room || !is_disk_wait(room.error()) || !may_hold || hold_left <= std::chrono::milliseconds{}) {
+      const auto written = write(data);
+      written ? answer.deliver(nothing{}) : answer.deliver(to_caf(written.error()));
+      return;
+    }
+    const auto retry = [this, data, answer, begun = self->clock().now()](bool has_room) {
+      hold_left -= std::max(min_hold, std::chrono::ceil<std::chrono::milliseconds>(self->clock().now() - begun));
+      write_when_room(data, answer, has_room);
+    };
+    // Twice the chunk, because the room for packing this upload grows with it.
+    self->request(services.d.directory->handle_of(check_upload_room::service), 2 * max_upload_hold,
+                  service_request{{}, check_upload_room{2 * data->size(), hold_left}})
+        .await([retry](const service_response&) { retry(true); }, [retry](const caf::error&) { retry(false); });
   }
 
   status write(const chunk& data) {
@@ -150,6 +172,7 @@ struct object_writer_state {
   std::uint32_t file = 0;                     ///< the only one of the session
   status usable;                              ///< the first error, which every later request gets
   std::optional<multipart_upload> completing; ///< the locked upload that the object is made of
+  std::chrono::milliseconds hold_left = max_upload_hold;
   bool committing = false;
 };
 
@@ -167,7 +190,11 @@ object_writer_actor::behavior_type object_writer(self_of<object_writer_actor, ob
   state.session.emplace(*services.ledger, state.id, *state.room);
   state.file = state.session->open({})->file; // a new session always accepts its root file
   return {
-      [self](const chunk& data) { return reply(self->state.write(data)); },
+      [self](const chunk& data) {
+        auto answer = self->make_response_promise<nothing>();
+        self->state.write_when_room(data, answer);
+        return answer;
+      },
       [self](const finish_object& request) { return self->state.commit(request.object); },
       [self](const finish_part& request) {
         auto part = self->state.store_part(request);

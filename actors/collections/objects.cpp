@@ -4,7 +4,7 @@
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/put_many.hpp"
 #include "actors/content/changes.hpp"
-#include "actors/holdings/local_store_requests.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/holdings/usage.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/collections/append_only.hpp"

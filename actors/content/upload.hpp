@@ -65,6 +65,9 @@ public:
   /// Takes back what was written.
   status drop();
 
+  /// Reserves the disk for the next bytes, as `write` does. Unlike a write, it can be repeated after a refusal.
+  status take_room(std::uint64_t added, bool is_referred = false);
+
   /// The error of the owner's quota or of a disk that stays full, once it has refused data. A file that has to wait for
   /// room (disk_wait.hpp) only fails, and can be sent again.
   const status& admitted() const { return fits_ ? reserved_.admitted() : fits_; }
@@ -80,7 +83,6 @@ private:
     std::string referred_name{};
     status has_room{}; ///< a file that has lost a chunk takes no more
   };
-  status take_room(std::uint64_t added, bool is_referred = false);
   status append_node(unixfs::file_importer& importer, const cid& id, std::uint64_t& left);
   result<imported_file> close_car(car_intake& car);
   result<referred_file> read_referred(std::uint32_t file, open_file_entry& entry);

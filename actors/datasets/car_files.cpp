@@ -78,7 +78,7 @@ result<stored_car> store_car(piece_shelf& shelf, const std::filesystem::path& fi
 
 status car_series::write(const cid& id, bytes_view block) {
   if (reserves_)
-    WEIR_CHECK(shelf_.ledger().disk().admit(disk_use::copy, car_frame_size(id, block.size())));
+    WEIR_CHECK(shelf_.ledger().disk().admit(disk_use::index, car_frame_size(id, block.size())));
   if (open_ && open_->size() + car_frame_size(id, block.size()) > max_size_)
     WEIR_CHECK(close());
   if (!open_) {

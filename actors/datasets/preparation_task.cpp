@@ -232,8 +232,8 @@ result<build_transaction> task_runner::generate() {
     return check();
   };
   const auto file = unfinished_car_path(*env_.shelf);
-  const auto expected = task_.planned.bytes + task_.planned.files * disk_account::file_overhead;
-  WEIR_TRY(const auto room, env_.shelf->ledger().disk().reserve(disk_use::copy, expected, {file}));
+  const auto expected = task_.planned.bytes + task_.planned.files * disk_account::frame_overhead;
+  WEIR_TRY(const auto room, env_.shelf->ledger().disk().reserve(disk_use::import, expected, {file}));
   WEIR_TRY(const auto remote, open_source());
   auto generated = generate_car(task_.planned.plan, file, {set_.path, lists_, set_.skip_unreadable, progress, remote});
   if (const auto read = check_reads(env_.sources.get(), set_, generated); !read) {

@@ -31,7 +31,7 @@ status write_file(disk_account& disk, const fs::path& target, const std::functio
   const auto unfinished = target.parent_path() / (make_uuid() + ".part");
   const auto write = [&]() -> status {
     WEIR_CHECK(make_folder(target.parent_path(), 0700));
-    WEIR_TRY(const auto room, disk.reserve(disk_use::copy, 0, {unfinished}));
+    WEIR_TRY(const auto room, disk.reserve(disk_use::index, 0, {unfinished}));
     WEIR_TRY(const auto out, open_descriptor(unfinished, O_WRONLY | O_CREAT | O_EXCL, 0600));
     std::uint64_t size = 0;
     WEIR_CHECK(produce([&](bytes_view data) -> status {

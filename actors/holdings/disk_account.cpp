@@ -19,6 +19,9 @@ constexpr std::chrono::seconds min_settling_time{3};
 constexpr std::uint64_t settled_bytes_per_second = 100 << 20;
 /// What an upload has been granted and has not written is in its buffers, or repeats blocks that it has written.
 constexpr std::uint64_t max_buffered_upload = 64 << 20;
+/// Small objects, such as the locks of a backup program, may take a 64th of the reserve for upkeep, but at least this.
+constexpr std::uint64_t min_room_of_small_objects = 256 << 10;
+constexpr std::uint64_t max_small_object = 8 << 10;
 /// Larger than any disk. It keeps the sums from overflowing.
 constexpr std::uint64_t max_room = 1ULL << 60;
 
@@ -31,13 +34,19 @@ std::uint64_t with_block_overhead(std::uint64_t size) {
   return size + size / 32;
 }
 
-bool is_new_data(disk_use use) {
+bool needs_packing(disk_use use) {
   return use == disk_use::upload || use == disk_use::parts;
+}
+
+bool adds_data(disk_use use) {
+  return needs_packing(use) || use == disk_use::import;
 }
 
 const char* awaited_step(const disk_outlook& outlook) {
   if (outlook.offloadable + outlook.leaving > 0)
     return "earlier data is safe with providers and has been offloaded";
+  if (outlook.unplaced > 0)
+    return "earlier data is safe with providers";
   return outlook.fetched > 0 ? "repairs and renewals have finished" : "earlier data is packed";
 }
 
@@ -113,18 +122,20 @@ std::uint64_t disk_account::room_to_pack(new_data data) const {
 std::uint64_t disk_account::packing_reserve(std::uint64_t added, std::uint64_t item) const {
   new_data all{backlog_.value.bytes + ended_.bytes + open_ + added, std::max(ended_.largest, item)};
   for (const auto& e : entries_)
-    all.largest = std::max(all.largest, is_new_data(e.use) ? e.size : 0);
+    all.largest = std::max(all.largest, needs_packing(e.use) ? e.size : 0);
   return saturating_minus(room_to_pack(all), total_of(disk_use::packing));
 }
 
-std::uint64_t disk_account::to_leave_free(disk_use use, std::uint64_t packing, std::uint64_t awaited) const {
-  if (use == disk_use::repair || use == disk_use::packing)
-    return 0;
-  // Refusing other work does not help a piece that is far from fitting.
-  const auto renewal = sources_.keeps_renewal_room && free_ >= forecast_.largest / 2 ? forecast_.largest : 0;
-  if (use == disk_use::restore)
-    return packing + std::max(forecast_.pieces > 1 ? renewal : 0, awaited);
-  return std::max({packing, renewal, awaited});
+/// A packing returns its room within minutes, so it can share that room with upkeep.
+std::uint64_t disk_account::to_leave_free(disk_use use, std::uint64_t packing, std::uint64_t min_free) const {
+  const auto one_piece = with_fetch_margin(forecast_.largest);
+  if (adds_data(use))
+    return std::max(min_free + packing, forecast_.reserve);
+  if (use == disk_use::copy)
+    return std::max(packing, one_piece);
+  if (use == disk_use::restore) // the only offloaded piece needs no room once it is back
+    return packing + (forecast_.pieces > 1 ? one_piece : 0);
+  return use == disk_use::index ? packing : 0;
 }
 
 /// Whether `own` may grow to `size` and write `written` bytes for that. Far from the limit it only adds and compares.
@@ -135,28 +146,64 @@ status disk_account::check(const entry& own, std::uint64_t size, std::uint64_t w
     measure();
   if (!sources_.clock || !backlog_.expires)
     refresh_backlog();
+  if (sources_.first_forecast)
+    forecast_ = std::exchange(sources_.first_forecast, nullptr)(free_);
   const auto added = own.use == disk_use::upload ? size - own.size : 0;
-  const auto backlog = backlog_.value.bytes + ended_.bytes + open_ + added;
-  if (written + with_block_overhead(backlog) + forecast_.largest + awaited_ <= unreserved())
-    return {};
-  const auto needed = [&] {
-    return written + to_leave_free(own.use, packing_reserve(added, is_new_data(own.use) ? size : 0), awaited_);
+  const auto packing = [&] { return packing_reserve(added, needs_packing(own.use) ? size : 0); };
+  const auto fits_with = [&](std::uint64_t to_pack) {
+    return written + to_leave_free(own.use, to_pack, sources_.min_free) <= unreserved();
   };
-  if (needed() <= unreserved())
-    return {};
-  measure();
-  refresh_backlog();
-  const auto missing = saturating_minus(needed(), unreserved());
-  return missing == 0 ? status{} : refuse(own, size, written, missing);
+  if (!fits_with(with_block_overhead(backlog_.value.bytes + ended_.bytes + open_ + added)) && !fits_with(packing())) {
+    measure();
+    refresh_backlog();
+    const auto outcome = fits_with(packing()) ? status{} : check_near_limit(own, size, written, packing());
+    if (!outcome)
+      return admit_small_object(own, size, written) ? status{} : outcome;
+  }
+  if (own.use == disk_use::upload && size > max_small_object)
+    small_bytes_ = 0;
+  return {};
 }
 
-/// Repeats the check for the time when all other work that can end by itself has ended.
-error disk_account::refuse(const entry& own, std::uint64_t size, std::uint64_t written, std::uint64_t missing) {
+bool disk_account::admit_small_object(const entry& own, std::uint64_t size, std::uint64_t written) {
+  const auto limit = std::max(min_room_of_small_objects, forecast_.reserve / 64);
+  if (own.use != disk_use::upload || size > max_small_object || written > unreserved()
+      || small_bytes_ + written > limit)
+    return false;
+  small_bytes_ += written;
+  return true;
+}
+
+/// Decides on work that does not fit now. Where the node's own data is not what keeps it from staying above `min-free`,
+/// one piece at a time goes on.
+status disk_account::check_near_limit(const entry& own, std::uint64_t size, std::uint64_t written,
+                                      std::uint64_t packing) {
+  const auto later = look_ahead(own, size);
+  const auto& outlook = outlook_.value;
+  const auto needed = [&](std::uint64_t to_pack, std::uint64_t min_free) {
+    return written + to_leave_free(own.use, to_pack, min_free);
+  };
+  const auto stuck = saturating_minus(outlook.unplaced, outlook.offloadable);
+  const bool is_below = sources_.min_free != 0 && adds_data(own.use)
+                        && (outlook.offloads ? later.room + stuck < needed(later.packing, sources_.min_free)
+                                             : free_ + own.size < sources_.min_free);
+  const auto min_free = is_below ? 0 : sources_.min_free;
+  if (needed(later.packing, min_free) > later.room && !is_outlook_outdated_)
+    return refuse(own, written, later, min_free);
+  const auto advancing = outlook.offloadable + outlook.leaving + later.packed;
+  const auto one_piece = sources_.bucket_size == 0 ? later.room / 4 : std::min(sources_.bucket_size, later.room / 4);
+  if (is_below && advancing + stuck >= one_piece)
+    return outlook.offloads && advancing == 0 ? refuse(own, written, later, sources_.min_free)
+                                              : make_wait(own.use, unreserved() + advancing + stuck);
+  return needed(packing, min_free) <= unreserved() ? status{} : make_wait(own.use, needed(packing, min_free));
+}
+
+disk_account::later_state disk_account::look_ahead(const entry& own, std::uint64_t size) {
   if (refresh(outlook_, sources_.outlook))
     is_outlook_outdated_ = false;
   measure(); // a file that was deleted meanwhile must be in one of the two
   const auto& outlook = outlook_.value;
-  const auto item = is_new_data(own.use) ? size : 0;
+  const auto item = needs_packing(own.use) ? size : 0;
   new_data staying{outlook.unpackable + item, item};
   auto room = saturating_minus(free_, own.unwritten) + outlook.returning() + (now() < settled_at_ ? settling_ : 0);
   auto packed = saturating_minus(backlog_.value.bytes + ended_.bytes, outlook.unpackable);
@@ -176,19 +223,35 @@ error disk_account::refuse(const entry& own, std::uint64_t size, std::uint64_t w
   }
   if (outlook.offloads && own.use != disk_use::packing)
     room += packed;
-  const auto needed = written + to_leave_free(own.use, room_to_pack(staying), 0);
-  if (needed > room && !is_outlook_outdated_)
-    return fail(errc::disk_full, "The node's disk is too full: this needs " + size_text(needed + own.size)
-                                     + (is_new_data(own.use) ? " with the room to pack it" : "") + ", and only "
-                                     + size_text(room + own.size) + " can be used.");
-  auto why = std::string{"The node's disk has no room until "} + awaited_step(outlook) + ".";
-  if (is_new_data(own.use)) {
+  return {room, room_to_pack(staying), packed};
+}
+
+error disk_account::refuse(const entry& own, std::uint64_t written, const later_state& later, std::uint64_t min_free) {
+  note_refusal();
+  const auto kept = to_leave_free(own.use, later.packing, min_free);
+  std::string included = needs_packing(own.use) ? " with the room to pack it" : "";
+  if (kept > later.packing)
+    included = kept == later.packing + min_free ? " with the room that `min-free` keeps"
+                                                : " with the room that is kept for repairs and renewals";
+  return fail(errc::disk_full, "The node's disk is too full: this needs " + size_text(written + kept + own.size)
+                                   + included + ", and only " + size_text(later.room + own.size) + " can be used.");
+}
+
+error disk_account::make_wait(disk_use use, std::uint64_t needed) {
+  note_refusal();
+  auto why = std::string{"The node's disk has no room until "} + awaited_step(outlook_.value) + ".";
+  if (needs_packing(use)) {
     wait_reason_ = why;
     waited_at_ = now();
   }
-  if (std::exchange(shortage_, std::max(shortage_, missing)) == 0)
+  if (std::exchange(wanted_, std::max(wanted_, needed)) == 0)
     sources_.on_shortage();
   return fail(errc::overloaded, std::move(why), disk_wait_value);
+}
+
+void disk_account::note_refusal() {
+  if (!std::exchange(refused_with_, std::min(refused_with_.value_or(max_room), unreserved())))
+    sources_.on_change();
 }
 
 result<std::shared_ptr<disk_room>> disk_account::reserve(disk_use use, std::uint64_t size,
@@ -211,6 +274,20 @@ status disk_account::check_upload(std::uint64_t size) {
   return size == 0 ? status{} : check({disk_use::upload}, size, with_block_overhead(size));
 }
 
+status disk_account::check_download(std::uint64_t size) {
+  const std::lock_guard lock{mutex_};
+  measure();
+  refresh_backlog();
+  const auto needed = std::min(size, max_room) + to_leave_free(disk_use::copy, packing_reserve(0, 0), 0);
+  return needed <= unreserved() ? status{} : make_wait(disk_use::copy, needed);
+}
+
+std::uint64_t disk_account::spare_room() {
+  const std::lock_guard lock{mutex_};
+  measure();
+  return saturating_minus(unreserved(), to_leave_free(disk_use::copy, packing_reserve(0, 0), 0));
+}
+
 std::uint64_t disk_account::available() {
   const std::lock_guard lock{mutex_};
   measure();
@@ -229,9 +306,15 @@ std::uint64_t disk_account::working_room() {
          + (now() < settled_at_ ? settling_ : 0);
 }
 
+bool disk_account::is_freeing_room() {
+  const std::lock_guard lock{mutex_};
+  return total_of(disk_use::packing) + total_of(disk_use::deletion) != 0 || now() < settled_at_;
+}
+
 std::uint64_t disk_account::take_shortage() {
   const std::lock_guard lock{mutex_};
-  return std::exchange(shortage_, 0);
+  measure();
+  return saturating_minus(std::exchange(wanted_, 0), unreserved());
 }
 
 std::string disk_account::recent_wait() {
@@ -239,13 +322,29 @@ std::string disk_account::recent_wait() {
   return now() - waited_at_ < std::chrono::minutes{1} ? wait_reason_ : std::string{};
 }
 
-void disk_account::set_awaited(std::uint64_t size) {
+bool disk_account::is_short() {
   const std::lock_guard lock{mutex_};
-  awaited_ = size;
+  return refused_with_.has_value();
+}
+
+bool disk_account::take_returned_room() {
+  const std::lock_guard lock{mutex_};
+  measure();
+  if (!refused_with_ || unreserved() <= *refused_with_)
+    return false;
+  refused_with_.reset();
+  return true;
+}
+
+void disk_account::note_freed() {
+  const std::lock_guard lock{mutex_};
+  if (refused_with_)
+    sources_.on_change();
 }
 
 void disk_account::set_forecast(upkeep_forecast made) {
   const std::lock_guard lock{mutex_};
+  sources_.first_forecast = nullptr;
   lead_ = made.lead;
   forecast_ = std::move(made);
 }
@@ -268,7 +367,7 @@ disk_room::~disk_room() {
   account.note_written(e.unwritten); // until the next measurement
   account.set_unwritten(*entry_, 0);
   account.is_outlook_outdated_ |= e.size != 0;
-  if (is_new_data(e.use)) {
+  if (needs_packing(e.use)) {
     account.open_ -= e.size;
     account.ended_ = {account.ended_.bytes + e.size, std::max(account.ended_.largest, e.size)};
   } else if (e.use == disk_use::packing && e.finished != 0 && account.sources_.clock) {
@@ -276,6 +375,8 @@ disk_room::~disk_room() {
     account.settling_ = e.finished + (now < account.settled_at_ ? account.settling_ : 0);
     account.settled_at_ = now + min_settling_time + std::chrono::seconds{e.finished / settled_bytes_per_second};
   }
+  if (account.refused_with_ && e.size > max_small_object)
+    account.sources_.on_change();
   account.entries_.erase(entry_);
 }
 
@@ -306,7 +407,7 @@ status disk_room::grow(std::uint64_t size, bool writes) {
   e.was_refused = !admitted;
   if (e.was_refused)
     return admitted;
-  account.open_ += is_new_data(e.use) ? size - e.size : 0;
+  account.open_ += needs_packing(e.use) ? size - e.size : 0;
   e.size = size;
   account.set_unwritten(e, e.unwritten + written);
   return {};
@@ -314,7 +415,7 @@ status disk_room::grow(std::uint64_t size, bool writes) {
 
 void disk_room::restore(std::uint64_t size) {
   const std::lock_guard lock{account_->mutex_};
-  if (is_new_data(entry_->use))
+  if (needs_packing(entry_->use))
     account_->open_ = account_->open_ - entry_->size + size;
   entry_->size = size;
 }

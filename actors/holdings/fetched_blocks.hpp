@@ -25,7 +25,7 @@ public:
                     const std::shared_ptr<fetched_blocks>& into, const dag_fetcher::completion& done);
 
   fetched_blocks(const records::record_store& store, block_ledger& ledger, content_id holder,
-                 std::unique_ptr<block_source> local, size_check reserve = {}, disk_use use = disk_use::copy)
+                 std::unique_ptr<block_source> local, size_check reserve = {}, disk_use use = disk_use::import)
       : store_{store}, ledger_{ledger}, holder_{std::move(holder)}, local_{std::move(local)},
         reserve_{std::move(reserve)}, use_{use} {}
 

@@ -28,13 +28,6 @@ struct restore_piece {
   bool is_replica = false;                 ///< the cluster has allocated it to this member
 };
 
-/// Asks the disk account whether a file of this size can be uploaded now. It reserves nothing.
-struct check_upload_room {
-  static constexpr auto service = service_ids::local_store;
-  using response = nothing;
-  std::uint64_t size = 0;
-};
-
 /// Ends when all blocks of a content or a pin are on this node. An empty owner is the node.
 struct restore_local_content {
   static constexpr auto service = service_ids::local_store;

@@ -93,7 +93,7 @@ unpinned_sink::~unpinned_sink() {
 }
 
 status unpinned_sink::write(const cid& id, bytes_view block) {
-  WEIR_CHECK(ledger_->disk().admit(disk_use::copy, block.size()));
+  WEIR_CHECK(ledger_->disk().admit(disk_use::import, block.size()));
   WEIR_CHECK(admit_unpinned(*records_, holder_, id, block.size(), max_bytes_));
   return sink_.put(id, block);
 }

@@ -12,8 +12,6 @@ constexpr std::size_t max_upkeep_downloads = 4;
 constexpr std::size_t max_idle_downloads = 4;
 constexpr std::chrono::hours max_idle_download_age{72};
 constexpr std::chrono::minutes max_restore_wait{10};
-/// No event tells that another program has freed space.
-constexpr std::chrono::seconds room_poll_interval{10};
 
 /// Visits the files of unfinished downloads. The verifier's own temporary file is not one.
 void each_download(const piece_shelf& shelf,
@@ -30,8 +28,10 @@ void each_download(const piece_shelf& shelf,
 }
 
 /// Blocked pieces keep their files, and must neither stop all other pieces nor fill the disk.
-bool is_within_share(std::uint64_t size, std::uint64_t advancing, std::uint64_t blocked, std::uint64_t room) {
-  return advancing + blocked + size <= room / 2 || (advancing == 0 && (blocked == 0 || blocked + size <= room / 4 * 3));
+bool is_within_share(std::uint64_t size, std::uint64_t advancing, std::uint64_t blocked, std::uint64_t room,
+                     std::uint64_t reserve) {
+  return advancing + blocked + size <= upkeep_share(room, reserve)
+         || (advancing == 0 && (blocked == 0 || blocked + size <= room / 4 * 3));
 }
 
 } // namespace
@@ -57,6 +57,8 @@ task<nothing> fetch_queue::acquire(const piece& p) {
   entry.what = p;
   entry.since = parts_.owner.now();
   auto granted = entry.waiter.emplace().get_task();
+  if (entry.otherwise)
+    run_after(parts_.owner.self(), parts_.env().commits.timer, max_restore_wait, [this] { wake(); });
   wake();
   return granted;
 }
@@ -74,14 +76,7 @@ void fetch_queue::release(const cid& id, bool may_resume) {
 
 void fetch_queue::wake() {
   is_due_ = std::ranges::any_of(wanted_, [](const auto& entry) { return entry.second.waiter.has_value(); });
-  if (!is_due_)
-    return disk().set_awaited(0);
-  if (!std::exchange(has_timer_, true))
-    run_after(parts_.owner.self(), parts_.env().commits.timer, room_poll_interval, [this] {
-      has_timer_ = false;
-      wake();
-    });
-  if (!std::exchange(is_granting_, true))
+  if (is_due_ && !std::exchange(is_granting_, true))
     parts_.owner.run_detached("cannot give room to fetches", grant_while_due());
 }
 
@@ -97,15 +92,13 @@ task<nothing> fetch_queue::grant_while_due() {
       fetching += entry.room && entry.is_upkeep ? room_to_fetch(entry.what) : 0;
     }
     outcomes ended;
-    std::uint64_t awaited = 0;
     if (has_upkeep && downloads < max_upkeep_downloads) {
       WEIR_AWAIT_RESULT(const auto outlook, parts_.owner.run_blocking(pool_lane::read, [shelf = parts_.shelf] {
         return result<disk_outlook>{shelf->ledger().disk().read_outlook()};
       }));
       if (outlook)
-        awaited = grant_upkeep(*outlook, fetching, ended);
+        grant_upkeep(*outlook, fetching, ended);
     }
-    disk().set_awaited(awaited);
     grant_others(ended);
     for (const auto& [waiter, outcome] : ended)
       waiter(outcome);
@@ -114,8 +107,7 @@ task<nothing> fetch_queue::grant_while_due() {
   co_return nothing{};
 }
 
-/// Returns the size of the first piece that waits for free space, or 0.
-std::uint64_t fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended) {
+void fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended) {
   std::vector<wanted_piece*> line;
   std::size_t downloads = 0;
   for (auto& [id, entry] : wanted_) {
@@ -126,21 +118,20 @@ std::uint64_t fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64
   std::ranges::stable_sort(line, {}, [](const wanted_piece* entry) { return *entry->for_deals; });
   auto advancing = outlook.fetched + fetching;
   auto room = disk().available() + fetching + outlook.returning() + outlook.blocked;
-  room -= std::min(room, disk().packing_room());
-  std::uint64_t awaited = 0;
+  const auto kept = std::min(room, disk().forecast().reserve);
+  room -= std::min(room - kept, disk().packing_room());
   for (auto* next : line) {
     const auto size = room_to_fetch(next->what);
     if (downloads == max_upkeep_downloads)
       break;
     status reserved;
-    if (is_within_share(size, advancing, outlook.blocked, room))
+    if (is_within_share(size, advancing, outlook.blocked, room, kept))
       reserved = reserve(*next, disk_use::repair);
     else if (advancing == 0)
       reserved = fail(errc::disk_full, "The disk is full of pieces that were fetched for deals which are blocked.");
     else
       break;
     if (!reserved && is_disk_wait(reserved.error())) {
-      awaited = awaited == 0 ? size : awaited;
       if (advancing != 0)
         break;
       continue; // a smaller piece may fit, and this one is first again when that has finished
@@ -150,7 +141,6 @@ std::uint64_t fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64
     advancing += reserved ? size : 0;
     ended.emplace_back(*std::exchange(next->waiter, std::nullopt), to_result(reserved));
   }
-  return awaited;
 }
 
 void fetch_queue::grant_others(outcomes& ended) {

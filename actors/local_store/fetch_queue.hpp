@@ -2,7 +2,7 @@
 // Gives room on the disk to the pieces that are to be fetched, and deletes the partial downloads that hold too much.
 //
 // Pieces for repairs and renewals wait in the order of their deadlines. They take at most half of the room, but at
-// least one piece, and their files count until the new copies are checked. Other restores do not wait behind them.
+// least the reserve, and their files count until the new copies are checked. Other restores do not wait behind them.
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/local_store_requests.hpp"
 #include "actors/local_store/store_parts.hpp"
@@ -41,14 +41,14 @@ private:
 
   disk_account& disk() const { return parts_.shelf->ledger().disk(); }
   task<nothing> grant_while_due();
-  std::uint64_t grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended);
+  void grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended);
   void grant_others(outcomes& ended);
   status reserve(wanted_piece& next, disk_use use);
   bool remove_downloads(const std::function<bool(const cid&)>& keeps) const;
 
   const store_parts& parts_;
   std::map<cid, wanted_piece> wanted_;
-  bool is_due_ = false, is_granting_ = false, has_timer_ = false;
+  bool is_due_ = false, is_granting_ = false;
 };
 
 } // namespace weir::local_store

@@ -14,16 +14,16 @@ class store_service final : public service {
 public:
   store_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier, fetcher_actor fetcher,
                 deal_policy policy, scrub_options scrubs)
-      : service{{.events = watched_events(), .contents = content_events::per_set}}, parts_{*this, std::move(shelf),
-                                                                                           std::move(car_supplier),
-                                                                                           std::move(fetcher)},
-        evictor_{parts_, policy}, scrubs_{scrubs} {
+      : service{{.events = watched_events(),
+                 .contents = content_events::per_set,
+                 .notifications = {notification::kind::room_returned}}},
+        parts_{*this, std::move(shelf), std::move(car_supplier), std::move(fetcher)}, evictor_{parts_, policy},
+        scrubs_{scrubs} {
     serve(&store_service::on_restore_piece);
     serve(&store_service::on_restore_content);
     serve(&store_service::on_damaged_block);
     serve(&store_service::on_damaged_piece);
     serve(&store_service::on_release);
-    serve(&store_service::on_check_upload_room);
   }
 
 private:
@@ -35,10 +35,6 @@ private:
 
   task<nothing> on_restore_piece(const request_context& /* c */, const restore_piece& request) {
     return pieces_.restore(request);
-  }
-
-  task<nothing> on_check_upload_room(const request_context& /* c */, const check_upload_room& request) {
-    return to_result(parts_.shelf->ledger().disk().check_upload(request.size));
   }
 
   task<content> on_restore_content(const request_context& /* c */, const restore_local_content& request) {
@@ -88,7 +84,10 @@ private:
       evictor_.on_event(e);
   }
 
+  void on_notification(const notification& /* change */) override { pieces_.queue().wake(); }
+
   void on_tick(epoch now) override {
+    pieces_.queue().wake(); // whether a fetched piece counts as blocked depends on the epoch
     evictor_.on_tick(now);
     if (now >= next_pruning_) {
       next_pruning_ = now + epochs_per_day;
@@ -99,6 +98,7 @@ private:
   task<nothing> reconcile(const std::string& key) override {
     WEIR_AWAIT_RESULT(auto outcome, block_repairer::takes(key) ? blocks_.reconcile(key) : evictor_.reconcile(key));
     pieces_.queue().wake(); // the pass may have deleted a file
+    parts_.shelf->ledger().disk().note_freed();
     co_return outcome;
   }
 

@@ -2,6 +2,8 @@
 
 #include "actors/buckets/requests.hpp"
 #include "actors/content/local_copy_service.hpp"
+#include "actors/maintenance/disk_sources.hpp"
+#include "actors/maintenance/room_service.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/support/prepare.hpp"
@@ -17,16 +19,9 @@ namespace weir {
 namespace disk_space {
 
 constexpr const char *room_item = "room", *forecast_item = "forecast";
-/// No event tells that another program has taken or freed space.
-constexpr std::chrono::milliseconds free_space_poll_interval = std::chrono::minutes{1};
 constexpr retry_policy offload_retries{.first = std::chrono::seconds{5}, .max = std::chrono::hours{1}};
 /// For this long the file of an offloaded piece counts as deleted.
 constexpr std::chrono::milliseconds deletion_time = std::chrono::seconds{10};
-
-struct report_shortage {
-  static constexpr auto service = service_ids::disk_space;
-  using response = nothing;
-};
 
 /// Offloads the piece, or closes the bucket. Only a node that is alone or leads can.
 struct free_room {
@@ -36,6 +31,7 @@ struct free_room {
   using response = nothing;
   cid piece{};
   bucket_id bucket{};
+  bool early = false; ///< between members, the method says this
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -44,27 +40,29 @@ struct free_room {
   }
 };
 
-constexpr const char* free_room_method = "disk.free";
+constexpr const char *free_room_method = "disk.free", *free_room_early_method = "disk.freeEarly";
 
 /// Passes the requests of other members to the service.
 cluster::peer_handler::behavior_type free_room_server(cluster::peer_handler::pointer self, const domain& d,
-                                                      const caf::actor_addr& owner) {
+                                                      const caf::actor_addr& owner, bool early) {
   prepare(self);
   self->monitor(owner);
   self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
-  self->send(d.cluster->peers,
-             cluster::register_method{free_room_method, cluster::call_policy::members, cluster::peer_handler{self}});
-  return {[self, directory = d.directory](const cluster::peer_request& call) -> caf::result<cluster::peer_reply> {
-    auto request = records::decode<free_room>(call.body);
-    if (!request)
-      return to_caf(request.error());
-    auto answer = self->make_response_promise<cluster::peer_reply>();
-    directory->ask(self, free_room::service, {}, *std::move(request))
-        .then([answer](const result<nothing>& done) mutable {
-          done ? answer.deliver(cluster::peer_reply{}) : answer.deliver(to_caf(done.error()));
-        });
-    return answer;
-  }};
+  self->send(d.cluster->peers, cluster::register_method{early ? free_room_early_method : free_room_method,
+                                                        cluster::call_policy::members, cluster::peer_handler{self}});
+  return {
+      [self, early, directory = d.directory](const cluster::peer_request& call) -> caf::result<cluster::peer_reply> {
+        auto request = records::decode<free_room>(call.body);
+        if (!request)
+          return to_caf(request.error());
+        request->early = early;
+        auto answer = self->make_response_promise<cluster::peer_reply>();
+        directory->ask(self, free_room::service, {}, *std::move(request))
+            .then([answer](const result<nothing>& done) mutable {
+              done ? answer.deliver(cluster::peer_reply{}) : answer.deliver(to_caf(done.error()));
+            });
+        return answer;
+      }};
 }
 
 bool leads(const std::shared_ptr<cluster::cluster_context>& cluster) {
@@ -72,8 +70,8 @@ bool leads(const std::shared_ptr<cluster::cluster_context>& cluster) {
 }
 
 /// The bytes of a fetched piece are kept from its download to the check of its new deal.
-upkeep_capacity capacity_for(const deal_policy& policy, std::uint64_t room, std::uint64_t rate) {
-  return {room, rate, policy.start_delay + epochs_per_day, std::max(policy.renew_before, policy.duration / 3)};
+upkeep_capacity capacity_for(const deal_policy& policy, std::uint64_t room, std::uint64_t rate, std::uint64_t reserve) {
+  return {room, rate, policy.start_delay + epochs_per_day, std::max(policy.renew_before, policy.duration / 3), reserve};
 }
 
 result<std::vector<content_id>> local_contents_of(const records::reader& state, const cid& piece_id) {
@@ -95,6 +93,7 @@ public:
                  .contents = content_events::per_set}},
         shelf_{std::move(shelf)}, policy_{std::move(policy)}, link_rate_{std::move(link_rate)} {
     serve(&disk_service::on_shortage);
+    serve(&disk_service::on_sample);
     serve(&disk_service::on_free_room);
   }
 
@@ -110,7 +109,9 @@ private:
 
   status start(const records::reader& /* state */) override {
     if (env().cluster)
-      self()->system().spawn(free_room_server, env(), self()->address());
+      for (const bool early : {false, true})
+        self()->system().spawn(free_room_server, env(), self()->address(), early);
+    mark(forecast_item);
     mark(room_item);
     return {};
   }
@@ -124,7 +125,7 @@ private:
 
   task<nothing> free_here(const free_room& request) {
     if (!request.piece.empty())
-      return offload(request.piece);
+      return offload(request.piece, request.early);
     env().directory->notify(close_bucket_request{{{}, request.bucket, {}}});
     return nothing{};
   }
@@ -132,14 +133,13 @@ private:
   task<nothing> free_on_leader(const free_room& request) {
     if (leads(env().cluster))
       return free_here(request);
-    const cluster::peer_call call{{}, free_room_method, records::encode(request), free_room::timeout};
+    const cluster::peer_call call{
+        {}, request.early ? free_room_early_method : free_room_method, records::encode(request), free_room::timeout};
     return ask(free_room::timeout + std::chrono::minutes{1}, env().cluster->peers, call)
         .map([](const cluster::peer_reply&) { return nothing{}; });
   }
 
   void on_event(const event& e) override {
-    if (offloads())
-      mark(room_item);
     if (e.kind == event_kind::piece_offloaded || e.kind == event_kind::piece_restored
         || (e.kind == event_kind::piece_retired && disk().forecast().pieces != 0))
       mark(forecast_item);
@@ -151,15 +151,19 @@ private:
   void on_tick(epoch /* now */) override {
     if (!std::exchange(has_ticked_, true))
       mark(forecast_item);
-    if (offloads())
+  }
+
+  task<nothing> on_sample(const request_context& /* c */, const free_space_sampled& sample) {
+    const auto free = sample.free;
+    if (free < policy_.keep_free)
       mark(room_item);
     const auto known = disk().forecast();
     if (known.pieces == 0 && !known.problem.any())
-      return;
-    const auto free = disk().available() + disk().working_room();
+      return nothing{};
     const bool fits = free >= known.largest, did_fit = forecast_free_ >= known.largest;
     if (fits != did_fit || free > forecast_free_ + forecast_free_ / 4 || free < forecast_free_ - forecast_free_ / 4)
       mark(forecast_item);
+    return nothing{};
   }
 
   task<nothing> reconcile(const std::string& key) override { return key == room_item ? make_room() : forecast(); }
@@ -171,53 +175,75 @@ private:
   }
 
   task<nothing> make_room() {
-    if (offloads())
-      mark_at(room_item, after(free_space_poll_interval));
+    auto coming = size_of_offloaded_files(); // before the measurement, so that no deleted file is missed
     const auto shortage = disk().take_shortage();
     // A packing frees as much as it takes.
     const auto free = disk().available() + disk().working_room();
-    auto missing = std::max(shortage, policy_.keep_free - std::min(policy_.keep_free, free));
+    const auto missing = std::max(shortage, policy_.keep_free - std::min(policy_.keep_free, free));
     if (missing == 0)
       co_return nothing{};
     WEIR_AWAIT(const auto found, survey());
-    if (shortage != 0)
-      close_buckets(found, shortage);
+    const bool has_closed = shortage != 0 && close_buckets(found, shortage);
     std::erase_if(failed_, [&found](const auto& entry) {
-      return std::ranges::count(found.safe, entry.first, &disk_survey::safe_file::piece) == 0;
+      const auto& files = entry.first.second ? found.early : found.safe;
+      return std::ranges::count(files, entry.first.first, &disk_survey::safe_file::piece) == 0;
     });
-    missing -= std::min(missing, found.releasing);
+    coming += found.releasing;
+    WEIR_AWAIT(coming, offload_until(missing, coming, found.safe, false));
+    WEIR_AWAIT(coming, offload_until(shortage, coming, found.early, true));
+    if (shortage != 0 && coming == 0 && !has_closed && !found.is_packing && !disk().is_freeing_room())
+      env().directory->notify(end_room_holds{});
+    co_return nothing{};
+  }
+
+  std::uint64_t size_of_offloaded_files() {
     std::erase_if(offloaded_, [this](const auto& entry) { return entry.second <= now(); });
+    std::uint64_t size = 0;
     for (const auto& [id, until] : offloaded_)
-      missing -= std::min(missing, allocated_bytes(shelf_->path_of(id)));
-    for (auto file = found.safe.begin(); missing != 0 && file != found.safe.end(); ++file) {
-      if (const auto failed = failed_.find(file->piece); failed != failed_.end() && now() < failed->second.retry_at)
+      size += allocated_bytes(shelf_->path_of(id));
+    return size;
+  }
+
+  /// Offloads files in their order while fewer than `wanted` bytes are coming, and returns how many are coming then.
+  task<std::uint64_t> offload_until(std::uint64_t wanted, std::uint64_t coming,
+                                    const std::vector<disk_survey::safe_file>& files, bool early) {
+    for (auto file = files.begin(); coming < wanted && file != files.end(); ++file) {
+      const std::pair key{file->piece, early};
+      if (const auto failed = failed_.find(key); failed != failed_.end() && now() < failed->second.retry_at)
         continue;
-      WEIR_AWAIT_RESULT(const auto done, free_on_leader({.piece = file->piece}));
+      WEIR_CO_TRY(const auto p, newest()->get<piece>(file->piece));
+      if (room_to_fetch(p.value) > disk().forecast().largest) // or new data could take the room for fetching it
+        WEIR_AWAIT_CHECK(await_pass(forecast_item));
+      WEIR_AWAIT_RESULT(const auto done, free_on_leader({.piece = file->piece, .early = early}));
       if (done) {
         offloaded_[file->piece] = after(deletion_time);
-        missing -= std::min(missing, file->size);
+        coming += file->size;
       } else {
-        auto& failed = failed_[file->piece];
+        auto& failed = failed_[key];
         failed.retry_at = after(offload_retries.delay_after(++failed.count));
         env().health().log_error("piece " + file->piece.text() + " cannot be offloaded to make room", done.error());
       }
     }
-    co_return nothing{};
+    co_return coming;
   }
 
-  /// A small bucket stays open while other room is coming, or the pieces would get ever smaller.
-  void close_buckets(const disk_survey& found, std::uint64_t shortage) {
+  /// A small bucket stays open while other room is coming, or the pieces would get ever smaller. Returns
+  /// whether any bucket closes.
+  bool close_buckets(const disk_survey& found, std::uint64_t shortage) {
     const auto coming = found.outlook.returning() + disk().working_room();
     const bool is_only_way = coming < shortage && !found.is_packing;
     const auto room = disk().available() + coming;
+    bool has_closed = false;
     for (const auto& b : found.closable)
       if (is_only_way || b.size >= room / 4) {
         spdlog::info("bucket {} closes at {}, because the disk needs the room", b.id.value, size_text(b.size));
         run_detached("cannot close a bucket to make room", free_on_leader({.bucket = b.id}));
+        has_closed = true;
       }
+    return has_closed;
   }
 
-  task<nothing> offload(cid piece_id) {
+  task<nothing> offload(cid piece_id, bool early) {
     WEIR_AWAIT(const auto ids, run_blocking(pool_lane::read, [state = newest(), piece_id] {
                  return local_contents_of(*state, piece_id);
                }));
@@ -225,6 +251,7 @@ private:
       const auto page = rest.first(std::min(rest.size(), change_local_copies::max_ids));
       rest = rest.subspan(page.size());
       change_local_copies request;
+      request.early = early;
       request.ids.assign(page.begin(), page.end());
       do {
         WEIR_AWAIT(const auto outcome, ask(request));
@@ -238,9 +265,8 @@ private:
 
   task<nothing> forecast() {
     const auto head = current_epoch();
-    if (head == no_epoch)
-      co_return nothing{};
-    mark_at(forecast_item, head + (disk().forecast().problem.any() ? epochs_per_day / 24 : epochs_per_day));
+    if (head != no_epoch)
+      mark_at(forecast_item, head + (disk().forecast().problem.any() ? epochs_per_day / 24 : epochs_per_day));
     WEIR_AWAIT(const auto demands, run_blocking(pool_lane::read, [state = newest(), all = offloads()] {
                  return read_upkeep_demands(*state, all);
                }));
@@ -249,14 +275,23 @@ private:
     // Renewals start early enough for providers that use the whole start delay. The alarm goes by their usual time.
     auto usual = policy_.deals;
     usual.start_delay = std::min(usual.start_delay, sealing_time.value_or(usual.start_delay));
-    const auto with_room = [&](std::uint64_t room) {
+    WEIR_AWAIT(const auto used, run_blocking(pool_lane::read, [state = newest(), shelf = shelf_] {
+                 return size_of_local_data(*state, *shelf);
+               }));
+    const auto room = forecast_free_ = disk().available() + disk().working_room();
+    const auto kept = reserve_for_upkeep(demands, capacity_for(usual, used + disk().available(), 0, 0), head);
+    if (head == no_epoch) {
+      disk().set_forecast(kept);
+      co_return nothing{};
+    }
+    const auto with_room = [&](std::uint64_t size) {
       const auto lead = disk().renewal_lead();
-      auto made = forecast_upkeep(demands, capacity_for(policy_.deals, room, link_rate_()), head, lead);
+      auto made = forecast_upkeep(demands, capacity_for(policy_.deals, size, link_rate_(), kept.reserve), head, lead);
       if (made.problem.any())
-        made.problem = forecast_upkeep(demands, capacity_for(usual, room, link_rate_()), head, lead).problem;
+        made.problem =
+            forecast_upkeep(demands, capacity_for(usual, size, link_rate_(), kept.reserve), head, lead).problem;
       return made;
     };
-    const auto room = forecast_free_ = disk().available() + disk().working_room();
     auto made = with_room(room);
     if (made.problem.any() || made.lead > policy_.deals.renew_before) {
       WEIR_AWAIT(const auto found, survey());
@@ -280,40 +315,13 @@ private:
   std::shared_ptr<piece_shelf> shelf_;
   disk_policy policy_;
   std::function<std::uint64_t()> link_rate_;
-  std::map<cid, failed_offload> failed_;
-  std::map<cid, unix_ms> offloaded_; ///< each with the time until which it counts as deleted
-  std::uint64_t forecast_free_ = 0;  ///< the free space at the last forecast
+  std::map<std::pair<cid, bool>, failed_offload> failed_; ///< by the piece, and whether the offload was early
+  std::map<cid, unix_ms> offloaded_;                      ///< each with the time until which it counts as deleted
+  std::uint64_t forecast_free_ = 0;                       ///< the free space at the last forecast
   bool has_ticked_ = false;
 };
 
 } // namespace disk_space
-
-/// The account belongs to the shelf's ledger, so the functions must keep neither the shelf nor any actor alive.
-void connect_disk_account(const domain& d, const std::shared_ptr<piece_shelf>& shelf, const disk_policy& policy,
-                          std::function<std::uint64_t()> free_bytes) {
-  disk_sources sources{std::move(free_bytes)};
-  sources.bucket_size = policy.bucket_size;
-  sources.keeps_renewal_room = policy.keep_free == 0;
-  sources.backlog = [store = d.commits.records, files = std::weak_ptr{shelf},
-                     member = d.cluster ? std::optional{d.cluster->self} : std::nullopt] {
-    const auto state = store->snapshot();
-    auto backlog = read_backlog(*state).value_or({});
-    if (const auto alive = files.lock(); alive && member)
-      backlog.bytes += size_of_awaited_pieces(*state, *alive, *member).value_or(0);
-    return backlog;
-  };
-  sources.outlook = [store = d.commits.records, files = std::weak_ptr{shelf}, policy, clock = d.clock] {
-    const auto alive = files.lock();
-    return alive ? survey_disk(*store->snapshot(), *alive, policy, clock->now()).value_or({}).outlook : disk_outlook{};
-  };
-  sources.on_shortage = [services = std::weak_ptr{d.directory}] {
-    if (const auto directory = services.lock())
-      directory->notify(disk_space::report_shortage{});
-  };
-  if (d.detach)
-    sources.clock = [] { return std::chrono::steady_clock::now(); };
-  shelf->ledger().disk().connect(std::move(sources));
-}
 
 std::shared_ptr<service> make_disk_service(std::shared_ptr<piece_shelf> shelf, disk_policy policy,
                                            std::function<std::uint64_t()> link_rate) {

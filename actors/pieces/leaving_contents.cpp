@@ -16,7 +16,7 @@ std::uint64_t size_to_copy(const block_ledger& ledger, std::span<const stored<co
   std::set<cid> roots;
   for (const auto& c : contents)
     if (roots.insert(c.value.cid).second && !ledger.holds_anything(c.value.id))
-      size += c.value.dag_size + c.value.blocks * disk_account::file_overhead;
+      size += c.value.dag_size + c.value.blocks * disk_account::frame_overhead;
   return size;
 }
 

@@ -1,10 +1,11 @@
 #include "actors/queue/local_sink.hpp"
 
+#include "actors/collections/object_room.hpp"
 #include "actors/collections/objects.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
-#include "actors/holdings/local_store_requests.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/contents/disk_wait.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
@@ -239,7 +240,7 @@ task<object_outcomes> local_sink::put_when_room(put_small_objects batch) {
     WEIR_AWAIT_RESULT(auto outcomes, ask_actor(run_.self, folder_write_timeout, run_.services.objects, batch));
     if (outcomes)
       co_return std::move(outcomes);
-    WEIR_AWAIT_CHECK(wait_for_room(outcomes.error()));
+    WEIR_AWAIT_CHECK(wait_for_room(outcomes.error(), collections::room_to_store(batch.objects)));
   }
 }
 
@@ -248,7 +249,7 @@ task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener)
   for (;;) {
     WEIR_AWAIT_RESULT(const auto sent, stream(f, listener));
     if (!sent) {
-      WEIR_AWAIT_CHECK(wait_for_room(sent.error()));
+      WEIR_AWAIT_CHECK(wait_for_room(sent.error(), f.size));
     } else if (!folder_sync::take_retry(f, sent->stored)) {
       finish(f, sent->stored, listener);
       co_return nothing{};
@@ -260,7 +261,7 @@ task<local_sink::file_outcome> local_sink::stream(planned_file& f, upload_listen
   auto file = folder_sync::live_reader::open(f);
   if (!file)
     co_return file_outcome{file.error()};
-  WEIR_AWAIT_RESULT(const auto room, ask(check_upload_room{f.size}));
+  WEIR_AWAIT_RESULT(const auto room, ask(check_upload_room{.size = f.size, .max_hold = {}}));
   if (!room && room.error().code == errc::disk_full) // smaller files may still fit
     co_return file_outcome{room.error()};
   WEIR_CO_CHECK(room);
@@ -285,14 +286,18 @@ task<local_sink::file_outcome> local_sink::stream(planned_file& f, upload_listen
   co_return file_outcome{};
 }
 
-/// Ends after a pause if `why` says that room will come, and otherwise with that error. The log and the condition
-/// `data-waiting` say what the job waits for.
-task<nothing> local_sink::wait_for_room(const error& why) {
+/// Waits for the room of `size` bytes if `why` says that it will come, and otherwise ends with that error. The log and
+/// the condition `data-waiting` say what the job waits for.
+task<nothing> local_sink::wait_for_room(error why, std::uint64_t size) {
   if (!is_disk_wait(why) || run_.is_stopping())
-    return why;
+    co_return why;
   if (std::exchange(logged_wait_, why.message) != why.message)
     spdlog::info("Job {} waits. {}", run_.job.name, why.message);
-  return delay(run_.self, run_.d.commits.timer, std::chrono::seconds{2});
+  const await_upload_room request{size, run_.cancelled};
+  WEIR_AWAIT(const bool has_waited, ask(request));
+  if (!has_waited) // the file has grown, or competes with another upload
+    WEIR_AWAIT_CHECK(delay(run_.self, run_.d.commits.timer, std::chrono::milliseconds{250}));
+  co_return nothing{};
 }
 
 } // namespace weir::queue

@@ -41,7 +41,7 @@ private:
   task<object_outcomes> put_when_room(put_small_objects batch);
   task<nothing> send_alone(planned_file& f, upload_listener& listener);
   task<file_outcome> stream(planned_file& f, upload_listener& listener);
-  task<nothing> wait_for_room(const error& why);
+  task<nothing> wait_for_room(error why, std::uint64_t size);
   void finish(const planned_file& f, const status& stored, upload_listener& listener);
 
   job_run& run_;

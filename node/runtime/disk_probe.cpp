@@ -43,15 +43,17 @@ std::size_t write_buffer_on(const std::filesystem::path& folder) {
 std::function<std::uint64_t()> make_disk_probe(std::filesystem::path pieces, std::filesystem::path records,
                                                std::uint64_t reserved) {
   return [pieces = std::move(pieces), records = std::move(records), reserved, kept = std::uint64_t{0},
-          expires = std::chrono::steady_clock::time_point{}]() mutable -> std::uint64_t {
+          min_free = std::uint64_t{0}, expires = std::chrono::steady_clock::time_point{}]() mutable -> std::uint64_t {
     struct statvfs disk {};
     if (::statvfs(pieces.c_str(), &disk) != 0 || disk.f_blocks == 0)
       return UINT64_MAX;
-    if (const auto now = std::chrono::steady_clock::now(); now >= expires) {
+    const std::uint64_t free = disk.f_bavail * disk.f_frsize;
+    // The records may be what has taken the space, and their room then grows by as much.
+    if (const auto now = std::chrono::steady_clock::now(); now >= expires || free < min_free) {
       kept = reserved + records_room_beside(records, pieces);
       expires = now + max_records_size_age;
+      min_free = free - (free - std::min(free, kept)) / 16;
     }
-    const std::uint64_t free = disk.f_bavail * disk.f_frsize;
     return free - std::min(free, kept);
   };
 }

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """A node on a file system that is much smaller than its data."""
-import contextlib
 import json
 import os
 import pathlib
@@ -8,56 +7,14 @@ import random
 import shutil
 import subprocess
 import urllib.error
-from collections.abc import Iterator
 
 from support.cluster.fixture import Cluster
-from support.datasets.services import standalone_devnet
-from support.harness import CRASHED, WEIR, Api, Process, check, run_tests, same_trees, weir, write_tree
+from support.disks.small_node import conditions, devnet_of, leave_free, photos, small_node
+from support.harness import CRASHED, WEIR, Api, check, run_tests, same_trees, weir, write_tree
 from support.node.faults import run_weir, small_disk
 from support.node.s3 import client
 from support.polling import eventually
 from support.values import MIB
-
-
-@contextlib.contextmanager
-def small_node(folder: pathlib.Path, *options: str, clock: tuple[str, ...] = (), mib: int = 64) -> Iterator[tuple[Process, Api]]:
-    """The node has about 24 MiB for data. The providers keep theirs on another disk."""
-    with standalone_devnet(folder, *clock) as devnet, small_disk(folder, mib) as disk:
-        data = disk / "node"
-        data.mkdir()
-        node = Process("node", data, ["node", "--data", data, "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0", "--pieces",
-                                      "127.0.0.1:0", "--chain", devnet.addresses["rpc"], *options])
-        try:
-            check(node.start().wait_ready(), node.tail())
-            api = Api(node.addresses["api"])
-            address = api.post("/api/v1/wallets", {"name": "main"})["addr"]
-            Api(devnet.addresses["control"]).post("/devnet/fund", {"address": address, "amount": "100 FIL"})
-            weir(api, "collection", "create", "photos", "--copies", 1)
-            (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 26 * MIB))
-            yield node, api
-        finally:
-            node.kill()
-
-
-def photos(folder: pathlib.Path, sizes: list[int]) -> pathlib.Path:
-    write_tree(folder / "photos", {f"{i:03}": random.Random(i).randbytes(size) for i, size in enumerate(sizes)})
-    return folder / "photos"
-
-
-def devnet_of(folder: pathlib.Path) -> Api:
-    return Api(json.loads((folder / "devnet/addresses.json").read_text())["control"])
-
-
-def leave_free(folder: pathlib.Path, size: int) -> None:
-    """Another program takes the rest of the disk."""
-    filler = folder / "disk/filler"
-    filler.unlink(missing_ok=True)
-    (folder / "disk/node/reserve").unlink(missing_ok=True)  # a start would free it
-    filler.write_bytes(bytes(shutil.disk_usage(filler.parent).free - size))
-
-
-def conditions(api: Api) -> list[str]:
-    return [item["id"] for item in api.get("/api/v1/conditions")["items"]]
 
 
 def one_sync_stores_three_times_the_disk(folder: pathlib.Path) -> None:

@@ -61,6 +61,7 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/store/held", "o"},
     {"DELETE /api/v1/store/held/{collection}", "o"},
     {"POST /api/v1/store/gc", "o"},
+    {"POST /api/v1/store/room", "o"},
     {"GET /api/v1/dag/{cid}/{path*}", "ruo"},
     {"GET /api/v1/blocks/{cid}", "ruo"},
     {"POST /api/v1/blocks", "uo"},

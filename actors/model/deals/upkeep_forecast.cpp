@@ -11,10 +11,12 @@ namespace {
 
 /// Allows for failed deals and for a link that is not always up.
 constexpr double lead_margin = 1.5;
+constexpr std::uint64_t small_piece_margin = 2 << 20;
 
 /// The epochs by which a piece lengthens the queue, on the disk and on the link.
 std::pair<double, double> queue_time_of(const upkeep_demand& demand, const upkeep_capacity& capacity) {
-  const auto at_once = std::max<std::uint64_t>(1, capacity.room / 2 / std::max<std::uint64_t>(demand.room, 1));
+  const auto at_once = std::max<std::uint64_t>(1, upkeep_share(capacity.room, capacity.reserve)
+                                                      / std::max<std::uint64_t>(demand.room, 1));
   const auto bytes_per_epoch = static_cast<double>(capacity.rate) * epoch_seconds;
   return {demand.room == 0 ? 0 : static_cast<double>(capacity.turnover) / static_cast<double>(at_once),
           capacity.rate == 0 ? 0 : static_cast<double>(demand.transfer) / bytes_per_epoch};
@@ -53,6 +55,18 @@ problem find_late_renewals(const std::vector<upkeep_demand>& demands, const upke
                                + size_text(capacity.room) + "."};
 }
 
+/// Counts the pieces that would be fetched. Then it keeps only the future renewals in `demands`, sorted by their ends.
+upkeep_forecast count_and_sort(std::vector<upkeep_demand>& demands, epoch now) {
+  upkeep_forecast made;
+  for (const auto& demand : demands) {
+    made.largest = std::max(made.largest, demand.room);
+    made.pieces += demand.room != 0 ? 1 : 0;
+  }
+  std::erase_if(demands, [now](const upkeep_demand& demand) { return now == no_epoch || demand.end <= now; });
+  std::ranges::sort(demands, {}, &upkeep_demand::end);
+  return made;
+}
+
 } // namespace
 
 std::uint64_t room_to_fetch(const piece& p) {
@@ -64,15 +78,36 @@ std::uint64_t room_to_fetch(const piece& p) {
   return p.payload_size == 0 ? p.unpadded_size() : std::min(p.payload_size + index_size, p.unpadded_size());
 }
 
+std::uint64_t with_fetch_margin(std::uint64_t size) {
+  return size + std::max(size / 8, std::min(size / 2, small_piece_margin));
+}
+
+std::uint64_t upkeep_share(std::uint64_t room, std::uint64_t reserve) {
+  return std::clamp(reserve, room / 2, room);
+}
+
+upkeep_forecast reserve_for_upkeep(std::vector<upkeep_demand> demands, upkeep_capacity capacity, epoch now) {
+  auto made = count_and_sort(demands, now);
+  if (made.pieces == 0)
+    return made;
+  const auto one = with_fetch_margin(made.largest);
+  const auto max_count = std::max<std::uint64_t>(1, capacity.room / 2 / one);
+  capacity.rate = 0; // more room does not help a slow link
+  capacity.turnover = static_cast<epoch_delta>(static_cast<double>(capacity.turnover) * lead_margin);
+  std::uint64_t count = 2;
+  for (; count < std::min<std::uint64_t>(max_count, made.pieces); count += 1 + count / 4) {
+    capacity.room = capacity.reserve = count * made.largest;
+    if (!find_late_renewals(demands, capacity, now, capacity.max_lead).any())
+      break;
+  }
+  made.reserve = std::min(count, max_count) * one;
+  return made;
+}
+
 upkeep_forecast forecast_upkeep(std::vector<upkeep_demand> demands, const upkeep_capacity& capacity, epoch now,
                                 epoch_delta previous_lead) {
-  upkeep_forecast made;
-  for (const auto& demand : demands) {
-    made.largest = std::max(made.largest, demand.room);
-    made.pieces += demand.room != 0 ? 1 : 0;
-  }
-  std::erase_if(demands, [now](const upkeep_demand& demand) { return demand.end <= now; });
-  std::ranges::sort(demands, {}, &upkeep_demand::end);
+  auto made = count_and_sort(demands, now);
+  made.reserve = capacity.reserve;
   const auto needed = longest_lead(demands, capacity) + static_cast<double>(capacity.turnover);
   made.lead = static_cast<epoch_delta>(std::min(needed, static_cast<double>(capacity.max_lead)));
   if (!demands.empty() && demands.front().end - previous_lead <= now)

@@ -24,8 +24,9 @@ constexpr std::chrono::milliseconds deletion_delay{1000};
 class replication_queue final : public service {
 public:
   replication_queue(replication_queue_parts parts, deal_policy policy)
-      : service{{.events = {event_kind::piece_offloaded, event_kind::member_silent}}}, parts_{std::move(parts)},
-        policy_{std::move(policy)} {
+      : service{{.events = {event_kind::piece_offloaded, event_kind::member_silent},
+                 .notifications = {notification::kind::room_returned}}},
+        parts_{std::move(parts)}, policy_{std::move(policy)} {
     serve(&replication_queue::on_admit);
     serve(&replication_queue::on_pad);
     serve(&replication_queue::on_stage);
@@ -54,6 +55,8 @@ private:
     retry_disks();
     return nothing{};
   }
+
+  void on_notification(const notification& /* change */) override { retry_disks(); }
 
   void retry_disks() {
     staging_.retry_full_disks();

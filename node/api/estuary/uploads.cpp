@@ -9,6 +9,7 @@
 #include "node/api/estuary/objects.hpp"
 #include "node/api/pinning/pin_objects.hpp"
 #include "node/api/streams/upload_pump.hpp"
+#include "node/api/streams/upload_room.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
@@ -172,6 +173,8 @@ private:
 
   task<json::value> receive(const std::optional<std::string>& boundary) {
     WEIR_CO_CHECK(target("name")); // refuses a wrong collection before the body is sent
+    // This only holds the request. The upload reports a refusal itself, after that of a quota.
+    WEIR_AWAIT_RESULT(std::ignore, check_disk_room(r_, r_.x->request().content_length.value_or(0)));
     WEIR_AWAIT_CHECK(reserve_for_body(r_, r_.x, max_chunk, body_kind::stream));
     if (!boundary)
       WEIR_CO_CHECK(open(true));

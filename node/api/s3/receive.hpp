@@ -8,7 +8,9 @@ namespace weir::api::s3 {
 /// Writes the decoded body to the upload, and ends when all of it is verified.
 inline task<nothing> receive_payload(const s3_call& c, payload_reader& payload, object_upload& upload) {
   auto feed = [&](bytes_view data) { return payload.feed(data, [&](bytes_view piece) { upload.write(piece); }); };
-  return upload.receive(c.x, feed).map([&](nothing) { return to_result(payload.finish(upload.md5())); });
+  return upload.receive(c.x, feed, payload.declared_size().value_or(0)).map([&](nothing) {
+    return to_result(payload.finish(upload.md5()));
+  });
 }
 
 /// The headers of the response to an upload.

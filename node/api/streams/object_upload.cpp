@@ -1,7 +1,9 @@
 #include "node/api/streams/object_upload.hpp"
 
+#include "actors/collections/object_room.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/api/streams/batch_body.hpp"
@@ -20,7 +22,8 @@ void object_upload::write(bytes_view data) {
 }
 
 /// Beyond `small_size` the limit of writers applies.
-task<nothing> object_upload::receive(http::exchange_ptr x, std::function<status(bytes_view)> feed) {
+task<nothing> object_upload::receive(http::exchange_ptr x, std::function<status(bytes_view)> feed, std::uint64_t size) {
+  WEIR_AWAIT_CHECK(check_disk_room(context_, size));
   WEIR_AWAIT_CHECK(reserve_for_body(context_, x, upload_pump::small_size));
   WEIR_AWAIT_CHECK(pump_->receive(x, std::move(feed)));
   co_return nothing{};
@@ -54,8 +57,18 @@ task<collection_entry> object_upload::finish(new_object object) {
     return finish_with_writer(finish_object{std::move(object)});
   put_small_objects request;
   request.objects.push_back({std::move(object), pump_->take_rest()});
-  return context_.ask(slow_ask_time, context_.node->actors.object_store, std::move(request))
-      .map([](object_outcomes stored) { return std::move(stored.entries.at(0)); });
+  return put_small(std::move(request));
+}
+
+task<collection_entry> object_upload::put_small(put_small_objects request) {
+  const auto& store = context_.node->actors.object_store;
+  WEIR_AWAIT_RESULT(auto stored, context_.ask(slow_ask_time, store, request));
+  if (!stored && is_disk_wait(stored.error())) {
+    WEIR_AWAIT_CHECK(context_.ask(check_upload_room{collections::room_to_store(request.objects)}));
+    WEIR_AWAIT_RESULT(stored, context_.ask(slow_ask_time, store, request));
+  }
+  WEIR_CO_CHECK(stored);
+  co_return std::move(stored->entries.at(0));
 }
 
 task<multipart_part> object_upload::finish(finish_part part) {
@@ -69,10 +82,7 @@ result<new_object> prepare_object(const context& c, const collection& into, cons
   if (!c.node->actors.object_store)
     return not_in_this_role<content_actor>();
   WEIR_CHECK(collections::check_may_write(c.who, *c.newest(), into.id));
-  WEIR_TRY(auto object,
-           collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size));
-  WEIR_CHECK(check_disk_room(*c.node, size));
-  return object;
+  return collections::prepare_object(*c.node->commits.records, into, path, std::move(headers), condition, size);
 }
 
 void put_entry_request::describe(schema::builder& f) {
@@ -99,10 +109,11 @@ status check_plain(const http_call& c) {
 /// Writes the request's body as it is.
 task<nothing> receive_plain(const http_call& c, object_upload& upload) {
   WEIR_CHECK(check_plain(c));
-  return upload.receive(c.x, [&upload](bytes_view data) {
+  const auto feed = [&upload](bytes_view data) {
     upload.write(data);
     return status{};
-  });
+  };
+  return upload.receive(c.x, feed, c.x->request().content_length.value_or(0));
 }
 
 task<collection_entry_view> put(const http_call& c, const put_entry_request& q) {
@@ -141,7 +152,6 @@ task<collections::put_outcomes> put_batch(const http_call& c, const put_batch_re
 
 task<part_view> put_part(const http_call& c, const put_part_request& q) {
   WEIR_CO_TRY(const auto found, collections::find_multipart(c.who, *c.node->commits.records, q));
-  WEIR_CO_CHECK(check_disk_room(*c.node, c.x->request().content_length.value_or(0)));
   object_upload upload{c, found.into.owner};
   WEIR_AWAIT_CHECK(receive_plain(c, upload));
   WEIR_AWAIT(const auto part, upload.finish(finish_part{found.upload, {q.number}}));

@@ -16,8 +16,8 @@ public:
   /// For a body that names its owner itself. Call it before the first `write`.
   void set_owner(owner_id owner) { owner_ = std::move(owner); }
   void write(bytes_view data);
-  /// `upload_pump::receive`, within the budget for request bodies.
-  task<nothing> receive(http::exchange_ptr x, std::function<status(bytes_view)> feed);
+  /// `upload_pump::receive`, within the budget for request bodies. An announced `size` must fit the disk first.
+  task<nothing> receive(http::exchange_ptr x, std::function<status(bytes_view)> feed, std::uint64_t size = 0);
   /// The source of the bytes waits for it.
   upload_pump& pump() const { return *pump_; }
   md5_stream::digest md5() const { return md5_.current(); }
@@ -28,6 +28,7 @@ public:
 
 private:
   void open_writer();
+  task<collection_entry> put_small(put_small_objects request);
   template <class Message>
   task<answer_to<object_writer_actor, Message>> finish_with_writer(Message message);
 

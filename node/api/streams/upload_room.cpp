@@ -2,15 +2,19 @@
 
 #include "actors/holdings/disk_account.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "node/api/streams/upload_pump.hpp"
 
 namespace weir::api {
 
-status check_disk_room(const services& node, std::uint64_t size) {
+task<nothing> check_disk_room(const context& c, std::uint64_t size) {
   if (size <= upload_pump::small_size) // it is admitted as a whole
-    return {};
-  const auto shelf = node.actors.shelf.lock();
-  return shelf ? shelf->ledger().disk().check_upload(size) : status{};
+    return nothing{};
+  const auto shelf = c.node->actors.shelf.lock();
+  const auto room = shelf ? shelf->ledger().disk().check_upload(size) : status{};
+  if (room || !is_disk_wait(room.error()))
+    return to_result(room);
+  return c.ask(check_upload_room{size});
 }
 
 } // namespace weir::api

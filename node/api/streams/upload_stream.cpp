@@ -29,8 +29,8 @@ task<imported_file> receive(const http_call& c, const upload_reference& q, std::
   WEIR_CO_TRY(const auto upload, find_upload(c, q)); // there is none in a role without the content actor
   WEIR_CO_CHECK(whole_and_plain(c));
   // Only the upload itself can tell whether waiting helps, because its other files hold room too.
-  if (const auto room = check_disk_room(*c.node, c.x->request().content_length.value_or(0));
-      !room && room.error().code == errc::disk_full)
+  WEIR_AWAIT_RESULT(const auto room, check_disk_room(c, c.x->request().content_length.value_or(0)));
+  if (!room && room.error().code == errc::disk_full)
     co_return room.error();
   WEIR_AWAIT_CHECK(reserve_for_body(c, c.x, max_chunk, body_kind::stream));
   WEIR_AWAIT(const auto ticket, c.ask(ask_time, contents, open_file{upload, std::move(path), car, root}));

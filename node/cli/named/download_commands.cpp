@@ -71,6 +71,7 @@ result<int> get(context& c) {
   bar.start("getting", total_size(c, name, top));
   output_sync disks;
   tree_download download{c, *tree, bar, disks};
+  download.ask_node_for_room();
   const auto out = output_name(c.given());
   WEIR_CHECK(disks.finish(write_top(download, name, top, out)));
   json::writer w;
@@ -78,12 +79,15 @@ result<int> get(context& c) {
   return report(c, bar, download, w, out);
 }
 
+/// Whether `retrieve` has been told how to find a data set without a node.
+bool reads_without_node(const context& c) {
+  return c.given().has("ipni") || c.given().has("chain") || c.given().has("config");
+}
+
 /// A data set wins over other objects of its name, and so does a DNSLink domain.
 result<std::unique_ptr<stored_tree>> open_retrieved(context& c) {
-  const auto& given = c.given();
   const auto& text = c.argument(0);
-  const bool needs_no_name = given.has("ipni") || given.has("chain") || given.has("config")
-                             || text.starts_with("/ipns/") || chosen_providers(c).size() > 1;
+  const bool needs_no_name = reads_without_node(c) || text.starts_with("/ipns/") || chosen_providers(c).size() > 1;
   const auto name = needs_no_name ? fail(errc::not_found) : resolve_name(c, text, {.prefer = "dataset"});
   if (!name && name.error().code == errc::invalid_argument)
     return name.error();
@@ -123,6 +127,8 @@ result<int> retrieve(context& c) {
   bar.start("retrieving", std::min(size - range.offset, range.max_length));
   output_sync disks;
   tree_download download{c, *tree, bar, disks};
+  if (!reads_without_node(c))
+    download.ask_node_for_room();
   status written;
   if (top.type == entry_type::file)
     written = into_folder ? download.write_file(top, out, range) : download.write_named_file(top, named, range);

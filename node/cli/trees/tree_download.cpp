@@ -124,8 +124,12 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
       is_whole && file.is_unixfs && file.size >= partial_download::min_file_size && writer_.has_continue_option();
   const auto version = may_resume ? tree_.version_of(file) : std::string{};
   const output_path to{.path = out, .is_named = is_named};
-  WEIR_CHECK(version.empty() ? writer_.write_file(file, to, std::bind_front(resume, byte_feed{}), is_whole)
-                             : writer_.write_resumable_file(file, to, version, resume));
+  const auto size = std::min(file.size.value_or(0), range.max_length);
+  room_.begin_file(node, out, size);
+  const auto written = version.empty() ? writer_.write_file(file, to, std::bind_front(resume, byte_feed{}), is_whole)
+                                       : writer_.write_resumable_file(file, to, version, resume);
+  room_.end_file(size);
+  WEIR_CHECK(written);
   note_written(file, out);
   const std::lock_guard lock{mutex_};
   if (!file.is_unixfs)
@@ -137,7 +141,12 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
 
 bool tree_download::save_prefetched(client& node, const tree_entry& file, const fs::path& out) {
   const auto read = [&](const byte_sink& write) { return reader_.read(node, file, write); };
-  if (!file.prefetched || !writer_.try_write_new_file(file, out, std::cref(read)))
+  if (!file.prefetched)
+    return false;
+  room_.begin_file(node, out, file.prefetched->size());
+  const bool is_written = writer_.try_write_new_file(file, out, std::cref(read));
+  room_.end_file(file.prefetched->size());
+  if (!is_written)
     return false;
   note_written(file, out);
   const std::lock_guard lock{mutex_};

@@ -1,6 +1,7 @@
 #pragma once
 // Reads a stored tree, several files at a time, and passes its entries to a `tree_writer`.
 #include "node/cli/progress.hpp"
+#include "node/cli/trees/output_room.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "node/cli/trees/tree_writer.hpp"
 
@@ -17,6 +18,9 @@ class tree_download {
 public:
   /// Follows --force, --continue and --all-attributes. The arguments outlive it. The caller finishes `disks`.
   tree_download(context& c, stored_tree& tree, progress& bar, output_sync& disks);
+
+  /// Lets the node make room if the output is on its disk. Call it before the first write.
+  void ask_node_for_room() { room_.enable(); }
 
   /// To a path that the user named, which may be "-", a link or a device.
   status write_named_file(const tree_entry& file, const std::string& out, byte_range range = {});
@@ -54,6 +58,7 @@ private:
   entry_reader reader_;
   const bool force_, continues_;
   tree_writer writer_;
+  output_room room_;
   std::string last_folder_; ///< the path that `make_folders` checked last
 
   std::mutex mutex_; ///< of the members below, and of standard error

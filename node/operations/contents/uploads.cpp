@@ -1,7 +1,7 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
-#include "actors/holdings/local_store_requests.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/ffs/instances.hpp"

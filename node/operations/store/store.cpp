@@ -1,4 +1,6 @@
 // The block store: statistics, the check, garbage collection.
+#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/holdings/room_requests.hpp"
 #include "actors/maintenance/car_check.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/encryption/archive_context.hpp"
@@ -6,6 +8,7 @@
 #include "actors/support/held_releases.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"
+#include "node/operations/store/file_system.hpp"
 #include "node/operations/store/report.hpp"
 #include "node/operations/store/requests.hpp"
 
@@ -135,6 +138,33 @@ task<garbage> count_garbage(const context& c, const no_request&) {
   return c.ask(slow_ask_time, c.node->actors.keeper, collect_garbage{.dry_run = true});
 }
 
+struct room_request {
+  std::uint64_t size = 0;
+  std::string file_system;
+  void describe(schema::builder& f) {
+    f("size", size, "The bytes that the caller is going to write.");
+    f("fileSystem", file_system,
+      "Where it writes: the device number, a colon and the capacity in bytes. "
+      "Nothing is offloaded if that is not the node's disk. The default is the node's disk.");
+  }
+};
+
+struct room_view : made_room {
+  void describe(schema::builder& f) {
+    f.named("StoreRoom");
+    f("offloads", offloads, "The node has `keep-free`, and the disk is its own.");
+    f("pending", is_pending, "More room is still being made after 15 seconds. Repeat the request.");
+    f("room", bytes, "With `offloads`, the free bytes that the node does not need.");
+  }
+};
+
+task<room_view> make_room(const context& c, const room_request& q) {
+  const auto shelf = c.node->actors.shelf.lock();
+  if (!shelf || (!q.file_system.empty() && q.file_system != file_system_of(shelf->unfinished({}).parent_path())))
+    return room_view{};
+  return c.ask(make_room_for_download{q.size}).map([](const made_room& made) { return room_view{made}; });
+}
+
 struct held_list {
   std::vector<held_release> items;
   void describe(schema::builder& f) { f("items", items, "At most 10,000, ordered by kind and subject."); }
@@ -176,6 +206,9 @@ operations table() {
       define<count_garbage>("store.garbage", "GET /store/garbage", allow::admin,
                             "Show what garbage collection would delete."),
       define<collect>("store.gc", "POST /store/gc", allow::admin, "Delete blocks that nothing refers to.").local(),
+      define<make_room>("store.makeRoom", "POST /store/room", allow::admin,
+                        "Offload safe data until a download onto the node's own disk fits.")
+          .local(),
       define<list_held>("store.held", "GET /store/held", allow::admin,
                         "List the copies that this node would give up, and why it still keeps them."),
       define<recovery::release_deletions_request>(

@@ -82,12 +82,69 @@ TEST_F(disk_rules, parts_are_packed_as_one_content) {
 }
 
 TEST_F(disk_rules, other_work_leaves_the_room_of_a_renewal) {
-  disk->set_forecast({.largest = 60 * mib, .pieces = 2});
+  disk->set_forecast({.largest = 60 * mib, .pieces = 2, .reserve = 68 * mib});
   EXPECT_EQ(answer(disk->check_upload(45 * mib)), "disk-full");
   EXPECT_EQ(answer(disk->reserve(disk_use::restore, 45 * mib)), "disk-full");
   EXPECT_EQ(answer(disk->reserve(disk_use::repair, 60 * mib)), "ok");
   disk->set_forecast({.largest = 60 * mib, .pieces = 1});
   EXPECT_EQ(answer(disk->reserve(disk_use::restore, 60 * mib)), "ok");
+}
+
+TEST_F(disk_rules, the_reserve_is_kept_however_little_is_free_but_not_from_an_index) {
+  sources.first_forecast = [](std::uint64_t room) { return reserve_for_upkeep({{60 * mib}}, {room}, no_epoch); };
+  disk->connect(sources);
+  free = 20 * mib;
+  EXPECT_THAT(disk->check_upload(mib).error().message, testing::HasSubstr("kept for repairs and renewals"));
+  EXPECT_EQ(answer(disk->admit(disk_use::import, mib)), "disk-full");
+  EXPECT_EQ(answer(disk->admit(disk_use::index, mib)), "ok");
+}
+
+TEST_F(disk_rules, a_few_small_objects_fit_when_large_ones_do_not) {
+  disk->set_forecast({.largest = 8 * mib, .pieces = 1, .reserve = 10 * mib});
+  const auto count_admitted = [this] {
+    free = 5 * mib;
+    int count = 0;
+    while (count < 1000 && disk->reserve(disk_use::upload, 4096))
+      ++count;
+    return count;
+  };
+  EXPECT_EQ(count_admitted(), 62);
+  free = 50 * mib;
+  ASSERT_TRUE(disk->reserve(disk_use::upload, mib));
+  EXPECT_EQ(count_admitted(), 62);
+}
+
+TEST_F(disk_rules, min_free_stops_new_data_and_not_upkeep) {
+  sources.min_free = 90 * mib;
+  disk->connect(sources);
+  EXPECT_EQ(answer(disk->check_upload(4 * mib)), "ok");
+  EXPECT_THAT(disk->check_upload(6 * mib).error().message, testing::HasSubstr("min-free"));
+  EXPECT_EQ(answer(disk->reserve(disk_use::repair, 60 * mib)), "ok");
+  outlook = {.offloadable = 5 * mib, .unplaced = 5 * mib, .offloads = true};
+  EXPECT_EQ(answer(disk->check_upload(6 * mib)), "wait");
+  outlook.offloadable = 0; // that piece needs a person
+  EXPECT_EQ(answer(disk->check_upload(6 * mib)), "disk-full");
+}
+
+TEST_F(disk_rules, below_min_free_one_piece_at_a_time_goes_on) {
+  sources.min_free = 500 * mib;
+  disk->connect(sources);
+  for (const bool offloads : {false, true}) {
+    outlook = {.offloads = offloads};
+    EXPECT_EQ(answer(disk->check_upload(30 * mib)), "ok");
+    outlook = {.offloadable = offloads ? 10 * mib : 0, .unplaced = 10 * mib, .offloads = offloads};
+    EXPECT_EQ(answer(disk->check_upload(mib)), "wait");
+  }
+}
+
+TEST_F(disk_rules, room_returns_once_after_a_refusal) {
+  auto room = disk->reserve(disk_use::repair, 90 * mib).value_or(nullptr);
+  EXPECT_EQ(answer(disk->check_upload(20 * mib)), "wait");
+  EXPECT_FALSE(disk->take_returned_room());
+  room.reset();
+  EXPECT_TRUE(disk->take_returned_room());
+  EXPECT_FALSE(disk->take_returned_room());
+  EXPECT_EQ(disk->take_shortage(), 0U);
 }
 
 TEST_F(disk_rules, a_reservation_counts_once_and_is_returned) {
@@ -176,6 +233,18 @@ TEST_F(upkeep_rules, the_lead_follows_the_slower_of_the_disk_and_the_link) {
   EXPECT_LT(forecast_upkeep(archive(2 * day), capacity, epoch{0}).lead, 7 * day);
   capacity.rate = 200'000;
   EXPECT_GT(forecast_upkeep(archive(), capacity, epoch{0}).lead, 140 * day);
+}
+
+TEST_F(upkeep_rules, the_reserve_holds_the_pieces_that_renewals_need_at_once) {
+  const auto pieces_with = [this](std::uint64_t room, epoch_delta apart, epoch now) {
+    capacity.room = room;
+    return reserve_for_upkeep(archive(apart), capacity, now).reserve / with_fetch_margin(10 * gib);
+  };
+  EXPECT_EQ(pieces_with(5 * gib, 10 * day, epoch{0}), 1U);
+  EXPECT_EQ(pieces_with(40 * gib, 10 * day, epoch{0}), 1U);
+  EXPECT_EQ(pieces_with(500 * gib, 10 * day, epoch{0}), 2U);
+  EXPECT_EQ(pieces_with(500 * gib, 0, epoch{245 * day}), 6U); // nine rounds of six days
+  EXPECT_EQ(pieces_with(100 * gib, 0, epoch{245 * day}), 4U);
 }
 
 TEST_F(upkeep_rules, the_lead_does_not_shrink_during_renewals) {
