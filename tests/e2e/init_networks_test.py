@@ -49,6 +49,8 @@ def a_named_network_gets_warm_storage_and_a_token(folder: pathlib.Path) -> None:
         written = tomllib.loads((folder / ".config/weir/config.toml").read_text())
         check([written.get(name) for name in ("storage", "keep-free", "require-token", "auto-deposit", "chain-rate")]
               == ["warm", "20GiB", True, None, None], f"{written}")
+        check((written["min-free"], written["offload-early"]) == ("5GiB", True), f"{written}")
+        check("`min-free` is 5" in done.stderr and "`offload-early` is on" in done.stderr, done.stderr)
 
         node = start_node(network, folder)
         api = Api(node.addresses["api"])
@@ -102,7 +104,7 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
         status, screen = at_terminal([*init_words(network), "--force"], home, "5USDFC", "", "", seed_word, seed_word)
         check(status == 0 and tomllib.loads(config.read_text())["auto-deposit"], screen)
         status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--keep-free", "none"], home)
-        check("keep-free" not in config.read_text(), screen)
+        check(not {"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())), screen)
         check(status == 0 and "\n> " not in screen and "auto-deposit" not in config.read_text(), screen)
 
 

@@ -74,6 +74,11 @@ void note_choices(context& c, const node_options& options) {
   if (options.keep_free != 0)
     c.note("`keep-free` is " + size_text(options.keep_free)
            + ": with less free space, the node deletes its own copies of data that is safe with providers.");
+  if (options.min_free != 0)
+    c.note("`min-free` is " + size_text(options.min_free) + ": new data waits instead of leaving less than that free.");
+  if (options.keep_free != 0 && options.offload_early && options.archive.storage == storage_choice::warm)
+    c.note("`offload-early` is on: while work waits for room, the node also deletes its own copies of data that two "
+           "providers have stored and returned, but not yet proven.");
   if (options.require_token)
     c.note("The node requires a token, also from this machine. Your commands find it, and `weir dashboard` prints a "
            "sign-in link.");
@@ -243,7 +248,7 @@ std::vector<command> init_commands() {
       {"init",
        "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
        "configuration file with encryption, the catalog and versions turned on. On mainnet and calibration it "
-       "chooses warm storage and keep-free, and the node requires a token.",
+       "chooses warm storage, keep-free, min-free and offload-early, and the node requires a token.",
        "--network devnet --budget 10FIL/30d",
        init_command::run,
        {{"network", "NAME|URL",

@@ -11,6 +11,7 @@ namespace init_questions {
 
 constexpr const char* default_storage = "market";
 constexpr const char* named_keep_free = "20GiB";
+constexpr const char* named_min_free = "5GiB";
 
 status check_network(const std::string& answer) {
   if (answer == "devnet" || answer == "none" || find_network(answer) != nullptr
@@ -125,7 +126,8 @@ bool has_asked(context& c) {
 
 status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
   if (!c.given().has("keep-free") && find_network(network) != nullptr) {
-    chosen.emplace_back("keep-free", named_keep_free);
+    chosen.insert(chosen.end(),
+                  {{"keep-free", named_keep_free}, {"min-free", named_min_free}, {"offload-early", "true"}});
     return {};
   }
   if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
