@@ -248,7 +248,7 @@ private:
       return {};
     std::set<std::pair<epoch, cid>> visits; // the most overdue goes first
     auto scanned = state.each<deal>([&](const stored<deal>& x) {
-      if (x.value.state != deal_state::active)
+      if (!is_checked_copy(x.value))
         return;
       const auto checked = x.value.checked_at;
       visits.emplace(std::min(next_check_at(x.value, options_), checked + epochs_per_day), x.value.piece);
@@ -294,9 +294,7 @@ private:
       mark_at(key, std::clamp(next_check_at(x, options_), visited + epochs_per_hour, visited + epochs_per_day));
   }
 
-  task<nothing> check_piece(const request_context&, const check_piece_copies& q) {
-    return prompt_->request(q.piece, q.own);
-  }
+  task<nothing> check_piece(const request_context&, const check_piece_copies& q) { return prompt_->request(q); }
 
   task<nothing> run_prompt_round(cid piece_id, std::vector<deal> deals, pass_listener on_pass) {
     WEIR_AWAIT(const auto r, run_round(piece_id, deals, std::move(on_pass)));

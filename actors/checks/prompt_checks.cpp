@@ -1,6 +1,7 @@
 #include "actors/checks/prompt_checks.hpp"
 
 #include "actors/model/checks/failed_ranges.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -60,11 +61,11 @@ task<nothing> prompt_checks::check_after_reads(std::optional<cid> piece_id) {
   co_return nothing{};
 }
 
-task<nothing> prompt_checks::request(const cid& piece_id, const content_id& own) {
+task<nothing> prompt_checks::request(const check_piece_copies& q) {
   if (requests_.size() >= max_waiting_checks)
     return fail(errc::overloaded, "Too many retrieval checks are waiting. Try again.", {},
                 std::to_string(max_waiting_checks));
-  auto answer = requests_.emplace_back(waiting_request{piece_id, own, {}}).answer.get_task();
+  auto answer = requests_.emplace_back(waiting_request{q, {}}).answer.get_task();
   if (running_requests_ < max_running_checks)
     owner_.run_detached("requested checks", serve_requests());
   return answer;
@@ -75,7 +76,7 @@ task<nothing> prompt_checks::serve_requests() {
   while (!requests_.empty()) {
     const auto next = std::move(requests_.front());
     requests_.pop_front();
-    WEIR_AWAIT_RESULT(const auto outcome, check_requested(next.piece, next.own));
+    WEIR_AWAIT_RESULT(const auto outcome, check_requested(next.request));
     next.answer(outcome);
   }
   --running_requests_;
@@ -83,11 +84,13 @@ task<nothing> prompt_checks::serve_requests() {
 }
 
 /// Ends with the round, or `slow_provider_timeout` after the first provider has passed.
-task<nothing> prompt_checks::check_requested(const cid& piece_id, const content_id& own) {
+task<nothing> prompt_checks::check_requested(const check_piece_copies& q) {
   const task_promise<nothing> decided;
   const auto on_pass = [this, decided](const check_results&) { owner_.delay(slow_provider_timeout).then(decided); };
-  WEIR_TRY(const auto deals, active_deals_of(*owner_.newest(), piece_id));
-  run_(piece_id, deals_for(own, deals), on_pass).then(decided);
+  WEIR_TRY(auto deals, deals_of_piece(*owner_.newest(), q.piece));
+  std::erase_if(deals,
+                [&q](const deal& x) { return q.with_unproven ? !can_be_checked(x) : x.state != deal_state::active; });
+  run_(q.piece, deals_for(q.own, deals), on_pass).then(decided);
   return decided.get_task();
 }
 

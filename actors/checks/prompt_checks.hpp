@@ -2,6 +2,7 @@
 // The retrieval checks that do not wait for the schedule: those that a read starts, and those that a caller requests.
 // Part of the copy checker, on its thread. Survives a restart: nothing.
 #include "actors/checks/probe.hpp"
+#include "actors/checks/requests.hpp"
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/work_queue.hpp"
@@ -22,23 +23,21 @@ public:
 
   /// Takes `retrieval.failed` or `retrieval.done`, and checks the piece if that contradicts the provider's last check.
   void on_read(const event& e);
-  /// See `check_piece_copies`.
-  task<nothing> request(const cid& piece_id, const content_id& own);
+  task<nothing> request(const check_piece_copies& q);
   /// Adds the range of the piece's last failed read, which its other providers are asked for too. The deal of the
   /// provider that failed stores it, except in a cluster below feature level 7.
   void add_failed_range(const cid& piece_id, std::vector<checked_range>& probes) const;
 
 private:
   struct waiting_request {
-    cid piece;
-    content_id own;
+    check_piece_copies request;
     task_promise<nothing> answer;
   };
 
   void keep_failed_range(const cid& piece_id, const event& e);
   task<nothing> check_after_reads(std::optional<cid> piece_id);
   task<nothing> serve_requests();
-  task<nothing> check_requested(const cid& piece_id, const content_id& own);
+  task<nothing> check_requested(const check_piece_copies& q);
 
   service& owner_;
   round_function run_;

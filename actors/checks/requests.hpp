@@ -26,7 +26,8 @@ struct check_piece_copies {
   static constexpr auto service = service_ids::copy_checker;
   using response = nothing;
   cid piece;
-  content_id own; ///< selects the deals on this content's own terms
+  content_id own;             ///< selects the deals on this content's own terms
+  bool with_unproven = false; ///< also checks the final warm copies that await their first proof
 };
 
 } // namespace weir

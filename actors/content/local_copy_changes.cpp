@@ -72,7 +72,6 @@ status check_offloadable(const records::reader& state, const content_set& set) {
 }
 
 status offload_share(const records::reader& state, const set_share& share, bool force, transaction_builder& t) {
-  WEIR_CHECK(check_offloadable(state, share.set));
   return change_share(state, share, false, t, event_kind::content_offloaded, [force](const content& c) {
     records::facts fields{records::fact("cid", c.cid), records::fact("size", c.size)};
     if (force)

@@ -29,7 +29,7 @@ status check_offloadable(const records::reader& state, const content_set& set);
 
 // Call `records::group_contents` after these two.
 
-/// The caller has run the retrieval check, unless `force` is set.
+/// The caller has checked that the set can be offloaded, and has run the retrieval check unless `force` is set.
 status offload_share(const records::reader& state, const set_share& share, bool force, transaction_builder& t);
 /// The caller claims the files of the set's pieces, and calls `record_local_piece` for each.
 status restore_share(const records::reader& state, const set_share& share, transaction_builder& t);

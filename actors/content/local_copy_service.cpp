@@ -6,6 +6,7 @@
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/piece_records.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/support/types.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -70,7 +71,14 @@ void refuse_locked(const records::reader& state, const clock_reading& now, set_s
   });
 }
 
-result<plan> make_plan(const records::reader& state, const caller& who, change_local_copies request) {
+status check_change(const records::reader& state, const change_local_copies& request, const content_set& set,
+                    epoch head, first_check check) {
+  if (request.restores)
+    return {};
+  return request.early ? check_early_release(state, set.sample, head, check) : check_offloadable(state, set);
+}
+
+result<plan> make_plan(const records::reader& state, const caller& who, change_local_copies request, epoch head) {
   std::ranges::sort(request.ids);
   request.ids.erase(std::unique(request.ids.begin(), request.ids.end()), request.ids.end());
   plan made;
@@ -80,7 +88,7 @@ result<plan> make_plan(const records::reader& state, const caller& who, change_l
       return true;
     if (c.local == request.restores) {
       made.outcome.unchanged += share.ids.size();
-    } else if (const auto allowed = request.restores ? status{} : check_offloadable(state, share.set); !allowed) {
+    } else if (const auto allowed = check_change(state, request, share.set, head, first_check::pending); !allowed) {
       count_failure(state, share.ids, allowed.error(), made.outcome);
     } else if (request.dry_run) {
       WEIR_CHECK(count_change(state, share, made.outcome));
@@ -112,7 +120,7 @@ struct step {
 
 /// The sets are looked up again, because they can split and merge during the check or the download.
 result<transaction_builder> build_step(const records::reader& state, const change_local_copies& request,
-                                       const unit& work, const clock_reading& now, step& made) {
+                                       const unit& work, const clock_reading& now, epoch head, step& made) {
   made = {};
   transaction_builder t;
   std::size_t rows = 0;
@@ -122,7 +130,7 @@ result<transaction_builder> build_step(const records::reader& state, const chang
     WEIR_TRY(const auto piece_id, common_piece(state, share.set));
     if (c.local == request.restores || c.state == content_state::removed) {
       made.outcome.unchanged += share.ids.size();
-    } else if (const auto allowed = request.restores ? status{} : check_offloadable(state, share.set); !allowed) {
+    } else if (const auto allowed = check_change(state, request, share.set, head, first_check::required); !allowed) {
       count_failure(state, share.ids, allowed.error(), made.outcome);
     } else if (piece_id != work.piece) {
       count_failure(state, share.ids, fail(errc::conflict, "The content has moved to another piece. Try again."),
@@ -155,9 +163,9 @@ private:
     if (request.ids.size() > change_local_copies::max_ids)
       co_return fail(errc::too_large, "The request names too many contents.", {},
                      std::to_string(change_local_copies::max_ids));
-    WEIR_AWAIT(auto planned, c.run_blocking(pool_lane::read, [state = newest(), who = c.who,
+    WEIR_AWAIT(auto planned, c.run_blocking(pool_lane::read, [state = newest(), who = c.who, head = env().clock->now(),
                                                               copy = change_local_copies{request}]() mutable {
-      return make_plan(*state, who, std::move(copy));
+      return make_plan(*state, who, std::move(copy), head);
     }));
     const auto deadline = self()->clock().now() + time_for_new_pieces;
     auto next = planned.units.upper_bound(request.after);
@@ -189,13 +197,27 @@ private:
       co_return fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can be "
                                        "run. `weir offload --force` drops it anyway.");
     if (!request.force) {
-      WEIR_AWAIT_CHECK(ask(confirm_copies{work.ids.front()}));
+      WEIR_AWAIT_CHECK(check_copies(work.ids.front(), request.early));
       WEIR_CO_TRY(const auto checked, newest()->get<content>(work.ids.front()));
       WEIR_CO_TRY(const auto piece_id, common_piece(*newest(), {.sample = checked.value}));
       if (piece_id != work.piece) // the check may have been that of another piece
         co_return fail(errc::conflict, "The piece is being repacked. Try again.");
     }
     WEIR_AWAIT_CHECK(commit_unit(who, request, work, outcome));
+    co_return nothing{};
+  }
+
+  /// For an early offload it only has the results recorded, and the gate's rule judges them at the commit.
+  task<nothing> check_copies(content_id id, bool is_early) {
+    if (!is_early) {
+      WEIR_AWAIT_CHECK(ask(confirm_copies{id}));
+      co_return nothing{};
+    }
+    WEIR_CO_TRY(const auto places, places_of(*newest(), id));
+    for (const auto& at : places.parts) {
+      const check_piece_copies check{at.piece, {}, true};
+      WEIR_AWAIT_CHECK(ask(check));
+    }
     co_return nothing{};
   }
 
@@ -222,7 +244,7 @@ private:
                             local_copy_outcome& outcome) {
     step last;
     const auto build = [&](const records::reader& state) -> result<transaction_builder> {
-      WEIR_TRY(auto t, build_step(state, request, work, clock_reading{env()}, last));
+      WEIR_TRY(auto t, build_step(state, request, work, clock_reading{env()}, env().clock->now(), last));
       if (!t.empty() && !who.token_hash.empty())
         WEIR_CHECK(parts_.require_credential(who, state, now(), t));
       return t;

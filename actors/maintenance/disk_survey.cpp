@@ -8,6 +8,7 @@
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
 #include "actors/model/deals/transfer_size.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
@@ -72,6 +73,7 @@ public:
     if (found_.outlook.offloads)
       WEIR_CHECK(add_blocks());
     std::ranges::sort(found_.safe, {}, &disk_survey::safe_file::written);
+    std::ranges::sort(found_.early, {}, &disk_survey::safe_file::written);
     WEIR_CHECK(add_buckets());
     return std::move(found_);
   }
@@ -150,9 +152,17 @@ private:
     if (!can_leave || (!is_safe && is_blocked(p, now_)))
       return {};
     found_.outlook.offloadable += size;
-    if (std::error_code code; is_safe)
-      found_.safe.push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
+    if (std::error_code code; is_safe || can_leave_early(p))
+      (is_safe ? found_.safe : found_.early)
+          .push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
     return {};
+  }
+
+  bool can_leave_early(const piece& p) const {
+    const auto meets_rule = [this](const content_set& set, std::uint32_t) {
+      return check_early_release(state_, set.sample, now_, first_check::pending).ok();
+    };
+    return policy_.offloads_early && p.local && all_local_sets(state_, p.cid, meets_rule).value_or(false);
   }
 
   result<std::uint64_t> min_size_of(const bucket& b) {

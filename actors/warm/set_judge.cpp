@@ -120,6 +120,8 @@ private:
     }
     if (listing.has_piece_of(d_) || d_.state == deal_state::active)
       WEIR_CHECK(apply_proofs(listing));
+    else
+      note_leaving(true);
     return listing.end != no_epoch ? apply_notice(listing.end) : status{};
   }
 
@@ -129,8 +131,11 @@ private:
       d_.warm.proven_at = listing.proven_at;
     const bool is_leaving = !is_listed || listing.being_removed.contains(d_.warm.piece_id);
     if (d_.state == deal_state::activated) {
+      note_leaving(is_leaving);
       if (d_.warm.proven_at == no_epoch || is_leaving)
         return await_first_proof();
+      if (!d_.check_problem.any()) // services wait for the first check of an active copy, also after an early offload
+        d_.checked_at = no_epoch;
       if (d_.end == open_end) {
         d_.written_off = false;
         d_.alert = {};
@@ -138,8 +143,8 @@ private:
       WEIR_CHECK(move_to(deal_state::active));
     }
     d_.faulty_since = listing.unproven_since;
-    if (is_leaving) // its removal is scheduled or not final yet, so it cannot stand in for another copy
-      d_.faulty_since = before_->faulty_since != no_epoch ? before_->faulty_since : seen_.now;
+    if (is_leaving)
+      note_leaving(true);
     d_.warm.unpaid = is_unpaid_;
     const bool is_faulty = d_.faulty_since != no_epoch;
     if (is_faulty == (before_->faulty_since != no_epoch) && d_.warm.unpaid == before_->warm.unpaid)
@@ -148,6 +153,12 @@ private:
     const bool is_healthy = !is_faulty && !is_unpaid_;
     return say_health(event_kind::deal_checked, records::fact("healthy", is_healthy && !d_.check_problem.any()),
                       is_healthy ? "" : defect);
+  }
+
+  /// A copy whose removal is scheduled or not final yet cannot stand in for another, or for the local file.
+  void note_leaving(bool is_leaving) {
+    const auto since = before_->faulty_since != no_epoch ? before_->faulty_since : seen_.now;
+    d_.faulty_since = is_leaving ? since : no_epoch;
   }
 
   /// Only a closed period without a proof counts against the provider, so the absence of this node does not.

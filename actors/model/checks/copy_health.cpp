@@ -3,6 +3,7 @@
 #include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -65,7 +66,7 @@ struct health_update {
 
   const check_result* result_of(const deal& d) const {
     auto found = round.results.find(d.uuid);
-    return found == round.results.end() || d.state != deal_state::active ? nullptr : &found->second;
+    return found == round.results.end() || !can_be_checked(d) ? nullptr : &found->second;
   }
 
   bool passed_recently(const deal& d) const {
@@ -77,7 +78,7 @@ struct health_update {
   /// Tells a provider's failure from an outage of this node.
   bool others_answered(const deal& failed) const {
     return round.others_answered || std::ranges::any_of(deals, [&](const deal& d) {
-             return d.state == deal_state::active && d.provider != failed.provider && passed_recently(d);
+             return can_be_checked(d) && d.provider != failed.provider && passed_recently(d);
            });
   }
 
@@ -264,7 +265,7 @@ struct health_update {
 std::string objection_to(const deal& d, const check_results& results) {
   if (!d.keep_unsealed)
     return "The deal is sealed-only.";
-  if (d.faulty_since != no_epoch)
+  if (d.faulty_since != no_epoch || is_early_copy(d))
     return fault_text(d);
   if (d.is_warm() && (d.warm.unpaid || d.end != open_end))
     return d.warm.unpaid ? "The rent is not paid." : "The data set was terminated.";
@@ -287,9 +288,17 @@ problem as_check_problem(const error& e) {
   return {e.code, text.ends_with('.') ? text : text + "."};
 }
 
+bool can_be_checked(const deal& d) {
+  return d.state == deal_state::active || (d.is_warm() && d.state == deal_state::activated);
+}
+
+bool is_checked_copy(const deal& d) {
+  return d.state == deal_state::active || is_early_copy(d);
+}
+
 result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
+  std::erase_if(deals, [](const deal& d) { return !is_checked_copy(d); });
   return deals;
 }
 
@@ -300,9 +309,10 @@ result<transaction_builder> record_checks(const records::reader& state, const ch
   WEIR_CHECK(update.apply_results());
   WEIR_CHECK(update.mark_shared_operators());
   for (auto& d : update.deals) {
-    if (d.state != deal_state::active)
+    if (!is_checked_copy(d))
       continue;
-    update.evaluate(d);
+    if (d.state == deal_state::active) // the set's judge writes off a copy that is never proven
+      update.evaluate(d);
     WEIR_CHECK(update.write(d));
   }
   return std::move(update.made);

@@ -33,6 +33,11 @@ bool is_local_failure(errc code);
 /// The error as a sentence.
 problem as_check_problem(const error& e);
 
+/// Whether the deal is active, or a final warm copy that awaits its first proof.
+bool can_be_checked(const deal& d);
+/// Whether the deal gets regular checks. An unproven copy does once an early offload has checked it.
+bool is_checked_copy(const deal& d);
+/// The deals that get regular checks.
 result<std::vector<deal>> active_deals_of(const records::reader& state, const cid& piece_id);
 
 /// Records the results in the piece's active deals and their providers, and writes copies off or raises alerts.

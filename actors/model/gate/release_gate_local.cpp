@@ -3,13 +3,16 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/failing_twins.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/gate/unread_twins.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/model/providers/operators.hpp"
 #include "actors/model/warm/proof_age.hpp"
+#include "actors/model/warm/tables.hpp"
 
 #include <algorithm>
 #include <set>
@@ -78,7 +81,51 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
          + " copies that it needs have recently passed a retrieval check.";
 }
 
+status check_early_copy(const records::reader& state, const deal& d, epoch now, first_check check) {
+  if (!d.is_warm() || awaits_bytes(d))
+    return fail(errc::precondition, "Not all its copies are warm and final on chain.");
+  WEIR_TRY(const auto record, state.get<warm::set_record>(d.warm.set));
+  const auto& set = record.value;
+  if (!set.is_open() || d.faulty_since != no_epoch)
+    return fail(errc::precondition, "A provider is giving up its copy.");
+  if (set.proven_at == no_epoch || set.unproven_since != no_epoch || warm::is_proof_expired(set.proven_at, now))
+    return fail(errc::precondition, "The proofs of a copy's data set are not current.");
+  const bool is_checked = d.checked_at != no_epoch && now - d.checked_at <= max_check_age;
+  if (d.check_problem.any() || !d.failed_ranges.empty() || (!is_checked && check == first_check::required))
+    return fail(errc::precondition, "A copy has not passed a retrieval check.");
+  return {};
+}
+
+status check_early_piece(const records::reader& state, const cid& piece_id, epoch now, first_check check) {
+  WEIR_TRY(const auto p, state.get<piece>(piece_id));
+  WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+  std::erase_if(deals, [](const deal& d) { return !is_good(d.state) || d.written_off; });
+  WEIR_TRY(const auto operators, operators_of(state, deals));
+  std::set<address> holders;
+  for (const auto& d : deals) {
+    WEIR_CHECK(check_early_copy(state, d, now, check));
+    holders.insert(operators.of(d.provider));
+  }
+  if (holders.size() < std::max(p.value.copies, max_verified_copies))
+    return fail(errc::precondition, "Too few operators have a copy.");
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  if (account && account->value.is_in_debt(now))
+    return fail(errc::precondition, "The rent is not paid.");
+  return {};
+}
+
 } // namespace
+
+status check_early_release(const records::reader& state, const content& c, epoch now, first_check check) {
+  if ((c.state != content_state::published && c.state != content_state::active) || c.terms.own || c.copies == 0)
+    return fail(errc::precondition, "The content lacks more than its first proofs.");
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  if (places.old)
+    return fail(errc::precondition, "The content is being repacked.");
+  for (const auto& at : places.parts)
+    WEIR_CHECK(check_early_piece(state, at.piece, now, check));
+  return {};
+}
 
 bool is_verified_copy(const deal& d, epoch now) {
   return tally({&d, 1}).sound == 1 && d.end > now && d.checked_at != no_epoch && now - d.checked_at <= max_check_age
@@ -124,17 +171,24 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
     return hold("piece", name,
                 p->value.problem.any() ? "It needs new deals, which are blocked. " + p->value.problem.message
                                        : "It needs new deals, which are made from this file.");
-  if (std::ranges::none_of(deals, [](const deal& d) { return d.state == deal_state::active; }))
+  const bool has_early_copy =
+      !forced && std::ranges::any_of(deals, [](const deal& d) { return is_early_copy(d) && !d.written_off; });
+  if (!has_early_copy && std::ranges::count(deals, deal_state::active, &deal::state) == 0)
     return hold("piece", name, "No provider has a copy.");
   if (forced)
     return allow("piece", name, release_reason::forced);
   if (!env_.is_chain_current())
     return hold("piece", name, chain_not_current);
   auto missing = missing_evidence(deals, need, now);
+  const auto reason = !missing.empty() && has_early_copy ? release_reason::early : release_reason::redundant;
+  if (reason == release_reason::early) {
+    const auto met = check_early_piece(state_, piece_id, now, first_check::required);
+    missing = met ? std::string{} : met.error().message;
+  }
   if (missing.empty()) {
     WEIR_TRY(missing, find_unread_twins(state_, piece_id, now, twins_));
   }
-  return missing.empty() ? allow("piece", name, release_reason::redundant) : hold("piece", name, std::move(missing));
+  return missing.empty() ? allow("piece", name, reason) : hold("piece", name, std::move(missing));
 }
 
 result<release_decision> release_gate::content_blocks(const content& c, std::span<const content_id> members) const {

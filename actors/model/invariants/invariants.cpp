@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
@@ -281,12 +282,12 @@ private:
     return last_has_object_lock_;
   }
 
-  /// After the transaction.
+  /// After the transaction. A final warm copy that has passed the check of an early offload counts too.
   result<bool> has_active_deal(const cid& piece_id) {
     WEIR_TRY(const auto keys, state_.keys<records::piece_deals>(piece_id));
     for (const auto& [in, uuid] : keys) {
       WEIR_TRY(const auto d, read_after<deal>(records::encode_key(uuid)));
-      if (d && d->state == deal_state::active)
+      if (d && (d->state == deal_state::active || (is_early_copy(*d) && !d->check_problem.any())))
         return true;
     }
     return false;

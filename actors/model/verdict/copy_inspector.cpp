@@ -91,7 +91,7 @@ struct part_deals {
   problem retrieval_problem() const {
     std::set<std::string> failing;
     for (const auto& d : deals)
-      if (d.state == deal_state::active && !d.written_off && d.check_problem.any())
+      if (counts_as_copy(d) && d.check_problem.any())
         failing.insert(filecoin::to_text(d.provider));
     std::string names;
     for (const auto& name : failing)
@@ -170,8 +170,10 @@ result<copy_outlook> copy_inspector::inspect(const content& c) {
     return all;
   WEIR_TRY(const auto places, places_of(state_, c.id));
   const auto old_piece = places.old ? places.old->piece : cid{};
-  // A new deal often fails its first check, because the provider has not indexed the piece yet.
-  const bool was_placed = c.state == content_state::active || c.state == content_state::degraded;
+  // A new deal often fails its first check, because the provider has not indexed the piece yet. That is no
+  // risk while the content is local.
+  const bool relies_on_copies =
+      c.state == content_state::active || c.state == content_state::degraded || (!c.local && !c.terms.own);
   bool has_end = true;
   for (const auto& place : places.readable()) {
     const std::tuple key{place.piece, old_piece, c.terms.own ? c.id : content_id{}, c.copies};
@@ -189,7 +191,7 @@ result<copy_outlook> copy_inspector::inspect(const content& c) {
     all.is_provisional = all.is_provisional || part.is_provisional;
     all.is_sound = all.is_sound && part.is_sound;
     std::ranges::copy_if(part.risks, std::back_inserter(all.risks),
-                         [&](const copy_risk& r) { return was_placed || r.cause != risk_cause::retrieval; });
+                         [&](const copy_risk& r) { return relies_on_copies || r.cause != risk_cause::retrieval; });
     all.pieces.insert(all.pieces.end(), part.pieces.begin(), part.pieces.end());
   }
   return all;

@@ -1,5 +1,6 @@
 #include "actors/model/verdict/risk_survey.hpp"
 
+#include "actors/model/checks/copy_health.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "actors/model/warm/proof_age.hpp"
@@ -29,7 +30,7 @@ bool has_risk(const std::vector<owner_risk>& among, const owner_risk& wanted) {
 /// Whether the piece has active deals, and each has failed its last retrieval check.
 result<bool> has_failed_everywhere(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active || !d.keep_unsealed; });
+  std::erase_if(deals, [](const deal& d) { return !is_checked_copy(d) || !d.keep_unsealed; });
   return !deals.empty() && std::ranges::all_of(deals, [](const deal& d) { return d.check_problem.any(); });
 }
 

@@ -1,4 +1,6 @@
+#include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/invariants/invariants.hpp"
 #include "actors/model/lifecycle/rollup_records.hpp"
@@ -61,6 +63,93 @@ TEST_F(local_release, known_damage_to_the_records_leaves_only_a_forced_release) 
   }
   ASSERT_TRUE(store->remember_check(std::vector<records::damage>{{"journal/1", "The journal is damaged."}}));
   EXPECT_TRUE(ask(d).permit);
+}
+
+/// Both copies are final and checked, in proven sets, and await their first proof.
+struct early_release : local_release {
+  deal copy;
+  warm::set_record set;
+
+  void SetUp() override {
+    local_release::SetUp();
+    offloaded.state = content_state::published;
+    save(offloaded);
+    add_unproven_copy(1);
+    add_unproven_copy(2);
+  }
+  void add_unproven_copy(std::uint8_t number) {
+    copy = add_copy(number, deal_state::activated);
+    copy.checked_at = now;
+    save(copy);
+    set = set_at(number);
+    set.proven_at = now - period;
+    save(set);
+  }
+  bool admits(first_check check) const { return check_early_release(*store->snapshot(), offloaded, now, check).ok(); }
+  bool is_refused() const { return !ask(env()).permit && !admits(first_check::required); }
+
+  template <class Record, class Field>
+  bool is_refused_with(const Record& record, Field Record::*field, Field value) {
+    EXPECT_TRUE(ask(env()).permit && admits(first_check::required));
+    auto changed = record;
+    changed.*field = std::move(value);
+    save(changed);
+    const bool refused = is_refused();
+    save(record);
+    return refused;
+  }
+};
+
+TEST_F(early_release, needs_every_copy_to_be_final_and_checked) {
+  EXPECT_TRUE(is_refused_with(copy, &deal::state, deal_state::published));
+  EXPECT_TRUE(is_refused_with(copy, &deal::checked_at, no_epoch));
+  EXPECT_TRUE(is_refused_with(copy, &deal::checked_at, now - 15 * epochs_per_day));
+  EXPECT_TRUE(is_refused_with(copy, &deal::check_problem, problem{errc::corrupt, "The bytes differ."}));
+  EXPECT_TRUE(is_refused_with(copy, &deal::failed_ranges, std::vector<checked_range>(1)));
+  EXPECT_TRUE(is_refused_with(copy, &deal::faulty_since, now));
+  EXPECT_TRUE(is_refused_with(copy, &deal::written_off, true));
+  EXPECT_TRUE(is_refused_with(copy, &deal::warm, {}));
+  add_unproven_copy(3);
+  add_copy(3, deal_state::activated);
+  EXPECT_TRUE(is_refused());
+  EXPECT_TRUE(admits(first_check::pending));
+}
+
+TEST_F(early_release, needs_open_sets_with_current_proofs) {
+  using warm::set_record;
+  EXPECT_TRUE(is_refused_with(set, &set_record::proven_at, no_epoch));
+  EXPECT_TRUE(is_refused_with(set, &set_record::proven_at, now - 3 * epochs_per_day));
+  EXPECT_TRUE(is_refused_with(set, &set_record::unproven_since, now));
+  EXPECT_TRUE(is_refused_with(set, &set_record::end, now + 30 * epochs_per_day));
+}
+
+TEST_F(early_release, needs_all_wanted_copies_and_two_operators) {
+  EXPECT_TRUE(is_refused_with(held, &piece::copies, 3U));
+  held.copies = offloaded.copies = 1;
+  save(held);
+  save(offloaded);
+  EXPECT_TRUE(is_refused_with(copy, &deal::state, deal_state::failed));
+  provider sibling;
+  sibling.owner = warm_address(9);
+  for (const auto& id : {warm_address(1), warm_address(2)}) {
+    sibling.id = id;
+    save(sibling);
+  }
+  EXPECT_TRUE(is_refused());
+}
+
+TEST_F(early_release, needs_a_current_chain_and_paid_rent) {
+  const domain starting{.held = held_back};
+  EXPECT_FALSE(ask(starting).permit);
+  EXPECT_TRUE(is_refused_with(warm::account_record{}, &warm::account_record::top_up_by, now - 1));
+}
+
+TEST_F(early_release, is_not_for_degraded_or_moving_contents) {
+  offloaded.state = content_state::degraded;
+  EXPECT_FALSE(admits(first_check::pending));
+  offloaded.state = content_state::published;
+  save(placement{offloaded.id, old_part, 1, held.cid, 0, 0, 1000, offloaded.cid});
+  EXPECT_FALSE(admits(first_check::pending));
 }
 
 /// Shows the records without the index rows that lead from a piece to one content.
