@@ -5,6 +5,7 @@ backup: a first backup over 20 Mbit/s with ample disk, beside restic to MinIO ov
 their real size and length. The backup has used the link until the providers have as many bytes as the source, and its bytes count
 until all copies are proven and checked. A tenth of it is then read from the providers at 3 Mbit/s.
 replacement: a provider gives up an offloaded piece. Both directions count, until the new copy is proven and checked.
+turnover: ten times the free disk, on an unlimited link. first-backup: 2 TB through 100 GB at 20 Mbit/s, scaled down. See turnover.py.
 
 Each figure is the median of --runs runs. MINIO_BINARY names a MinIO to use. Exit status 1: a floor was missed.
 """
@@ -23,11 +24,13 @@ from collections.abc import Iterator
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
+import turnover  # noqa: E402
 from installed import minio_binary  # noqa: E402
 from s3_bench import minio_s3  # noqa: E402
 from support.harness import check, same_trees, scratch, write_tree  # noqa: E402
 from support.home.link import enter_namespaces  # noqa: E402
 from support.home.user import COLLECTION, HomeUser, home_user  # noqa: E402
+from support.node.faults import small_disk  # noqa: E402
 from support.polling import eventually  # noqa: E402
 from support.values import MIB  # noqa: E402
 
@@ -35,14 +38,14 @@ SCALE, FILE_SIZE = 64, 4 * MIB
 BACKUP_MBIT, READ_MBIT = 20, 3
 SENT, REPLACED = "bytes sent for each stored byte", "bytes over the link for each replaced byte"
 SHARE, READ = "share of the link, against restic", "bytes downloaded for each byte read"
-AT_LEAST, AT_MOST = {SHARE: 0.8}, {SENT: 1.15, REPLACED: 0.1, READ: 1.15}
+AT_LEAST, AT_MOST = {SHARE: 0.8, turnover.TURNOVER: 1.2}, {SENT: 1.15, REPLACED: 0.1, READ: 1.15, turnover.FIRST_BACKUP: 2}
 
 
-def write_files(source: pathlib.Path, mib: int) -> int:
-    noise, count = random.Random(1), mib * MIB // FILE_SIZE
+def write_files(source: pathlib.Path, mib: int, file_size: int = FILE_SIZE) -> int:
+    noise, count = random.Random(1), mib * MIB // file_size
     for number in range(count):
-        write_tree(source, {f"{number * 10 // count}/{number}": noise.randbytes(FILE_SIZE)})
-    return count * FILE_SIZE
+        write_tree(source, {f"{number * 10 // count}/{number}": noise.randbytes(file_size)})
+    return count * file_size
 
 
 @contextlib.contextmanager
@@ -150,11 +153,22 @@ def replacement_run(user: HomeUser, options: argparse.Namespace) -> dict[str, fl
     return {REPLACED: (sum(user.link.traffic()) - before) / size}
 
 
+def run_once(name: str, folder: pathlib.Path, options: argparse.Namespace) -> dict[str, float]:
+    if run := {"backup": backup_run, "replacement": replacement_run}.get(name):
+        with home_user(folder, folder / "home") as user:
+            return run(user, options)
+    measure, disks = {"turnover": (turnover.measure_turnover, turnover.UNLIMITED_DISKS),
+                      "first-backup": (turnover.measure_first_backup, turnover.HOME_DISKS)}[name]
+    write_files(folder / "source", disks * turnover.FREE // MIB, MIB // 2)
+    with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk) as user:
+        return measure(user, folder / "source")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--json", action="store_true")
     parser.add_argument("--runs", type=int, default=3)
-    parser.add_argument("--rows", default="backup,replacement")
+    parser.add_argument("--rows", default="backup,replacement,turnover,first-backup")
     parser.add_argument("--backup-mib", type=int, default=80)
     parser.add_argument("--piece-mib", type=int, default=512, help="of the replaced piece")
     options = parser.parse_args()
@@ -165,8 +179,8 @@ def main() -> int:
     for name in options.rows.split(","):
         runs = []
         for _ in range(options.runs):
-            with scratch(keep_on_failure=False) as folder, home_user(folder, folder / "home") as user:
-                runs.append({"backup": backup_run, "replacement": replacement_run}[name](user, options))
+            with scratch(keep_on_failure=False) as folder:
+                runs.append(run_once(name, folder, options))
             print(f"{name}, run {len(runs)}: {json.dumps({k: round(v, 4) for k, v in runs[-1].items()})}", file=sys.stderr)
         for measure in runs[0]:
             value = statistics.median(run[measure] for run in runs)

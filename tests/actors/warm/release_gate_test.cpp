@@ -108,7 +108,7 @@ TEST_F(early_release, needs_every_copy_to_be_final_and_checked) {
   EXPECT_TRUE(is_refused_with(copy, &deal::failed_ranges, std::vector<checked_range>(1)));
   EXPECT_TRUE(is_refused_with(copy, &deal::faulty_since, now));
   EXPECT_TRUE(is_refused_with(copy, &deal::written_off, true));
-  EXPECT_TRUE(is_refused_with(copy, &deal::warm, {}));
+  EXPECT_TRUE(is_refused_with(copy, &deal::kind, deal_kind::market));
   add_unproven_copy(3);
   add_copy(3, deal_state::activated);
   EXPECT_TRUE(is_refused());

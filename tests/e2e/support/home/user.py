@@ -54,6 +54,7 @@ class HomeUser:
         self.max_arranging_seconds = 5
         (folder / "devnet").mkdir()
         devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet", "--profile", "real", "--clock", "still"])
+        self.devnet = devnet
         stack.callback(devnet.kill)
         with self.link.outside():
             check(devnet.start().wait_ready(), devnet.tail())
