@@ -2,12 +2,14 @@
 
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/catalog/part_chain.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/providers/provider_choices.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/pull_sources.hpp"
+#include "actors/warm/ending_rent.hpp"
 
 #include <algorithm>
 
@@ -17,6 +19,15 @@ namespace {
 
 /// A provider whose set was ended for missing proofs gets no new one for this long.
 constexpr epoch_delta avoid_after_silence = 30 * epochs_per_day;
+/// The catalog's own pieces get this many copies beyond the node's budget in any such period. Deletions, repacking and
+/// recovery wait for them, but every run can cause one, so they need a limit.
+constexpr std::size_t max_extra_catalog_copies = 4;
+constexpr epoch_delta extra_catalog_period = 14 * epochs_per_day;
+
+token_amount amount_of(const budgets::owner_amounts& amounts, const owner_id& owner) {
+  const auto found = amounts.find(owner);
+  return found == amounts.end() ? token_amount{} : found->second;
+}
 
 /// A part of the catalog only travels with the owners' data, so it takes no share of what they cause.
 budgets::owner_amounts divide_among_owners(const budgets::piece_shares& shares, const token_amount& amount,
@@ -40,6 +51,9 @@ public:
     if (plan_.answer.chosen.empty())
       return std::move(plan_);
     WEIR_CHECK(make_intents());
+    WEIR_TRY(repairs_, count_repairs());
+    WEIR_TRY(replaced_, replaced_copies(state_, request_.what.cid));
+    WEIR_TRY(is_catalog_, recovery::holds_only_a_marker(state_, request_.what));
     WEIR_CHECK(keep_to_budgets());
     WEIR_CHECK(keep_to_funds());
     return std::move(plan_);
@@ -214,74 +228,150 @@ private:
     return limits;
   }
 
+  /// Whether the intent at `index` replaces a copy of all the owner's data in the piece, after a loss or a repacking.
+  bool is_replacement(std::uint32_t index, const owner_id& owner) const {
+    const auto had = replaced_.find(owner);
+    return index < repairs_ || (had != replaced_.end() && request_.lasting + index < had->second);
+  }
+
+  result<bool> fits_later(const rent_change_test& fits) const {
+    return fits_after_rent_ends(state_, request_.what.cid, facts_.prices, facts_.world.wall(), fits);
+  }
+
+  struct budget_check {
+    std::uint32_t allowed = 0;   ///< the number of intents that fit
+    budgets::owner_set exceeded; ///< by the next one
+    std::vector<fee_charge> charges;
+  };
+
   /// A replacement is always allowed, and its fees count only for the node. New copies leave room for the repairs of
   /// other pieces, so that those fit.
+  budget_check check_budgets(const budgets::piece_shares& shares, const budgets::owner_amounts& limits,
+                             budget_usage usage, const rent_change& change) const {
+    auto& used = usage.used;
+    for (const auto& [owner, limit] : limits)
+      used[owner] = used[owner] + amount_of(request_.kept_free, owner) + amount_of(change.awaited, owner)
+                    - amount_of(change.ending, owner);
+    const auto is_limited = [&](const auto& share) { return limits.contains(share.first); };
+    budget_check check;
+    for (const auto& intent : plan_.intents) {
+      const auto number = request_.lasting + check.allowed + 1;
+      const auto cost =
+          cost_of(intent, usage, std::ranges::all_of(divide_among_owners(shares, {}, number), is_limited));
+      auto rents = shares.divide(cost.owner_rent, number), fees = divide_among_owners(shares, cost.owner_fees, number);
+      rents[{}] = cost.of_node;
+      fees[{}] = {};
+      for (const auto& [owner, rent] : rents) {
+        used[owner] = used[owner] + rent;
+        if (!limits.contains(owner) || is_replacement(check.allowed, owner))
+          continue;
+        used[owner] = used[owner] + fees[owner];
+        if (!fees[owner].zero())
+          check.charges.push_back({owner, intent.uuid, facts_.now, fees[owner]});
+        if (used[owner] > limits.at(owner) || limits.at(owner).zero())
+          check.exceeded.insert(owner);
+      }
+      if (!check.exceeded.empty())
+        break;
+      ++check.allowed;
+    }
+    return check;
+  }
+
+  /// Such a copy starts the rent of no set. Its charge records that it went beyond the budget.
+  status allow_extra_catalog_copies(const budget_usage& usage, budget_check& check) const {
+    std::size_t made = 0;
+    const auto count = [&](const stored<fee_charge>& row) {
+      const auto copy = state_.get<deal>(row.value.deal);
+      if (facts_.now - row.value.at < extra_catalog_period && copy && may_have_cost_fees(copy->value))
+        ++made;
+    };
+    WEIR_CHECK(state_.each<fee_charge>(count, {records::encode_prefix(recovery::catalog_owner), {}}));
+    for (; check.allowed < plan_.intents.size() && made < max_extra_catalog_copies; ++check.allowed, ++made) {
+      const auto& intent = plan_.intents[check.allowed];
+      if (!usage.rented_sets.contains(intent.warm.set))
+        break;
+      check.charges.push_back({recovery::catalog_owner, intent.uuid, facts_.now, owner_fees_per_copy(facts_.prices)});
+    }
+    return {};
+  }
+
   status keep_to_budgets() {
     WEIR_TRY(const auto shares, budgets::piece_shares::load(state_, request_.what.cid, request_.own, false));
     WEIR_TRY(const auto limits, limits_of(shares));
     if (limits.empty())
       return {};
-    WEIR_TRY(auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));
-    WEIR_TRY(auto replaced, replaced_copies(state_, request_.what.cid));
-    WEIR_TRY(const auto repairs, count_repairs());
-    auto& used = usage.used;
-    for (const auto& [owner, rent] : request_.kept_free)
-      used[owner] = used[owner] + rent;
-    const auto is_limited = [&](const auto& share) { return limits.contains(share.first); };
-    for (std::uint32_t i = 0; i < plan_.intents.size(); ++i) {
-      const auto number = request_.lasting + i + 1;
-      const auto cost =
-          cost_of(plan_.intents[i], usage, std::ranges::all_of(divide_among_owners(shares, {}, number), is_limited));
-      auto rents = shares.divide(cost.owner_rent, number), fees = divide_among_owners(shares, cost.owner_fees, number);
-      rents[{}] = cost.of_node;
-      fees[{}] = {};
-      std::set<owner_id> exceeded;
-      for (const auto& [owner, rent] : rents) {
-        used[owner] = used[owner] + rent;
-        if (!limits.contains(owner) || i < repairs || number <= replaced[owner])
-          continue;
-        used[owner] = used[owner] + fees[owner];
-        if (!fees[owner].zero())
-          plan_.charges.push_back({owner, plan_.intents[i].uuid, facts_.now, fees[owner]});
-        if (used[owner] > limits.at(owner) || limits.at(owner).zero())
-          exceeded.insert(owner);
-      }
-      if (exceeded.empty())
-        continue;
-      const auto first = *exceeded.begin();
-      if (!first.value.empty() && shares.is_needed_by_others(exceeded, number))
-        plan_.over_budget = std::move(exceeded);
-      keep_first(i, over_budget(first, limits.at(first)));
-      break;
+    WEIR_TRY(const auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));
+    auto check = check_budgets(shares, limits, usage, {});
+    if (is_catalog_ && !amount_of(limits, {}).zero()) {
+      WEIR_CHECK(allow_extra_catalog_copies(usage, check));
+    } else if (!check.exceeded.empty()) {
+      budget_check later;
+      const auto fits = [&](const rent_change& change) {
+        later = check_budgets(shares, limits, usage, change);
+        return later.exceeded.empty();
+      };
+      WEIR_TRY(const bool is_allowed, fits_later(fits));
+      if (is_allowed)
+        check = std::move(later);
     }
+    plan_.charges = std::move(check.charges);
+    if (check.allowed == plan_.intents.size())
+      return {};
+    const auto first = *check.exceeded.begin();
+    if (!first.value.empty() && shares.is_needed_by_others(check.exceeded, request_.lasting + check.allowed + 1))
+      plan_.over_budget = std::move(check.exceeded);
+    keep_first(check.allowed, over_budget(first, limits.at(first)));
     return {};
+  }
+
+  static void add_to(set_additions& additions, const deal& copy) {
+    ++additions[copy.warm.set].pieces;
+    additions[copy.warm.set].size += copy.warm.size;
+  }
+
+  struct funds_check {
+    std::uint32_t allowed = 0;
+    status covered; ///< for all intents
+  };
+
+  funds_check check_funds(set_additions additions, bool has_stored_data, const rent_change& change) const {
+    const upkeep_funds upkeep{amount_of(request_.kept_free, {}), amount_of(change.ending, {}),
+                              amount_of(change.awaited, {})};
+    funds_check check;
+    for (std::uint32_t i = 0; i < plan_.intents.size(); ++i) {
+      add_to(additions, plan_.intents[i]);
+      const bool is_upkeep = is_catalog_ || is_replacement(i, {});
+      check.covered = has_stored_data && !is_upkeep ? check_additions(facts_, additions, facts_.now, upkeep)
+                                                    : check_additions(facts_, additions, facts_.now);
+      check.allowed += check.covered ? 1U : 0U;
+    }
+    return check;
   }
 
   /// The account may have been read before the newest copies reached the chain, so those count as well.
   status keep_to_funds() {
-    set_additions additions;
-    const auto add = [&additions](const deal& d) {
-      ++additions[d.warm.set].pieces;
-      additions[d.warm.set].size += d.warm.size;
-    };
+    set_additions pending;
+    bool has_stored_data = !amount_of(request_.kept_free, {}).zero();
     WEIR_CHECK(state_.each<deal>([&](const stored<deal>& row) {
       const auto& d = row.value;
       if (!d.is_warm() || !is_good(d.state))
         return;
+      has_stored_data = has_stored_data || d.piece != request_.what.cid || d.state == deal_state::active;
       const auto published =
           std::ranges::find(d.life, static_cast<std::uint8_t>(deal_state::published), &moment::state);
       if (d.state < deal_state::published || (published != d.life.end() && published->at > facts_.account.read_at))
-        add(d);
+        add_to(pending, d);
     }));
-    std::size_t affordable = 0;
-    status covered;
-    for (const auto& intent : plan_.intents) {
-      add(intent);
-      covered = check_additions(facts_, additions, facts_.now);
-      affordable += covered ? 1 : 0;
-    }
-    if (!covered)
-      keep_first(affordable, covered.error());
+    const auto check = check_funds(pending, has_stored_data, {});
+    if (check.covered)
+      return {};
+    const auto fits = [&](const rent_change& change) {
+      return check_funds(pending, has_stored_data, change).covered.ok();
+    };
+    WEIR_TRY(const bool is_allowed, fits_later(fits));
+    if (!is_allowed)
+      keep_first(check.allowed, check.covered.error());
     return {};
   }
 
@@ -290,6 +380,9 @@ private:
   const planning_facts& facts_;
   std::vector<set_record> sets_;
   bool wants_indexing_ = false;
+  bool is_catalog_ = false; ///< the piece holds only a part of the catalog
+  std::uint32_t repairs_ = 0;
+  std::map<owner_id, std::uint32_t> replaced_;
   copy_plan plan_;
 };
 

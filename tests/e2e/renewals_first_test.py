@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""New data leaves room for repairs and renewals in every budget."""
+"""New data leaves room for repairs and renewals in every budget, and in the wallet."""
 import pathlib
 import random
 
@@ -17,12 +17,12 @@ DAY = 2880
 
 
 def settled(node: SleepingNode, content: dict) -> str:
-    """Packs the content. Returns whether it is `active` or `over-budget`."""
+    """Packs the content. Returns `active`, `over-budget` or `insufficient-funds`."""
     def outcome() -> str:
         found = current(node, content)
         return found["state"] if found["problem"]["code"] == "none" else found["problem"]["code"]
     node.weir("bucket", "close", "global")
-    advance_until("the deals", lambda: outcome() in ("active", "over-budget"), control(node))
+    advance_until("the deals", lambda: outcome() in ("active", "over-budget", "insufficient-funds"), control(node))
     return outcome()
 
 
@@ -38,6 +38,10 @@ def check_archive_is_renewed(node: SleepingNode, period: int, days_before_the_en
     check(settled(node, add(node, alice, 3)) == "active", "new data that leaves room has no deals")
     last = add(node, alice, 4)
     check(settled(node, last) == "over-budget" and "renewals" in current(node, last)["problem"]["message"], current(node, last))
+    await_renewal(node, piece, end)
+
+
+def await_renewal(node: SleepingNode, piece: str, end: int) -> None:
     node.sleep_until(end - 20 * DAY)
     advance_until("the renewal", lambda: sum(deal["piece"] == piece and deal["end"] > end + DAY and deal["state"] == "active"
                                              for deal in node.api.everything("/api/v1/deals")) == 2, control(node))
@@ -60,6 +64,23 @@ def a_deal_that_still_counts_makes_room_for_its_own_renewal(folder: pathlib.Path
         node.weir("user", "set", "alice", "--budget", f"{paid(node.api) * 5 // 2}attoFIL/365d")
         node.sleep_until(node.first_end() - 250 * DAY)
         check(settled(node, add(node, alice, 2)) == "active", "the archive is counted twice")
+
+
+def a_short_wallet_pays_renewals_before_new_data_and_further_copies(folder: pathlib.Path) -> None:
+    with funded_node(folder) as node:
+        alice = node.weir("user", "create", "alice")[0]["token"]
+        old = close_until(node, add(node, alice, 1), "active")
+        end, short = node.first_end(), node.weir("wallet", "new", "--name", "short")[0]["addr"]
+        control(node).post("/devnet/fund", {"address": short, "amount": "0.09FIL"})  # the node keeps this for gas
+        node.weir("wallet", "default", short)
+        advance_until("the gas", lambda: int(node.weir("wallet", "balance")[0]["balance"]), control(node))
+        node.weir("wallet", "add-escrow", f"{paid(node.api) * 5 // 4}attoFIL")
+        advance_until("the escrow", lambda: int(node.weir("wallet", "balance")[0]["escrow"]), control(node))
+        node.sleep_until(end - 40 * DAY)
+        new = add(node, alice, 2)
+        check(settled(node, new) == "insufficient-funds" and "renewals" in current(node, new)["problem"]["message"], current(node, new))
+        node.api.request("PATCH", f"/api/v1/contents/{old['id']}", {"copies": 4})
+        await_renewal(node, old["placements"][0]["piece"], end)
 
 
 def tenant_near_its_renewal(node: SleepingNode) -> tuple[Tenant, int]:
@@ -155,4 +176,5 @@ if __name__ == "__main__":
     run_tests([a_users_budget_keeps_room_for_renewals, a_yearly_budget_looks_a_year_ahead,
                a_deal_that_still_counts_makes_room_for_its_own_renewal, the_nodes_budget_keeps_room_for_the_renewals_of_ffs,
                a_spending_quota_keeps_room_for_renewals, a_lost_copy_keeps_its_place_in_a_replication,
-               a_renewal_goes_first_at_a_providers_daily_limit, a_lost_warm_copy_keeps_its_rent])
+               a_renewal_goes_first_at_a_providers_daily_limit, a_lost_warm_copy_keeps_its_rent,
+               a_short_wallet_pays_renewals_before_new_data_and_further_copies])

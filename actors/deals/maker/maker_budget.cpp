@@ -4,6 +4,7 @@
 #include "actors/model/budgets/budget.hpp"
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/budgets/user_budgets.hpp"
+#include "actors/model/catalog/part_chain.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>
@@ -61,8 +62,10 @@ token_amount deal_maker::reserved_for(const owner_id& account) const {
   return sum;
 }
 
+/// A plan that only adds copies must also leave the later renewals of its own piece in the wallet.
 result<token_amount> deal_maker::kept_free(const target_plan& p, const budgets::budget_scope& scope) {
-  return upkeep.kept_free(*newest(), policy, current_epoch(), scope, p.key);
+  const bool counts_own = scope.limits == budget_kind::wallet && p.upkeep == 0;
+  return upkeep.kept_free(*newest(), policy, current_epoch(), scope, counts_own ? promise_key{} : p.key);
 }
 
 void deal_maker::note_obstacle(const target_plan& p, budgets::upkeep_reserve::obstacle why) {
@@ -77,7 +80,6 @@ status deal_maker::keep_to_node_budget(target_plan& p) {
     return {};
   const auto state = newest();
   const auto now = current_epoch();
-  WEIR_CHECK(count_continued_copies(*state, p));
   token_amount for_upkeep;
   if (p.upkeep < p.intents.size()) {
     WEIR_TRY(for_upkeep, kept_free(p, {budget_kind::window, {}, policy.budget.period}));
@@ -92,7 +94,8 @@ status deal_maker::keep_to_node_budget(target_plan& p) {
     if (!price.zero() && spent + others + price > policy.budget.limit) {
       const auto needed = keep_first_intents(p, i, "the node's");
       p.over_budget = budget_exceeded(policy.budget, spent, needed, others);
-      if (i < p.upkeep)
+      WEIR_TRY(const bool is_catalog, recovery::holds_only_a_marker(*state, p.what));
+      if (i < p.upkeep || (is_catalog && needed <= policy.budget.limit))
         upkeep.set_refused(p.key, node_account, needed);
       break;
     }
@@ -114,7 +117,6 @@ result<budgets::owner_set> deal_maker::keep_to_user_budgets(target_plan& p) {
   WEIR_TRY(const auto shares,
            budgets::piece_shares::load(*state, p.key.piece, p.key.own, p.what.state == piece_state::built));
   const auto payers = shares.divide(price_of_intents(p), 1);
-  WEIR_CHECK(count_continued_copies(*state, p));
   budgets::owner_amounts spent, for_upkeep;
   for (const auto& [owner, share] : payers) {
     const auto limit = limits.find(owner);
@@ -242,6 +244,7 @@ task<deal_maker::early_outcome> deal_maker::keep_to_budgets(target_plan& p) {
   for (;;) { // at most twice, because a plan tries only one split
     upkeep.clear_obstacle(p.key);
     p.upkeep = budgets::upkeep_deals(p.plan, deals_for(p.key.own, p.present));
+    WEIR_CO_CHECK(count_continued_copies(*newest(), p));
     WEIR_CO_CHECK(keep_to_node_budget(p));
     WEIR_CO_TRY(const auto exhausted, keep_to_user_budgets(p));
     if (exhausted.empty())
@@ -254,6 +257,15 @@ task<deal_maker::early_outcome> deal_maker::keep_to_budgets(target_plan& p) {
     co_return early_outcome{plan_outcome::wait(p.over_budget)};
   reserve_budgets(p);
   co_return early_outcome{};
+}
+
+void deal_maker::trim_plan(target_plan& p, std::size_t count) {
+  p.intents.resize(count);
+  p.answer.chosen.resize(count);
+  std::erase_if(p.charges, [&p](const budgets::deal_charge& charge) {
+    return std::ranges::find(p.intents, charge.deal, &deal::uuid) == p.intents.end();
+  });
+  reserve_budgets(p);
 }
 
 void deal_maker::reserve_budgets(const target_plan& p) {

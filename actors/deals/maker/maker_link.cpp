@@ -40,12 +40,7 @@ task<bool> deal_maker::keep_to_link(target_plan& p) {
   WEIR_AWAIT(const auto granted, request_turn(p, static_cast<std::uint32_t>(p.intents.size())));
   if (granted == p.intents.size())
     co_return false;
-  p.intents.resize(granted);
-  p.answer.chosen.resize(granted);
-  std::erase_if(p.charges, [&p](const budgets::deal_charge& charge) {
-    return std::ranges::find(p.intents, charge.deal, &deal::uuid) == p.intents.end();
-  });
-  reserve_budgets(p);
+  trim_plan(p, granted);
   co_return true;
 }
 

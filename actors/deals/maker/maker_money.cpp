@@ -1,5 +1,6 @@
 // Planning of the deal maker where it is about money: the payer, DataCap and escrow.
 #include "actors/deals/maker/maker_state.hpp"
+#include "actors/model/budgets/budget.hpp"
 #include "actors/wallet/requests.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -8,6 +9,8 @@ namespace weir {
 namespace {
 
 constexpr std::chrono::minutes money_is_slow{3};
+/// New data leaves the price of the renewals that fall due within this time.
+constexpr epoch_delta wallet_horizon = 30 * epochs_per_day;
 
 /// The message that its address is waiting for.
 std::optional<chain_message> message_under_way(const records::reader& state, const address& from) {
@@ -30,6 +33,17 @@ task<address> deal_maker::payer_of(const target_plan& p) {
   return ask(get_default_address{});
 }
 
+/// Repairs and renewals go on without the further copies that the funds do not cover.
+task<nothing> deal_maker::keep_to_funds(target_plan& p) {
+  WEIR_AWAIT_RESULT(const auto funded, fund_intents(p));
+  if (funded || funded.error().code != errc::insufficient_funds || p.upkeep == 0 || p.upkeep >= p.intents.size())
+    co_return funded;
+  p.over_budget = funded.error();
+  trim_plan(p, p.upkeep);
+  WEIR_AWAIT_CHECK(fund_intents(p));
+  co_return nothing{};
+}
+
 /// Escrow comes last, so that no FIL is locked for deals that a quota refuses or whose DataCap is missing.
 task<nothing> deal_maker::fund_intents(const target_plan& p) {
   token_amount funds;
@@ -41,10 +55,20 @@ task<nothing> deal_maker::fund_intents(const target_plan& p) {
   WEIR_CO_CHECK(keep_to_spending_quota(p, funds));
   if (p.terms.verified)
     WEIR_AWAIT_CHECK(ask(datacap_need{p.client, p.what.padded_size, ids}));
+  token_amount for_upkeep;
+  if (p.upkeep < p.intents.size() && !funds.zero()) {
+    const budgets::budget_scope scope{budgets::budget_scope::kind::wallet, filecoin::to_text(p.client), wallet_horizon};
+    WEIR_CO_TRY(for_upkeep, kept_free(p, scope));
+  }
   const auto waiting_payer = std::make_shared<const address>(p.client);
   run_detached(item_of(p.key), explain_slow_deposit(p.key, waiting_payer));
-  WEIR_AWAIT_CHECK(ask(escrow_need{p.client, funds, ids}));
-  co_return nothing{};
+  const escrow_need need{p.client, funds + for_upkeep, ids};
+  WEIR_AWAIT_RESULT(const auto covered, ask(need));
+  if (covered || covered.error().code != errc::insufficient_funds)
+    co_return covered;
+  auto why = covered.error();
+  why.message += upkeep_text(for_upkeep);
+  co_return why;
 }
 
 /// Shows which message the plan waits for, which can take an hour. `waiting_payer` expires when the wait ends.

@@ -138,7 +138,7 @@ task<plan_outcome> deal_maker::plan_market(target_plan& p) {
   WEIR_AWAIT(const bool is_partial, is_hosted_here(p) ? keep_to_link(p) : task<bool>{false});
   if (p.intents.empty())
     co_return wait_for_link();
-  WEIR_AWAIT_CHECK(fund_intents(p));
+  WEIR_AWAIT_CHECK(keep_to_funds(p));
   warn_of_missing_retrieval(p);
   auto shortage = is_partial ? fail(errc::none) : p.over_budget; // the end of the delivery brings the next plan
   if (!is_partial && shortage.code == errc::none && p.answer.deferred == 0 && p.answer.chosen.size() < p.plan.wanted)

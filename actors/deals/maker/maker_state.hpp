@@ -148,6 +148,8 @@ private:
   // budgets: maker_budget.cpp
   task<early_outcome> keep_to_budgets(target_plan& p);
   void reserve_budgets(const target_plan& p);
+  /// Keeps the first `count` intents, and returns the price of the others to the budgets.
+  void trim_plan(target_plan& p, std::size_t count);
   status keep_to_node_budget(target_plan& p);
   result<budgets::owner_set> keep_to_user_budgets(target_plan& p);
   status keep_to_deal_limit(target_plan& p);
@@ -170,6 +172,7 @@ private:
 
   // money: maker_money.cpp
   task<address> payer_of(const target_plan& p);
+  task<nothing> keep_to_funds(target_plan& p);
   task<nothing> fund_intents(const target_plan& p);
   task<nothing> explain_slow_deposit(promise_key key, std::weak_ptr<const address> waiting_payer);
 

@@ -10,10 +10,9 @@ namespace weir {
 
 /// For the node and for each owner with a rent budget.
 result<budgets::owner_amounts> deal_maker::rent_kept_free(const target_plan& p) {
-  budgets::owner_amounts amounts;
-  WEIR_CHECK(newest()->each<warm::rent_budget>([&amounts](const stored<warm::rent_budget>& budget) {
-    amounts[budget.value.owner] = amounts[owner_id{}] = token_amount{};
-  }));
+  budgets::owner_amounts amounts{{owner_id{}, token_amount{}}};
+  WEIR_CHECK(newest()->each<warm::rent_budget>(
+      [&amounts](const stored<warm::rent_budget>& budget) { amounts[budget.value.owner] = token_amount{}; }));
   for (auto& entry : amounts) {
     WEIR_TRY(entry.second, kept_free(p, {budgets::budget_scope::kind::rent, entry.first.value, 0}));
   }

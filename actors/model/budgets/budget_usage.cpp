@@ -94,12 +94,11 @@ private:
     return {};
   }
 
-  /// A copy that ended without reaching the chain has cost nothing.
   status add_charges() {
     WEIR_TRY(const auto charges, state_.list<fee_charge>());
     for (const auto& row : charges) {
       WEIR_TRY(const auto copy, state_.find<deal>(row.value.deal));
-      if (now_ - row.value.at < fee_window && copy && (is_good(copy->value.state) || copy->value.warm.data_set != 0))
+      if (now_ - row.value.at < fee_window && copy && may_have_cost_fees(copy->value))
         charge(row.value.owner, row.value.amount);
     }
     return {};

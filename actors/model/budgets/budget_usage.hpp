@@ -21,6 +21,11 @@ result<std::optional<token_amount>> rent_limit_of(const records::reader& state, 
 /// What the owners of a new copy are charged for it. No budget stops a removal, so its fee is charged in advance.
 token_amount owner_fees_per_copy(const price_list& prices);
 
+/// A copy that ended without reaching the chain has cost nothing.
+inline bool may_have_cost_fees(const deal& copy) {
+  return is_good(copy.state) || copy.warm.data_set != 0;
+}
+
 struct budget_usage {
   /// A month of rent and the fees of the last 30 days. The empty owner has the node's.
   budgets::owner_amounts used;

@@ -4,6 +4,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
@@ -83,6 +84,8 @@ upkeep_reserve::need upkeep_reserve::need_of(const Kept& kept, const std::vector
 status upkeep_reserve::add_needs(const records::reader& state, const piece& p, const deal_policy& policy, epoch now) {
   WEIR_TRY(const auto all, deals_of_piece(state, p.cid));
   const auto add = [&](const content_id& own, need n) {
+    if (n.payer.empty())
+      n.payer = default_payer_;
     if (n.due > 0 || !n.later.empty())
       needs_[{p.cid, own}] = std::move(n);
   };
@@ -95,6 +98,7 @@ status upkeep_reserve::add_needs(const records::reader& state, const piece& p, c
       c.terms.open = c.terms.open || std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state); });
     auto n = need_of(c, deals, c.terms.warm, policy_for(c.terms, policy), now);
     n.owner = c.owner;
+    n.payer = c.terms.client;
     n.round = c.terms.round;
     add(c.id, std::move(n));
   }
@@ -106,6 +110,10 @@ status upkeep_reserve::read_needs(const records::reader& state, const deal_polic
   needs_.clear();
   sums_.clear();
   std::erase_if(shares_, [now](const auto& known) { return now - known.second.read_at >= shares_lifetime; });
+  WEIR_CHECK(state.each<wallet_address>([this](const stored<wallet_address>& w) {
+    if (w.value.is_default && w.value.instance.value.empty())
+      default_payer_ = w.value.addr;
+  }));
   status added;
   WEIR_CHECK(state.each<piece>([&](const stored<piece>& p) {
     if (p.value.state != piece_state::retired)
@@ -133,7 +141,8 @@ std::vector<std::uint32_t> upkeep_reserve::copies_in(const budget_scope& scope, 
   if (n.is_warm || (scope.limits == lifetime && key.own.value.empty()))
     return copies;
   if (const auto held = obstacles_.find(key);
-      held == obstacles_.end() || (held->second == obstacle::own_limit && !scope.name.empty()))
+      held == obstacles_.end()
+      || (held->second == obstacle::own_limit && !scope.name.empty() && scope.limits != wallet))
     add_due(n.due);
   for (std::uint32_t i = 0; i < n.later.size(); ++i) {
     const auto& [due, paid_at] = n.later[i];
@@ -151,6 +160,8 @@ result<token_amount> upkeep_reserve::amount_in(const records::reader& state, con
   const auto copies = copies_in(scope, key, n);
   if (scope.limits == budget_scope::kind::live_deals || copies.empty())
     return token_amount{copies.size()};
+  if (scope.limits == budget_scope::kind::wallet)
+    return filecoin::to_text(n.payer) == scope.name ? n.price * token_amount{copies.size()} : token_amount{};
   if (scope.name.empty() || !key.own.value.empty())
     return scope.name.empty() || scope.name == n.owner.value ? n.price * token_amount{copies.size()} : token_amount{};
   auto& known = shares_[key.piece];

@@ -29,9 +29,10 @@ struct budget_scope {
     lifetime,   ///< attoFIL for all deals on a content's own terms
     rent,       ///< the monthly rent of warm copies
     live_deals, ///< the number of a replication's deals, in which a renewal does not count
+    wallet,     ///< attoFIL that one address pays within `period`
   };
   kind limits = kind::window;
-  std::string name{}; ///< an owner, or for `live_deals` the round of the replication; empty for the node
+  std::string name{}; ///< an owner, the round of a replication or the address of a wallet; empty for the node
   epoch_delta period = 0;
 
   friend auto operator<=>(const budget_scope&, const budget_scope&) = default;
@@ -55,8 +56,8 @@ public:
   void invalidate() { read_at_ = no_epoch; }
 
   void set_obstacle(const promise_key& key, obstacle why);
-  /// Notes what a budget has refused to a renewal that is packed into a new piece, which has no deal to take a price
-  /// from.
+  /// Notes what a budget has refused to a part of the catalog, or to a renewal that is packed into a new piece. These
+  /// have no deal to take a price from.
   void set_refused(const promise_key& key, const owner_id& account, const token_amount& price);
   /// Undoes both.
   void clear_obstacle(const promise_key& key);
@@ -68,8 +69,9 @@ private:
   };
   struct need {
     bool is_warm = false;
-    owner_id owner;     ///< of a content with its own terms
-    std::string round;  ///< likewise
+    owner_id owner;    ///< of a content with its own terms
+    std::string round; ///< likewise
+    address payer;
     token_amount price; ///< of one copy; the rent of a warm one
     std::uint32_t lasting = 0;
     std::uint32_t due = 0;  ///< repairs and renewals that can be made now
@@ -93,6 +95,7 @@ private:
                                  const need& n);
 
   epoch read_at_ = no_epoch;
+  address default_payer_;
   std::map<promise_key, need> needs_;
   std::map<budget_scope, token_amount> sums_; ///< of `needs_`, so that a plan does not visit all of them
   std::map<cid, known_shares> shares_;        ///< kept for a day, because they take a record for each content

@@ -11,10 +11,13 @@ namespace {
 
 /// Rent accrues between the reading of the account and the provider's transaction.
 constexpr epoch_delta landing_margin = 30;
+/// Rent that is about to end is kept for this long, because an account in debt cannot remove a piece.
+constexpr epoch_delta ending_rent_margin = 7 * epochs_per_day;
 
 struct funds_demand {
   token_amount rent{}, reserves{};
   epoch_delta margin = landing_margin; ///< the account must stay out of debt for this long
+  token_amount for_upkeep{};
 };
 
 /// The fee of a removal stays pending until the removal or an addition applies the current prices.
@@ -29,14 +32,23 @@ token_amount pay_fee(const price_list& prices, set_balance& set, const token_amo
   return set.reserve - left;
 }
 
+token_amount kept_for_upkeep(const price_list& prices, const token_amount& rent, const upkeep_funds& upkeep) {
+  const token_amount new_sets{upkeep.replacements.zero() ? 0U : 1U};
+  const auto coming = upkeep.replacements + prices.per_set_month * new_sets + upkeep.awaited;
+  return rent + coming + prorated(coming, prices.lockup_epochs) + prices.reserve * new_sets
+         - prorated(std::min(upkeep.ending, rent), epochs_per_month - ending_rent_margin);
+}
+
 status check_demand(const funds_snapshot& funds, const funds_demand& demand, epoch now, const std::string& subject) {
   const auto& account = funds.account;
   const auto locked = demand.reserves + prorated(demand.rent, funds.prices.lockup_epochs);
-  const auto needed = locked + prorated(account.rent + demand.rent, demand.margin);
+  const auto needed = locked + std::max(prorated(account.rent + demand.rent, demand.margin), demand.for_upkeep);
   if (account.is_in_debt(now) || account.available < needed) {
     const auto payer = ethereum::address_text(eth_address::from_filecoin(account.payer).value_or({}));
-    return fail(errc::insufficient_funds, subject + " need " + rounded_usdfc_text(needed)
-                                              + " of free funds. Send USDFC and a little FIL to " + payer
+    const auto* const why =
+        demand.for_upkeep.zero() ? "" : ", because new data leaves a month's rent for what is stored";
+    return fail(errc::insufficient_funds, subject + " need " + rounded_usdfc_text(needed) + " of free funds" + why
+                                              + ". Send USDFC and a little FIL to " + payer
                                               + ". Without `auto-deposit`, also run `weir wallet deposit 10USDFC`.");
   }
   if (account.rent_allowance < demand.rent || account.lockup_allowance < locked)
@@ -64,7 +76,8 @@ token_amount held_for_removals(const funds_snapshot& funds) {
   return prorated(rise, funds.prices.lockup_epochs + 2 * funds.proving_period);
 }
 
-status check_additions(const funds_snapshot& funds, const set_additions& additions, epoch now) {
+status check_additions(const funds_snapshot& funds, const set_additions& additions, epoch now,
+                       const std::optional<upkeep_funds>& upkeep) {
   const auto& prices = funds.prices;
   funds_demand demand;
   for (const auto& [id, added] : additions) {
@@ -89,6 +102,8 @@ status check_additions(const funds_snapshot& funds, const set_additions& additio
     if (!additions.contains(id))
       demand.rent = demand.rent + rent_rise(prices, set, set.size);
   }
+  if (upkeep)
+    demand.for_upkeep = kept_for_upkeep(prices, funds.account.rent + demand.rent, *upkeep);
   return check_demand(funds, demand, now, "The warm copies");
 }
 

@@ -33,9 +33,17 @@ token_amount prorated(const token_amount& monthly, epoch_delta duration);
 /// The free funds that the scheduled removals will lock when they take effect.
 token_amount held_for_removals(const funds_snapshot& funds);
 
+/// New data leaves a month of the whole rent in the free funds. These monthly rents correct that amount.
+struct upkeep_funds {
+  token_amount replacements{}; ///< of the lost copies of other pieces, which may also need a new set
+  token_amount ending{};       ///< ends once the additions and the `awaited` copies are made
+  token_amount awaited{};
+};
+
 /// errc::insufficient_funds if the contracts would refuse the additions, or if those would take the funds that a
-/// scheduled removal needs.
-status check_additions(const funds_snapshot& funds, const set_additions& additions, epoch now);
+/// scheduled removal needs. New data passes `upkeep`, and must leave those funds too.
+status check_additions(const funds_snapshot& funds, const set_additions& additions, epoch now,
+                       const std::optional<upkeep_funds>& upkeep = {});
 
 /// A removal takes effect when the provider begins the next proving period. If the contracts refuse the new rent then,
 /// no piece of the set is proven until a deposit. errc::insufficient_funds unless that is ruled out.
