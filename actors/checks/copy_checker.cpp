@@ -104,6 +104,9 @@ private:
       crash_point("check.recorded");
     else
       r.outcome = recorded.error();
+    const auto has_passed = [](const auto& entry) { return entry.second.retrieval && !entry.second.retrieval->any(); };
+    if (recorded && std::ranges::any_of(r.results, has_passed))
+      env().directory->publish({notification::kind::check_passed, piece_id});
     // Without a schedule, no later round of this piece may come to clear a failure.
     report_outcome(options_.scheduled ? piece_id.text() : "requested checks", r.outcome);
     co_return r;

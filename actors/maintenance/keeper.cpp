@@ -19,6 +19,7 @@
 #include "messages/actors/ipfs.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/accounts.hpp"
+#include "storage/records/damage_note.hpp"
 
 #include <algorithm>
 #include <set>
@@ -68,8 +69,11 @@ worker_actor::behavior_type worker(worker_actor::pointer self, domain d, std::sh
         auto found = check_whole_store(ledger->blocks(), d.records(), {wanted.repair, until_stopped(d)},
                                        d.cluster ? &d : nullptr, piece_keys_of(d));
         const auto* keys = d.archive ? d.archive->keys.get() : nullptr;
+        const bool was_damaged = !records::check_no_known_damage(d.records());
         if (const auto finished = found ? finish_store_check(d.records(), keys, *found) : status{}; !finished)
           found = finished.error();
+        if (was_damaged && records::check_no_known_damage(d.records()))
+          d.directory->publish({notification::kind::check_passed});
         if (found && wanted.repair)
           bring_missing(*found, d);
         return done(found ? result<store_report_ptr>{std::make_shared<store_report>(*std::move(found))}

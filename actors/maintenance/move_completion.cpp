@@ -5,6 +5,7 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
+#include "actors/support/gate_wakeups.hpp"
 #include "actors/support/held_releases.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/warm/current_sets.hpp"
@@ -65,16 +66,12 @@ struct judged_replacement {
 class move_completion final : public service {
 public:
   move_completion()
-      : service{{.events = {event_kind::content_requeued, event_kind::content_packed, event_kind::deal_active,
-                            event_kind::deal_checked, event_kind::piece_placed, event_kind::piece_retired,
-                            event_kind::piece_built, event_kind::payments_resumed, event_kind::archive_changed,
-                            event_kind::warm_set_changed},
-                 .contents = content_events::per_set}} {}
+      : service{with_gate_wakeups(
+          {.events = {event_kind::content_requeued, event_kind::content_packed, event_kind::content_changed,
+                      event_kind::content_removed, event_kind::content_failed},
+           .contents = content_events::per_set})} {}
 
 private:
-  /// What a recovery would find changes without an event of these pieces.
-  static constexpr epoch_delta review_interval = epochs_per_day / 24;
-
   status start(const records::reader& state) override {
     return state.each<piece>([&](const stored<piece>& p) {
       if (has_old_places(state, p.value.cid).value_or(true))
@@ -86,20 +83,24 @@ private:
   void mark_piece(const cid& id) { current_epoch() == no_epoch ? mark_at(id.text(), epoch{0}) : mark(id.text()); }
 
   void on_event(const event& e) override {
-    if (e.kind == event_kind::content_requeued || e.kind == event_kind::content_packed) {
-      if (const auto old = newest()->get<placement>({content_id{e.subject}, old_part}))
-        mark_piece(old->value.piece);
-      return;
-    }
-    const bool is_of_deal = e.kind == event_kind::deal_active || e.kind == event_kind::deal_checked;
-    const auto id = is_of_deal ? cid_of(fact_of(e, "piece")) : cid_of(e.subject);
+    if (!to_string(e.kind).starts_with("content."))
+      return wake(piece_of_event(e));
+    if (const auto old = newest()->get<placement>({content_id{e.subject}, old_part}))
+      mark_piece(old->value.piece);
+  }
+
+  void on_notification(const notification& change) override { wake(change.piece); }
+
+  void wake(const cid& changed) {
+    const bool wakes_all = !replacements_.empty() && concerns_all_pieces(*newest(), changed);
     for (const auto& [old, pieces] : replacements_)
-      if (id.empty() || id == old || pieces.contains(id))
+      if (wakes_all || changed == old || pieces.contains(changed))
         mark_piece(old);
   }
 
   task<nothing> reconcile(const std::string& key) override {
     const auto id = cid_of(key);
+    replacements_.try_emplace(id); // so that a change during the read marks it again
     const auto find = [d = env(), id] { return find_moved_contents(d, *d.look(), id); };
     WEIR_AWAIT(const auto moved, run_blocking(pool_lane::read, find));
     list_held(id, moved.is_waiting);
@@ -110,7 +111,6 @@ private:
     // The events of a replacement that was unknown until now were not followed during the read.
     if (std::exchange(replacements_[id], moved.replacements) != moved.replacements)
       mark(key);
-    mark_at(key, current_epoch() + review_interval);
     const auto build = [&](const records::reader& state) { return finish_moves(env(), state, id, moved); };
     WEIR_CO_TRY(const auto tried, build(*newest()));
     if (tried.empty())

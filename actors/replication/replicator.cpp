@@ -4,6 +4,7 @@
 #include "actors/replication/index_retirement.hpp"
 #include "actors/replication/replication_pass.hpp"
 #include "actors/replication/url_checker.hpp"
+#include "actors/support/gate_wakeups.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::datasets {
@@ -13,7 +14,7 @@ namespace replicating {
 class replicator : public service {
 public:
   replicator(car_supplier_actor supplier, deal_policy policy, std::shared_ptr<const dataset_backends> backends)
-      : service{{.events = kinds(), .parallel = 16, .contents = content_events::per_set}},
+      : service{with_gate_notifications({.events = kinds(), .parallel = 16, .contents = content_events::per_set})},
         supplier_{std::move(supplier)}, policy_{std::move(policy)}, backends_{std::move(backends)} {}
 
 private:
@@ -45,9 +46,22 @@ private:
     });
   }
 
-  void on_event(const event& e) override {
+  void wake_held_indexes() {
     for (const auto& [dataset_id, held] : held_indexes_)
       mark_at(std::string{indexes_key} + dataset_id, unix_ms{now().value + index_review_delay.count()});
+  }
+
+  void on_notification(const notification& /* change */) override { wake_held_indexes(); }
+
+  /// A held index also depends on the catalog, the backups and the proofs, so any commit may release it.
+  void on_tick(epoch /* now */) override {
+    if (const auto head = newest()->at(); std::exchange(revision_at_tick_, head) != head)
+      for (const auto& [dataset_id, held] : held_indexes_)
+        mark(std::string{indexes_key} + dataset_id);
+  }
+
+  void on_event(const event& e) override {
+    wake_held_indexes();
     const auto state = newest();
     const auto kind = to_string(e.kind);
     std::string id;
@@ -123,8 +137,6 @@ private:
     WEIR_AWAIT_CHECK(commit(build));
     if (held.empty())
       held_indexes_.erase(dataset_id);
-    else // for what the events of deals do not show: the chain's return, and the catalog's settings
-      mark_at(std::string{indexes_key} + dataset_id, current_epoch() + epochs_per_day / 24);
     co_return nothing{};
   }
 
@@ -204,6 +216,7 @@ private:
   std::map<std::string, replication_memory> memory_;
   std::map<std::string, pending_files> files_;
   std::map<std::string, std::set<content_id>> held_indexes_; ///< by data set
+  revision revision_at_tick_;
 };
 
 } // namespace replicating

@@ -1,4 +1,5 @@
 // The service that ends the deals of warm copies which are no longer needed. An item is a piece.
+#include "actors/deals/rollup.hpp"
 #include "actors/holdings/pieces/shelf.hpp"
 #include "actors/member_copies/release_check.hpp"
 #include "actors/model/catalog/part_chain.hpp"
@@ -6,6 +7,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/support/gate_wakeups.hpp"
 #include "actors/support/held_releases.hpp"
 #include "actors/warm/current_sets.hpp"
 #include "actors/warm/local_piece.hpp"
@@ -21,13 +23,13 @@ namespace {
 class warm_retention_service : public service_base {
 public:
   warm_retention_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor supplier)
-      : service_base{{.events = {event_kind::deal_activated, event_kind::deal_active, event_kind::deal_checked,
-                                 event_kind::piece_retired, event_kind::content_removed, event_kind::content_changed,
-                                 event_kind::content_wanted, event_kind::content_active, event_kind::payments_resumed,
-                                 event_kind::archive_changed, event_kind::deletion_released,
-                                 event_kind::warm_set_changed},
-                      .parallel = 4,
-                      .contents = content_events::per_set},
+      : service_base{with_gate_wakeups({.events = {event_kind::deal_activated, event_kind::deletion_released,
+                                                   event_kind::content_removed, event_kind::content_changed,
+                                                   event_kind::content_wanted, event_kind::content_active,
+                                                   event_kind::content_restored, event_kind::piece_offloaded,
+                                                   event_kind::piece_restored, event_kind::bucket_complete},
+                                        .parallel = 4,
+                                        .contents = content_events::per_set}),
                      {}},
         shelf_{std::move(shelf)}, supplier_{std::move(supplier)} {}
 
@@ -52,23 +54,46 @@ private:
     has_sets_ = has_sets_ || has_sets(*state);
     if (!has_sets_)
       return;
-    if (e.kind == event_kind::deletion_released || to_string(e.kind).starts_with("deal.")) {
-      mark_piece(cid_of(fact_of(e, "piece")));
-    } else if (e.kind == event_kind::piece_retired) {
-      mark_piece(cid_of(e.subject));
-    } else if (to_string(e.kind).starts_with("content.") && e.kind != event_kind::content_active) {
-      const auto pieces = pieces_of_subject(*state, e.subject).value_or({});
-      if (!pieces)
-        std::ignore = start(*state);
-      for (const auto& id : pieces.value_or(std::set<cid>{}))
-        mark_piece(id);
-    } else {
+    using enum event_kind;
+    if (e.kind == deletion_released)
+      return mark_piece(cid_of(fact_of(e, "piece")));
+    if (e.kind == content_removed || e.kind == content_changed || e.kind == content_wanted)
+      mark_pieces_of(*state, e.subject);
+    else if (e.kind == deal_activated || e.kind == deal_active || e.kind == deal_checked || e.kind == piece_retired)
+      mark_piece(piece_of_event(e));
+    if (e.kind != content_removed && e.kind != content_wanted) // a changed content may have left its old piece
+      wake(piece_of_event(e));
+  }
+
+  void mark_pieces_of(const records::reader& state, const std::string& subject) {
+    const auto pieces = pieces_of_subject(state, subject).value_or({});
+    if (!pieces)
+      std::ignore = start(state);
+    for (const auto& id : pieces.value_or(std::set<cid>{}))
+      mark_piece(id);
+  }
+
+  void on_notification(const notification& change) override { wake(change.piece); }
+
+  void wake(const cid& changed) {
+    if (waiting_pieces_.erase(changed) != 0)
+      mark_piece(changed);
+    if (!waiting_pieces_.empty() && concerns_all_pieces(*newest(), changed))
       for (const auto& id : std::exchange(waiting_pieces_, {}))
         mark_piece(id);
-    }
   }
 
   task<nothing> reconcile(const std::string& key) override { return review_piece(cid_of(key)); }
+
+  /// The rollup lowers a piece's target without an event.
+  task<nothing> follow_target(cid id, std::uint32_t copies) {
+    const reconcile_key request{id.text()};
+    WEIR_AWAIT_CHECK(env().directory->ask(self(), service_ids::rollup, {}, request));
+    WEIR_CO_TRY(const auto p, newest()->get<piece>(id));
+    if (p.value.copies != copies)
+      mark_piece(id);
+    co_return nothing{};
+  }
 
   /// Whether a recovery needs the part of the catalog that the piece carries. It does until other parts that reach as
   /// far are retrievable, so a failed check of its own chain does not make it surplus.
@@ -131,10 +156,12 @@ private:
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
     if (!p || std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && is_good(d.state); })) {
       failed_reads_.erase(id);
+      waiting_pieces_.erase(id);
       if (env().held)
         env().held->set({"warm-copy", id.text(), {}});
       co_return nothing{};
     }
+    waiting_pieces_.insert(id); // so that a change during the pass marks it again
     surplus_copies outcome{.is_waiting = true};
     if (!is_paused()) {
       warm_evidence evidence;
@@ -153,9 +180,11 @@ private:
     }
     if (!outcome.permits.empty())
       crash_point("warm.released");
-    if (outcome.is_waiting)
-      waiting_pieces_.insert(id);
-    mark_at(id.text(), current_epoch() + (outcome.is_waiting ? one_hour : epochs_per_day));
+    mark_at(id.text(), current_epoch() + epochs_per_day); // a source that can be read again sends no event
+    if (!outcome.is_waiting)
+      waiting_pieces_.erase(id);
+    else if (!is_paused())
+      WEIR_AWAIT_CHECK(follow_target(id, p->value.copies));
     co_return nothing{};
   }
 

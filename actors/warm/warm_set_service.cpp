@@ -5,6 +5,7 @@
 #include "actors/model/warm/removal_batch.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/support/chain_view.hpp"
+#include "actors/warm/adopted_copies.hpp"
 #include "actors/warm/set_reader.hpp"
 #include "actors/warm/warm_service_base.hpp"
 #include "messages/support/log.hpp"
@@ -170,6 +171,7 @@ private:
     if (seen.has_read_challenges)
       sets_[id].challenges_read_at = seen.now;
     note_overdue(seen, query.deals);
+    WEIR_AWAIT_CHECK(date_adopted_copies(*this, query, seen));
     WEIR_AWAIT_CHECK(commit_copies(&seen));
     WEIR_AWAIT(auto deals, deals_of_set(id));
     WEIR_AWAIT(const auto unknown, adopt_pieces(&seen, &deals));

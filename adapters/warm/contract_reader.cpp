@@ -102,11 +102,20 @@ result<uint256> contract_reader::request_quantity(std::string method, std::strin
 // The call names no sender, because one that is not on chain yet can make it fail.
 result<bytes> contract_reader::call_address(const eth_address& to, std::string_view signature, const arguments& given,
                                             epoch at) {
-  const auto block =
-      at.value < 0 ? std::string{"latest"} : ethereum::quantity_text(uint256::of(static_cast<std::uint64_t>(at.value)));
-  const auto params = R"([{"to":")" + ethereum::data_text(to.data) + R"(","data":")"
-                      + ethereum::data_text(ethereum::abi_call(signature, given)) + R"("},")" + block + R"("])";
-  const auto text = request_text("eth_call", params);
+  const auto call_at = [&](epoch height) {
+    const auto block = height.value < 0
+                           ? std::string{"latest"}
+                           : ethereum::quantity_text(uint256::of(static_cast<std::uint64_t>(height.value)));
+    return request_text("eth_call", R"([{"to":")" + ethereum::data_text(to.data) + R"(","data":")"
+                                        + ethereum::data_text(ethereum::abi_call(signature, given)) + R"("},")" + block
+                                        + R"("])");
+  };
+  auto text = call_at(at);
+  if (!text && at.value > 0 && text.error().message.find("null round") != std::string::npos) {
+    WEIR_TRY(const auto got, send_(lotus::tipset_call(at))); // the tipset before it, which has the same state
+    WEIR_TRY(const auto before, lotus::decoding([&got] { return lotus::read_tipset(*got); }));
+    text = call_at(std::clamp(before.height, epoch{0}, at));
+  }
   if (!text && text.error().code == errc::precondition)
     return fail(errc::precondition, getter_failure(signature, "reverted", text.error()), text.error().value);
   if (!text)

@@ -1,12 +1,17 @@
 #!/usr/bin/env python3
 """Deals that are under way when the leader of a cluster is lost."""
+import contextlib
+import http.client
+import http.server
 import pathlib
 import random
+import threading
+import urllib.request
 
 from support.cluster.contents import await_six_deals, content_of, pieces_of
 from support.cluster.fixture import Cluster, Member
 from support.cluster.proxy import proxy
-from support.harness import CRASHED, check, run_tests, weir
+from support.harness import CRASHED, DEADLINE, check, run_tests, weir
 from support.polling import eventually
 
 QUICK = ("--metric-interval", "200ms", "--failure-grace", "2s")
@@ -17,8 +22,8 @@ def set_providers(cluster: Cluster, settings: dict) -> None:
         cluster.control.post(f"/devnet/providers/{provider['id']}", settings)
 
 
-def pack(member: Member, folder: pathlib.Path, size: int = 200_000) -> dict:
-    (folder / "file").write_bytes(random.Random(1).randbytes(size))
+def pack(member: Member, folder: pathlib.Path) -> dict:
+    (folder / "file").write_bytes(random.Random(1).randbytes(200_000))
     weir(member.api, "bucket", "create", "b", "--count", 1)
     return weir(member.api, "add", folder / "file", "--bucket", "b")[-1]
 
@@ -87,20 +92,53 @@ def check_no_provider_is_charged(member: Member) -> None:
     check(not charged, f"providers are charged with the outage: {charged}")
 
 
+class BrokenDownloads(http.server.ThreadingHTTPServer):
+    """Takes only the first bytes of each download from `source`, and then fails it.
+
+    A provider that disconnects will not do: the rest may fit into socket buffers, and the piece then counts as delivered.
+    """
+
+    def __init__(self) -> None:
+        self.source = ""
+        self.begun: set[str] = set()
+        outer = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                token = self.headers["Authorization"]
+                request = urllib.request.Request(outer.source + self.path, headers={"Authorization": token, "Range": "bytes=0-99"})
+                with contextlib.suppress(OSError, http.client.HTTPException), urllib.request.urlopen(request, timeout=DEADLINE) as reply:
+                    reply.read()
+                    outer.begun.add(token)
+
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def __exit__(self, *_: object) -> None:
+        self.shutdown()
+        self.server_close()
+
+
 def downloads_from_a_lost_member_are_given_up_without_blame(folder: pathlib.Path) -> None:
-    with Cluster(folder, 3, *QUICK) as cluster:
+    with BrokenDownloads() as downloads, Cluster(folder, 3, *QUICK, "--public-url", downloads.url) as cluster:
         leader, survivor, _ = cluster.members
-        set_providers(cluster, {"disconnect": True, "download-tries": 1})
+        downloads.source = leader.addresses["pieces"]
+        set_providers(cluster, {"download-tries": 0})
         cluster.fund()
-        # Providers disconnect halfway. The rest must not fit into socket buffers, or the piece counts as delivered.
-        content = pack(survivor, folder, 20 << 20)
-        eventually(lambda: content_of(survivor, content)["state"] == "proposed", "six proposals")
-        first = {d["uuid"] for d in deals(survivor)}
+        content = pack(survivor, folder)
+        eventually(lambda: content_of(survivor, content)["state"] == "proposed" and len(downloads.begun) >= 6, "six downloads")
+        first = {d["uuid"] for d in deals(survivor) if d["state"] == "proposed"}
+        set_providers(cluster, {"download-tries": 1})
         leader.kill()
-        eventually(lambda: any(m["state"] == "failed" for m in survivor.api.get("/api/v1/cluster/health")["members"]),
-                   "the failure of the leader")
-        cluster.control.post("/devnet/advance", {"epochs": 800})  # far from the start epoch
-        eventually(lambda: {d["state"] for d in deals(survivor) if d["uuid"] in first} == {"failed"}, "the deals to end")
+        cluster.leader()
+        cluster.control.post("/devnet/advance", {"epochs": 720})
+
+        def have_ended() -> bool:
+            """A deal that a review has kept, such as before the member's failure was recorded, gets the next one 120 epochs later."""
+            cluster.control.post("/devnet/advance", {"epochs": 20})
+            return all(d["state"] == "failed" and "stalled" in d["problem"]["message"] for d in deals(survivor) if d["uuid"] in first)
+        eventually(have_ended, "the deals to end", interval=0.5)  # so the chain stays far from their start epoch
         check_no_provider_is_charged(survivor)
 
 

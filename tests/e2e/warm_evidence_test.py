@@ -5,6 +5,7 @@ import re
 import urllib.error
 
 from support.cluster.fixture import Cluster
+from support.contents.versions import Files
 from support.harness import ROOT, check, run_tests, weir
 from support.polling import eventually
 from support.recovery.steps import ARCHIVE_OPTIONS, run_recover, seed_words
@@ -105,6 +106,26 @@ def an_absence_raises_nothing(folder: pathlib.Path) -> None:
         check(len(run.content()["deals"]) == 2, f"a copy was replaced: {run.content()}")
 
 
+def the_status_does_not_wait_for_a_slow_chain(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Stored(cluster)
+        entry = Files(run.node.api, "photos", copies=2).put("a", data_of("a"))
+        run.until(lambda: len(run.site.copies({"id": entry["content"]})) == 2, "the copies")
+        run.node.arguments += ["--chain-rate", "6"]
+        run.restart()
+        check("top up by" in weir(run.node.api, "status", "photos", json_lines=False), "the forecast is missing")
+
+
+def wrong_bytes_are_named_as_the_reason(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Stored(cluster)
+        copy = run.site.copies(run.added)[0]
+        run.site.net.set(run.site.holder(copy), corrupt_retrieval="on")
+        run.until(lambda: run.content()["verdict"] == "at-risk", "the failed check")
+        status = weir(run.node.api, "status", run.added["id"], json_lines=False)
+        check(f"{copy['provider']} (returned wrong bytes)" in status, status)
+
+
 def check_without(run: Stored, getter: str, words: str) -> None:
     run.chain.broken = getter
     run.restart(off_for=3 * DAY)
@@ -139,5 +160,6 @@ def the_table_has_every_getter(_folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([the_table_has_every_getter, unread_copies_stop_counting_and_are_not_replaced, an_absence_raises_nothing,
+    run_tests([the_status_does_not_wait_for_a_slow_chain, wrong_bytes_are_named_as_the_reason,
+               the_table_has_every_getter, unread_copies_stop_counting_and_are_not_replaced, an_absence_raises_nothing,
                each_getter_reverts_in_turn])

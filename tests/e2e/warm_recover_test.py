@@ -6,12 +6,14 @@ import pathlib
 import threading
 import urllib.request
 
+from support.checks import same
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, check, run_tests, weir
 from support.polling import eventually
 from support.recovery.steps import ARCHIVE_OPTIONS, lose, recover, run_recover, seed_words, start_recovered, warnings
-from support.values import data_of
+from support.values import Json, data_of
 from support.warm.catalog import await_warm_catalog
+from support.warm.days import Days, real_network
 from support.warm.devnet import WarmDevnet
 from support.warm.site import DAY, PERIOD, WARM, Site, funded_site
 
@@ -192,8 +194,35 @@ def a_rehearsal_tells_removed_pieces_from_ended_ones(folder: pathlib.Path) -> No
         check(done.returncode == 1 and warnings(json.loads(done.stdout)) == {"ended-copies"}, done.stdout + done.stderr)
 
 
+def a_recovered_copy_counts_only_with_a_proof_that_covers_it(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Days(cluster, cluster.node("old", *WARM, "--encrypt", "--catalog").restart())
+        site = run.site
+
+        def states(content: Json) -> list[str]:
+            return [deal["state"] for deal in site.content(content)["deals"] if not deal["writtenOff"]]
+        proven = site.add("proven")
+        run.until(lambda: states(proven) == ["active"] * 2, "the first proofs")
+        added = site.add("added")
+        eventually(lambda: run.store_waiting_data() or run.advance(1) or states(added) == ["published"] * 2, "the addition")
+        words = seed_words(site.api)
+        run.node.kill()
+
+        recover(cluster, words, "--data", folder / "new")
+        run.node = start_recovered(cluster, "new")
+        site.api = run.node.api
+        weir(site.api, "resume")
+        eventually(lambda: states(proven) == ["active"] * 2, "the proofs to be read")
+        run.await_idle()
+        same((states(added), site.content(added)["verdict"]), (["activated"] * 2, "in-progress"))
+        check(site.read_from_provider(added) == data_of("added"), "the content differs")
+        same([c for c in site.api.get("/api/v1/conditions")["items"] if c["severity"] != "notice"], [])
+        run.until(lambda: site.content(added)["verdict"] == "safe", "its own proofs")
+        same([deal["state"] for deal in site.content(added)["deals"]], ["active"] * 2)
+
+
 if __name__ == "__main__":
     run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
-               a_deposit_after_the_catalog_counts_from_the_first_start,
+               a_deposit_after_the_catalog_counts_from_the_first_start, a_recovered_copy_counts_only_with_a_proof_that_covers_it,
                plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
                bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones])

@@ -3,6 +3,7 @@
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/support/chain_notifier.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
@@ -76,8 +77,10 @@ struct monitor_state {
     measure_abilities();
     for (const auto& [id, p] : peers)
       send_heartbeat(id, true);
+    notifier.observe(d);
     if (const auto& chain = d.world.chain)
       d.cluster->leading ? chain->follow_self() : chain->follow_leader(no_epoch);
+    notifier.observe(d);
     evaluate();
     run_after(self, d.commits.timer, interval(), [this] { tick(); });
   }
@@ -187,14 +190,16 @@ struct monitor_state {
   }
 
   /// A member of an earlier release may be the leader, and is taken to see what this one sees.
-  void note_followed(const member_report& report) const {
+  void note_followed(const member_report& report) {
     const auto& chain = d.world.chain;
     if (!chain || d.cluster->leading)
       return;
+    notifier.observe(d);
     if (value_of(report.metrics, metrics::followed).empty())
       chain->follow_leader(chain->evidence().head);
     else if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX)
       chain->follow_leader(epoch{static_cast<std::int64_t>(height)});
+    notifier.observe(d);
   }
 
   void evaluate() {
@@ -249,6 +254,7 @@ struct monitor_state {
   time_point ticked, caught_up_at, applied_at;
   std::uint64_t last_head = 0, last_revision = 0;
   member_abilities own;
+  chain_notifier notifier;
   std::map<member_id, peer> peers; ///< including this member
   std::deque<metric> alerts;
 };

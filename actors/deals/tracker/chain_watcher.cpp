@@ -2,6 +2,7 @@
 
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/support/chain_notifier.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -37,13 +38,16 @@ struct chain_watcher_state {
         head = change.at;
     }
     finalized = std::max(finalized, heads.finalized);
+    notifier.observe(d);
     if (d.world.chain)
       d.world.chain->on_head(head.height, head.timestamp);
     if (std::exchange(problem, {errc::none, {}, {}, {}}).code != errc::none)
       say(event_kind::chain_back, {fact("head", head.height)});
     if (reverted > 0)
       say(event_kind::chain_reorg, {fact("reverted", reverted), fact("head", head.height)});
-    self->send(d.ticker, tick{head.height, finalized});
+    // The ticker sets the domain's clock, which the subscribers read.
+    self->request(d.ticker, std::chrono::seconds{30}, tick{head.height, finalized})
+        .then([this] { notifier.observe(d); }, [this](const caf::error&) { notifier.observe(d); });
     d.directory->notify(apply_heads{heads});
   }
 
@@ -80,6 +84,7 @@ struct chain_watcher_state {
   chain_watcher_actor::pointer self;
   domain d;
   chain_actor chain;
+  chain_notifier notifier;
   tipset head;
   epoch finalized = no_epoch;
   error problem{errc::none, {}, {}, {}};

@@ -92,7 +92,8 @@ struct part_deals {
     std::set<std::string> failing;
     for (const auto& d : deals)
       if (counts_as_copy(d) && d.check_problem.any())
-        failing.insert(filecoin::to_text(d.provider));
+        failing.insert(filecoin::to_text(d.provider)
+                       + (d.check_problem.code == errc::corrupt ? " (returned wrong bytes)" : ""));
     std::string names;
     for (const auto& name : failing)
       names += (names.empty() ? "" : ", ") + name;

@@ -6,6 +6,7 @@
 #include "actors/recovery/catalog/catalog_renewal.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
+#include "actors/support/gate_wakeups.hpp"
 #include "messages/support/log.hpp"
 
 #include <set>
@@ -65,8 +66,9 @@ struct dated_review : catalog_review {
 class catalog_service final : public service {
 public:
   catalog_service(std::shared_ptr<block_ledger> ledger, deal_policy policy)
-      : service{{.events = {event_kind::archive_changed, event_kind::bucket_complete, event_kind::bucket_problem,
-                            event_kind::piece_approved, event_kind::deal_published}}},
+      : service{with_gate_notifications(
+          {.events = {event_kind::archive_changed, event_kind::bucket_complete, event_kind::bucket_problem,
+                      event_kind::piece_approved, event_kind::deal_published}})},
         ledger_{std::move(ledger)}, policy_{std::move(policy)} {
     serve(&catalog_service::write);
     serve(&catalog_service::carry);
@@ -82,6 +84,12 @@ private:
     if (e.kind == event_kind::deal_published)
       note_deal(deal_uuid{e.subject});
     else if (is_on_ || e.kind == event_kind::archive_changed)
+      mark(catalog_item);
+  }
+
+  /// The check of a piece is also a commit, which the next tick finds.
+  void on_notification(const notification& change) override {
+    if (change.piece.empty() && !held_markers_.empty())
       mark(catalog_item);
   }
 
@@ -128,7 +136,7 @@ private:
     last_epoch_ = {env().records().head(), std::exchange(ticked_at_, now), service::now()};
     if (last_epoch_.at == no_epoch)
       last_epoch_.at = now;
-    if (!is_on_)
+    if (!is_on_ && held_markers_.empty())
       return;
     if (env().records().head() != reviewed_at_ || complete_at_ == no_epoch)
       mark(catalog_item);
@@ -225,8 +233,6 @@ private:
       };
       WEIR_AWAIT_CHECK(commit(build));
     }
-    if (!held_markers_.empty()) // the chain's return need not change a record
-      mark_at(catalog_item, current_epoch() + epochs_per_day / 24);
     co_return nothing{};
   }
 

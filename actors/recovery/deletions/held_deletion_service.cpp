@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/deletions/deletion_review.hpp"
+#include "actors/support/gate_wakeups.hpp"
 #include "actors/support/subscription.hpp"
 
 #include <map>
@@ -78,7 +79,8 @@ result<transaction_builder> revive_for_renewal(const records::reader& state, con
 
 class held_deletion_service final : public service {
 public:
-  held_deletion_service() : service{{.events = kinds(), .parallel = 2, .contents = content_events::per_set}} {
+  held_deletion_service()
+      : service{with_gate_notifications({.events = kinds(), .parallel = 2, .contents = content_events::per_set})} {
     serve(&held_deletion_service::force);
   }
 
@@ -86,13 +88,13 @@ private:
   struct waiting_collection {
     /// From an event to the next pass. It grows with the duration of a pass, so that events cannot keep one running.
     std::int64_t delay_ms = 0;
-    epoch reviewed_at = no_epoch;
+    revision reviewed_at;
   };
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {entry_stored,   entry_removed, collection_changed, collection_removed, deal_active,      deal_checked,
-            content_active, content_lost,  content_changed,    archive_changed,    payments_resumed, chain_back};
+    return {entry_stored,   entry_removed, collection_changed, collection_removed, deal_active,     deal_checked,
+            content_active, content_lost,  content_changed,    archive_changed,    payments_resumed};
   }
 
   status start(const records::reader& state) override {
@@ -104,9 +106,7 @@ private:
 
   void on_event(const event& e) override {
     if (const auto kind = to_string(e.kind); !kind.starts_with("entry.") && !kind.starts_with("collection.")) {
-      ++copy_events_;
-      for (const auto& [key, waiting] : waiting_)
-        retry(key, waiting);
+      retry_all();
     } else if (const auto waiting = waiting_.find(e.subject); waiting != waiting_.end()) {
       retry(waiting->first, waiting->second);
     } else {
@@ -114,16 +114,24 @@ private:
     }
   }
 
-  /// A retrieval check that passes has no event.
+  void on_notification(const notification& /* change */) override { retry_all(); }
+
+  /// A write becomes safe through records of many kinds, and some of their changes have no event. So a collection is
+  /// also reviewed after an epoch with a commit.
   void on_tick(epoch at) override {
-    constexpr epoch_delta review_interval = 10;
     for (const auto& [key, waiting] : waiting_)
-      if (at - waiting.reviewed_at >= review_interval)
+      if (waiting.reviewed_at != env().records().head())
         retry(key, waiting);
     if (!waiting_.empty() && (renewals_at_ == no_epoch || at - renewals_at_ >= epochs_per_day)) {
       renewals_at_ = at;
       mark(held_renewals_key);
     }
+  }
+
+  void retry_all() {
+    ++copy_events_;
+    for (const auto& [key, waiting] : waiting_)
+      retry(key, waiting);
   }
 
   void retry(const std::string& key, const waiting_collection& waiting) {
@@ -153,7 +161,7 @@ private:
       waiting_.erase(id.value);
       co_return nothing{};
     }
-    const auto& waiting = waiting_[id.value] = {delay_ms, current_epoch()};
+    const auto& waiting = waiting_[id.value] = {delay_ms, state->at()};
     if (copy_events_ != events_before)
       retry(id.value, waiting);
     co_return nothing{};

@@ -180,7 +180,11 @@ private:
     };
     WEIR_AWAIT(readings_, run_blocking(pool_lane::transfer, read));
     const auto record = [this](const records::reader& state) { return record_readings(state, readings_); };
+    WEIR_CO_TRY(const auto checks, newest()->list<catalog_check>());
     WEIR_AWAIT_CHECK(commit(record));
+    for (const auto& before : checks)
+      if (!newest()->get<catalog_check>(before.value.piece))
+        env().directory->publish({notification::kind::check_passed, before.value.piece});
     co_return nothing{};
   }
 

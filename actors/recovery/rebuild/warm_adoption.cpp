@@ -36,7 +36,7 @@ void take_warm_copy(const sources& chain, const listed_copy& theirs, deal& ours)
   if (ours.state >= deal_state::activated)
     return;
   ours.problem = {};
-  ours.warm.covered_from = epoch{0}; // the chain does not say when the piece was added
+  ours.warm.covered_from = epoch{0}; // unknown until `warm::date_adopted_copies` has asked the chain
   reach(ours, deal_state::activated, chain.head, chain.time);
 }
 

@@ -124,8 +124,19 @@ result<account_view> view_of(const records::reader& state, const archive_context
   return view;
 }
 
+/// The chain's calls can queue for minutes behind `--chain-rate`, so the last reading stands in for a slow one.
+task<warm::account_record> latest_account(const context& c, bool must_refresh) {
+  constexpr std::chrono::seconds chain_timeout{5};
+  const task_promise<warm::account_record> first;
+  c.ask(warm::read_account{.from_chain = must_refresh}).then(first);
+  WEIR_TRY(const auto known, c.newest()->find<warm::account_record>(warm::account_record::key));
+  if (known && !must_refresh)
+    delay(c.self, c.node->actors.timer, chain_timeout).map([last = known->value](nothing) { return last; }).then(first);
+  return first.get_task();
+}
+
 task<account_view> get(const context& c, const get_request& q) {
-  WEIR_AWAIT(const auto account, c.ask(warm::read_account{.from_chain = q.refresh}));
+  WEIR_AWAIT(const auto account, latest_account(c, q.refresh));
   auto read = [state = c.newest(), archive = c.node->actors.archive, account] {
     return view_of(*state, archive.get(), account);
   };

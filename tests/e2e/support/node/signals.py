@@ -187,4 +187,5 @@ def refusing_writes(node: Member) -> Iterator[None]:
 def flip_bit(path: pathlib.Path, at: int | None = None) -> None:
     data = bytearray(path.read_bytes())
     data[len(data) // 2 if at is None else at] ^= 2
-    path.write_bytes(data)
+    with path.open("r+b") as file:  # without truncating it, because a running node may have it mapped
+        file.write(data)
