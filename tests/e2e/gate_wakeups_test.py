@@ -102,7 +102,7 @@ def releases_follow_the_end_of_known_damage(folder: pathlib.Path) -> None:
         run.misread_records_once()
 
         run.request_releases()
-        weir(run.node.api, "reencrypt", moved["id"])
+        weir(run.node.api, "reencrypt", moved["id"], "--yes")
         write_tree(source, {"b": data_of("b")})
         weir(run.node.api, "prep", "rescan", "s", "--watch")
         run.settle()
