@@ -69,8 +69,8 @@ result<uint256> upgraded_price(const json::value& given, const token_amount& cur
   if (given.is_null())
     return uint256::from_amount(current);
   WEIR_TRY(const auto price, parse_usdfc_amount(given.text));
-  if (price > whole_usdfc(1000))
-    return fail(errc::invalid_argument, "A monthly price can be at most 1000USDFC.", given.text);
+  if (price > whole_usdfc(100'000'000))
+    return fail(errc::invalid_argument, "A monthly price can be at most 100000000USDFC.", given.text);
   return uint256::from_amount(price);
 }
 
