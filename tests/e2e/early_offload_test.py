@@ -46,8 +46,7 @@ class UnprovenFile:
         return {copy["check"] for copy in self.read()["deals"]}
 
     def has_file(self) -> bool:
-        names = [path.name for path in (self.disk / "node/pieces").iterdir() if path.suffix == ".car"]
-        return any(name.startswith(copy["piece"]) for name in names for copy in self.read()["deals"])
+        return any(piece.name.startswith(cid) for piece in (self.disk / "node/pieces").iterdir() for cid in self.read()["pieces"])
 
     def ask_for_room(self) -> None:
         with contextlib.suppress(urllib.error.URLError, ConnectionError):
@@ -83,10 +82,13 @@ def the_file_goes_before_its_proof_and_is_safe_only_after_it(folder: pathlib.Pat
         check(file.read()["verdict"] == "in-progress" and not file.has_file(), f"{file.read()}")
         conditions = api.get("/api/v1/conditions")["items"]
         check(not conditions, f"{conditions}")
-        check(run_weir("verify", file.content["id"], "--api", api.base).returncode != 0, "`weir verify` did not wait for the proof")
+        (folder / "photo").write_bytes(data_of("photo", SIZE))
+        verify = ("verify", file.content["id"], folder / "photo", "--api", api.base)
+        check(run_weir(*verify).returncode != 0, "`weir verify` did not wait for the proof")
         file.check_readable()
         run.until(lambda: file.read()["verdict"] == "safe" and file.checks() == {"passed"}, "the proofs")
         check(not file.has_file(), "the file was fetched back")
+        check(run_weir(*verify).returncode == 0, "`weir verify` fails after the proof")
 
 
 def a_copy_that_is_never_proven_is_replaced(folder: pathlib.Path) -> None:
