@@ -3,8 +3,11 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/folder_sync/planned_file.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
+#include "actors/model/collections/held_deletions.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/version_release.hpp"
+#include "storage/records/set_counts.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -51,11 +54,48 @@ struct permitted_version {
   release_permit permit;
 };
 
+/// The runs of a collection that stay whole until a later one is safe.
+class spared_runs {
+public:
+  spared_runs(const records::reader& state, std::vector<unix_ms> ends) : state_{state}, ends_{std::move(ends)} {}
+
+  /// A deleted file is not spared while the collection waits for a rent budget, because its rent could keep every later
+  /// run from becoming safe. Its held deletion keeps the copies until then.
+  result<bool> keeps(const entry_version& old, bool is_deleted) {
+    if (std::ranges::none_of(ends_, [&old](unix_ms end) { return old.entry.modified <= end && end < old.replaced; }))
+      return false;
+    WEIR_TRY(const bool is_held, is_deleted ? has_held_deletion(state_, old.entry.content) : result<bool>{false});
+    if (is_held && !std::exchange(has_read_budget_, true))
+      WEIR_CHECK(read_budget(old.entry.collection));
+    return !is_held || !is_over_budget_;
+  }
+
+private:
+  status read_budget(const collection_id& id) {
+    return records::each_collection_share(state_, id, [this](const records::collection_share& share) -> result<bool> {
+      const auto key = share.group.value.empty() ? share.content.value : records::set_key(share.group);
+      WEIR_TRY(const auto set, records::find_set(state_, std::string_view{key}));
+      if (!set || !holds_back_deletions(set->sample))
+        return true;
+      WEIR_TRY(const auto places, places_of(state_, set->sample.id));
+      for (const auto& at : places.parts) {
+        WEIR_TRY(const auto p, state_.get<piece>(at.piece));
+        is_over_budget_ = is_over_budget_ || (p.value.providers.is_warm() && p.value.problem.code == errc::over_budget);
+      }
+      return !is_over_budget_;
+    });
+  }
+
+  const records::reader& state_;
+  std::vector<unix_ms> ends_;
+  bool has_read_budget_ = false, is_over_budget_ = false;
+};
+
 /// Decides what is due at one path, from its versions in the order of `each_version`.
 class prune_plan {
 public:
   prune_plan(const domain& env, const records::reader& state, const collection_policy& policy, const change_time& now,
-             std::span<const unix_ms> spared)
+             spared_runs& spared)
       : state_{state}, gate_{env, state}, policy_{policy}, now_{now}, spared_{spared} {}
 
   /// Reads the whole history once, and appends the ranges that have something due, newest first.
@@ -187,9 +227,11 @@ private:
       const auto latest = longest == policy_.keep.within_s ? time : removal_time(old, longest);
       const auto newer = successors_of(old.entry);
       WEIR_TRY(const auto permit, ask({old.entry, newer, *time, *latest, head_when_replaced(old).lead}));
-      if (permit && is_spared(old)) {
+      WEIR_TRY(const bool is_spared, permit ? spared_.keeps(old, is_deleted_) : result<bool>{false});
+      if (is_spared) {
         add_outcome(due,
                     {.held = 1, .held_because = old.entry.path + ": Its run stays whole until a later run is safe."});
+        due.waits_for_copies = due.waits_for_copies || is_deleted_; // a budget may refuse them later
       } else if (permit) {
         remove(std::move(old), *permit);
         return {};
@@ -231,11 +273,6 @@ private:
     return sequences;
   }
 
-  bool is_spared(const entry_version& old) const {
-    return std::ranges::any_of(spared_,
-                               [&old](unix_ms end) { return old.entry.modified <= end && end < old.replaced; });
-  }
-
   /// When a delete marker goes that hides nothing.
   std::optional<unix_ms> marker_removal_time(const found_version& marker) const {
     if (!policy_.keep.keeps_all())
@@ -272,7 +309,7 @@ private:
   release_gate gate_;
   const collection_policy& policy_;
   const change_time& now_;
-  std::span<const unix_ms> spared_;       ///< the ends of the runs that stay whole
+  spared_runs& spared_;
   std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
   bool is_deleted_ = false;
   std::vector<kept_version> kept_; ///< newer versions that stay
@@ -319,7 +356,8 @@ result<prune_scan> find_due_paths(const domain& env, const records::reader& stat
                                   const std::string& after, const change_time& now) {
   if (!has_expiry(policy))
     return prune_scan{};
-  WEIR_TRY(const auto spared, runs_to_spare(env, state, policy.collection));
+  WEIR_TRY(auto ends, runs_to_spare(env, state, policy.collection));
+  spared_runs spared{state, std::move(ends)};
   prune_scan scan{.next = after};
   path_cursor paths{state, policy.collection, {}, std::ranges::none_of(policy.lifecycle, expires_current_files)};
   for (std::size_t scanned = 0; scanned < max_scanned_paths && scan.paths.size() < max_pruned_at_once; ++scanned) {
@@ -338,7 +376,8 @@ result<transaction_builder> prune_paths(const domain& env, const records::reader
                                         prune_outcome& removed) {
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
-  WEIR_TRY(const auto spared, runs_to_spare(env, state, id));
+  WEIR_TRY(auto ends, runs_to_spare(env, state, id));
+  spared_runs spared{state, std::move(ends)};
   records::transaction_batch batch{state};
   std::vector<entry_version> gone;
   // The oldest range goes first, so that the delete markers of the next one are then at the end of the history.

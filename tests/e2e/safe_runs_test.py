@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from support.checks import same
-from support.harness import WEIR, check, devnet_node, run_tests, weir
+from support.harness import WEIR, check, devnet_node, run_tests, weir, write_tree
 from support.model.timeline import DAY, HOUR
 from support.node.faults import run_weir
 from support.node.jobs import back_up
@@ -162,6 +162,25 @@ def retention_spares_the_safe_run_and_a_removal_ends_it(folder: pathlib.Path) ->
         eventually(lambda: h.safe_run() == 0, "the run to lose its safety")
 
 
+def a_deleted_file_of_the_safe_run_makes_room_in_the_budget(folder: pathlib.Path) -> None:
+    with home(folder) as h:
+        price = 11_000_000  # two copies of 50 kB cost 1 USDFC a month
+        h.site.net.upgrade(tibPrice=f"{price}USDFC")
+        h.until(lambda: int(h.site.account()["tibPrice"]) == price * 10**18, "the new price")
+        write_tree(h.source, {"video": data_of("video", 400_000)})
+        h.run()
+        h.await_run(1)
+        weir(h.node.api, "warm", "budget", "9USDFC")
+        write_tree(h.source, {"photo": data_of("photo", 200_000)})
+        (h.source / "video").unlink()
+        h.run()
+        h.pass_until(lambda: "over-budget" in h.text("status"), "the refusal")
+        weir(h.node.api, "collection", "set", "home", "--keep-within", "1s")
+        eventually(lambda: h.advance(1) or (h.node.api.post("/api/v1/collections/home/prune", {}) and h.safe_run() != 1), "the rule")
+        h.await_run(2)
+        h.pass_until(lambda: int(h.site.account()["rent"]) < 6 * 10**18, "the rent to fall")
+
+
 def a_wait_ignores_later_files(folder: pathlib.Path) -> None:
     with home(folder) as h:
         h.write(first="1")
@@ -203,4 +222,5 @@ def only_a_run_that_ended_and_has_its_files_is_whole(folder: pathlib.Path) -> No
 if __name__ == "__main__":
     run_tests([duplicates_and_deletions_travel_with_the_runs_piece, a_second_run_of_the_day_waits_unless_a_command_waits_for_it,
                a_mix_is_kept_and_named, retention_spares_the_safe_run_and_a_removal_ends_it, a_wait_ignores_later_files,
-               few_pieces_of_a_large_run_carry_the_catalog, only_a_run_that_ended_and_has_its_files_is_whole])
+               few_pieces_of_a_large_run_carry_the_catalog, only_a_run_that_ended_and_has_its_files_is_whole,
+               a_deleted_file_of_the_safe_run_makes_room_in_the_budget])

@@ -116,9 +116,10 @@ def repacked_data_that_shares_a_piece_with_new_data_fits(folder: pathlib.Path) -
         site.await_safe(kept, dropped)
         set_budget(site, 7.5)
         set_budget(site, 7.5, "--owner", "ann")
+        new = add("new", 1)  # it waits in the bucket for the repacked content
         site.remove(dropped)
-        site.until(lambda: site.content(kept)["state"] != "active", "the repacking", DAY // 4)
-        check(stored(site, add("new", 1))["pieces"][0] in site.content(kept)["pieces"], "the contents share no piece")
+        site.until(lambda: site.content(new)["pieces"], "the repacking", DAY // 4)
+        check(stored(site, new)["pieces"][0] in site.content(kept)["pieces"], "the contents share no piece")
         await_rent_below(site, 3)
 
 
