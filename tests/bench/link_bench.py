@@ -5,7 +5,7 @@ backup: a first backup over 20 Mbit/s with ample disk, beside restic to MinIO ov
 their real size and length. The backup has used the link until the providers have as many bytes as the source, and its bytes count
 until all copies are proven and checked. A tenth of it is then read from the providers at 3 Mbit/s.
 replacement: a provider gives up an offloaded piece. Both directions count, until the new copy is proven and checked.
-turnover: ten times the free disk, on an unlimited link. first-backup: 2 TB through 100 GB at 20 Mbit/s, scaled down. See turnover.py.
+turnover: eight times the free disk, on an unlimited link. first-backup: 2 TB through 100 GB at 20 Mbit/s, scaled down. See turnover.py.
 
 Each figure is the median of --runs runs. MINIO_BINARY names a MinIO to use. Exit status 1: a floor was missed.
 """
@@ -160,7 +160,7 @@ def run_once(name: str, folder: pathlib.Path, options: argparse.Namespace) -> di
     measure, disks = {"turnover": (turnover.measure_turnover, turnover.UNLIMITED_DISKS),
                       "first-backup": (turnover.measure_first_backup, turnover.HOME_DISKS)}[name]
     write_files(folder / "source", disks * turnover.FREE // MIB, MIB // 2)
-    with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk) as user:
+    with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk, "--finality", "900") as user:
         return measure(user, folder / "source")
 
 

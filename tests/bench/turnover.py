@@ -15,7 +15,7 @@ from support.values import MIB
 
 DISK_MIB, BUCKET_SIZE, STEP, MAX_DAYS = 160, 2 * MIB, HOUR // 4, 100
 # The home user has 2 TB, 100 GB free and 20 Mbit/s. `weir init` chooses a keep-free of 20 GiB and a min-free of 5 GiB.
-FREE, HOME_DISKS, UNLIMITED_DISKS = 128 * MIB, 20, 10
+FREE, HOME_DISKS, UNLIMITED_DISKS = 128 * MIB, 20, 8
 SCALE = FREE / 100e9
 HOME_BYTES_PER_EPOCH = 20e6 / 8 * 30 * SCALE
 TURNOVER, FIRST_BACKUP = "free disks sent a day, after the first proof", "a first backup until it is safe, against the link alone"

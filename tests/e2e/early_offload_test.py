@@ -67,7 +67,9 @@ class UnprovenFile:
 @contextlib.contextmanager
 def unproven_file(folder: pathlib.Path, *options: str) -> Iterator[UnprovenFile]:
     """The file has several pieces."""
-    with small_disk(folder, 128) as disk, real_network(folder) as cluster:
+    network = real_network(folder)
+    network.devnet.arguments += ["--finality", str(FINALITY)]
+    with small_disk(folder, 128) as disk, network as cluster:
         node = cluster.node("disk/node", *WARM, "--keep-free", "1TiB", "--max-piece", "4MiB", "--bucket-size", "2MiB", *options)
         yield UnprovenFile(Days(cluster, node.restart()), disk)
 

@@ -100,12 +100,12 @@ status check_early_piece(const records::reader& state, const cid& piece_id, epoc
   WEIR_TRY(const auto p, state.get<piece>(piece_id));
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
   std::erase_if(deals, [](const deal& d) { return !is_good(d.state) || d.written_off; });
+  for (const auto& d : deals)
+    WEIR_CHECK(check_early_copy(state, d, now, check));
   WEIR_TRY(const auto operators, operators_of(state, deals));
   std::set<address> holders;
-  for (const auto& d : deals) {
-    WEIR_CHECK(check_early_copy(state, d, now, check));
+  for (const auto& d : deals)
     holders.insert(operators.of(d.provider));
-  }
   if (holders.size() < std::max(p.value.copies, max_verified_copies))
     return fail(errc::precondition, "Too few operators have a copy.");
   WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));

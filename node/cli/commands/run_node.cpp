@@ -207,6 +207,10 @@ result<devnet::options> devnet_options(const parsed& p, const data_folder& folde
   if (port > 65535)
     return fail(errc::usage, "--port must be between 0 and 65535.", p.get("port"), "65535");
   o.port = static_cast<std::uint16_t>(port);
+  WEIR_TRY(const auto finality, parse_number(p.get("finality", "5")));
+  if (finality == 0 || finality > 900)
+    return fail(errc::usage, "--finality must be between 1 and 900.", p.get("finality"), "900");
+  o.finality = static_cast<epoch_delta>(finality);
   if (p.get("profile") == "real")
     o.limits = devnet::profile::real;
   auto mode = devnet::clock_mode_from(p.get("clock", "automatic"));
@@ -260,6 +264,7 @@ std::vector<command> process_commands() {
         {"port", "PORT", "port of its RPC and control API (default: the previous port, or a free one)"},
         {"seed", "NUMBER", "random seed of a new devnet (default: 1)"},
         {"profile", "NAME", "provider limits (default: small)", false, {"small", "real"}},
+        {"finality", "EPOCHS", "after which a tipset is final, up to 900; the same at every start (default: 5)"},
         {"clock", "MODE", "clock mode (default: automatic)", false, {"automatic", "still", "fast"}},
         {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
   };
