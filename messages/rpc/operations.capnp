@@ -1006,6 +1006,9 @@ interface StoreApi @0xb4cdc35940782e0f {
   release @5 (request :StoreReleaseRequest) -> ReleasedDeletions;
   # Force the held deletions of a collection. Their copies at providers are given up. If the node is then lost before the earlier writes are safe, a recovery has neither the old files nor the new ones.
   # `store.release`. For the operator.
+  makeRoom @6 (request :StoreMakeRoomRequest) -> StoreRoom;
+  # Offload safe data until a download onto the node's own disk fits.
+  # `store.makeRoom`. For the operator.
 }
 
 interface SwarmApi @0xb5630377a9a57841 {
@@ -6108,8 +6111,19 @@ struct StoreHeldResult @0xa3ab1bf47e606b6b {
   items @0 :List(HeldRelease); # At most 10,000, ordered by kind and subject.
 }
 
+struct StoreMakeRoomRequest @0x979acaf6c89079d2 {
+  size @0 :UInt64; # The bytes that the caller is going to write.
+  fileSystem @1 :Text; # Where it writes: the device number, a colon and the capacity in bytes. Nothing is offloaded if that is not the node's disk. The default is the node's disk.
+}
+
 struct StoreReleaseRequest @0xcdd0ba7d5a12d824 {
   collection @0 :Text; # The id or the name of the collection.
+}
+
+struct StoreRoom @0xa4f19567be46f59e {
+  offloads @0 :Bool; # The node has `keep-free`, and the disk is its own.
+  pending @1 :Bool; # More room is still being made after 15 seconds. Repeat the request.
+  room @2 :UInt64; # With `offloads`, the free bytes that the node does not need.
 }
 
 struct StoreStat @0xc8f3b5051e7ce516 {

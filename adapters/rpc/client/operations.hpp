@@ -446,6 +446,10 @@ public:
   template <class Fill = no_parameters>
   auto store_gc(Fill fill = {}) { return call(api().getStore().gcRequest(), fill); }
 
+  /// Offload safe data until a download onto the node's own disk fits.
+  template <class Fill = no_parameters>
+  auto store_make_room(Fill fill = {}) { return call(api().getStore().makeRoomRequest(), fill); }
+
   /// List the copies that this node would give up, and why it still keeps them.
   template <class Fill = no_parameters>
   auto store_held(Fill fill = {}) { return call(api().getStore().heldRequest(), fill); }

@@ -2177,6 +2177,12 @@ export type StoreCheck = {
   files: DamagedFile[] // The other files of the data folder that are damaged or missing, such as keys.
 }
 
+export type StoreRoom = {
+  offloads: boolean // The node has `keep-free`, and the disk is its own.
+  pending: boolean // More room is still being made after 15 seconds. Repeat the request.
+  room: number // With `offloads`, the free bytes that the node does not need.
+}
+
 export type StoreStat = {
   loose: {
     blocks: number
