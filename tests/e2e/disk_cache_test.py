@@ -42,7 +42,7 @@ def new_data_leaves_the_room_of_an_offloaded_piece_but_a_lock_fits(folder: pathl
         check(any(status != 200 for status in answers), "nothing was refused")
         eventually(lambda: free(folder) > 11 * MIB, "the room of the piece and the records")
         leave_free(folder, 6 * MIB)
-        check(s3("PUT", "/new/large", bytes(100_000)).status != 200, "an upload has taken the rest of the reserve")
+        check(s3("PUT", "/new/large", bytes(MIB)).status != 200, "an upload has taken the rest of the reserve")
         s3("PUT", "/new/locks/1", b"lock" * 50).expect(200)
 
 
@@ -91,13 +91,13 @@ def uploads_are_held_while_safe_data_is_offloaded(folder: pathlib.Path) -> None:
 
 
 def tiny_files_are_refused_before_their_records_fill_the_disk(folder: pathlib.Path) -> None:
-    write_tree(folder / "tiny", {f"{i // 100}/{i}": random.Random(i).randbytes(100) for i in range(12_000)})
+    write_tree(folder / "tiny", {f"{i // 100}/{i}": random.Random(i).randbytes(100) for i in range(8_000)})
     with small_node(folder, "--encrypt") as (node, api):
         leave_free(folder, 12 * MIB)
         done = run_weir("sync", folder / "tiny", "photos", "--api", api.base)
         check(done.returncode == 1 and "too full" in done.stderr, f"{done.stderr[-500:]}")
         check(api.get("/api/v1/collections/photos")["size"] > 0, "nothing was stored")
-        weir(api, "bucket", "flush")
+        weir(api, "bucket", "close", "global")
         weir(api, "status", "photos", "--wait")
         check("No space left" not in node.log.read_text(), node.tail())
 

@@ -10,18 +10,30 @@ import urllib.error
 
 from support.cluster.fixture import Cluster
 from support.disks.small_node import conditions, devnet_of, leave_free, photos, small_node
-from support.harness import CRASHED, WEIR, Api, check, run_tests, same_trees, weir, write_tree
+from support.harness import CRASHED, DEADLINE, WEIR, Api, check, run_tests, same_trees, weir, write_tree
 from support.node.faults import run_weir, small_disk
 from support.node.s3 import client
 from support.polling import eventually
 from support.values import MIB
 
 
+def run_through_a_wait(folder: pathlib.Path, *arguments: object) -> None:
+    """The chain stands still until the command says that it waits, because the node hides a short wait by holding the request."""
+    devnet_of(folder).post("/devnet/clock", {"mode": "still"})
+    errors = folder / "errors"
+    with errors.open("w") as file, subprocess.Popen([WEIR, *map(str, arguments)], stdout=subprocess.DEVNULL, stderr=file) as command:
+        try:
+            eventually(lambda: "has no room until" in errors.read_text(), "the reason for waiting")
+            devnet_of(folder).post("/devnet/clock", {"mode": "automatic"})
+            check(command.wait(2 * DEADLINE) == 0, errors.read_text())
+        finally:
+            command.kill()
+
+
 def one_sync_stores_three_times_the_disk(folder: pathlib.Path) -> None:
     source = photos(folder, [100_000] * 60 + [9 * MIB] + [MIB] * 60)
     with small_node(folder, "--keep-free", "8MiB", "--encrypt") as (node, api):
-        done = run_weir("sync", source, "photos", "--api", api.base)
-        check(done.returncode == 0 and "has no room until" in done.stderr, f"{done}")
+        run_through_a_wait(folder, "sync", source, "photos", "--api", api.base)
         weir(api, "get", "photos", "-o", folder / "back")
         check(same_trees(source, folder / "back"), "the files differ")
         check("No space left" not in node.log.read_text(), node.tail())
@@ -121,8 +133,7 @@ def add_waits_for_room_and_refuses_a_folder_that_never_fits(folder: pathlib.Path
         done = run_weir("add", source, "--api", api.base)
         check(done.returncode == 1 and "needs 41." in done.stderr, f"{done}")
         write_tree(folder, {f"{name}/{i}": random.Random(f"{name}{i}").randbytes(MIB) for name in "abc" for i in range(10)})
-        done = run_weir("add", *(folder / name for name in "abc"), "--copies", 1, "--api", api.base)
-        check(done.returncode == 0 and "has no room until" in done.stderr, f"{done}")
+        run_through_a_wait(folder, "add", *(folder / name for name in "abc"), "--copies", 1, "--api", api.base)
         weir(api, "get", "b", "-o", folder / "back")
         check(same_trees(folder / "b", folder / "back"), "the files differ")
 
