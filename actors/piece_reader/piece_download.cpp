@@ -1,6 +1,7 @@
 #include "actors/piece_reader/piece_download.hpp"
 
 #include "actors/support/service/blocking_pool.hpp"
+#include "storage/age/payload.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/support/file.hpp"
@@ -20,7 +21,7 @@ constexpr std::size_t min_download_window = 2, max_download_window = 10;
 constexpr std::chrono::seconds slow_download_wait{2};
 
 struct downloaded_range {
-  address provider; ///< empty if an earlier download wrote it
+  address provider; ///< empty if an earlier download wrote it, or several providers supplied it
   cid digest;       ///< empty in an encrypted piece
 };
 using download_pass = std::vector<downloaded_range>;
@@ -48,6 +49,30 @@ status append_download(const std::string& into, bytes_view data, std::uint64_t o
   return end == total ? rename_file(path, into) : status{};
 }
 
+task<chunk> fetch_noting_damage(range_fetch fetch, std::shared_ptr<std::set<address>> damaged, fetch_range asked) {
+  WEIR_AWAIT_RESULT(auto data, fetch(asked));
+  if (!data && data.error().code == errc::corrupt)
+    damaged->insert(asked.from.provider);
+  co_return data;
+}
+
+/// If several copies are damaged inside the range, each of its chunks may still be intact in one of them.
+task<retrieved_range> read_encrypted_range(std::shared_ptr<piece_reader> reader, range_fetch fetch, piece_range range) {
+  const auto damaged = std::make_shared<std::set<address>>();
+  range.fetch = std::bind_front(fetch_noting_damage, std::move(fetch), damaged);
+  range.describe = std::bind_front(range_facts, range.offset, range.length, cid{});
+  WEIR_AWAIT_RESULT(auto got, reader->read(range));
+  if (got || damaged->size() < 2)
+    co_return got;
+  bytes joined;
+  for (const auto end = range.offset + range.length; range.offset < end; range.offset += range.length) {
+    range.length = std::min<std::uint64_t>(age::chunk_size, end - range.offset);
+    WEIR_AWAIT(const auto part, reader->read(range));
+    joined.insert(joined.end(), part.data->begin(), part.data->end());
+  }
+  co_return retrieved_range{std::make_shared<const bytes>(std::move(joined)), {}};
+}
+
 task<download_pass> download_ranges(provider_traffic& traffic, const piece_download& job,
                                     std::vector<provider_endpoint> providers) {
   const auto total = job.what.file_size();
@@ -63,9 +88,7 @@ task<download_pass> download_ranges(provider_traffic& traffic, const piece_downl
   for (auto window = min_download_window; next.offset < total || !running.empty(); running.pop_front()) {
     for (; running.size() < window && next.offset < total; next.offset += next.length) {
       next.length = std::min(download_range_size, total - next.offset);
-      if (job.what.encrypted)
-        next.describe = std::bind_front(range_facts, next.offset, next.length, cid{});
-      running.push_back(reader->read(next));
+      running.push_back(job.what.encrypted ? read_encrypted_range(reader, traffic.fetch, next) : reader->read(next));
     }
     const auto began = traffic.now();
     WEIR_AWAIT(const auto got, std::move(running.front()));

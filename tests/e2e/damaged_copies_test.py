@@ -7,7 +7,7 @@ import shutil
 from support.clients.s3 import S3
 from support.cluster.fixture import Cluster
 from support.contents.site_backup import DATA, take_backup
-from support.harness import check, run_tests, weir, write_tree
+from support.harness import check, devnet_node, run_tests, weir, write_tree
 from support.model.site import Site
 from support.polling import eventually
 
@@ -93,7 +93,25 @@ def sync_and_a_folder_job_store_lost_files_again(folder):
             check(site.api.request("GET", f"/api/v1/collections/{name}/data?path=a", raw=True) == data, f"{name} differs")
 
 
+def an_encrypted_piece_is_joined_from_copies_with_damage_close_together(folder):
+    data = random.Random(3).randbytes(3 << 20)
+    write_tree(folder, {"file": data})
+    with devnet_node(folder, "--encrypt", "--bucket-size", "1MiB") as (_, api, _):
+        weir(api, "add", folder / "file", "--copies", 2)
+        weir(api, "status", "file", "--wait")
+        weir(api, "offload", "file")
+        eventually(lambda: not list(folder.glob("node/pieces/*.plain")), "the deletion of the piece")
+        [piece] = api.everything("/api/v1/pieces")
+        for copy, offset in zip(folder.glob(f"node/devnet/**/pieces/{piece['cid']}"), (300_000, 1_500_000), strict=True):
+            with copy.open("r+b") as file:
+                file.seek(offset)
+                file.write(bytes(100))
+        weir(api, "restore", "file")
+        weir(api, "get", "file", "--from", "local", "-o", folder / "back")
+        check((folder / "back").read_bytes() == data, "the file differs")
+
+
 if __name__ == "__main__":
     run_tests([an_upload_replaces_a_damaged_block_that_this_process_wrote, the_check_passes_once_a_lost_content_is_removed,
                a_content_in_a_damaged_piece_without_deals_is_lost, sync_and_a_folder_job_store_lost_files_again,
-               a_download_ends_before_a_damaged_block])
+               a_download_ends_before_a_damaged_block, an_encrypted_piece_is_joined_from_copies_with_damage_close_together])
