@@ -19,8 +19,8 @@ namespace {
 
 /// A provider whose set was ended for missing proofs gets no new one for this long.
 constexpr epoch_delta avoid_after_silence = 30 * epochs_per_day;
-/// The catalog's own pieces get this many copies beyond the node's budget in any such period. Deletions, repacking and
-/// recovery wait for them, but every run can cause one, so they need a limit.
+/// While a deletion or a repacking waits to lower the rent, the catalog's own pieces get this many copies beyond the
+/// node's budget in any such period. That wait can last, and every run can cause a piece, so they need a limit.
 constexpr std::size_t max_extra_catalog_copies = 4;
 constexpr epoch_delta extra_catalog_period = 14 * epochs_per_day;
 
@@ -280,6 +280,9 @@ private:
 
   /// Such a copy starts the rent of no set. Its charge records that it went beyond the budget.
   status allow_extra_catalog_copies(const budget_usage& usage, budget_check& check) const {
+    WEIR_TRY(const bool is_needed, check.exceeded.empty() ? result<bool>{false} : has_ending_rent(state_));
+    if (!is_needed)
+      return {};
     std::size_t made = 0;
     const auto count = [&](const stored<fee_charge>& row) {
       const auto copy = state_.get<deal>(row.value.deal);

@@ -1,6 +1,7 @@
 #include "actors/warm/ending_rent.hpp"
 
 #include "actors/model/budgets/owner_budget_problem.hpp"
+#include "actors/model/catalog/part_chain.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -291,6 +292,25 @@ private:
 result<bool> fits_after_rent_ends(const records::reader& state, const cid& piece_id, const price_list& prices,
                                   unix_ms now, const rent_change_test& fits) {
   return ending_rent_search{state, piece_id, prices, now, fits}.run();
+}
+
+result<bool> has_ending_rent(const records::reader& state) {
+  std::set<cid> rented;
+  WEIR_CHECK(state.each<deal>([&rented](const stored<deal>& d) {
+    if (d.value.is_warm() && is_good(d.value.state))
+      rented.insert(d.value.piece);
+  }));
+  const auto stays = [](const records::content_set&, std::uint32_t part) { return part != old_part; };
+  for (const auto& id : rented) {
+    WEIR_TRY(const auto p, state.get<piece>(id));
+    WEIR_TRY(const bool is_catalog, recovery::holds_only_a_marker(state, p.value));
+    WEIR_TRY(const bool is_kept, p.value.state == weir::piece_state::retired
+                                     ? result<bool>{false}
+                                     : each_loose_content(state, id, {}, stays));
+    if (!is_kept && !is_catalog)
+      return true;
+  }
+  return false;
 }
 
 } // namespace weir::warm

@@ -21,4 +21,8 @@ using rent_change_test = std::function<bool(const rent_change&)>;
 result<bool> fits_after_rent_ends(const records::reader& state, const cid& piece_id, const price_list& prices,
                                   unix_ms now, const rent_change_test& fits);
 
+/// Whether rent is paid for a piece whose data was removed or is being repacked. Its end can need a part of the
+/// catalog.
+result<bool> has_ending_rent(const records::reader& state);
+
 } // namespace weir::warm

@@ -123,7 +123,7 @@ def repacked_data_that_shares_a_piece_with_new_data_fits(folder: pathlib.Path) -
         await_rent_below(site, 3)
 
 
-def the_catalog_gets_two_parts_beyond_a_spent_budget(folder: pathlib.Path) -> None:
+def a_held_deletion_allows_two_catalog_parts_beyond_the_budget(folder: pathlib.Path) -> None:
     with warm_site(folder, "10USDFC", "--catalog") as site:
         def write_part(name: str) -> None:
             Files(site.api, name, copies=2)
@@ -131,13 +131,22 @@ def the_catalog_gets_two_parts_beyond_a_spent_budget(folder: pathlib.Path) -> No
 
         def await_catalog() -> None:
             site.until(lambda: site.api.get("/api/v1/catalog")["upToDate"], "the catalog")
-        site.await_safe(site.add("first"))
-        reason = set_budget(site, 0.05)
-        for name in ("one", "two"):
-            write_part(name)
-            await_catalog()
+
+        def await_refusal() -> None:
+            site.until(lambda: any(reason in piece["problem"]["message"] and piece["cid"] not in site.content(new)["pieces"]
+                                   for piece in site.api.everything("/api/v1/pieces")), "the refusal")
+        files = Files(site.api, copies=2)
+        old = stored(site, put(files, "old", 1))
+        reason = set_budget(site, 0.01)
+        new = blocked(site, put(files, "new", 1), reason)
+        write_part("one")
+        await_refusal()
+        delete(site, files, old, "old")
+        site.until(lambda: len(site.rented()) == 4, "the first part")
+        write_part("two")
+        await_catalog()
         write_part("three")
-        site.until(lambda: any(reason in piece["problem"]["message"] for piece in site.api.everything("/api/v1/pieces")), "the refusal")
+        await_refusal()
         site.net.advance(14 * DAY)
         await_catalog()
 
@@ -145,4 +154,4 @@ def the_catalog_gets_two_parts_beyond_a_spent_budget(folder: pathlib.Path) -> No
 if __name__ == "__main__":
     run_tests([new_data_leaves_a_months_rent_and_a_replacement_may_use_it, the_deposit_keeps_no_month_for_a_held_deletion,
                a_held_deletion_makes_room_only_if_all_its_writes_fit, an_overwrite_fits_the_budgets_of_the_node_and_the_user,
-               repacked_data_that_shares_a_piece_with_new_data_fits, the_catalog_gets_two_parts_beyond_a_spent_budget])
+               repacked_data_that_shares_a_piece_with_new_data_fits, a_held_deletion_allows_two_catalog_parts_beyond_the_budget])
