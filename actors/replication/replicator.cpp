@@ -4,7 +4,7 @@
 #include "actors/replication/index_retirement.hpp"
 #include "actors/replication/replication_pass.hpp"
 #include "actors/replication/url_checker.hpp"
-#include "actors/support/gate_wakeups.hpp"
+#include "actors/support/service/gate_wakeups.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::datasets {

@@ -3,11 +3,11 @@
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
 #include "actors/model/deals/requests.hpp"
-#include "actors/support/chain_notifier.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/chain_notifier.hpp"
 #include "messages/support/log.hpp"
 
 #include <deque>

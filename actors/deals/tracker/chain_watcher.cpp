@@ -2,10 +2,10 @@
 
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/deals/requests.hpp"
-#include "actors/support/chain_notifier.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/chain_notifier.hpp"
 #include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
 

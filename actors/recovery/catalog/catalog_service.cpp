@@ -6,7 +6,7 @@
 #include "actors/recovery/catalog/catalog_renewal.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
-#include "actors/support/gate_wakeups.hpp"
+#include "actors/support/service/gate_wakeups.hpp"
 #include "messages/support/log.hpp"
 
 #include <set>

@@ -3,7 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/deletions/deletion_review.hpp"
-#include "actors/support/gate_wakeups.hpp"
+#include "actors/support/service/gate_wakeups.hpp"
 #include "actors/support/subscription.hpp"
 
 #include <map>

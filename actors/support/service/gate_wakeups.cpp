@@ -1,4 +1,4 @@
-#include "actors/support/gate_wakeups.hpp"
+#include "actors/support/service/gate_wakeups.hpp"
 
 #include "actors/support/subscription.hpp"
 
