@@ -111,6 +111,7 @@ result<bytes> contract_reader::call_address(const eth_address& to, std::string_v
                                         + R"("])");
   };
   auto text = call_at(at);
+  // This is the wording of Lotus for an epoch without a block.
   if (!text && at.value > 0 && text.error().message.find("null round") != std::string::npos) {
     WEIR_TRY(const auto got, send_(lotus::tipset_call(at))); // the tipset before it, which has the same state
     WEIR_TRY(const auto before, lotus::decoding([&got] { return lotus::read_tipset(*got); }));

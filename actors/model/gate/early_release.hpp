@@ -2,6 +2,7 @@
 // The gate's rule for `offload-early` (release_gate_local.cpp). Warm copies stand in for a local file before their
 // first proof if all of them, at two operators or more, are final and have passed a retrieval check, in sets whose
 // proofs are current. Only an early offload starts the check of an unproven copy, so no other file meets the rule.
+#include "actors/model/warm/early_copy.hpp"
 #include "storage/records/reader.hpp"
 
 namespace weir {
@@ -11,10 +12,5 @@ enum class first_check : std::uint8_t { pending, required };
 
 /// Applies the rule to each piece of the content. errc::precondition says what is missing.
 status check_early_release(const records::reader& state, const content& c, epoch now, first_check check);
-
-/// Whether an early offload has checked the copy, which still awaits its first proof.
-inline bool is_early_copy(const deal& d) {
-  return d.is_warm() && d.state == deal_state::activated && d.checked_at != no_epoch;
-}
 
 } // namespace weir
