@@ -106,6 +106,8 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
         status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--keep-free", "none"], home)
         check(not {"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())), screen)
         check(status == 0 and "\n> " not in screen and "auto-deposit" not in config.read_text(), screen)
+        status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--set", "keep-free=2GiB"], home)
+        check({"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())) == {"keep-free"}, screen)
 
 
 def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) -> None:

@@ -126,8 +126,10 @@ bool has_asked(context& c) {
 
 status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
   if (!c.given().has("keep-free") && find_network(network) != nullptr) {
-    chosen.insert(chosen.end(),
-                  {{"keep-free", named_keep_free}, {"min-free", named_min_free}, {"offload-early", "true"}});
+    chosen.emplace_back("keep-free", named_keep_free);
+    const auto overrides = [](const std::string& text) { return text.starts_with("keep-free="); };
+    if (std::ranges::none_of(c.given().all("set"), overrides))
+      chosen.insert(chosen.end(), {{"min-free", named_min_free}, {"offload-early", "true"}});
     return {};
   }
   if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
