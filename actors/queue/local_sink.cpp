@@ -5,6 +5,7 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
+#include "actors/folder_sync/batch_splitting.hpp"
 #include "actors/holdings/room_requests.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/contents/disk_wait.hpp"
@@ -240,8 +241,19 @@ task<object_outcomes> local_sink::put_when_room(put_small_objects batch) {
     WEIR_AWAIT_RESULT(auto outcomes, ask_actor(run_.self, folder_write_timeout, run_.services.objects, batch));
     if (outcomes)
       co_return std::move(outcomes);
+    if (folder_sync::may_fit_in_halves(outcomes.error(), batch.objects.size()))
+      break;
     WEIR_AWAIT_CHECK(wait_for_room(outcomes.error(), collections::room_to_store(batch.objects)));
   }
+  const auto middle = batch.objects.begin() + std::ssize(batch.objects) / 2;
+  put_small_objects rest;
+  rest.objects.assign(middle, batch.objects.end());
+  batch.objects.erase(middle, batch.objects.end());
+  WEIR_AWAIT(auto first, put_when_room(std::move(batch)));
+  WEIR_AWAIT_RESULT(const auto second, put_when_room(rest));
+  for (std::size_t i = 0; i < rest.objects.size(); ++i)
+    first.entries.push_back(second ? second->entries.at(i) : result<collection_entry>{second.error()});
+  co_return first;
 }
 
 task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener) {

@@ -102,7 +102,19 @@ def tiny_files_are_refused_before_their_records_fill_the_disk(folder: pathlib.Pa
         check("No space left" not in node.log.read_text(), node.tail())
 
 
+def a_batch_that_is_too_large_for_the_disk_is_split(folder: pathlib.Path) -> None:
+    write_tree(folder / "tiny", {str(i): random.Random(i).randbytes(100) for i in range(1500)})
+    with small_node(folder) as (_, api):
+        leave_free(folder, 5 * MIB)
+        run_weir("sync", folder / "tiny", "photos", "--api", api.base)
+        check(api.get("/api/v1/collections/photos")["size"] > 10_000, "the sync has stored almost nothing")
+        leave_free(folder, 7 * MIB)
+        run_weir("backup", folder / "tiny", "home", "--api", api.base)
+        eventually(lambda: api.get("/api/v1/collections/home")["size"] > 10_000, "a part of the job's batch")
+
+
 if __name__ == "__main__":
     run_tests([new_data_leaves_the_room_of_an_offloaded_piece_but_a_lock_fits, a_job_waits_above_min_free_until_another_program_frees_space,
                below_min_free_one_piece_at_a_time_goes_on, get_makes_room_only_on_the_disk_of_the_node,
-               uploads_are_held_while_safe_data_is_offloaded, tiny_files_are_refused_before_their_records_fill_the_disk])
+               uploads_are_held_while_safe_data_is_offloaded, tiny_files_are_refused_before_their_records_fill_the_disk,
+               a_batch_that_is_too_large_for_the_disk_is_split])

@@ -1,5 +1,6 @@
 #include "node/cli/sync/sync_sender.hpp"
 
+#include "actors/folder_sync/batch_splitting.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/contents/disk_wait.hpp"
 #include "adapters/json/build.hpp"
@@ -146,7 +147,10 @@ void sync_sender::send_batch(client& node, const std::vector<planned_file*>& fil
   std::vector<planned_file*> alone;
   auto pending = files;
   const auto sent = with_retries([&] { return try_batch(node, pending, alone); });
-  if (!sent && json::is_body_limit(sent.error())) {
+  const bool may_fit = !sent && !is_disk_full_ && weir::folder_sync::may_fit_in_halves(sent.error(), pending.size());
+  if (!sent && !may_fit && sent.error().code == errc::disk_full)
+    is_disk_full_ = true;
+  if (may_fit || (!sent && json::is_body_limit(sent.error()))) {
     const auto middle = pending.begin() + std::ssize(pending) / 2;
     send_batch(node, {pending.begin(), middle});
     send_batch(node, {middle, pending.end()});
@@ -160,7 +164,7 @@ void sync_sender::send_batch(client& node, const std::vector<planned_file*>& fil
 
 /// After an outage it returns the error, and `pending` has the files to send again. That includes those that may be
 /// stored, because their only copy can be on a member that has failed. The same holds for several files that are
-/// together over a proxy's limit.
+/// together over a proxy's limit, or too much for the disk.
 status sync_sender::try_batch(client& node, std::vector<planned_file*>& pending, std::vector<planned_file*>& alone) {
   std::vector<planned_file*> listed;
   json::writer list;
@@ -189,6 +193,10 @@ status sync_sender::try_batch(client& node, std::vector<planned_file*>& pending,
       alone.push_back(listed.front());
       return {};
     }
+    pending = std::move(listed);
+    return answer.error();
+  }
+  if (!answer && answer.error().code == errc::disk_full) {
     pending = std::move(listed);
     return answer.error();
   }

@@ -49,6 +49,7 @@ private:
   const sync_target& target_;
   std::string route_;
   std::atomic<bool> takes_batches_ = true;           ///< until the node has refused one
+  std::atomic<bool> is_disk_full_ = false;           ///< even a small batch was refused
   std::atomic<std::uint64_t> max_body_ = UINT64_MAX; ///< until a proxy has refused a request's size
   std::mutex mutex_;                                 ///< of the members below
   progress& bar_;
