@@ -76,8 +76,9 @@ long_upgrade() { python3 tests/e2e/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$
 long_cluster_model() { run_seeds 50 model_cluster.py; }
 long_model_years() { WEIR_MODEL_YEARS=5 run_seeds 100 model_years_test.py; }
 long_cluster_model_years() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 20 model_years_test.py; }
-long_model_progress() { WEIR_MODEL_YEARS=5 run_seeds 60 model_progress_test.py; }
-long_cluster_model_progress() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 10 model_progress_test.py; }
+long_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 run_seeds 60 model_progress_test.py; }
+long_cluster_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 10 model_progress_test.py; }
+long_model_upkeep() { WEIR_MODEL_KIND=upkeep run_seeds 30 model_progress_test.py; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
 long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/home_rehearsal_test.py; }
 long_institute() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/institute_rehearsal_test.py; }
@@ -86,7 +87,8 @@ long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
   local all=(ffs_steps slow_cases dashboard model model_names model_runs recover kills ffs_kills disk_damage cluster_simulation partitions
-    upgrade cluster_model model_years cluster_model_years model_progress cluster_model_progress years warm_year home institute gcc)
+    upgrade cluster_model model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
+    home institute gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"
   for part in "$@"; do

@@ -1,9 +1,15 @@
 #!/usr/bin/env python3
-"""The model test of model_years_test.py on a site as an operator sets it up, with faults that never heal.
+"""The model of progress, on a site as an operator sets it up. It has two kinds of runs.
 
-It adds the checks in support/model/progress.py: wanted data gets its copies without a command, or the heartbeat stops.
+seed_N     The model test of model_years_test.py with faults that never heal. It adds the checks in support/model/progress.py:
+           wanted data gets its copies without a command, or the heartbeat stops.
+upkeep_N   New data competes with an offloaded archive for the disk and the money (support/model/upkeep.py). Upkeep alone
+           always fits, so nothing may be lost, with or without an alarm.
 
+WEIR_MODEL_KIND=seed|upkeep   only that kind
 WEIR_MODEL_SEEDS=FIRST-LAST   the seeds; by default two
+
+Only for seed_N:
 WEIR_MODEL_YEARS=N            the years of each; by default two
 WEIR_MODEL_MEMBERS=N          the members of a cluster; by default one node alone
 WEIR_MODEL_KEEP_GOING=1       a seed goes on after a violation, and lists one of each kind. Most violations are waits that
@@ -11,6 +17,7 @@ WEIR_MODEL_KEEP_GOING=1       a seed goes on after a violation, and lists one of
 
 A seed fixes the model's choices, but not the node's, such as its keys. So a replay can take another course.
 """
+import os
 import pathlib
 from collections.abc import Callable
 
@@ -20,6 +27,8 @@ from support.model.lasting_faults import LastingFaultsRun
 from support.model.run import seeds
 from support.model.setup import OperatedCluster, Setup
 from support.model.site import Site
+from support.model.upkeep import UpkeepRun
+from support.model.upkeep_setup import SmallDiskCluster, UpkeepSetup
 from support.model.years import MEMBERS, YEARS
 from support.servers.push_monitor import push_monitor
 
@@ -34,11 +43,26 @@ def test_of(seed: int) -> Callable[[pathlib.Path], None]:
                     check_equal_records(cluster.members)
         except (Failure, OSError):
             print(f"seed_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} WEIR_MODEL_YEARS={YEARS:g} "
-                  f"WEIR_MODEL_MEMBERS={MEMBERS} python3 {__file__}", flush=True)
+                  f"WEIR_MODEL_MEMBERS={MEMBERS} python3 {__file__} seed_{seed}", flush=True)
             raise
     test.__name__ = f"seed_{seed}"
     return test
 
 
+def upkeep_test_of(seed: int) -> Callable[[pathlib.Path], None]:
+    def test(folder: pathlib.Path) -> None:
+        setup = UpkeepSetup.of(seed)
+        try:
+            with SmallDiskCluster(folder, setup) as cluster:
+                UpkeepRun(Site(cluster, 1), setup, seed).run()
+        except (Failure, OSError):
+            print(f"upkeep_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} python3 {__file__} upkeep_{seed}",
+                  flush=True)
+            raise
+    test.__name__ = f"upkeep_{seed}"
+    return test
+
+
 if __name__ == "__main__":
-    run_tests([test_of(seed) for seed in seeds("1-2")])
+    tests = [kind(seed) for kind in (test_of, upkeep_test_of) for seed in seeds("1-2")]
+    run_tests([test for test in tests if test.__name__.startswith(os.environ.get("WEIR_MODEL_KIND", ""))])

@@ -99,6 +99,18 @@ class Copies:
         for member in self.site.cluster.members:
             yield from ((member.name, path) for path in self.site.data_files(member))
 
+    def path_of(self, copy: Copy) -> pathlib.Path:
+        """The provider's file."""
+        return self.devnet_folder / (f"warm/{copy.holder}" if copy.kind == "warm" else self.folders[copy.holder]) / "pieces" / copy.piece
+
+    def damage(self, copy: Copy, offset: int) -> None:
+        """Overwrites one page at the provider. The copy still counts for all its files, so the caller must outlast it."""
+        names = self.names_in(path := self.path_of(copy))
+        with open(path, "r+b") as file:
+            file.seek(offset)
+            file.write(b"\xff" * PAGE)
+        self.cache[path, path.stat().st_mtime_ns, None] = names
+
     def remote(self, now: int) -> Iterator[tuple[Copy, frozenset[str]]]:
         """Each copy that a provider is paid for, with the files in it."""
         if now != self.deals_at:  # so the model can also look while the chain is unreachable
@@ -106,8 +118,8 @@ class Copies:
         for number, deal in self.deals.items():
             provider, piece = deal["Provider"], deal["PieceCID"]["/"]
             if deal["EndEpoch"] > now:
-                yield (Copy("market", provider, piece, number, deal["StartEpoch"], deal["EndEpoch"]),
-                       self.names_in(self.devnet_folder / self.folders[provider] / "pieces" / piece))
+                copy = Copy("market", provider, piece, number, deal["StartEpoch"], deal["EndEpoch"])
+                yield copy, self.names_in(self.path_of(copy))
         state = self.warm.state()
         funded_until = {account["address"]: account["fundedUntil"] for account in state["accounts"]}
         for data_set in state["sets"]:

@@ -43,31 +43,28 @@ def settings_of_init(folder: pathlib.Path, chain: str, *options: str) -> list[st
     check(done.returncode == 0, f"weir init failed: {done.stderr!r}")
     settings = tomllib.loads(pathlib.Path(json.loads(done.stdout)["config"]).read_text())
     shutil.rmtree(folder)
-    return [word for name, value in settings.items() if name not in ("data", "chain")
+    return [word for name, value in settings.items() if name not in ("data", "chain") and value is not False
             for word in ([f"--{name}"] if value is True else [f"--{name}", str(value)])]
 
 
-class OperatedCluster(Cluster):
-    """Only the users' bytes are on the small disk, because the records cannot be scaled down with them."""
+class InitializedCluster(Cluster):
+    """Its nodes get the settings that `weir init` writes for `init_options`. `disks` is closed after they have ended."""
 
-    def __init__(self, folder: pathlib.Path, setup: Setup, monitor: Monitor) -> None:
+    def __init__(self, folder: pathlib.Path, init_options: list[str], *options: str) -> None:
         if not shutil.which("age"):
             raise Skipped("age is not installed")
-        super().__init__(folder, 0, "--small-block", "0", "--bucket-size", "1MiB", "--max-piece", "2MiB")
-        self.setup, self.monitor, self.disks = setup, monitor, contextlib.ExitStack()
-        self.has_keep_free = setup.has_small_disk and "--keep-free" in weir(None, "init", "--help", json_lines=False)
+        super().__init__(folder, 0, "--small-block", "0", *options)
+        self.init_options, self.disks = init_options, contextlib.ExitStack()
         self.devnet.arguments += ["--profile", "real"]
 
-    def __enter__(self) -> "OperatedCluster":
+    def __enter__(self) -> "InitializedCluster":
         super().__enter__()
         try:
             # Pieces of 16 GiB are too much work, and the node would wait out a rate limit in real time.
             self.control.post("/devnet/gateway", {"callsPerMinute": 0})
             for provider in self.control.get("/devnet/providers"):
                 self.control.post(f"/devnet/providers/{provider['id']}", {"min-piece": 256})
-            keep_free = ("--keep-free", f"{KEEP_FREE_MIB}MiB") if self.has_keep_free else ()
-            self.options += settings_of_init(self.folder / "init", self.devnet.addresses["rpc"], "--storage", self.setup.storages[0],
-                                             *keep_free)
+            self.options += settings_of_init(self.folder / "init", self.devnet.addresses["rpc"], *self.init_options)
         except BaseException:
             super().__exit__()
             raise
@@ -76,6 +73,16 @@ class OperatedCluster(Cluster):
     def __exit__(self, *failure: object) -> None:
         super().__exit__()
         self.disks.__exit__(*failure)
+
+
+class OperatedCluster(InitializedCluster):
+    """Only the users' bytes are on the small disk, because the records cannot be scaled down with them."""
+
+    def __init__(self, folder: pathlib.Path, setup: Setup, monitor: Monitor) -> None:
+        self.setup, self.monitor = setup, monitor
+        self.has_keep_free = setup.has_small_disk and "--keep-free" in weir(None, "init", "--help", json_lines=False)
+        keep_free = ("--keep-free", f"{KEEP_FREE_MIB}MiB") if self.has_keep_free else ()
+        super().__init__(folder, ["--storage", setup.storages[0], *keep_free], "--bucket-size", "1MiB", "--max-piece", "2MiB")
 
     @staticmethod
     def keep(member: Member, disk: pathlib.Path) -> None:

@@ -1,6 +1,8 @@
 """The ways in of the model test. A new way needs a subclass of Way and an entry in WAYS."""
+import contextlib
 import dataclasses
 import json
+import urllib.error
 import urllib.parse
 from typing import Any
 
@@ -63,7 +65,12 @@ class Way:
 class Add(Way):
     def store(self, site: Site, item: Item) -> str:
         upload = site.as_user("POST", "/api/v1/uploads", {"name": item.name, **item.terms})["id"]
-        site.as_user("PUT", f"/api/v1/uploads/{upload}/files/", item.data)
+        try:
+            site.as_user("PUT", f"/api/v1/uploads/{upload}/files/", item.data)
+        except urllib.error.HTTPError:
+            with contextlib.suppress(urllib.error.HTTPError):  # a user can have only 32 open uploads
+                site.as_user("DELETE", f"/api/v1/uploads/{upload}")
+            raise
         return site.as_user("POST", f"/api/v1/uploads/{upload}/commit", {})["id"]
 
 
