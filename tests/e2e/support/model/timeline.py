@@ -11,6 +11,7 @@ from support.polling import eventually
 EPOCH_SECONDS, HOUR, DAY = 30, 120, 2880
 # The most that the node counts for the time between two heads, when it measures how long a provider has failed
 MAX_STEP = 3 * DAY
+LOOK_BACK = 2000  # of the gateway in the profile `real`
 PENDING_DEAL = ("deal.intended", "deal.proposed", "deal.published", "deal.activated")
 UNCHANGED_DEAL = ("deal.checked", "deal.unhealthy", "deal.unresolved", "deal.renewed")
 # In release 44e12484 the offset moves the wall clock alone.
@@ -134,6 +135,9 @@ class Timeline:
                 return
             awaits_proofs = is_quiet and self.pending and all(self.pending.values())
             step = self.proving_period if awaits_proofs else max(stuck_for, 8 if self.pending else 1)
+            if step > LOOK_BACK:  # the last final tipset is the one before a skip, and a gateway must still serve its state
+                self.advance(step - HOUR)
+                step = HOUR
             self.advance(step)
             stuck_for += 2 * HOUR if awaits_proofs else step
 
