@@ -153,15 +153,16 @@ def replacement_run(user: HomeUser, options: argparse.Namespace) -> dict[str, fl
     return {REPLACED: (sum(user.link.traffic()) - before) / size}
 
 
-def run_once(name: str, folder: pathlib.Path, options: argparse.Namespace) -> dict[str, float]:
+def run_once(name: str, folder: pathlib.Path, shared_source: pathlib.Path, options: argparse.Namespace) -> dict[str, float]:
     if run := {"backup": backup_run, "replacement": replacement_run}.get(name):
         with home_user(folder, folder / "home") as user:
             return run(user, options)
     measure, disks = {"turnover": (turnover.measure_turnover, turnover.UNLIMITED_DISKS),
                       "first-backup": (turnover.measure_first_backup, turnover.HOME_DISKS)}[name]
-    write_files(folder / "source", disks * turnover.FREE // MIB, MIB // 2)
+    if not shared_source.exists():
+        write_files(shared_source, disks * turnover.FREE // MIB, 2 * MIB)
     with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk, "--finality", "900") as user:
-        return measure(user, folder / "source")
+        return measure(user, shared_source)
 
 
 def main() -> int:
@@ -178,10 +179,11 @@ def main() -> int:
     met = True
     for name in options.rows.split(","):
         runs = []
-        for _ in range(options.runs):
-            with scratch(keep_on_failure=False) as folder:
-                runs.append(run_once(name, folder, options))
-            print(f"{name}, run {len(runs)}: {json.dumps({k: round(v, 4) for k, v in runs[-1].items()})}", file=sys.stderr)
+        with scratch(keep_on_failure=False) as shared:
+            for _ in range(options.runs):
+                with scratch(keep_on_failure=False) as folder:
+                    runs.append(run_once(name, folder, shared / "source", options))
+                print(f"{name}, run {len(runs)}: {json.dumps({k: round(v, 4) for k, v in runs[-1].items()})}", file=sys.stderr)
         for measure in runs[0]:
             value = statistics.median(run[measure] for run in runs)
             row = {"measure": measure, "median": round(value, 4)}

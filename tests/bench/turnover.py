@@ -1,7 +1,8 @@
 """The rows of link_bench.py that run in chain time: a first backup through a disk that is much smaller than its data.
 
-The chain has a proof a day and finality after 900 epochs. It advances by the time that the sent bytes take on the modelled link,
-and by a quarter of an hour whenever the node and the devnet are idle. Idle time is lost for the link.
+The chain has a proof a day and finality after 900 epochs. It advances by a quarter of an hour whenever the node and the devnet are idle.
+The link is a model: a queue of the sent bytes that drains in chain time. The time for what is left in it is added at the end.
+To save CPU time, a piece is a 16th of the free disk instead of a 100th. That, and the records, leave less room than a real disk has.
 """
 import pathlib
 import shutil
@@ -13,7 +14,7 @@ from support.model.timeline import get_unchecked, is_idle
 from support.polling import eventually
 from support.values import MIB
 
-DISK_MIB, BUCKET_SIZE, STEP, MAX_DAYS = 160, 2 * MIB, HOUR // 4, 100
+DISK_MIB, BUCKET_SIZE, STEP, MAX_DAYS = 160, 6 * MIB, HOUR // 4, 100
 # The home user has 2 TB, 100 GB free and 20 Mbit/s. `weir init` chooses a keep-free of 20 GiB and a min-free of 5 GiB.
 FREE, HOME_DISKS, UNLIMITED_DISKS = 128 * MIB, 20, 8
 SCALE = FREE / 100e9
@@ -43,17 +44,17 @@ class TimedBackup:
         return True
 
     def step(self) -> None:
-        capacity = STEP * self.bytes_per_epoch
-        eventually(lambda: self.uploaded() - self.charged >= capacity or self.is_idle(), "the node to send or to wait", interval=0.02)
-        self.charged = min(self.uploaded(), self.charged + capacity)
+        eventually(self.is_idle, "the node to wait", 600, interval=0.02)
+        self.charged = min(self.uploaded(), self.charged + STEP * self.bytes_per_epoch)
         self.user.advance(STEP)
         self.epochs += STEP
         check(self.epochs < MAX_DAYS * DAY, "the backup does not end")
 
     def await_no_deals(self, *states: str) -> float:
         """Returns the days since the start."""
-        while self.has_deals(*states) or not self.user.has_backed_up() or self.uploaded() > self.charged + BUCKET_SIZE:
+        while self.has_deals(*states) or not self.user.has_backed_up():
             self.step()
+        self.epochs += round((self.uploaded() - self.charged) / self.bytes_per_epoch)
         return self.epochs / DAY
 
 
