@@ -14,7 +14,7 @@ from support.values import MIB, Json, data_of
 from support.warm.days import Days, real_network
 from support.warm.site import WARM
 
-SIZE, FINALITY, HOUR = 12 * MIB, 900, 120
+SIZE, HOUR = 12 * MIB, 120
 
 
 class UnprovenFile:
@@ -25,8 +25,6 @@ class UnprovenFile:
         self.store("first", 1000)
         run.until(lambda: self.read()["verdict"] == "safe", "the first proofs of the sets")
         self.store("photo", SIZE)
-        run.advance(FINALITY)
-        self.await_copies("activated")
         self.holders = [self.site.holder(copy) for copy in self.read()["deals"]]
         check(self.has_file(), "the file was offloaded although no work waits")
         (disk / "ballast").write_bytes(bytes(shutil.disk_usage(disk).free - 12 * MIB))
@@ -34,10 +32,11 @@ class UnprovenFile:
     def store(self, name: str, size: int) -> None:
         self.content = self.site.api.upload(name, {"": data_of(name, size)})
         self.run.store_waiting_data()
-        self.await_copies("published")
+        eventually(lambda: self.has_final_copies() or self.run.advance(2), "the final copies")
 
-    def await_copies(self, state: str) -> None:
-        eventually(lambda: {copy["state"] for copy in self.read()["deals"]} == {state} or self.run.advance(1), f"{state} copies")
+    def has_final_copies(self) -> bool:
+        found = self.read()
+        return found["state"] == "published" and {copy["state"] for copy in found["deals"]} == {"activated"}
 
     def read(self) -> Json:
         return self.site.content(self.content)
@@ -56,7 +55,7 @@ class UnprovenFile:
     def offload(self) -> None:
         eventually(lambda: not self.read()["local"] or self.ask_for_room(), "the early offload")
         eventually(lambda: not self.has_file(), "the deletion of the piece files")
-        check({copy["state"] for copy in self.read()["deals"]} == {"activated"}, f"a copy is proven already: {self.read()}")
+        check(self.has_final_copies(), f"a copy is proven already: {self.read()}")
         (self.disk / "ballast").unlink()
 
     def check_readable(self) -> None:
@@ -67,9 +66,7 @@ class UnprovenFile:
 @contextlib.contextmanager
 def unproven_file(folder: pathlib.Path, *options: str) -> Iterator[UnprovenFile]:
     """The file has several pieces."""
-    network = real_network(folder)
-    network.devnet.arguments += ["--finality", str(FINALITY)]
-    with small_disk(folder, 128) as disk, network as cluster:
+    with small_disk(folder, 128) as disk, real_network(folder) as cluster:
         node = cluster.node("disk/node", *WARM, "--keep-free", "1TiB", "--max-piece", "4MiB", "--bucket-size", "2MiB", *options)
         yield UnprovenFile(Days(cluster, node.restart()), disk)
 
