@@ -259,6 +259,9 @@ class UpkeepRun(Run):
             return self.time.now + int(self.random.uniform(first, last) * DAY)
 
         self.step(self.store_archive)
+        # A provider has one file for a deal and its successor, so damage after a renewal would add to the cost of upkeep.
+        for _ in range(self.random.randint(0, MAX_DAMAGED)):
+            self.step(self.damage_piece)
         if self.setup.storage == "market":
             self.step(self.approach_renewals)
             events, end = [], max(copy.end for copy in self.first_copies)
@@ -270,7 +273,6 @@ class UpkeepRun(Run):
         self.step(self.money.tighten)
         events += [(within(0, 2), self.flood)]
         events += [(within(1, 12), self.outage) for _ in range(self.random.randint(1, MAX_OUTAGES))]
-        events += [(within(0, 4), self.damage_piece) for _ in range(self.random.randint(0, MAX_DAMAGED))]
         for date, *event in sorted(events, key=lambda event: event[0]):
             self.step(self.run_until, date)
             self.step(*event)
