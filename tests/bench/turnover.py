@@ -2,7 +2,7 @@
 
 The chain has a proof a day and finality after 900 epochs. It advances by a quarter of an hour whenever the node and the devnet are idle.
 The link is a model: a queue of the sent bytes that drains in chain time. The time for what is left in it is added at the end.
-To save CPU time, a piece is a 16th of the free disk instead of a 100th. That, and the records, leave less room than a real disk has.
+To save CPU time, a piece is about a 20th of the free disk instead of a 100th. That, and the records, leave less room than a real disk has.
 """
 import pathlib
 import shutil
