@@ -129,7 +129,8 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
   const auto written = version.empty() ? writer_.write_file(file, to, std::bind_front(resume, byte_feed{}), is_whole)
                                        : writer_.write_resumable_file(file, to, version, resume);
   room_.end_file(size);
-  WEIR_CHECK(written);
+  if (!written)
+    return written.error();
   note_written(file, out);
   const std::lock_guard lock{mutex_};
   if (!file.is_unixfs)
