@@ -82,7 +82,6 @@ void disk_account::measure() {
     set_unwritten(e, saturating_minus(e.size, written));
   }
   free_ = is_connected() ? std::min(sources_.free_bytes(), max_room) : max_room;
-  measured_at_ = now();
 }
 
 void disk_account::refresh_backlog() {
@@ -142,8 +141,11 @@ std::uint64_t disk_account::to_leave_free(disk_use use, std::uint64_t packing, s
 status disk_account::check(const entry& own, std::uint64_t size, std::uint64_t written) {
   if (!is_connected())
     return {};
-  if (!sources_.clock || written > max_unmeasured_write || !measured_at_ || now() - *measured_at_ > max_measurement_age)
+  if (!sources_.clock || written > max_unmeasured_write || !measured_at_
+      || now() - *measured_at_ > max_measurement_age) {
     measure();
+    measured_at_ = now(); // only a burst of writes shares a measurement
+  }
   if (!sources_.clock || !backlog_.expires)
     refresh_backlog();
   if (sources_.first_forecast)
