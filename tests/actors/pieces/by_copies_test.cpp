@@ -1,6 +1,7 @@
 // One content that is promised many copies does not give them to all others in its bucket.
 #include "actors/model/pieces/by_copies.hpp"
 #include "actors/model/verdict/explain.hpp"
+#include "actors/support/service/directory.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -105,7 +106,9 @@ TEST_F(buckets_with_copies, what_is_promised_more_later_does_not_give_it_to_its_
     checks.update(*records->snapshot()->get<deal>(d.uuid), d);
   }
   ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, checks.take()));
-  pass(epochs_per_day / 24);
+  for (const auto& p : all<piece>())
+    if (p.cid != together)
+      domain_tree.directory->publish({notification::kind::check_passed, p.cid});
   live(1);
   EXPECT_FALSE(get<content>(dear.id).local);
   EXPECT_EQ(deal_states()[deal_state::active], 6 + 8);

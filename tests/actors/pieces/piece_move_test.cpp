@@ -8,6 +8,7 @@
 #include "actors/model/invariants/invariants.hpp"
 #include "actors/model/providers/approval.hpp"
 #include "actors/model/verdict/explain.hpp"
+#include "actors/support/service/directory.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <algorithm>
@@ -164,6 +165,7 @@ TEST_F(moving_contents, keep_the_old_piece_until_the_new_one_is_as_well_checked)
       t.update(*records->snapshot()->get<deal>(d.uuid), d);
     }
     apply(std::move(t));
+    domain_tree.directory->publish({notification::kind::check_passed, id});
   };
   record_checks(old.piece);
   come_to(options.deals.renew_before);
@@ -172,7 +174,6 @@ TEST_F(moving_contents, keep_the_old_piece_until_the_new_one_is_as_well_checked)
   ASSERT_EQ(get<piece>(new_piece()).state, piece_state::placed);
   EXPECT_TRUE(places().old);
   record_checks(new_piece());
-  pass(epochs_per_day / 24);
   live(1);
   EXPECT_EQ(get<piece>(old.piece).state, piece_state::retired);
 }
