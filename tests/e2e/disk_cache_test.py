@@ -42,7 +42,8 @@ def new_data_leaves_the_room_of_an_offloaded_piece_but_a_lock_fits(folder: pathl
         check(any(status != 200 for status in answers), "nothing was refused")
         eventually(lambda: free(folder) > 11 * MIB, "the room of the piece and the records")
         leave_free(folder, 6 * MIB)
-        check(s3("PUT", "/new/large", bytes(MIB)).status != 200, "an upload has taken the rest of the reserve")
+        for size in (5 * MIB, 100_000):  # only a write of over 4 MiB never reuses the last 250 ms' measurement
+            check(s3("PUT", "/new/large", bytes(size)).status != 200, f"{size} bytes have taken the rest of the reserve")
         s3("PUT", "/new/locks/1", b"lock" * 50).expect(200)
 
 
