@@ -88,7 +88,8 @@ void disk_account::refresh_backlog() {
   const auto before = backlog_.value.bytes;
   if (refresh(backlog_, sources_.backlog))
     ended_ = {};
-  is_outlook_outdated_ |= backlog_.value.bytes < before; // those bytes are in a new piece
+  if (backlog_.value.bytes < before) // those bytes are in a new piece
+    outlook_.expires.reset();
 }
 
 void disk_account::set_unwritten(entry& e, std::uint64_t size) {

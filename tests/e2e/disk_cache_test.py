@@ -63,7 +63,7 @@ def below_min_free_one_piece_at_a_time_goes_on(folder: pathlib.Path) -> None:
         def stored() -> int:
             return api.get("/api/v1/collections/photos")["size"] // MIB
         weir(api, "backup", source, "photos")
-        eventually(lambda: "data-waiting:disk" in conditions(api) and local_pieces(api), "the first piece")
+        eventually(lambda: "data-waiting:disk" in conditions(api) and local_pieces(api) and stored() >= 2, "a bucket's worth")
         check(stored() == 2, f"{stored()} files were admitted")
         eventually(lambda: devnet_of(folder).post("/devnet/advance", {"epochs": 5}) and stored() == 6, "the other pieces", interval=0.1)
 
