@@ -1,5 +1,6 @@
 #include "node/cli/trees/output_room.hpp"
 
+#include "adapters/json/writer.hpp"
 #include "node/operations/store/file_system.hpp"
 
 #include <algorithm>
