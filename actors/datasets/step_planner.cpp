@@ -72,12 +72,17 @@ status step_planner::choose_step(const records::reader& state, dataset_work& w, 
     task.scan = w.scan;
     return {};
   }
+  // A failed step resets `started_until` before it frees its worker, so the key must not move past a running step.
+  bool has_passed_running = false;
   const auto take = [&](const stored<generation>& g) {
-    w.started_until = records::table_of<generation>::encoded_key(g.value);
     const auto same = [&g](auto* other) {
       return other->step == preparation_step::generating && other->planned.index == g.value.index;
     };
-    if (g.value.done() || std::ranges::any_of(running, same) || !is_available(state, {set.id, g.value.index + 1}))
+    const bool is_running = std::ranges::any_of(running, same);
+    has_passed_running = has_passed_running || is_running;
+    if (!has_passed_running)
+      w.started_until = records::table_of<generation>::encoded_key(g.value);
+    if (g.value.done() || is_running || !is_available(state, {set.id, g.value.index + 1}))
       return true;
     task.step = preparation_step::generating;
     task.planned = g.value;

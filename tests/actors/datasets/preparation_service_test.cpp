@@ -1,6 +1,7 @@
 // The service `datasets`.
 #include "actors/checks/probe.hpp"
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/datasets/step_planner.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
@@ -35,6 +36,29 @@ TEST_F(dataset_service, refuses_bad_requests_and_other_owners) {
   EXPECT_EQ(all<dataset>().size(), 1U);
   EXPECT_EQ(refusal(remove_dataset_request{{"set"}}, alice), errc::none);
   EXPECT_TRUE(all<dataset>().empty());
+}
+
+TEST_F(dataset_service, plans_a_failed_car_again_after_another_worker_has_passed_it) {
+  start();
+  begin_request(service_ids::datasets, source("set", 400'000));
+  while ((all<dataset>().empty() || !all<dataset>()[0].scanned) && run_once()) {
+  }
+  const auto state = records->snapshot();
+  const auto id = all<dataset>().at(0).id;
+  step_planner planner;
+  planner.work[id].may_work = true;
+  const auto failed = planner.next_task(*state);
+  ASSERT_TRUE(failed && failed->step == preparation_step::generating);
+  planner.workers.push_back(failed);
+  planner.work[id].started_until.clear(); // the step has failed, and keeps its worker until its lease is dropped
+  const auto other = planner.next_task(*state);
+  ASSERT_TRUE(other);
+  EXPECT_GT(other->planned.index, failed->planned.index);
+  planner.workers = {other};
+  const auto again = planner.next_task(*state);
+  ASSERT_TRUE(again);
+  EXPECT_EQ(again->planned.index, failed->planned.index);
+  run();
 }
 
 TEST_F(dataset_service, continues_after_a_crash) {
