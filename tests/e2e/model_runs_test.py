@@ -124,6 +124,7 @@ class Backup:
         self.trees: list[tuple[int, Tree]] = []  # the epoch and the folder at each run
         self.tree_of_run: dict[int, int] = {}  # by the time at which the run started
         self.safe = -1  # the newest tree that was called safe
+        self.earlier_runs = 0  # of the job, before the run that was last requested
         self.whole_name = f"{NAME}@whole"
         self.history: list[str] = []
 
@@ -143,6 +144,8 @@ class Backup:
         self.history.append(f"day {(self.days.head - self.days.first_head) / DAY:.2f}: {text}")
 
     def start_run(self, *options: str) -> None:
+        jobs = self.node.api.everything("/api/v1/queue/jobs")
+        self.earlier_runs = next((job["lastRun"]["number"] for job in jobs if job["name"] == NAME and job["lastRun"]), 0)
         self.trees.append((self.days.head, tree_of(self.source.top)))
         weir(self.node.api, "backup", self.source.top, NAME, *options)
 
@@ -150,7 +153,8 @@ class Backup:
         def last_run() -> dict | None:
             job = self.node.api.get(f"/api/v1/queue/jobs/{NAME}")
             run = job["lastRun"]
-            return run if run and not job["running"] and job["due"] > run["finished"] + 60_000 else None
+            is_new = run and run["number"] > self.earlier_runs
+            return run if is_new and not job["running"] and job["due"] > run["finished"] + 60_000 else None
         run = eventually_strict(last_run, "the end of the run")
         check(run["state"] == "done", f"the run has failed: {run}")
         self.note_runs(len(self.trees) - 1)
