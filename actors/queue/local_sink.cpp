@@ -46,34 +46,40 @@ sync_origin origin_of_folder(const std::string& source) {
 } // namespace
 
 local_sink::local_sink(job_run& run, collection into)
-    : run_{run}, into_{std::move(into)}, origin_{origin_of_folder(run.job.settings.source)} {}
+    : run_{run}, into_{std::move(into)}, origin_{origin_of_folder(run.job.settings.source)},
+      entries_{[&run] { return run.d.look(); }, into_.id} {}
 
 template <class Request>
 task<typename Request::response> local_sink::ask(Request request) const {
   return run_.d.directory->ask(run_.self, Request::service, {}, std::move(request));
 }
 
-result<std::optional<folder_sync::stored_file>> local_sink::find(const std::string& path) const {
+result<bool> local_sink::needs_source(const content_id& id) const {
+  if (!may_need_sources_)
+    return false;
   const auto state = run_.d.look();
-  WEIR_TRY(const auto found, state->find<collection_entry>({into_.id, path}));
-  if (!found)
+  WEIR_TRY(const auto found, state->find<content>(id));
+  return found ? repair::needs_source(*state, found->value) : result<bool>{false};
+}
+
+result<std::optional<folder_sync::stored_file>> local_sink::find(const std::string& path) const {
+  WEIR_TRY(const auto* found, entries_.find(path));
+  if (found == nullptr)
     return std::optional<folder_sync::stored_file>{};
-  const auto& entry = found->value;
+  const auto& entry = *found;
   const auto header = [&entry](std::string_view name) {
     return std::string{collections::header_of(entry.headers, name)};
   };
   const auto mode = collections::mode_of(entry.headers);
-  WEIR_TRY(const auto target, state->find<content>(entry.content));
-  WEIR_TRY(const bool needs_source, target ? repair::needs_source(*state, target->value) : result<bool>{false});
+  WEIR_TRY(const bool is_lost, needs_source(entry.content));
   return std::optional{folder_sync::stored_file{
       entry.size, header("x-amz-meta-mtime"), header(folder_sync::change_stamp_header), header(extra_attributes_header),
-      entry.cid.text(), entry.etag, header("content-type"), mode.permissions, mode.symlink, needs_source,
+      entry.cid.text(), entry.etag, header("content-type"), mode.permissions, mode.symlink, is_lost,
       collections::version_id_of(entry), std::string{collections::chunker_of(entry)}}};
 }
 
 result<std::string> local_sink::next_path(const std::string& prefix, const std::string& after) const {
-  WEIR_TRY(const auto page, collections::list(*run_.d.look(), into_.id, {prefix, {}, after, 1}));
-  return page.entries.empty() ? std::string{} : page.entries.front().path;
+  return entries_.next_path(prefix, after);
 }
 
 status local_sink::each_file(const std::function<void(const folder_sync::listed_file&)>& visit) const {
@@ -96,6 +102,8 @@ task<nothing> local_sink::open(folder_sync::plan_options& options) {
   WEIR_TRY(options.mount_points, collections::mount_points_of(*state, into_.id, origin_));
   WEIR_TRY(options.has_attributes, records::groups_available(*state)); // both came with the same feature level
   options_ = options;
+  // Examining a set costs about as much as examining the contents of eight entries.
+  may_need_sources_ = repair::may_need_sources(*state, into_.owner, 16 + into_.entries / 8).value_or(true);
   WEIR_TRY(const auto own, runs_of(*state, job_key{run_.job.owner, run_.job.name}, 1));
   trigger_ = own.empty() ? std::string{"request"} : own[0].trigger;
   if (trigger_ == "schedule" || trigger_ == "request")
@@ -136,6 +144,7 @@ task<nothing> local_sink::close(const folder_sync::run_report& report, const sta
 }
 
 task<std::vector<status>> local_sink::copy(std::span<const planned_file> files) {
+  entries_.clear();
   WEIR_AWAIT_CHECK(begin_run());
   std::vector<task<collections::collection_entry_view>> requests; // they share their transactions
   requests.reserve(files.size());
@@ -155,6 +164,7 @@ status local_sink::check_deletion(const folder_sync::sync_plan& plan) {
 }
 
 task<std::vector<status>> local_sink::remove(std::span<const std::string> paths) {
+  entries_.clear();
   WEIR_AWAIT_CHECK(begin_run());
   collections::remove_many_request request{{into_.id.value}};
   for (const auto& path : paths)
@@ -183,6 +193,7 @@ bool local_sink::must_wait(const planned_file& f) const {
 }
 
 task<nothing> local_sink::store(std::span<planned_file> files, upload_listener& listener) {
+  entries_.clear();
   for (auto& f : files) {
     if (run_.is_stopping())
       co_return fail(errc::cancelled);

@@ -1,5 +1,6 @@
 #pragma once
 // The sink of a folder job: it reads this node's records, and writes through its services, on the actor of the run.
+#include "actors/collections/entry_cache.hpp"
 #include "actors/folder_sync/sync_sink.hpp"
 #include "actors/queue/job_run.hpp"
 
@@ -33,6 +34,7 @@ private:
 
   template <class Request>
   task<typename Request::response> ask(Request request) const;
+  result<bool> needs_source(const content_id& id) const;
   task<nothing> begin_run();
   bool must_wait(const planned_file& f) const;
   new_object object_of(const planned_file& f) const;
@@ -51,6 +53,8 @@ private:
   job_run& run_;
   const collection into_; ///< as it was before the run
   const sync_origin origin_;
+  mutable collections::entry_cache entries_; ///< cleared by each write
+  bool may_need_sources_ = true;             ///< else no content was lost when the run began
   folder_sync::plan_options options_;
   std::string trigger_;
   std::uint64_t number_ = 0; ///< of the collection's run, once that is recorded

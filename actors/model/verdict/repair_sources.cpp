@@ -2,6 +2,7 @@
 
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/verdict/verdict.hpp"
+#include "storage/records/content_groups.hpp"
 
 namespace weir::repair {
 
@@ -14,6 +15,15 @@ result<bool> needs_source(const records::reader& state, const content& c) {
     return false;
   WEIR_TRY(const auto places, places_of(state, c.id));
   return is_out_of_reach(state, places);
+}
+
+result<bool> may_need_sources(const records::reader& state, const owner_id& owner, std::uint64_t max_sets) {
+  bool may_need = false;
+  WEIR_CHECK(records::each_set_of_owner(state, owner, [&](const records::content_set& set) -> result<bool> {
+    WEIR_TRY(may_need, max_sets-- == 0 ? result<bool>{true} : needs_source(state, set.sample));
+    return !may_need;
+  }));
+  return may_need;
 }
 
 bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {

@@ -45,6 +45,9 @@ struct unreadable_copies : domain_fixture {
     return now.state == content_state::active && !now.at_risk;
   }
   bool needs_source(const content& c) const { return *repair::needs_source(*records->snapshot(), get<content>(c.id)); }
+  bool may_need_sources(std::uint64_t max_sets) const {
+    return *repair::may_need_sources(*records->snapshot(), kept.owner, max_sets);
+  }
 };
 
 TEST_F(unreadable_copies, are_replaced_in_one_round_when_no_holder_serves) {
@@ -81,8 +84,11 @@ TEST_F(unreadable_copies, are_not_joined_by_a_new_upload_which_heals_the_old_one
   hide_at_holders();
   days(3);
   EXPECT_FALSE(needs_source(kept));
+  EXPECT_FALSE(may_need_sources(2));
+  EXPECT_TRUE(may_need_sources(0)) << "a set that was not examined may need its source";
   days(6);
   EXPECT_TRUE(needs_source(kept));
+  EXPECT_TRUE(may_need_sources(2));
   EXPECT_TRUE(is_safe(store("again", data)));
   EXPECT_TRUE(is_safe(kept));
   EXPECT_FALSE(needs_source(kept));

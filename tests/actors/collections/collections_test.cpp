@@ -1,4 +1,5 @@
 #include "actors/collections/entries.hpp"
+#include "actors/collections/entry_cache.hpp"
 #include "actors/collections/multipart_store.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -103,6 +104,36 @@ TEST_F(collection_records, listings_match_a_model_before_and_after_each_batch_is
         *after->list<content>(), [](const stored<content>& c) { return c.value.state != content_state::removed; });
     EXPECT_EQ(static_cast<std::size_t>(live), paths.size());
   }
+}
+
+TEST_F(collection_records, the_entry_cache_answers_like_the_records_and_reads_a_walk_in_pages) {
+  std::mt19937 random{31}; // NOLINT(cert-msc51-cpp)
+  std::set<std::string> paths;
+  const auto empty = store->snapshot();
+  records::transaction_batch batch{*empty};
+  while (paths.size() < 10 * entry_cache::page_size)
+    if (const auto [path, is_new] = paths.insert(random_path(random, 1, 6)); is_new) {
+      ASSERT_TRUE(put(batch, *path, std::to_string(paths.size())));
+    }
+  commit(std::move(batch).take());
+  std::size_t reads = 0;
+  entry_cache cache{[&] { return ++reads, store->snapshot(); }, id};
+  for (int step = 0; step < 5000; ++step) {
+    if (step % 50 == 0)
+      cache.clear();
+    const auto path = random_path(random, 0, 6), prefix = random_path(random, 0, 2);
+    const auto after = random_path(random, 0, 5) + (step % 3 == 0 ? "\xff" : "");
+    const auto* found = *cache.find(path);
+    ASSERT_EQ(found != nullptr ? std::optional{found->path} : std::nullopt,
+              paths.contains(path) ? std::optional{path} : std::nullopt);
+    const auto expected = expected_listing(paths, {prefix, {}, after});
+    ASSERT_EQ(*cache.next_path(prefix, after), expected.empty() ? "" : *expected.begin()) << prefix << " | " << after;
+  }
+  cache.clear();
+  reads = 0;
+  for (const auto& path : paths)
+    ASSERT_NE(*cache.find(path), nullptr);
+  EXPECT_EQ(reads, 10u);
 }
 
 TEST_F(collection_records, a_copy_conflicts_with_the_removal_of_the_last_entry) {
