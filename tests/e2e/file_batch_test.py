@@ -118,11 +118,11 @@ def requested(request: Request) -> list[str]:
 
 
 def get_from_mock(out: pathlib.Path, count: int, change: Callable[[bytes], bytes] | None, *options: str,
-                  failed: str = "") -> tuple[list[list[str]], list[str]]:
+                  failed: str = "", links: tuple[str, ...] = ()) -> tuple[list[list[str]], list[str]]:
     """Gets a collection from a node that changes its batches. Returns the ids of each batch, and those read singly."""
     contents = {f"file{number:03}": f"id{number:03}" for number in range(count)}
     entries = [{"path": path, "content": content, "cid": CID, "size": len(bytes_of(content)),
-                "etag": hashlib.md5(bytes_of(content)).hexdigest()} for path, content in contents.items()]
+                "etag": hashlib.md5(bytes_of(content)).hexdigest(), "symlink": path in links} for path, content in contents.items()]
 
     batches = []
 
@@ -142,12 +142,23 @@ def get_from_mock(out: pathlib.Path, count: int, change: Callable[[bytes], bytes
         child = command(node, "get", "c", "-o", out, *options)
         said = child.communicate(timeout=DEADLINE)[1]
     check(child.returncode == (1 if failed else 0) and failed in said, said)
+    for path in links:
+        check((out / path).readlink().name.encode() == bytes_of(contents.pop(path)), f"the link {path} has another target")
+        (out / path).unlink()
     check(snapshot(out) == {path: bytes_of(content) for path, content in contents.items() if path != failed}, "the files differ")
     return batches, sorted(path.split("/")[2] for _, path in node.asked if path.startswith("/contents/"))
 
 
 def a_collection_is_requested_in_one_batch(folder: pathlib.Path) -> None:
     check(get_from_mock(folder / "out", 300, bytes) == ([[f"id{number:03}" for number in range(300)]], []), "other requests were made")
+
+
+def the_targets_of_links_come_with_the_batch(folder: pathlib.Path) -> None:
+    links = ("file001", "file003")
+    batches, singles = get_from_mock(folder / "out", 4, bytes, links=links)
+    check((batches, singles) == ([["id000", "id001", "id002", "id003"]], []), f"{singles} were read singly")
+    _, singles = get_from_mock(folder / "cut", 4, lambda body: body[:body.index(b"id003")], links=links)
+    check(singles == ["id003"], f"{singles} were read singly")
 
 
 def a_large_collection_is_written_while_it_is_listed(folder: pathlib.Path) -> None:
@@ -208,7 +219,7 @@ def existing_files_and_reads_with_a_source_are_not_batched(folder: pathlib.Path)
 if __name__ == "__main__":
     run_tests([a_batch_has_only_small_files_that_the_caller_may_read, a_damaged_block_fails_only_its_own_file,
                offloaded_files_are_verified_and_share_their_retrievals, a_collection_is_requested_in_one_batch,
-               a_large_collection_is_written_while_it_is_listed,
+               the_targets_of_links_come_with_the_batch, a_large_collection_is_written_while_it_is_listed,
                a_batch_that_breaks_off_is_continued_or_completed_file_by_file, a_file_of_a_batch_must_match_its_checksum,
                a_raw_file_of_a_content_must_match_its_cid, an_older_node_is_asked_file_by_file,
                existing_files_and_reads_with_a_source_are_not_batched])

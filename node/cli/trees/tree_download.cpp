@@ -6,6 +6,7 @@
 #include "node/cli/trees/partial_download.hpp"
 
 #include <algorithm>
+#include <climits>
 #include <set>
 
 #include <sys/stat.h>
@@ -31,6 +32,10 @@ std::optional<struct stat> regular_file_at(const fs::path& at, bool is_named) {
       || !S_ISREG(local.st_mode))
     return std::nullopt;
   return local;
+}
+
+bool is_link(const tree_entry& entry) {
+  return entry.type == entry_type::link;
 }
 
 bool has_recorded_time(const tree_entry& file, const struct stat& local) {
@@ -236,15 +241,21 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   crew workers{c_.node(), parallel_downloads};
   file_batch batch{tree_.batch_dataset()};
   const auto receive = [&](std::vector<tree_entry> files) {
+    const auto arrived_links = std::ranges::stable_partition(files, std::not_fn(is_link));
+    std::ranges::move(arrived_links, std::back_inserter(links));
+    files.erase(arrived_links.begin(), arrived_links.end());
     queue_files(workers, std::move(files), out);
     return record(c_.node(), top, {});
+  };
+  const auto add_to_batch = [&](const tree_entry& entry) {
+    if (!batch.has_room_for(entry))
+      batch.fetch(c_.node(), receive);
+    batch.add(entry);
   };
   const auto take_file = [&](const tree_entry& file) {
     if (std::error_code missing; !batch.accepts(file) || (continues_ && fs::exists(out / file.path, missing)))
       return queue_files(workers, {file}, out);
-    if (!batch.has_room_for(file))
-      batch.fetch(c_.node(), receive);
-    batch.add(file);
+    add_to_batch(file);
   };
   const auto is_first_name = [&](const tree_entry& file) {
     const auto key = hard_link_key(file);
@@ -261,6 +272,8 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
       prepare_folder(out / entry.path, entry);
     if (entry.type == entry_type::file && is_first_name(entry))
       take_file(entry);
+    else if (is_link(entry) && !entry.target && entry.size < PATH_MAX && batch.accepts(entry))
+      add_to_batch(entry); // its target is stored like a file's bytes
     else if (!is_folder || !entry.attributes.empty())
       (is_folder ? folders : links).push_back(entry);
     return {};
