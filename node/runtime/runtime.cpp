@@ -28,6 +28,7 @@
 #include "node/support/version.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/blocks/block_store.hpp"
+#include "storage/encrypted/listed_blocks.hpp"
 #include "storage/ethereum/account.hpp"
 #include "storage/records/mend.hpp"
 #include "storage/records/repair.hpp"
@@ -140,7 +141,8 @@ status runtime::impl::open_storage() {
   uses = std::make_shared<api::token_uses>(records);
   WEIR_CHECK(check_sharding_fits(folder.blocks()));
   WEIR_TRY(auto store, block_store::open(folder.blocks(), {.small_block = static_cast<std::size_t>(options.small_block),
-                                                           .checksum = xxh3_checksum}));
+                                                           .checksum = xxh3_checksum,
+                                                           .list_pack = encrypted::list_attached_blocks}));
   blocks = std::move(store);
   WEIR_TRY(auto ring, filecoin::keystore::open(folder.keys(), wallet_passphrase));
   keys = std::make_shared<filecoin::keystore>(std::move(ring));

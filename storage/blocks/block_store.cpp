@@ -66,10 +66,11 @@ result<std::unique_ptr<block_store>> block_store::open(const std::filesystem::pa
   // What a killed process had written and not synced is read as if it were there for good.
   WEIR_CHECK(files->sync());
   WEIR_TRY(auto packed, pack_set::open(folder));
+  packed->set_lister(o.list_pack);
   load_pack_counts(*packed, folder);
   auto made = std::make_unique<state>(std::move(files), std::move(packed), o);
   for (const auto& p : made->packed->unsettled())
-    WEIR_CHECK(made->remove_loose_of(p, true));
+    WEIR_CHECK(made->remove_loose_of(p));
   return std::unique_ptr<block_store>{new block_store{std::move(made)}};
 }
 

@@ -13,6 +13,7 @@
 // `commit` returned. Commit before the record that speaks of the blocks.
 #include "storage/blocks/block_checksum.hpp"
 #include "storage/blocks/block_io.hpp"
+#include "storage/blocks/pack_lister.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -118,6 +119,8 @@ public:
     std::uint64_t small_noted_bytes = 64 << 20; ///< of them at most are read again after a crash
     /// With it, `get` compares a packed block with a stored checksum, and hashes it only if that is missing or differs.
     block_checksum_function checksum = nullptr;
+    /// With it, a compressed pack is added and dropped without reading the blocks that are not needed for that.
+    pack_lister list_pack = nullptr;
   };
   /// `source`: the user's file that is not what it was; empty for the store's own copies.
   using damage_listener = std::function<void(const cid& id, const std::string& source)>;

@@ -1,10 +1,13 @@
 // Packs come and go.
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/unusable_copy.hpp"
+#include "storage/commp/kernel.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/hash/verify_many.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fcntl.h>
 
@@ -23,21 +26,41 @@ bool serves_another(const std::vector<pack_set::found>& places, const pack_place
 
 } // namespace
 
-status block_store::state::remove_loose_of(const pack_set::pack_pointer& p, bool verify) {
-  bytes block;
-  auto remove = [&](bytes_view multihash, const pack_place& place) -> status {
-    if (verify && !files->size_of(multihash))
+/// The packed copies are hashed together, which is several times as fast.
+status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, std::span<packed_copy> copies) {
+  std::vector<named_block> blocks;
+  std::vector<bool> was_read;
+  for (auto& copy : copies) {
+    was_read.push_back(pack_set::read({p, copy.place}, copy.block).ok());
+    blocks.push_back({&copy.id, copy.block});
+  }
+  const auto hashed = verify_blocks(blocks);
+  for (std::size_t i = 0; i < copies.size(); ++i) {
+    auto& [id, place, block] = copies[i];
+    WEIR_TRY(const auto places, packed->places(id.multihash()));
+    const bool is_intact = was_read[i] && hashed[i];
+    if (!serves(places, place) || (!is_intact && !read_place(id, {p, place}, block)))
+      continue; // the loose copy is the good one
+    verified.erase(id.multihash());
+    WEIR_CHECK(files->remove(id.multihash()));
+  }
+  return {};
+}
+
+status block_store::state::remove_loose_of(const pack_set::pack_pointer& p) {
+  std::vector<packed_copy> copies(commp::best_kernel().width); // their buffers are used again
+  std::size_t count = 0;
+  const auto remove_group = [&] { return remove_loose_group(p, std::span{copies}.first(std::exchange(count, 0))); };
+  const auto add = [&](bytes_view multihash, const pack_place& place) -> status {
+    if (!files->size_of(multihash))
       return {};
-    WEIR_TRY(auto places, packed->places(multihash));
-    if (!serves(places, place))
-      return {};
-    if (verify && !read_place(cid::v1(codec::raw, multihash), {p, place}, block))
-      return {}; // it was put aside; the loose one is the good one
-    verified.erase(multihash);
-    return files->remove(multihash);
+    copies[count].id = cid::v1(codec::raw, multihash);
+    copies[count].place = place;
+    return ++count == copies.size() ? remove_group() : status{};
   };
   if (files->has_folders()) {
-    WEIR_CHECK(each_place(*p, remove));
+    WEIR_CHECK(each_place(*p, add));
+    WEIR_CHECK(remove_group());
     WEIR_CHECK(files->sync()); // else they could come back
   }
   return packed->settle(p);
@@ -58,7 +81,7 @@ status block_store::state::add_alone(const std::filesystem::path& file, bool ver
     WEIR_CHECK(packed->list(p));
   }
   (void)group.flush(std::make_shared<write_owner>()); // an error is that of the blocks' owners
-  return p->manifest.references ? packed->settle(p) : remove_loose_of(p, true);
+  return p->manifest.references ? packed->settle(p) : remove_loose_of(p);
 }
 
 void block_store::state::remove_unlisted(const std::filesystem::path& file) const {
@@ -68,7 +91,7 @@ void block_store::state::remove_unlisted(const std::filesystem::path& file) cons
 
 /// The file may be damaged, or somebody else may have cut it off.
 status block_store::state::each_place(const pack_set::pack& p, const pack_set::on_entry& visit) const {
-  auto done = p.damaged ? status{} : pack_set::scan(p, visit);
+  auto done = p.damaged ? status{} : packed->list_blocks(p, visit);
   if (!done && done.error().code != errc::malformed)
     return done;
   return p.damaged ? packed->for_each_place(p, visit) : done;
@@ -139,7 +162,7 @@ void block_store::state::stay(const pack_set::pack_pointer& p) {
     p->leaving = false;
   }
   (void)group.flush(std::make_shared<write_owner>());
-  (void)remove_loose_of(p, true); // else the next `open` does
+  (void)remove_loose_of(p); // else the next `open` does
 }
 
 status block_store::state::keep_blocks(const pack_set::pack_pointer& p, const keep_rule& keep) {

@@ -145,6 +145,21 @@ status pack_set::scan(const pack& p, const on_entry& visit) {
   });
 }
 
+status pack_set::list_blocks(const pack& p, const on_entry& visit) const {
+  if (lister_ == nullptr || !p.is_here() || !p.reader->is_compressed() || p.segments().size() != 1)
+    return scan(p, visit);
+  const auto read = [&p](std::uint64_t offset, std::span<std::uint8_t> out) -> status {
+    WEIR_TRY(const auto size, p.reader->read(offset, out));
+    return size == out.size() ? status{} : fail(errc::corrupt, "The pack file is truncated.", p.file.string());
+  };
+  const auto each = [&](const cid& id, std::uint64_t offset, std::uint64_t size) {
+    const pack_place place{p.manifest.id, offset, static_cast<std::uint32_t>(size)};
+    return id.hash_code() == hash_code::identity ? status{} : visit(id.multihash(), place);
+  };
+  WEIR_TRY(const bool has_list, lister_(read, p.segments().front().size, each));
+  return has_list ? status{} : scan(p, visit);
+}
+
 status pack_set::scan_frames(const pack& p, const std::function<status(const car_entry&)>& visit) {
   status stopped;
   auto each = [&](const car_entry& e) {

@@ -12,6 +12,7 @@
 // Safe to use from several threads.
 #include "messages/types/cid.hpp"
 #include "storage/blocks/pack_index.hpp"
+#include "storage/blocks/pack_lister.hpp"
 #include "storage/blocks/pack_manifest.hpp"
 #include "storage/blocks/pack_reader.hpp"
 #include "storage/blocks/unusable_copy.hpp"
@@ -108,6 +109,10 @@ public:
   /// last ones before it may be wrong.
   static status scan(const pack& p, const on_entry& visit);
   static status scan_frames(const pack& p, const std::function<status(const car_entry&)>& visit);
+  /// Like `scan`, but it may ask the lister, and so it need not notice damage.
+  status list_blocks(const pack& p, const on_entry& visit) const;
+  /// Only before other threads use the set.
+  void set_lister(pack_lister lister) { lister_ = lister; }
   /// What can be found in a damaged one by hashing all of it; `good`: the
   /// block is what its CID says.
   using on_found = std::function<status(bytes_view multihash, const pack_place&, bool good)>;
@@ -178,6 +183,7 @@ private:
   pack_pointer growing_; ///< set once, by `open`
   std::atomic<std::uint64_t> next_own_{1};
   std::atomic<std::size_t> count_{0};
+  pack_lister lister_ = nullptr;
 };
 
 /// Puts the index aside; the next `open` makes it again out of the packs, and

@@ -61,7 +61,7 @@ status pack_set::fill(const pack& p, bool verify, const on_progress& go_on) {
     WEIR_CHECK(scan_frames(p, [&p](const car_entry& entry) { return verify_entry(*p.reader, entry); }));
   if (!verify || is_compressed || p.manifest.references) {
     int since = 0;
-    return scan(p, [&](bytes_view multihash, const pack_place& place) -> status {
+    return list_blocks(p, [&](bytes_view multihash, const pack_place& place) -> status {
       if (go_on && ++since % go_on_every == 0)
         WEIR_CHECK(go_on());
       return index_->add(multihash, place, p.manifest.references);
@@ -145,7 +145,7 @@ status pack_set::clear_index(const pack& p) {
     some.emplace_back(as_text(multihash));
     return some.size() < cleared_at_once ? status{} : index_->remove(id, std::exchange(some, {}));
   };
-  bool cleared = p.fd && scan(p, take) && index_->remove(id, std::move(some));
+  bool cleared = p.fd && list_blocks(p, take) && index_->remove(id, std::move(some));
   return cleared ? index_->forget_pack(id) : index_->remove_pack(id);
 }
 

@@ -93,6 +93,20 @@ TEST_F(last_good_copy, stays_loose_when_a_pack_is_added_unverified) {
   EXPECT_EQ(test::loose_files(path), 1);
 }
 
+TEST_F(last_good_copy, stays_loose_in_each_group_that_is_hashed_together) {
+  constexpr int count = 41; // full groups and a rest, with every hash kernel
+  const auto pack = car("large.car", 0, count);
+  for (int i = 0; i < count; ++i)
+    ASSERT_TRUE(store->put(test::id_of(i), test::block(i)));
+  for (const int i : {15, 16, count - 1})
+    damage(pack, i);
+  ASSERT_TRUE(store->add_pack(pack, false));
+  EXPECT_EQ(test::loose_files(path), 3);
+  reopen();
+  for (int i = 0; i < count; ++i)
+    EXPECT_TRUE(serves(i)) << i;
+}
+
 TEST_F(last_good_copy, stays_loose_when_it_was_written_during_a_failed_drop) {
   ASSERT_TRUE(store->add_pack(damaged));
   damage_block_2();
