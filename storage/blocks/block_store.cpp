@@ -70,7 +70,7 @@ result<std::unique_ptr<block_store>> block_store::open(const std::filesystem::pa
   load_pack_counts(*packed, folder);
   auto made = std::make_unique<state>(std::move(files), std::move(packed), o);
   for (const auto& p : made->packed->unsettled())
-    WEIR_CHECK(made->remove_loose_of(p));
+    WEIR_CHECK(made->remove_loose_of(p, true));
   return std::unique_ptr<block_store>{new block_store{std::move(made)}};
 }
 

@@ -27,7 +27,8 @@ bool serves_another(const std::vector<pack_set::found>& places, const pack_place
 } // namespace
 
 /// The packed copies are hashed together, which is several times as fast.
-status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, std::span<packed_copy> copies) {
+status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, std::span<packed_copy> copies,
+                                              bool verify) {
   std::vector<named_block> blocks;
   std::vector<bool> was_read;
   for (auto& copy : copies) {
@@ -38,7 +39,7 @@ status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, s
   for (std::size_t i = 0; i < copies.size(); ++i) {
     auto& [id, place, block] = copies[i];
     WEIR_TRY(const auto places, packed->places(id.multihash()));
-    const bool is_intact = was_read[i] && hashed[i];
+    const bool is_intact = !verify || (was_read[i] && hashed[i]);
     if (!serves(places, place) || (!is_intact && !read_place(id, {p, place}, block)))
       continue; // the loose copy is the good one
     verified.erase(id.multihash());
@@ -47,10 +48,12 @@ status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, s
   return {};
 }
 
-status block_store::state::remove_loose_of(const pack_set::pack_pointer& p) {
+status block_store::state::remove_loose_of(const pack_set::pack_pointer& p, bool verify) {
   std::vector<packed_copy> copies(commp::best_kernel().width); // their buffers are used again
   std::size_t count = 0;
-  const auto remove_group = [&] { return remove_loose_group(p, std::span{copies}.first(std::exchange(count, 0))); };
+  const auto remove_group = [&] {
+    return remove_loose_group(p, std::span{copies}.first(std::exchange(count, 0)), verify);
+  };
   const auto add = [&](bytes_view multihash, const pack_place& place) -> status {
     if (!files->size_of(multihash))
       return {};
@@ -81,7 +84,7 @@ status block_store::state::add_alone(const std::filesystem::path& file, bool ver
     WEIR_CHECK(packed->list(p));
   }
   (void)group.flush(std::make_shared<write_owner>()); // an error is that of the blocks' owners
-  return p->manifest.references ? packed->settle(p) : remove_loose_of(p);
+  return p->manifest.references ? packed->settle(p) : remove_loose_of(p, true);
 }
 
 void block_store::state::remove_unlisted(const std::filesystem::path& file) const {
@@ -162,7 +165,7 @@ void block_store::state::stay(const pack_set::pack_pointer& p) {
     p->leaving = false;
   }
   (void)group.flush(std::make_shared<write_owner>());
-  (void)remove_loose_of(p); // else the next `open` does
+  (void)remove_loose_of(p, true); // else the next `open` does
 }
 
 status block_store::state::keep_blocks(const pack_set::pack_pointer& p, const keep_rule& keep) {

@@ -97,14 +97,14 @@ struct block_store::state {
   /// errc::precondition if the pack may have the last copy of a block that cannot be read.
   status check_may_drop(const pack_set::pack& p) const;
 
-  /// Removes the loose copy of each block that the pack serves, if the packed copy matches its CID.
-  status remove_loose_of(const pack_set::pack_pointer& p);
+  /// Removes the loose copy of each block that the pack serves; with `verify`, only if the packed copy matches its CID.
+  status remove_loose_of(const pack_set::pack_pointer& p, bool verify);
   struct packed_copy {
     cid id;
     pack_place place;
     bytes block;
   };
-  status remove_loose_group(const pack_set::pack_pointer& p, std::span<packed_copy> copies);
+  status remove_loose_group(const pack_set::pack_pointer& p, std::span<packed_copy> copies, bool verify);
   status add_pack(const std::filesystem::path& file, bool verify, const std::function<status()>& go_on);
   /// After a failure. Once it is listed others may rely on it, who found their blocks there.
   void remove_unlisted(const std::filesystem::path& file) const;
