@@ -3,6 +3,7 @@
 #include "actors/holdings/pieces/block_index.hpp"
 #include "actors/holdings/pin_holders.hpp"
 #include "actors/holdings/stored_copies.hpp"
+#include "actors/holdings/unpinned.hpp"
 
 #include <algorithm>
 #include <set>
@@ -49,6 +50,16 @@ result<std::vector<block_place>> local_places_of(const domain& d, piece_shelf& s
   return places;
 }
 
+/// Unpinned blocks only wait for a garbage collection, so their loss needs no repair and no alarm.
+result<bool> is_referenced(const domain& d, const block_ledger& ledger, const cid& block) {
+  constexpr std::size_t max_holders = 1000;
+  WEIR_TRY(const auto holders, holders_of_block(d.records(), block, {}, max_holders));
+  const auto is_unpinned = [](const content_id& id) { return !owner_of_unpinned(id).value.empty(); };
+  if (!holders.empty() && holders.size() < max_holders && std::ranges::all_of(holders, is_unpinned))
+    return false;
+  return ledger.held(block.multihash());
+}
+
 /// An upload, a new pin and a member's copy reference a block before they write it, so their references prove nothing.
 result<bool> should_be_stored(const domain& d, const block_ledger& ledger, const cid& block) {
   if (d.cluster) // a member's scrub finds what its replicas lack
@@ -90,7 +101,7 @@ result<block_copies> inspect_block(const domain& d, piece_shelf& shelf, const ci
     if ((!read || !found.is_served) && std::ranges::none_of(found.to_rewrite, is_this))
       found.to_rewrite.push_back({file, place.offset});
   }
-  WEIR_TRY(found.is_referenced, shelf.ledger().held(block.multihash()));
+  WEIR_TRY(found.is_referenced, is_referenced(d, shelf.ledger(), block));
   if (!found.is_damaged && !found.is_served && found.is_referenced) {
     WEIR_TRY(found.is_damaged, should_be_stored(d, shelf.ledger(), block));
   }
@@ -119,9 +130,8 @@ result<std::vector<block_review::place>> rewrite_block(const domain& d, piece_sh
 }
 
 result<bool> is_block_wanted(const domain& d, piece_shelf& shelf, const cid& block) {
-  WEIR_TRY(const bool is_referenced, shelf.ledger().held(block.multihash()));
   WEIR_TRY(const auto places, local_places_of(d, shelf, block));
-  return is_referenced || !places.empty();
+  return places.empty() ? is_referenced(d, shelf.ledger(), block) : result<bool>{true};
 }
 
 result<event> damage_event(const domain& d, piece_shelf& shelf, const cid& block, const std::string& source) {

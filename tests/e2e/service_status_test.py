@@ -4,7 +4,9 @@ import pathlib
 import re
 
 from support.clients.ffs_tenant import BOTH, HOT, Tenant, sealing
-from support.harness import check, devnet_node, run_tests, weir
+from support.clients.kubo_rpc import KUBO_API, Rpc
+from support.harness import Api, check, devnet_node, run_tests, weir
+from support.ipfs.swarm import swarm_node
 from support.node.faults import run_weir
 from support.polling import eventually
 
@@ -76,20 +78,37 @@ def the_scheduler_reports_its_jobs_and_its_last_error(folder: pathlib.Path) -> N
         eventually(lambda: scheduler()["queued"] == 1, "the open job")
 
 
+def services_check(api: Api) -> dict[str, str]:
+    return next(one for one in api.get("/api/v1/doctor")["checks"] if one["name"] == "services")
+
+
 def the_doctor_names_a_block_that_cannot_be_repaired(folder: pathlib.Path) -> None:
     source = folder / "source.bin"
     source.write_bytes(b"a" * 3_000_000)
     with devnet_node(folder, "--reference-root", folder) as (_, api, _):
-        def services() -> dict[str, str]:
-            return next(one for one in api.get("/api/v1/doctor")["checks"] if one["name"] == "services")
-
         made = weir(api, "add", source, "--reference")[-1]
         source.write_bytes(b"b" * 3_000_000)
         check(run_weir("get", made["cid"], "-o", folder / "back", "--api", api.base).returncode == 1, "the read succeeded")
-        eventually(lambda: "The service local_store is retrying" in services()["detail"], "the doctor's warning")
-        check(services()["status"] == "warning" and "cannot be repaired" in services()["detail"], services())
+        eventually(lambda: "The service local_store is retrying" in services_check(api)["detail"], "the doctor's warning")
+        found = services_check(api)
+        check(found["status"] == "warning" and "cannot be repaired" in found["detail"], found)
+
+
+def removing_a_damaged_pin_ends_the_warning(folder: pathlib.Path) -> None:
+    """The pin's blocks stay on the node as unpinned blocks, until a garbage collection."""
+    data = b"pinned" * 40_000  # one block, which is large enough for a file of its own
+    with swarm_node(folder / "node", *KUBO_API, swarm=False) as node:
+        api, kubo = node.api, Rpc(node)
+        root = kubo("add", files={"file": data}, cid_version=1)[0]["Hash"]
+        block, = [path for path in (folder / "node/blocks").glob("*/*.data") if path.read_bytes() == data]
+        block.write_bytes(data.upper())
+        check(run_weir("get", root, "-o", folder / "back", "--api", api.base).returncode == 1, "the read succeeded")
+        eventually(lambda: "cannot be repaired" in services_check(api)["detail"], "the doctor's warning")
+        kubo("pin/rm", root)
+        eventually(lambda: services_check(api)["status"] == "ok", "the end of the warning")
 
 
 if __name__ == "__main__":
     run_tests([every_service_and_lane_is_listed, a_request_is_counted_by_its_service,
-               the_scheduler_reports_its_jobs_and_its_last_error, the_doctor_names_a_block_that_cannot_be_repaired])
+               the_scheduler_reports_its_jobs_and_its_last_error, the_doctor_names_a_block_that_cannot_be_repaired,
+               removing_a_damaged_pin_ends_the_warning])
