@@ -61,10 +61,10 @@ result<bool> is_referenced(const domain& d, const block_ledger& ledger, const ci
 }
 
 /// An upload, a new pin and a member's copy reference a block before they write it, so their references prove nothing.
-result<bool> should_be_stored(const domain& d, const block_ledger& ledger, const cid& block) {
+result<bool> should_be_stored(const domain& d, const cid& block) {
   if (d.cluster) // a member's scrub finds what its replicas lack
     return false;
-  WEIR_TRY(const auto holders, ledger.holders(block, max_named_contents));
+  WEIR_TRY(const auto holders, holders_of_block(d.records(), block, {}, max_named_contents));
   return std::ranges::any_of(holders, [&d](const content_id& id) {
     if (is_pin(id))
       return pin_of_holder(d.records(), id).value_or({}).has_value();
@@ -103,7 +103,7 @@ result<block_copies> inspect_block(const domain& d, piece_shelf& shelf, const ci
   }
   WEIR_TRY(found.is_referenced, is_referenced(d, shelf.ledger(), block));
   if (!found.is_damaged && !found.is_served && found.is_referenced) {
-    WEIR_TRY(found.is_damaged, should_be_stored(d, shelf.ledger(), block));
+    WEIR_TRY(found.is_damaged, should_be_stored(d, block));
   }
   return found;
 }

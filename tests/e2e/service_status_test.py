@@ -2,6 +2,7 @@
 """weir debug services, and the same figures in the metrics and in weir doctor."""
 import pathlib
 import re
+from collections.abc import Callable
 
 from support.clients.ffs_tenant import BOTH, HOT, Tenant, sealing
 from support.clients.kubo_rpc import KUBO_API, Rpc
@@ -94,21 +95,29 @@ def the_doctor_names_a_block_that_cannot_be_repaired(folder: pathlib.Path) -> No
         check(found["status"] == "warning" and "cannot be repaired" in found["detail"], found)
 
 
-def removing_a_damaged_pin_ends_the_warning(folder: pathlib.Path) -> None:
+def check_warning_until_unpinned(folder: pathlib.Path, lose: Callable[[pathlib.Path], object]) -> None:
     """The pin's blocks stay on the node as unpinned blocks, until a garbage collection."""
     data = b"pinned" * 40_000  # one block, which is large enough for a file of its own
     with swarm_node(folder / "node", *KUBO_API, swarm=False) as node:
         api, kubo = node.api, Rpc(node)
         root = kubo("add", files={"file": data}, cid_version=1)[0]["Hash"]
         block, = [path for path in (folder / "node/blocks").glob("*/*.data") if path.read_bytes() == data]
-        block.write_bytes(data.upper())
+        lose(block)
         check(run_weir("get", root, "-o", folder / "back", "--api", api.base).returncode == 1, "the read succeeded")
         eventually(lambda: "cannot be repaired" in services_check(api)["detail"], "the doctor's warning")
         kubo("pin/rm", root)
         eventually(lambda: services_check(api)["status"] == "ok", "the end of the warning")
 
 
+def a_damaged_pin_warns_until_it_is_removed(folder: pathlib.Path) -> None:
+    check_warning_until_unpinned(folder, lambda block: block.write_bytes(block.read_bytes().upper()))
+
+
+def a_pin_with_a_missing_block_warns_until_it_is_removed(folder: pathlib.Path) -> None:
+    check_warning_until_unpinned(folder, pathlib.Path.unlink)
+
+
 if __name__ == "__main__":
     run_tests([every_service_and_lane_is_listed, a_request_is_counted_by_its_service,
                the_scheduler_reports_its_jobs_and_its_last_error, the_doctor_names_a_block_that_cannot_be_repaired,
-               removing_a_damaged_pin_ends_the_warning])
+               a_damaged_pin_warns_until_it_is_removed, a_pin_with_a_missing_block_warns_until_it_is_removed])
