@@ -5,6 +5,7 @@ The user follows docs/home-backup.md, with the real proving period and today's f
 start makes up the run of 02:00. support/year/plan.py has the holidays, outages, drills and planted troubles.
 
 It runs one month, or with WEIR_YEAR=full the year. WEIR_YEAR_DAYS ends either early, and WEIR_YEAR_SEED chooses the seed.
+TMPDIR must not be a tmpfs, where the mapped writes of SQLite leave the times of its file unchanged.
 """
 import contextlib
 import os
