@@ -56,7 +56,7 @@ struct reader_state {
       return deliver(r, *std::move(data), answer);
     r->local_failed = true;
     if (data.error().code != errc::not_found) {
-      d.health().report("piece " + r->piece.text() + ": its local file is damaged", data.error());
+      d.health().log_error("piece " + r->piece.text() + ": its local file is damaged", data.error());
       if (is_damage(data.error()))
         start_repair(r->piece);
       r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";

@@ -103,6 +103,9 @@ task<nothing> piece_restorer::run(cid id) {
   if (!is_here && !providers.empty()) {
     WEIR_AWAIT(is_here, download(x));
   }
+  if (!is_here && is_lost && !providers.empty()) {
+    WEIR_AWAIT(is_here, generate_from_source(x));
+  }
   WEIR_CO_TRY(const bool has_no_source, repair::has_no_source(*parts_.newest(), id));
   if (!is_here && is_lost && (providers.empty() || has_no_source)) {
     queue_.release(id, false); // the former pieces ask for their own room
@@ -174,6 +177,22 @@ task<bool> piece_restorer::download(attempt& x) {
   std::ignore = remove_file(file);
   x.problems += " " + kept.error().message;
   co_return false;
+}
+
+/// For an offloaded CAR of a data set. One with `--no-store` has come from its source before any provider is asked.
+task<bool> piece_restorer::generate_from_source(attempt& x) {
+  const auto id = x.what.cid;
+  if (!parts_.car_supplier || !datasets::is_unindexed_piece(*parts_.newest(), id)
+      || datasets::has_car_source(*parts_.newest(), id))
+    co_return false;
+  queue_.release(id, true); // the supplier reserves its own room
+  WEIR_AWAIT_RESULT(const auto supplied, parts_.owner.ask(own_timeout, parts_.car_supplier, supply_car{id, true}));
+  if (!supplied) {
+    x.problems += " The data set's source: " + supplied.error().message;
+    co_return false;
+  }
+  WEIR_AWAIT(const bool is_intact, verify_local_file(x));
+  co_return is_intact;
 }
 
 /// Gives the file the piece's name if its commitment is right.

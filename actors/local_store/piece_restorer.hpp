@@ -1,7 +1,8 @@
 #pragma once
 // Makes a piece's file present and intact. It takes the first of these that verifies: the local file, that file with
-// its damaged frames from providers if it is compressed, a member's file, a provider's download. A damaged file is
-// replaced only by a verified one. A partial download is resumed after a restart, and the records change last.
+// its damaged frames from providers if it is compressed, a member's file, a provider's download, a data set's source.
+// A damaged file is replaced only by a verified one. A partial download is resumed after a restart, and the records
+// change last.
 #include "actors/local_store/fetch_queue.hpp"
 #include "actors/local_store/losses.hpp"
 #include "actors/local_store/piece_verifier.hpp"
@@ -33,6 +34,7 @@ private:
   task<bool> repair_local_file(attempt& x);
   task<bool> copy_from_member(attempt& x, std::string member);
   task<bool> download(attempt& x);
+  task<bool> generate_from_source(attempt& x);
   task<bool> keep_if_intact(const attempt& x, std::filesystem::path file);
   task<bool> is_leader();
   task<nothing> restore_former_pieces(attempt& x);

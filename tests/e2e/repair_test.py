@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Wanted bytes get readable copies again: from the node, from their providers while those last, or from the next sync."""
 import contextlib
+import http.client
 import os
 import pathlib
 from collections.abc import Callable
 
 from support.cluster.fixture import Cluster
 from support.disks.faults import PAGE, build_shim
-from support.harness import Api, Failure, check, run_tests, weir, write_tree
+from support.harness import Api, Failure, check, devnet_node, run_tests, weir, write_tree
 from support.node.signals import Rig, signal_rig
 from support.polling import eventually
 from support.recovery.archive import archive
@@ -72,6 +73,42 @@ def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> No
         (folder / "data/survey/a").unlink()
         site.net.advance(site.account()["topUpBy"] - site.account()["readAt"])
         site.until(lambda: site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR to be fetched back", DAY // 4)
+
+
+def an_offloaded_car_that_no_provider_serves_comes_from_its_source(folder: pathlib.Path) -> None:
+    write_tree(folder / "data/survey", {"a": data_of("a")})
+    with warm_site(folder, "10USDFC", "--reference-root", folder / "data", "--keep-free", "1000TiB") as site:
+        def holders() -> set[str]:
+            deals = site.api.everything("/api/v1/deals", state="active")
+            return {site.holder(deal) for deal in deals if deal["piece"] == car}
+
+        site.api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB"})
+        weir(site.api, "prep", "status", "survey", "--watch")
+        car = weir(site.api, "prep", "cars", "survey")[0]["pieceCid"]
+        site.api.post("/api/v1/replications", {"datasetId": "survey", "minReplicas": 2, "storage": "warm"})
+        site.until(lambda: not site.api.get(f"/api/v1/pieces/{car}")["local"], "the offload of the CAR")
+        silent = holders()
+        for provider in silent:
+            site.net.set(provider, serve="off")
+        site.until(lambda: holders() - silent, "a new copy", DAY // 2)
+        check(site.api.request("GET", "/api/v1/datasets/survey/data/a", raw=True) == data_of("a"), "the file differs")
+
+
+def a_read_of_a_damaged_car_leaves_no_failing_service(folder: pathlib.Path) -> None:
+    write_tree(folder / "data/survey", {"a": data_of("a")})
+    with devnet_node(folder, "--reference-root", folder / "data") as (_, api, _):
+        def is_readable() -> bool:
+            with contextlib.suppress(OSError, http.client.IncompleteRead):
+                return api.request("GET", "/api/v1/datasets/survey/data/a", raw=True) == data_of("a")
+            return False
+
+        api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB"})
+        weir(api, "prep", "status", "survey", "--watch")
+        car = folder / "node/pieces" / f"{weir(api, 'prep', 'cars', 'survey')[0]['pieceCid']}.piece"
+        car.write_bytes(car.read_bytes().replace(data_of("a")[:64], bytes(64)))
+        eventually(is_readable, "the repair")
+        reader, = [each for each in api.get("/api/v1/debug/services")["services"] if each["name"] == "dataset_reader"]
+        check("its local file is damaged" in reader["lastError"] and reader["failing"] == 0, reader)
 
 
 def start_with_a_failing_disk(rig: Rig, offset: int) -> Callable[[], None]:
@@ -188,6 +225,8 @@ if __name__ == "__main__":
         unpaid_warm_data_is_fetched_back_and_stays,
         a_damaged_local_piece_is_repaired_before_its_rent_ends,
         an_unpaid_car_without_its_source_is_fetched_back,
+        an_offloaded_car_that_no_provider_serves_comes_from_its_source,
+        a_read_of_a_damaged_car_leaves_no_failing_service,
         a_bad_sector_during_a_repair_excludes_no_provider,
         a_bad_sector_in_the_only_copy_loses_only_its_own_file,
         an_outage_of_our_own_fails_no_check,
