@@ -11,14 +11,14 @@ from collections.abc import Callable
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
 from support.harness import check
-from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, change_collection
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, SCANNED, LastingItem, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
 from support.model.properties import NOTICE
 from support.model.setup import BULK_FILES, BULK_SIZE, OperatedCluster
 from support.model.site import Site
 from support.model.timeline import DAY, HOUR, MAX_STEP
-from support.model.ways import WAYS
+from support.model.ways import WAYS, NoRoom, Way
 from support.model.years import MARKET_FAULTS, RENEWAL, WARM_FAULTS, YEAR, YEARS, YearsRun
 
 GONE = {"market": {"slash-at": 1, "offline": "on"}, "warm": {"silent": "on", "offline": "on"}}
@@ -49,17 +49,28 @@ class LastingFaultsRun(YearsRun):
 
     # Data
 
+    def add(self, way: Way, data: bytes = b"", storage: str = "", **fields: object) -> LastingItem:
+        if way is SCANNED and self.progress.is_full_of_unpaid_data():
+            raise NothingToDo  # a scan is not refused, but waits for room
+        return super().add(way, data, storage, **fields)
+
     def try_store(self, store: Callable[[], object]) -> bool:
         """Returns False if a small disk has no room."""
         try:
             store()
         except urllib.error.HTTPError as refusal:
-            if not self.cluster.setup.has_small_disk or refusal.code not in (503, 507):
+            is_kubo_error = refusal.code == 500 and "/api/v0/" in refusal.url  # Kubo's RPC has one status for all errors
+            if not self.cluster.setup.has_small_disk or not (refusal.code in (503, 507) or is_kubo_error):
                 raise
-            self.properties.detail = json.load(refusal)["detail"]
-            self.note("(no room)")
-            return False
-        return True
+            self.properties.detail = json.load(refusal)["Message" if is_kubo_error else "detail"]
+            check(not is_kubo_error or "The node's disk" in self.properties.detail, self.properties.detail)
+        except NoRoom as refusal:
+            check(self.cluster.setup.has_small_disk, refusal)
+            self.properties.detail = refusal
+        else:
+            return True
+        self.note("(no room)")
+        return False
 
     def store_bulk(self) -> None:
         """The first upload is larger than the disk. Without `keep-free`, the owner offloads what is safe."""

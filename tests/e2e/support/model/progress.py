@@ -8,6 +8,7 @@ from support.harness import check
 from support.model.copies import Copy
 from support.model.lasting_ways import COPIES, LastingItem, Version
 from support.model.properties import NOTICE, Properties, kept_until
+from support.model.setup import MEMBER_RESERVE_MIB
 from support.model.timeline import DAY, HOUR, MAX_STEP
 from support.model.ways import WAYS
 from support.model.years import RENEWAL
@@ -25,6 +26,7 @@ ROUND_GAP = 6 * DAY
 MAX_ROUNDS = 2
 DEFAULT_COPIES = 6  # in market deals
 AMPLE_ROOM = 32 * MIB
+ROOM_FOR_A_CAR = (5.5 + MEMBER_RESERVE_MIB) * MIB  # with the 2 MiB for the records and the 3 MiB for upkeep, which new data may not use
 HEARTBEAT_LINE = re.compile(rb"heartbeat: (.*)")
 
 
@@ -97,6 +99,13 @@ class Progress:
                 rounds.append(self.time.now)
         self.known |= copies
 
+    def free_space(self) -> int:
+        return shutil.disk_usage(self.site.node.folder / "pieces").free
+
+    def is_full_of_unpaid_data(self) -> bool:
+        """What has no funds is fetched back, and cannot be offloaded again."""
+        return bool(self.unfunded) and self.free_space() < ROOM_FOR_A_CAR
+
     def obstacle(self, item: LastingItem) -> str:
         """Why the node cannot give the file its copies, if there is a reason."""
         if not self.properties.readable(item):
@@ -106,6 +115,8 @@ class Progress:
                 return f"{kind} storage has no funds"
             if len(self.providers[kind] - self.truth.failing.keys()) < COPIES:
                 return f"too few {kind} providers work"
+        if self.is_full_of_unpaid_data() and all(copy.kind == "source" for copy in item.copies):
+            return "its CAR has no room"
         if any(len(self.bad_rounds[copy.piece]) >= MAX_ROUNDS for copy in item.copies):
             return "two rounds of new copies cannot be read"
         return ""
@@ -182,7 +193,7 @@ class Progress:
             is_ending = self.sound(item) and kept_until(item.copies) <= self.time.now + NOTICE and self.unfunded & set(self.kinds(item))
             return not is_ending or not all(copy.is_remote for copy in item.copies)
 
-        has_room = shutil.disk_usage(self.site.node.folder / "pieces").free > AMPLE_ROOM
+        has_room = self.free_space() > AMPLE_ROOM
         return has_room and self.is_due("not fetched back", item, FETCH_TIME, is_kept, "a local copy before the unpaid ones end")
 
     def check_alarm(self) -> bool:

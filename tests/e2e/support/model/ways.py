@@ -8,7 +8,8 @@ from typing import Any
 
 from support.clients.estuary import Estuary
 from support.clients.ffs_tenant import NONE, Tenant
-from support.harness import check, weir
+from support.clients.s3 import Response
+from support.harness import Failure, check, weir
 from support.model.site import Site
 from support.polling import eventually
 from support.releases.released_features import kubo
@@ -145,16 +146,26 @@ class VersionedCollection(Collection):
         return True
 
 
+class NoRoom(Failure):
+    """The S3 API has refused a write, because the node's disk is full."""
+
+
+def expect_written(response: Response) -> Response:
+    if response.status in (503, 507) and "The node's disk" in (message := response.texts("Message")[0]):
+        raise NoRoom(message)
+    return response.expect(200)
+
+
 class S3Object(Collection):
     base = "/api/v1/collections/bucket"
 
     def store(self, site: Site, item: Item) -> None:
         path = f"/bucket/{item.name}"
         if len(item.data) % 2:
-            site.s3("PUT", path, item.data).expect(200)
+            expect_written(site.s3("PUT", path, item.data))
             return
         upload = site.s3("POST", path, uploads="").expect(200).texts("UploadId")[0]
-        etag = site.s3("PUT", path, item.data, partNumber=1, uploadId=upload).expect(200).headers["etag"]
+        etag = expect_written(site.s3("PUT", path, item.data, partNumber=1, uploadId=upload)).headers["etag"]
         parts = f"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{etag}</ETag></Part></CompleteMultipartUpload>"
         check(site.s3("POST", path, parts.encode(), uploadId=upload).expect(200).texts("ETag"), "the parts were not joined")
 
