@@ -309,6 +309,11 @@ std::uint64_t disk_account::working_room() {
          + (now() < settled_at_ ? settling_ : 0);
 }
 
+std::uint64_t disk_account::running_room() {
+  const std::lock_guard lock{mutex_};
+  return total_of(disk_use::repair) + total_of(disk_use::packing);
+}
+
 bool disk_account::is_freeing_room() {
   const std::lock_guard lock{mutex_};
   return total_of(disk_use::packing) + total_of(disk_use::deletion) != 0 || now() < settled_at_;

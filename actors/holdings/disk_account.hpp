@@ -103,6 +103,8 @@ public:
   std::uint64_t packing_room();
   /// The room of running fetches, packings and deletions that is returned when they end.
   std::uint64_t working_room();
+  /// The same without deletions, whose bytes `available` may include already.
+  std::uint64_t running_room();
   /// Whether a packing or a deletion is running.
   bool is_freeing_room();
   /// Reads the records and lists the piece files.

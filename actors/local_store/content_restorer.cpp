@@ -39,17 +39,22 @@ status check_dag_in_piece(const domain& d, const piece_shelf& shelf, const cid& 
 }
 
 /// A split content needs all its pieces at once. The first ones would otherwise fill the disk, and count as room that
-/// will come for the rest.
+/// will come for the rest. For the same reason, the pieces that are here already are no room.
 status check_room_for_parts(const domain& d, piece_shelf& shelf, const std::vector<placement>& parts) {
   auto& disk = shelf.ledger().disk();
-  std::uint64_t needed = 0;
+  std::uint64_t needed = 0, present = 0;
+  std::vector<std::shared_ptr<const void>> claims; // a file that is deleted meanwhile would count twice
   for (const auto& at : parts) {
     WEIR_TRY(const auto p, d.look()->get<piece>(at.piece));
-    needed += shelf.has_file(at.piece) ? 0 : p.value.file_size();
+    if (shelf.has_file(at.piece))
+      claims.push_back(shelf.claim(at.piece));
+    (shelf.has_file(at.piece) ? present : needed) += p.value.file_size();
   }
   if (!disk.is_connected() || needed <= disk.available())
     return {};
-  const auto room = disk.read_outlook().returning() + disk.available() + disk.working_room() + disk.packing_room();
+  const auto returning = disk.read_outlook().returning();
+  const auto room =
+      returning - std::min(returning, present) + disk.available() + disk.running_room() + disk.packing_room();
   if (needed <= room)
     return {};
   return fail(errc::disk_full, "The node's disk is too full: a local copy needs " + size_text(needed) + ", and only "

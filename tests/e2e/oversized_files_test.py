@@ -32,6 +32,10 @@ def failure_of(files: OversizedFiles, *words: object) -> str:
     return done.stdout + done.stderr
 
 
+def check_no_local_copy(files: OversizedFiles) -> None:
+    check("`weir get`" in (text := failure_of(files, "restore", f"{NAME}/image")), text)
+
+
 def start_and_wait_for_room(files: OversizedFiles) -> None:
     """The chain stands still, so the job stops with its first stretches."""
     files.splice("image", 0, 0, SIZE, "first")
@@ -87,11 +91,12 @@ def a_file_passes_through_the_disk_and_survives_a_recovery(folder: pathlib.Path)
         first, data = files.entry("image"), (files.source / "image").read_bytes()
         same(files.content(first)["verdict"], "in-progress")
         files.check_restore()
+        check_no_local_copy(files)  # its last pieces are still here, and are no room for the others
         files.await_safe()
         check(files.sent() < SIZE + 2 * MIB, f"{files.sent()} bytes were sent")
         added = int(weir(files.api, "snapshots", NAME)[-1]["addedSize"])
         check(SIZE <= added < SIZE + MIB, f"the run has added {added} bytes")
-        check("`weir get`" in (text := failure_of(files, "restore", f"{NAME}/image")), text)
+        check_no_local_copy(files)
 
         files.splice("image", 5 * MIB, 0, 100, "insertion")
         check((sent := files.whole_night()) < 2 * MIB, f"an insertion has sent {sent} bytes")
