@@ -11,24 +11,24 @@
 // The ids that no header below declares
 #include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/datasets/dataset_requests.hpp"
-#include "actors/ffs_settings/requests.hpp"
+#include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/ipfs/routing/name_requests.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
+#include "actors/jobs/job_requests.hpp"
 #include "actors/model/warm/requests.hpp"
-#include "actors/queue/job_requests.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
 
 // Accounts and credentials
-#include "actors/credentials/credential_service.hpp"
-#include "actors/users/account_service.hpp"
-#include "actors/users/deletion_service.hpp"
+#include "actors/accounts/credentials/credential_service.hpp"
+#include "actors/accounts/users/account_service.hpp"
+#include "actors/accounts/users/deletion_service.hpp"
 
 // Deals
-#include "actors/checks/copy_checker.hpp"
-#include "actors/deals/maker/deal_maker.hpp"
-#include "actors/deals/tracker/deal_tracker.hpp"
-#include "actors/deals/transfers/transfer_queue.hpp"
-#include "actors/providers/selector.hpp"
-#include "actors/wallet/wallet.hpp"
+#include "actors/filecoin/deals/maker/deal_maker.hpp"
+#include "actors/filecoin/deals/tracker/deal_tracker.hpp"
+#include "actors/filecoin/deals/transfers/transfer_queue.hpp"
+#include "actors/filecoin/providers/selector.hpp"
+#include "actors/filecoin/wallet/wallet.hpp"
+#include "actors/store/checks/copy_checker.hpp"
 
 // Buckets
 #include "actors/buckets/checker.hpp"
@@ -37,21 +37,21 @@
 #include "actors/buckets/processor.hpp"
 
 // Stored contents
-#include "actors/content/local_copy_service.hpp"
-#include "actors/deals/rollup.hpp"
-#include "actors/local_store/local_store.hpp"
-#include "actors/maintenance/disk_service.hpp"
-#include "actors/maintenance/move_completion.hpp"
-#include "actors/maintenance/regrouper.hpp"
-#include "actors/maintenance/room_service.hpp"
-#include "actors/maintenance/settings_recorder.hpp"
+#include "actors/disk/disk_service.hpp"
+#include "actors/disk/move_completion.hpp"
+#include "actors/disk/regrouper.hpp"
+#include "actors/disk/room_service.hpp"
+#include "actors/filecoin/deals/rollup.hpp"
+#include "actors/store/content/local_copy_service.hpp"
+#include "actors/store/encryption/settings_recorder.hpp"
+#include "actors/store/local_store/local_store.hpp"
 
 // Collections
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_expiry.hpp"
 
 // Encryption
-#include "actors/encryption/encryption_service.hpp"
+#include "actors/store/encryption/encryption_service.hpp"
 
 // IPFS
 #include "actors/cluster/data/user_blocks.hpp"
@@ -83,28 +83,28 @@
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
-#include "actors/replication/auction_follower.hpp"
-#include "actors/replication/client_tracker.hpp"
-#include "actors/replication/dataset_publisher.hpp"
-#include "actors/replication/metric_collector.hpp"
-#include "actors/replication/queue/piece_stager.hpp"
-#include "actors/replication/queue/replication_queue.hpp"
-#include "actors/replication/replication_service.hpp"
-#include "actors/replication/replicator.hpp"
+#include "actors/datasets/replication/auction_follower.hpp"
+#include "actors/datasets/replication/client_tracker.hpp"
+#include "actors/datasets/replication/dataset_publisher.hpp"
+#include "actors/datasets/replication/metric_collector.hpp"
+#include "actors/datasets/replication/queue/piece_stager.hpp"
+#include "actors/datasets/replication/queue/replication_queue.hpp"
+#include "actors/datasets/replication/replication_service.hpp"
+#include "actors/datasets/replication/replicator.hpp"
 
 // Risks and health
 #include "actors/health/health_service.hpp"
-#include "actors/risks/risk_service.hpp"
+#include "actors/health/risks/risk_service.hpp"
 
 // Warm Storage
-#include "actors/warm/funds_service.hpp"
-#include "actors/warm/repacking.hpp"
-#include "actors/warm/warm_services.hpp"
+#include "actors/filecoin/warm/funds_service.hpp"
+#include "actors/filecoin/warm/repacking.hpp"
+#include "actors/filecoin/warm/warm_services.hpp"
 
 // Jobs, providers and FFS
-#include "actors/ffs_settings/settings_service.hpp"
-#include "actors/providers/provider_service.hpp"
-#include "actors/queue/job_service.hpp"
+#include "actors/ffs/ffs_settings/settings_service.hpp"
+#include "actors/filecoin/providers/provider_service.hpp"
+#include "actors/jobs/job_service.hpp"
 
 #else
 // clang-format off

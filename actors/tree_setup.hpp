@@ -1,8 +1,9 @@
 #pragma once
 // What the node passes in to start the tree of actors.
+#include "actors/filecoin/wallet/options.hpp"
 #include "actors/health/support/options.hpp"
 #include "actors/ipfs/routing/routing_parts.hpp"
-#include "actors/local_store/scrub_options.hpp"
+#include "actors/jobs/job_queue.hpp"
 #include "actors/model/accounts/options.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/checks/options.hpp"
@@ -11,9 +12,8 @@
 #include "actors/model/ffs/options.hpp"
 #include "actors/model/pieces/options.hpp"
 #include "actors/model/providers/select.hpp"
-#include "actors/queue/job_queue.hpp"
+#include "actors/store/local_store/scrub_options.hpp"
 #include "actors/tree.hpp"
-#include "actors/wallet/options.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ffs_layers.hpp"
 #include "messages/actors/webhooks.hpp"

@@ -15,14 +15,10 @@
 // There is no include guard. This file provides the includes when WEIR_ACTOR is undefined, and the rows otherwise.
 #ifndef WEIR_ACTOR
 
-#include "actors/checks/alert_log.hpp"
-#include "actors/checks/transfer_monitor.hpp"
 #include "actors/collections/object_store.hpp"
-#include "actors/content/block_importer.hpp"
-#include "actors/content/content.hpp"
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/dataset_reader.hpp"
-#include "actors/deals/tracker/chain_watcher.hpp"
+#include "actors/disk/keeper.hpp"
 #include "actors/ffs/cold/cold_fil.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
 #include "actors/ffs/instances/eraser.hpp"
@@ -31,15 +27,19 @@
 #include "actors/ffs/jobs/job_alarm.hpp"
 #include "actors/ffs/scheduler/scheduler.hpp"
 #include "actors/ffs/webhooks/webhooks.hpp"
-#include "actors/maintenance/keeper.hpp"
-#include "actors/piece_reader/decrypting_fetcher.hpp"
-#include "actors/pieces/builder.hpp"
-#include "actors/pieces/host.hpp"
-#include "actors/pieces/prover.hpp"
-#include "actors/retrieval/retriever.hpp"
+#include "actors/filecoin/deals/tracker/chain_watcher.hpp"
+#include "actors/filecoin/warm/warm_fetcher.hpp"
+#include "actors/store/checks/alert_log.hpp"
+#include "actors/store/checks/transfer_monitor.hpp"
+#include "actors/store/content/block_importer.hpp"
+#include "actors/store/content/content.hpp"
+#include "actors/store/piece_reader/decrypting_fetcher.hpp"
+#include "actors/store/pieces/builder.hpp"
+#include "actors/store/pieces/host.hpp"
+#include "actors/store/pieces/prover.hpp"
+#include "actors/store/retrieval/retriever.hpp"
 #include "actors/support/ticker.hpp"
 #include "actors/support/timer.hpp"
-#include "actors/warm/warm_fetcher.hpp"
 
 #else
 // clang-format off

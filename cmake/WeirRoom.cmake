@@ -14,7 +14,8 @@ endfunction()
 # Folders, with their subfolders, whose code runs rarely or waits for the network. A release build compiles them with
 # WEIR_COLD_OPTIONS (WeirOptions.cmake).
 set(WEIR_COLD_FOLDERS
-  "actors/(ffs_settings|health/arrivals|health/conditions|health/signals|providers|queue|recovery/rebuild|replication|users|wallet|warm)"
+  "actors/(accounts/users|backup|datasets/replication|ffs/ffs_settings|health/arrivals|health/conditions|health/signals|jobs|recovery/rebuild)"
+  "actors/filecoin/providers|actors/filecoin/wallet|actors/filecoin/warm"
   "actors/model/providers|actors/model/queue|actors/model/warm" # CMake allows only nine groups in all
   "adapters/(chain|market|port_mapping|warm|webhooks)"
   "node/(config|runtime/(recovery|startup)|support/folder)"

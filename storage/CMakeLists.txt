@@ -50,8 +50,8 @@ ${_words}};
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp" PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 target_sources(weir_storage PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp")
 # The crash points of all domains become one list, so that adding one rebuilds only this file.
-file(GLOB _crash_files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/storage/*/crash_points.txt"
-  "${PROJECT_SOURCE_DIR}/actors/*/crash_points.txt" "${PROJECT_SOURCE_DIR}/node/*/crash_points.txt")
+file(GLOB_RECURSE _crash_files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/storage/crash_points.txt"
+  "${PROJECT_SOURCE_DIR}/actors/crash_points.txt" "${PROJECT_SOURCE_DIR}/node/crash_points.txt")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${_crash_files})
 set(_crash_names)
 foreach(path ${_crash_files})

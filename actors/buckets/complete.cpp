@@ -8,7 +8,7 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
-#include "actors/pieces/repacker.hpp"
+#include "actors/store/pieces/repacker.hpp"
 #include "storage/records/group_tables.hpp"
 
 #include <set>

@@ -1,6 +1,5 @@
 #include "actors/buckets/draft.hpp"
 
-#include "actors/content/upload.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/buckets/succession.hpp"
 #include "actors/model/buckets/warm_wait.hpp"
@@ -9,6 +8,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/store/content/upload.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 namespace weir {

@@ -2,7 +2,6 @@
 
 #include "actors/buckets/tried_time.hpp"
 #include "actors/buckets/twins.hpp"
-#include "actors/content/stretches.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -11,6 +10,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/gate/failing_twins.hpp"
+#include "actors/store/content/stretches.hpp"
 #include "actors/support/service/service.hpp"
 #include "storage/records/content_groups.hpp"
 

@@ -2,10 +2,10 @@
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
 #include "actors/collections/policy_changes.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -2,10 +2,10 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/sync_runs.hpp"
-#include "actors/content/upload.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/store/content/upload.hpp"
 
 namespace weir::collections {
 

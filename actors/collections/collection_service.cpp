@@ -2,14 +2,14 @@
 
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/sync_runs.hpp"
-#include "actors/holdings/usage.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/holdings/usage.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 

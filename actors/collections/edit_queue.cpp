@@ -1,9 +1,9 @@
 #include "actors/collections/edit_queue.hpp"
 
-#include "actors/holdings/usage.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"

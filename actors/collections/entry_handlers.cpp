@@ -1,11 +1,11 @@
 // The requests that link, move, copy, remove and restore entries.
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
-#include "actors/credentials/shared_entries.hpp"
-#include "actors/folder_sync/planned_file.hpp"
-#include "actors/holdings/usage.hpp"
 #include "actors/model/collections/append_only.hpp"
+#include "actors/model/credentials/shared_entries.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "storage/import/extra_attributes.hpp"
 #include "storage/records/transaction_batch.hpp"
 

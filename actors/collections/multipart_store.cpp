@@ -1,11 +1,11 @@
 #include "actors/collections/multipart_store.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/holdings/disk_account.hpp"
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/gate/paused_node.hpp"
+#include "actors/store/holdings/disk_account.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/records/codec.hpp"

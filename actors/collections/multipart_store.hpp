@@ -1,8 +1,8 @@
 #pragma once
 // Unfinished multipart uploads and their parts, in two local tables. Each part holds its blocks in the ledger.
 // Each upload has a reservation for its parts in the quota of its collection's owner.
-#include "actors/holdings/ledger.hpp"
-#include "actors/holdings/reservation.hpp"
+#include "actors/store/holdings/ledger.hpp"
+#include "actors/store/holdings/reservation.hpp"
 #include "messages/actors/collections.hpp"
 
 #include <chrono>

@@ -1,7 +1,7 @@
 #pragma once
 // The UnixFS folders over the objects of a collection.
-#include "actors/holdings/ledger.hpp"
-#include "actors/holdings/reservation.hpp"
+#include "actors/store/holdings/ledger.hpp"
+#include "actors/store/holdings/reservation.hpp"
 #include "messages/actors/collections.hpp"
 
 namespace weir::collections {

@@ -1,6 +1,6 @@
 #pragma once
 // What small objects ask of the disk account.
-#include "actors/holdings/disk_account.hpp"
+#include "actors/store/holdings/disk_account.hpp"
 #include "messages/actors/collections.hpp"
 
 namespace weir::collections {

@@ -3,7 +3,7 @@
 // then releases the blocks that no record has taken over.
 #include "actors/collections/multipart_store.hpp"
 #include "actors/collections/objects.hpp"
-#include "actors/content/upload.hpp"
+#include "actors/store/content/upload.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/collections.hpp"
 

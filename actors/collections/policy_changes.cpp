@@ -1,8 +1,8 @@
 #include "actors/collections/policy_changes.hpp"
 
-#include "actors/content/locked_copies.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
+#include "actors/store/content/locked_copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/transaction_batch.hpp"
 

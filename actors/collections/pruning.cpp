@@ -1,7 +1,7 @@
 #include "actors/collections/pruning.hpp"
 
+#include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/sync_runs.hpp"
-#include "actors/folder_sync/planned_file.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/old_place.hpp"

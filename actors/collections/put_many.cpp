@@ -2,8 +2,8 @@
 
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/upload_outcomes.hpp"
-#include "actors/holdings/reservation.hpp"
 #include "actors/model/collections/append_only.hpp"
+#include "actors/store/holdings/reservation.hpp"
 #include "messages/actors/roles.hpp"
 
 namespace weir::collections {

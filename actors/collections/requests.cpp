@@ -1,7 +1,7 @@
 #include "actors/collections/requests.hpp"
 
+#include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/version_reads.hpp"
-#include "actors/folder_sync/planned_file.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/contents/entry_chunker.hpp"
 #include "storage/import/extra_attributes.hpp"

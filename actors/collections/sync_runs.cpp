@@ -1,10 +1,10 @@
 #include "actors/collections/sync_runs.hpp"
 
 #include "actors/collections/collection_service.hpp"
-#include "actors/holdings/usage.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/queue/job_progress.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "messages/types/text.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/records/content_groups.hpp"

@@ -1,12 +1,12 @@
 #include "actors/collections/version_changes.hpp"
 
-#include "actors/content/changes.hpp"
-#include "actors/credentials/shared_entries.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/shared_entries.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/gate/release_gate.hpp"
+#include "actors/store/content/changes.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 namespace weir::collections {

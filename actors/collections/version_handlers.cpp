@@ -2,8 +2,8 @@
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/due_removals.hpp"
 #include "actors/collections/pruning.hpp"
-#include "actors/content/upload.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/store/content/upload.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 

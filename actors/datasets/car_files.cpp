@@ -1,7 +1,7 @@
 #include "actors/datasets/car_files.hpp"
 
-#include "actors/holdings/disk_account.hpp"
-#include "actors/holdings/pieces/car_states.hpp"
+#include "actors/store/holdings/disk_account.hpp"
+#include "actors/store/holdings/pieces/car_states.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_cid.hpp"

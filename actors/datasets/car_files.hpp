@@ -1,8 +1,8 @@
 #pragma once
 // Puts the CARs of data sets into the folder of pieces, where the piece host, eviction and repair find them.
 #include "actors/datasets/encrypted_cars.hpp"
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "storage/import/car_builder.hpp"
 

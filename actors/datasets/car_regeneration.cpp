@@ -4,8 +4,6 @@
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/source_cars.hpp"
-#include "actors/holdings/disk_account.hpp"
-#include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_options.hpp"
@@ -13,7 +11,9 @@
 #include "actors/model/datasets/downloaded_cars.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/replicas/replicas.hpp"
-#include "actors/piece_reader/provider_sources.hpp"
+#include "actors/store/holdings/disk_account.hpp"
+#include "actors/store/holdings/pieces/car_states.hpp"
+#include "actors/store/piece_reader/provider_sources.hpp"
 #include "messages/support/log.hpp"
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 //      read without this actor; whether a source still gives its CAR
 // Survives a restart: the outlines. The cache is emptied.
 
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"

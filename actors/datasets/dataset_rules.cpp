@@ -3,8 +3,6 @@
 #include "actors/datasets/piece_list_requests.hpp"
 #include "actors/datasets/source_monitor.hpp"
 #include "actors/datasets/sources.hpp"
-#include "actors/holdings/pieces/car_states.hpp"
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/datasets/collected_changes.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
@@ -12,6 +10,8 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/options.hpp"
 #include "actors/model/replicas/pins.hpp"
+#include "actors/store/holdings/pieces/car_states.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
 

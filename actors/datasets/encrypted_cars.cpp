@@ -1,8 +1,8 @@
 #include "actors/datasets/encrypted_cars.hpp"
 
 #include "actors/datasets/source_cars.hpp"
-#include "actors/holdings/pieces/car_states.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/store/holdings/pieces/car_states.hpp"
 #include "storage/encrypted/piece_writer.hpp"
 #include "storage/support/file.hpp"
 

@@ -1,9 +1,9 @@
 #pragma once
 // Stores the CARs of an encrypted data set. Each CAR is the whole plain CAR of its piece and has no attachments,
 // because the data set's index has its offsets. All functions block.
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "storage/import/car_builder.hpp"
 

@@ -2,8 +2,8 @@
 
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/source_cars.hpp"
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/blocking_pool.hpp"

@@ -1,8 +1,8 @@
 #include "actors/datasets/preparation_leases.hpp"
 
-#include "actors/member_copies/piece_copies.hpp"
 #include "actors/model/deals/upkeep_forecast.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/member_copies/piece_copies.hpp"
 
 namespace weir::datasets {
 

@@ -5,8 +5,8 @@
 // A generation stays leased until enough members have its CAR. The member that takes such a lease over generates the
 // CAR again if no member that is up has it.
 #include "actors/datasets/car_files.hpp"
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/cluster/context.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/types/datasets.hpp"
 

@@ -5,9 +5,9 @@
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/source_watcher.hpp"
 #include "actors/datasets/step_planner.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
 #include "storage/datasets/remote_source.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -6,7 +6,7 @@
 // out: generations, contents and pieces; dataset.progress, dataset.completed, dataset.failed
 // Survives a restart: every plan and CAR that was committed. The steps that were running start again. So does a step
 // that ends with an exception, up to three times.
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/service/service.hpp"
 #include "messages/actors/dataset_backends.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The steps of a preparation, as a worker runs them. A step writes files only, and returns the transaction that makes
 // them count. A step that is cancelled or killed before that transaction is committed is simply run again.
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/datasets.hpp"

@@ -1,10 +1,10 @@
 #include "actors/datasets/source_cars.hpp"
 
 #include "actors/datasets/car_files.hpp"
-#include "actors/holdings/disk_account.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
+#include "actors/store/holdings/disk_account.hpp"
 #include "messages/support/log.hpp"
 #include "storage/datasets/car_outline.hpp"
 #include "storage/encrypted/piece_regenerator.hpp"

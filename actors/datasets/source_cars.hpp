@@ -5,7 +5,7 @@
 // Both are files in `outlines/` of the data set's folder of lists, named by the root of the plain and of the outer CAR.
 // They are written whenever the whole CAR is generated, so one that is missing or damaged costs one generation.
 // All functions block.
-#include "actors/holdings/pieces/plain_packs.hpp"
+#include "actors/store/holdings/pieces/plain_packs.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/actors/replication.hpp"

@@ -2,8 +2,8 @@
 
 #include "actors/datasets/preparation_leases.hpp"
 #include "actors/datasets/sources.hpp"
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/components.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "messages/support/log.hpp"

@@ -1,8 +1,8 @@
 #include "actors/datasets/stored_parts.hpp"
 
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "storage/datasets/part_reader.hpp"
 
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 #include "actors/health/condition_monitor.hpp"
 
+#include "actors/health/commit_probe.hpp"
 #include "actors/health/conditions/data_conditions.hpp"
-#include "actors/maintenance/commit_probe.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/subscription.hpp"
 

@@ -1,9 +1,9 @@
 #include "actors/ipfs/fetch_worker.hpp"
 
-#include "actors/holdings/fetched_blocks.hpp"
-#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/ipfs/service_pins.hpp"
+#include "actors/store/holdings/fetched_blocks.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/unixfs/tree_reader.hpp"

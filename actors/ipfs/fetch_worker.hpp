@@ -3,10 +3,10 @@
 //
 // A fetch holds its blocks in the ledger under its own id, which a content inherits and a pin takes over. A local table
 // lists the fetches that may hold blocks, so that none are left behind by a crash.
-#include "actors/content/upload.hpp"
-#include "actors/holdings/ledger.hpp"
-#include "actors/holdings/reservation.hpp"
 #include "actors/ipfs/read_ahead.hpp"
+#include "actors/store/content/upload.hpp"
+#include "actors/store/holdings/ledger.hpp"
+#include "actors/store/holdings/reservation.hpp"
 #include "messages/actors/block_session.hpp"
 #include "messages/actors/dag_fetcher.hpp"
 #include "messages/actors/ipfs.hpp"

@@ -1,9 +1,9 @@
 #include "actors/ipfs/public_indexer.hpp"
 
-#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/routing/public_entries.hpp"
 #include "actors/model/ipfs/public_roots.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/cid_names.hpp"

@@ -1,8 +1,8 @@
 #include "actors/ipfs/readable_blocks.hpp"
 
-#include "actors/holdings/pieces/block_index.hpp"
-#include "actors/holdings/unpinned.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/holdings/pieces/block_index.hpp"
+#include "actors/store/holdings/unpinned.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/blocks/memory_blocks.hpp"

@@ -1,8 +1,8 @@
 #include "actors/ipfs/service_pins.hpp"
 
-#include "actors/content/changes.hpp"
-#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/store/content/changes.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "messages/types/text.hpp"
 #include "storage/records/transaction_batch.hpp"
 

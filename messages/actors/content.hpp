@@ -1,6 +1,6 @@
 #pragma once
 // Contents: taking bytes in and giving them out. Implemented by
-// actors/content; the HTTP API, S3 and RPC are its callers.
+// actors/store/content; the HTTP API, S3 and RPC are its callers.
 #include "messages/actors/caf.hpp"
 #include "messages/types/records.hpp"
 
@@ -218,7 +218,7 @@ using attributes_actor = caf::typed_actor<caf::replies_to<read_attributes>::with
 using block_reader_actor = caf::typed_actor<caf::replies_to<run_read_step>::with<nothing>>;
 
 /// Reading by path and range; every block is verified. Implemented by
-/// actors/retrieval (`retriever`): from the local store, or from a provider
+/// actors/store/retrieval (`retriever`): from the local store, or from a provider
 /// by range, only what is asked for.
 using path_reader_actor = caf::typed_actor<caf::replies_to<open_read>::with<read_ticket>,
                                            caf::replies_to<list_folder>::with<std::vector<directory_entry>>,

@@ -1,6 +1,6 @@
 #pragma once
 // Making and following storage deals. The carrier is implemented by
-// adapters/deals (mk12 over HTTP first); the rest by actors/deals.
+// adapters/deals (mk12 over HTTP first); the rest by actors/filecoin/deals.
 #include "messages/actors/chain.hpp"
 #include "messages/actors/clock.hpp"
 #include "messages/types/records.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The block store as its operator and its users see it: pins, figures, the
-// check, garbage. Implemented by actors/content (`keeper`).
+// check, garbage. Implemented by actors/disk (`keeper`).
 #include "messages/actors/caf.hpp"
 #include "messages/types/cid.hpp"
 #include "messages/types/ids.hpp"
@@ -52,7 +52,7 @@ struct garbage {
 struct check_store {
   bool repair = false;
 };
-struct store_report; ///< actors/maintenance/store_report.hpp
+struct store_report; ///< actors/disk/store_report.hpp
 struct store_stat;   ///< storage/blocks/block_store.hpp
 using store_report_ptr = std::shared_ptr<const store_report>;
 using store_stat_ptr = std::shared_ptr<const store_stat>;

@@ -97,7 +97,7 @@ struct invitation {
   }
 };
 
-/// One part of the bytes that a user may still store (actors/holdings/usage.hpp). Key: owner, number.
+/// One part of the bytes that a user may still store (actors/store/holdings/usage.hpp). Key: owner, number.
 struct quota_share {
   static constexpr std::uint32_t version = 1;
   owner_id owner;

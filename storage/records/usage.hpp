@@ -5,7 +5,8 @@
 // the journal never contain it. So it is also right for the transactions of a cluster member that does not know it, and
 // it can be counted again from the records. Only readers of the newest state, and batches on them, have it.
 //
-// Keys are hashes, so that nothing of a deleted owner is left to erase. The limits are in actors/holdings/usage.hpp.
+// Keys are hashes, so that nothing of a deleted owner is left to erase. The limits are in
+// actors/store/holdings/usage.hpp.
 #include "storage/records/reader.hpp"
 
 #include <list>
@@ -99,7 +100,7 @@ result<derived_usage> count_stored_usage(const reader& state, std::span<const mu
 /// The same for accounts that lack only the settings.
 result<derived_usage> count_stored_settings(const reader& state, std::span<const mutation> stored_records);
 
-/// Bytes that are on this node and in no record yet (actors/holdings/reservation.hpp). In memory only.
+/// Bytes that are on this node and in no record yet (actors/store/holdings/reservation.hpp). In memory only.
 struct usage_reservations {
   struct entry {
     std::uint64_t bytes = 0;

@@ -1,4 +1,4 @@
-#include "actors/checks/probe.hpp"
+#include "actors/store/checks/probe.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;

@@ -1,7 +1,7 @@
 #pragma once
 // What nearly every test includes anyway, of whatever room: compiled once for all of them.
-#include "actors/holdings/ledger.hpp"
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/ledger.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/pch.hpp"
 #include "actors/support/schema/records.hpp"
 #include "adapters/http/client.hpp"

@@ -1,12 +1,12 @@
 #include "actors/cluster/data/block_copies.hpp"
 
-#include "actors/member_copies/dag_copy.hpp"
-#include "actors/member_copies/release_check.hpp"
-#include "actors/member_copies/small_dags.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/unread_twins.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/member_copies/dag_copy.hpp"
+#include "actors/store/member_copies/release_check.hpp"
+#include "actors/store/member_copies/small_dags.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::cluster {

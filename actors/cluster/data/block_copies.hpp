@@ -1,7 +1,7 @@
 #pragma once
 // Fetches, checks and releases this member's blocks of a content or of a batch. The functions block.
-#include "actors/holdings/ledger.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/store/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir::cluster {

@@ -1,8 +1,8 @@
 #include "actors/cluster/data/data_server.hpp"
 
 #include "actors/cluster/data/user_blocks.hpp"
-#include "actors/member_copies/member_reads.hpp"
-#include "actors/member_copies/small_dags.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
+#include "actors/store/member_copies/small_dags.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/support/file.hpp"
 

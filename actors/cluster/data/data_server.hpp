@@ -3,8 +3,8 @@
 //
 // in:  the peer calls of member_reads.hpp
 // Survives a restart: nothing.
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/cluster/context.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 
 namespace weir::cluster {

@@ -4,7 +4,7 @@
 //
 // in:  fetch_replica, check_replica, release_replica
 // Survives a restart: finished copies. An unfinished one starts again.
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/handles.hpp"
 #include "messages/actors/replicas.hpp"

@@ -1,9 +1,9 @@
 #include "actors/cluster/data/index_copier.hpp"
 
-#include "actors/member_copies/cluster_waits.hpp"
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/support/crash_point.hpp"
 

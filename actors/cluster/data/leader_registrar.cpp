@@ -1,9 +1,9 @@
 // Stops the replication of contents and pieces that no longer need it.
 #include "actors/cluster/data/replica_registrar.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
-#include "actors/member_copies/release_check.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
+#include "actors/store/member_copies/release_check.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/support/crash_point.hpp"

@@ -1,11 +1,11 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/replication/respond.hpp"
-#include "actors/holdings/local_store_requests.hpp"
-#include "actors/holdings/pieces/scrub_schedule.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/holdings/local_store_requests.hpp"
+#include "actors/store/holdings/pieces/scrub_schedule.hpp"
 #include "actors/support/prepare.hpp"
 
 #include <caf/typed_event_based_actor.hpp>

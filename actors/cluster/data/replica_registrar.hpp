@@ -6,7 +6,7 @@
 // in:  events of contents, pieces, replicas and members (log watch)
 // out: allocation.changed, allocation.removed; releases blocks that pieces have taken over
 // Survives a restart: nothing. They compare the objects with the pieces and the ledger once the member has caught up.
-#include "actors/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"
 

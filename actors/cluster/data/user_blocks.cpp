@@ -1,8 +1,8 @@
 #include "actors/cluster/data/user_blocks.hpp"
 
 #include "actors/ipfs/readable_blocks.hpp"
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "actors/support/service/ask.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/block_cid.hpp"

@@ -4,7 +4,7 @@
 // Reads by CID on a member without a copy use it too.
 // Here the member that has a block checks the owner's right to it, as it would for a local pin.
 #include "actors/ipfs/fetch_worker.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/task.hpp"
 

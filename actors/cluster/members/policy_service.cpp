@@ -1,13 +1,13 @@
 #include "actors/cluster/members/policy_service.hpp"
 
 #include "actors/cluster/consensus/feature_gate.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/tables.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>

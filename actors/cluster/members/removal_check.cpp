@@ -1,8 +1,8 @@
 #include "actors/cluster/members/removal_check.hpp"
 
-#include "actors/member_copies/release_check.hpp"
 #include "actors/model/replicas/allocation.hpp"
 #include "actors/model/replicas/batches.hpp"
+#include "actors/store/member_copies/release_check.hpp"
 
 namespace weir::cluster {
 

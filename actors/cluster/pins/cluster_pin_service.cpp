@@ -1,10 +1,10 @@
 #include "actors/cluster/pins/cluster_pin_service.hpp"
 
 #include "actors/cluster/pins/pin_requests.hpp"
-#include "actors/content/changes.hpp"
 #include "actors/model/accounts/tables.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/replicas/components.hpp"
+#include "actors/store/content/changes.hpp"
 #include "actors/support/service/commit_batcher.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/support/crash_point.hpp"

@@ -1,10 +1,10 @@
 // The node's own block store as the IPFS connector's backend. A replica is a local pin of the same owner.
 #include "actors/cluster/replication/component_actors.hpp"
-#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/ipfs/fetch_worker.hpp"
-#include "actors/member_copies/release_check.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/ipfs/public_roots.hpp"
+#include "actors/store/holdings/shared_pin_set.hpp"
+#include "actors/store/member_copies/release_check.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
 

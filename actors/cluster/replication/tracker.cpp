@@ -1,6 +1,6 @@
 #include "actors/cluster/replication/tracker_state.hpp"
-#include "actors/holdings/shared_pin_set.hpp"
 #include "actors/model/replicas/pins.hpp"
+#include "actors/store/holdings/shared_pin_set.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::cluster::tracking {

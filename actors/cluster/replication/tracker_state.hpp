@@ -6,9 +6,9 @@
 // Survives a restart: the replica records, a local table of the fetches that may have left bytes behind, and the
 // position of the scrub.
 #include "actors/cluster/replication/due_timer.hpp"
-#include "actors/holdings/pieces/scrub_schedule.hpp"
 #include "actors/model/replicas/allocation.hpp"
 #include "actors/model/replicas/components.hpp"
+#include "actors/store/holdings/pieces/scrub_schedule.hpp"
 #include "actors/support/release_permit.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/subscription.hpp"

@@ -1,6 +1,6 @@
 // The requests that wait for copies before a write is acknowledged.
 #include "actors/cluster/replication/tracker_state.hpp"
-#include "actors/member_copies/release_check.hpp"
+#include "actors/store/member_copies/release_check.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::cluster::tracking {

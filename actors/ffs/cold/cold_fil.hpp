@@ -8,7 +8,7 @@
 // Survives a restart: the terms. A job asks again and is answered from the
 // records; what was proposed is not proposed again.
 #include "actors/ffs/jobs/cold_rules.hpp"
-#include "actors/holdings/ledger.hpp"
+#include "actors/store/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/content.hpp"
 

@@ -1,11 +1,11 @@
 // Blocks that are here without a content become one, so that deals can be made of it.
-#include "actors/content/adopt.hpp"
-#include "actors/content/changes.hpp"
-#include "actors/content/upload.hpp"
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/hot/tenant_access.hpp"
 #include "actors/ffs/hot/tenant_encryption.hpp"
 #include "actors/ffs/patience.hpp"
+#include "actors/store/content/adopt.hpp"
+#include "actors/store/content/changes.hpp"
+#include "actors/store/content/upload.hpp"
 #include "actors/support/types.hpp"
 #include "messages/support/log.hpp"
 

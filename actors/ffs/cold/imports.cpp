@@ -1,11 +1,11 @@
 #include "actors/ffs/cold/imports.hpp"
 
 #include "actors/ffs/jobs/cold_rules.hpp"
-#include "actors/holdings/quota.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/ffs/disowned.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
+#include "actors/store/holdings/quota.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 // Survives a restart: the pins. Those of an instance have its owner, which
 // nobody who pins through the API has (`pins_as`); how many owners pinned a CID
 // is its reference count.
-#include "actors/holdings/ledger.hpp"
+#include "actors/store/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/ffs_layers.hpp"
 

@@ -1,10 +1,10 @@
 #include "actors/ffs/hot/tenant_access.hpp"
 
-#include "actors/holdings/pin_holders.hpp"
-#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/model/ffs/options.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/holdings/pin_holders.hpp"
+#include "actors/store/holdings/unpinned.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "messages/types/accounts.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/hash/cid_names.hpp"

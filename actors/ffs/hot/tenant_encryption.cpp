@@ -1,10 +1,10 @@
 #include "actors/ffs/hot/tenant_encryption.hpp"
 
-#include "actors/holdings/pin_holders.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/ipfs/public_roots.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/holdings/pin_holders.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "messages/types/accounts.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_groups.hpp"

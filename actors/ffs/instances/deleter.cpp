@@ -1,9 +1,9 @@
 #include "actors/ffs/instances/deleter.hpp"
 
 #include "actors/ffs/instances/instance_removal.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/accounts/deletion.hpp"
 #include "actors/model/ffs/instances.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/ffs/instances/instance_removal.hpp"
 
-#include "actors/content/changes.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/store/content/changes.hpp"
 
 namespace weir::ffs {
 

@@ -1,10 +1,10 @@
 #include "actors/ffs/jobs/job_actor.hpp"
 
-#include "actors/checks/requests.hpp"
 #include "actors/ffs/jobs/job_state.hpp"
 #include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/model/ffs/disowned.hpp"
+#include "actors/store/checks/requests.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/directory.hpp"

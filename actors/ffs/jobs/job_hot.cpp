@@ -3,7 +3,7 @@
 #include "actors/ffs/hot/homecoming.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
 #include "actors/ffs/jobs/job_state.hpp"
-#include "actors/holdings/quota.hpp"
+#include "actors/store/holdings/quota.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::ffs {

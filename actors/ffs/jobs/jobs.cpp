@@ -2,8 +2,8 @@
 
 #include "actors/ffs/jobs/enqueue.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
-#include "actors/holdings/quota.hpp"
 #include "actors/model/ffs/disowned.hpp"
+#include "actors/store/holdings/quota.hpp"
 
 #include <algorithm>
 

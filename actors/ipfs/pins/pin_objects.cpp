@@ -1,12 +1,12 @@
 // The requests of the `pins` service that change pin objects.
-#include "actors/content/upload.hpp"
-#include "actors/holdings/usage.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/pins/pin_service.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/contents/content_entries.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/store/content/upload.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>

@@ -1,14 +1,14 @@
 #include "actors/ipfs/pins/pin_service.hpp"
 
-#include "actors/content/changes.hpp"
-#include "actors/content/upload.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/callback_task.hpp"
 #include "actors/ipfs/fetches.hpp"
 #include "actors/ipfs/public_blocks.hpp"
 #include "actors/ipfs/public_indexer.hpp"
 #include "actors/model/contents/options.hpp"
 #include "actors/model/ipfs/public_roots.hpp"
+#include "actors/store/content/changes.hpp"
+#include "actors/store/content/upload.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The one way in which contents move between pieces. It is part of a transaction, and takes contents of any number of
 // pieces. The callers decide which contents move, and see to their bytes: a new piece's file has them, or the contents
-// reference their blocks (actors/pieces/leaving_contents.hpp).
+// reference their blocks (actors/store/pieces/leaving_contents.hpp).
 //
 // A content that leaves a piece with running deals keeps an old place there, and the piece stays maintained for it
 // until the release gate ends that claim. See docs/internals/moving-contents.md.

@@ -1,6 +1,6 @@
 #pragma once
 // When the repacking of a market piece saves money, and how long the old piece waits for its replacement before it is
-// renewed. Pure functions of a reader. Warm pieces have their own prices: see actors/warm/repacking.hpp.
+// renewed. Pure functions of a reader. Warm pieces have their own prices: see actors/filecoin/warm/repacking.hpp.
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 

@@ -1,13 +1,13 @@
 #include "actors/recovery/catalog/catalog_marker.hpp"
 
-#include "actors/content/changes.hpp"
-#include "actors/content/upload.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/store/content/changes.hpp"
+#include "actors/store/content/upload.hpp"
 #include "storage/unixfs/file_importer.hpp"
 
 namespace weir::recovery {

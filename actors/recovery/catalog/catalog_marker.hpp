@@ -1,7 +1,7 @@
 #pragma once
 // Makes and removes markers. A marker is alone in a bucket that is closed from the start, and the part is attached when
 // that bucket is packed. So budget, approval, checks, repair and renewal treat the catalog like any other data.
-#include "actors/holdings/ledger.hpp"
+#include "actors/store/holdings/ledger.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/release_permit.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // The services of the catalog.
-#include "actors/holdings/ledger.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
+#include "actors/store/holdings/ledger.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir::recovery {

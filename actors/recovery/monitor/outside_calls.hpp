@@ -1,7 +1,7 @@
 #pragma once
 // The chain and the providers in blocking calls, for a thread of the pool. The readers of pieces and parts pull their
 // input, so they cannot run inside an actor.
-#include "actors/piece_reader/provider_link.hpp"
+#include "actors/store/piece_reader/provider_link.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/service/ask.hpp"
 #include "messages/actors/warm.hpp"

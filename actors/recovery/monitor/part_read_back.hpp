@@ -1,8 +1,8 @@
 #pragma once
 // Reads the node's own parts of the catalog from providers, and opens them with nothing but the keys of the seed.
 #include "actors/model/encryption/archive_keys.hpp"
-#include "actors/piece_reader/blocking_reader.hpp"
 #include "actors/recovery/monitor/outside_calls.hpp"
+#include "actors/store/piece_reader/blocking_reader.hpp"
 
 namespace weir::recovery {
 

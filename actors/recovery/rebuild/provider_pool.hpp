@@ -1,7 +1,7 @@
 #pragma once
 // The piece reader of a recovery, with the providers that the chain names.
-#include "actors/piece_reader/blocking_reader.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
+#include "actors/store/piece_reader/blocking_reader.hpp"
 #include "messages/types/records.hpp"
 
 namespace weir::recovery {

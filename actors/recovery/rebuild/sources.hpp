@@ -1,6 +1,6 @@
 #pragma once
 // What a recovery reads from outside: the chain and the providers. Every function blocks, and has done its own retries.
-#include "actors/piece_reader/provider_link.hpp"
+#include "actors/store/piece_reader/provider_link.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/types/warm.hpp"
 

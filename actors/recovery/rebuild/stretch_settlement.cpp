@@ -1,9 +1,9 @@
 // Decides what becomes of the stretches of files that the lost node had not finished, or whose records are missing.
-#include "actors/content/stretches.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/recovery/rebuild/counted_warning.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "actors/store/content/stretches.hpp"
 
 #include <set>
 

@@ -1,8 +1,8 @@
 #include "node/api/accounts/login.hpp"
 
-#include "actors/credentials/api_keys.hpp"
+#include "actors/accounts/credentials/api_keys.hpp"
+#include "actors/accounts/users/requests.hpp"
 #include "actors/model/credentials/credentials.hpp"
-#include "actors/users/requests.hpp"
 #include "node/operations/core/forwarding.hpp"
 
 #include <algorithm>

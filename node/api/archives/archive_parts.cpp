@@ -1,7 +1,7 @@
 #include "node/api/archives/archive_parts.hpp"
 
 #include "actors/collections/version_reads.hpp"
-#include "actors/retrieval/readable_content.hpp"
+#include "actors/store/retrieval/readable_content.hpp"
 #include "messages/actors/datasets.hpp"
 #include "node/api/streams/downloads.hpp"
 #include "node/operations/datasets/index_reads.hpp"

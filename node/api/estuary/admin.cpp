@@ -1,6 +1,6 @@
 // /admin: the wallet, totals, users and invitations.
 #include "actors/model/ipfs/tables.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/config/cluster_policy.hpp"

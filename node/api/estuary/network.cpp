@@ -1,6 +1,6 @@
 // Peers, peering, shuttles and autoretrieve servers.
+#include "actors/filecoin/providers/provider_service.hpp"
 #include "actors/ipfs/swarm/requests.hpp"
-#include "actors/providers/provider_service.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/estuary/request.hpp"

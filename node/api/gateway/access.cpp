@@ -1,10 +1,10 @@
 #include "node/api/gateway/access.hpp"
 
-#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
 #include "actors/model/policy/policy.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/holdings/unpinned.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "adapters/http/guard.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/contents/kept.hpp"

@@ -1,9 +1,9 @@
 // The pin commands, block rm and repo gc. They see only the caller's own pins and unpinned blocks.
 // Clients recognise some errors by Kubo's exact words.
-#include "actors/holdings/pins.hpp"
+#include "actors/store/holdings/pins.hpp"
 
+#include "actors/disk/pin_claims.hpp"
 #include "actors/ipfs/pins/requests.hpp"
-#include "actors/maintenance/pin_claims.hpp"
 #include "node/api/kubo/block_output.hpp"
 #include "node/api/kubo/pin_output.hpp"
 #include "node/api/kubo/public_pins.hpp"

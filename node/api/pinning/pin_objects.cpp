@@ -1,8 +1,8 @@
 #include "node/api/pinning/pin_objects.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/content/upload.hpp"
 #include "actors/ipfs/fetches.hpp"
+#include "actors/store/content/upload.hpp"
 #include "adapters/json/build.hpp"
 #include "adapters/libp2p/core/transport_address.hpp"
 #include "messages/types/times.hpp"

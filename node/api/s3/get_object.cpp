@@ -1,5 +1,5 @@
 // GetObject and HeadObject.
-#include "actors/retrieval/readable_content.hpp"
+#include "actors/store/retrieval/readable_content.hpp"
 #include "adapters/http/ranges.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // Sends what is inside a content over HTTP. Each function closes the ticket.
-#include "actors/retrieval/wanted_block.hpp"
+#include "actors/store/retrieval/wanted_block.hpp"
 #include "node/api/streams/tar_output.hpp"
 #include "node/operations/contents/files.hpp"
 

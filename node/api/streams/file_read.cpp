@@ -1,6 +1,6 @@
 #include "node/api/streams/file_read.hpp"
 
-#include "actors/retrieval/readable_content.hpp"
+#include "actors/store/retrieval/readable_content.hpp"
 #include "adapters/gateway/body.hpp"
 #include "storage/unixfs/any_node.hpp"
 #include "storage/unixfs/folder_cache.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/streams/file_stream.hpp"
 
-#include "actors/retrieval/wanted_block.hpp"
+#include "actors/store/retrieval/wanted_block.hpp"
 #include "adapters/http/stream_framing.hpp"
 #include "node/api/streams/file_read.hpp"
 #include "node/api/streams/upload_pump.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/streams/shared_files.hpp"
 
-#include "actors/credentials/lookup.hpp"
+#include "actors/accounts/credentials/lookup.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/streams/bytes.hpp"
 #include "storage/hash/digest.hpp"

@@ -1,8 +1,8 @@
 #include "node/api/streams/upload_room.hpp"
 
-#include "actors/holdings/disk_account.hpp"
-#include "actors/holdings/pieces/shelf.hpp"
-#include "actors/holdings/room_requests.hpp"
+#include "actors/store/holdings/disk_account.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/room_requests.hpp"
 #include "node/api/streams/upload_pump.hpp"
 
 namespace weir::api {

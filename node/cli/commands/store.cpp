@@ -1,5 +1,5 @@
 // store stat, check, gc: of a running node, or with --data of a stopped one; store export.
-#include "actors/holdings/stored_copies.hpp"
+#include "actors/store/holdings/stored_copies.hpp"
 #include "adapters/json/value.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/units.hpp"

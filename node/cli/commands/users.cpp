@@ -1,6 +1,6 @@
 // user: accounts, their API keys and invitations.
+#include "actors/accounts/users/invitations.hpp"
 #include "actors/model/accounts/user_limits.hpp"
-#include "actors/users/invitations.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/credential_output.hpp"

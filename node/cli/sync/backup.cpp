@@ -1,7 +1,7 @@
 // backup: saves a daily folder job, and starts its first run. With --from-here, this machine makes the runs.
 #include "node/cli/sync/backup.hpp"
 
-#include "actors/folder_sync/mount_table.hpp"
+#include "actors/collections/folder_sync/mount_table.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/add_tree.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The sink of `weir sync`: a collection behind a node's HTTP API. Its methods block, and return tasks that have ended.
-#include "actors/folder_sync/sync_sink.hpp"
+#include "actors/collections/folder_sync/sync_sink.hpp"
 #include "node/cli/commands/run_recorder.hpp"
 #include "node/cli/sync/sync_sender.hpp"
 

@@ -1,8 +1,8 @@
 // sync: makes a collection match a folder.
 #include "node/cli/sync/sync.hpp"
 
-#include "actors/folder_sync/sync_executor.hpp"
-#include "actors/folder_sync/target_name.hpp"
+#include "actors/collections/folder_sync/sync_executor.hpp"
+#include "actors/collections/folder_sync/target_name.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/arrival_rhythm.hpp"
 #include "messages/types/units.hpp"

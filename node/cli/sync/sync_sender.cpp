@@ -1,6 +1,6 @@
 #include "node/cli/sync/sync_sender.hpp"
 
-#include "actors/folder_sync/batch_splitting.hpp"
+#include "actors/collections/folder_sync/batch_splitting.hpp"
 #include "actors/model/collections/put_many_limits.hpp"
 #include "actors/model/contents/disk_wait.hpp"
 #include "adapters/json/build.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The writing requests of `remote_sink`. It continues after a path that fails, unless every other would fail too.
-#include "actors/folder_sync/sync_sink.hpp"
+#include "actors/collections/folder_sync/sync_sink.hpp"
 #include "node/cli/commands/room_waiter.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/sync/sync_target.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The collection that `weir sync` writes to, and how it retries while the node is away.
-#include "actors/folder_sync/planned_file.hpp"
+#include "actors/collections/folder_sync/planned_file.hpp"
 #include "node/cli/context.hpp"
 
 namespace weir::cli::folder_sync {

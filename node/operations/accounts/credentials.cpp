@@ -1,7 +1,7 @@
 // The operations on tokens, API keys, S3 keys and share links.
+#include "actors/accounts/credentials/issued_keys.hpp"
+#include "actors/accounts/credentials/lookup.hpp"
 #include "actors/collections/version_reads.hpp"
-#include "actors/credentials/issued_keys.hpp"
-#include "actors/credentials/lookup.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/collections/collections.hpp"

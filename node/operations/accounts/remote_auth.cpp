@@ -1,8 +1,8 @@
 #include "node/operations/accounts/remote_auth.hpp"
 
-#include "actors/credentials/api_keys.hpp"
+#include "actors/accounts/credentials/api_keys.hpp"
+#include "actors/accounts/users/requests.hpp"
 #include "actors/model/credentials/credentials.hpp"
-#include "actors/users/requests.hpp"
 #include "adapters/http/client.hpp"
 #include "messages/support/log.hpp"
 #include "node/operations/core/context.hpp"

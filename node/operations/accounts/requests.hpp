@@ -1,9 +1,9 @@
 #pragma once
 // The requests that read accounts, for `call`. The included headers have the requests that change them.
-#include "actors/holdings/usage.hpp"
+#include "actors/accounts/users/provider_requests.hpp"
+#include "actors/accounts/users/requests.hpp"
 #include "actors/model/verdict/verdict_fields.hpp"
-#include "actors/users/provider_requests.hpp"
-#include "actors/users/requests.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {

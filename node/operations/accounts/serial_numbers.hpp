@@ -1,6 +1,6 @@
 #pragma once
 // Reads the integer ids that a client sends. `accounts::number_objects` assigns them.
-#include "actors/users/serial_numbers.hpp"
+#include "actors/accounts/users/serial_numbers.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api {

@@ -1,6 +1,6 @@
 #include "node/operations/collections/assessed_collections.hpp"
 
-#include "actors/maintenance/regrouper.hpp"
+#include "actors/disk/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "node/operations/collections/safe_runs.hpp"

@@ -1,6 +1,6 @@
 // Offloads and restores the files of a collection or of one of its folders.
-#include "actors/checks/requests.hpp"
-#include "actors/content/local_copy_service.hpp"
+#include "actors/store/checks/requests.hpp"
+#include "actors/store/content/local_copy_service.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
 
 namespace weir::api::local_copy_ops {

@@ -1,6 +1,6 @@
 #include "node/operations/contents/content_list.hpp"
 
-#include "actors/holdings/usage.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
 #include "node/operations/contents/content_paths.hpp"

@@ -1,11 +1,11 @@
 // Evidence of how a content is stored: an explanation for people and inclusion proofs for programs.
-#include "actors/holdings/pieces/shelf.hpp"
-#include "actors/local_store/evictor.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/model/verdict/explain.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
+#include "actors/store/local_store/evictor.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/contents/proof.hpp"
 #include "node/operations/contents/views.hpp"

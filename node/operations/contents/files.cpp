@@ -2,7 +2,7 @@
 #include "node/operations/contents/files.hpp"
 
 #include "actors/model/datasets/dataset_contents.hpp"
-#include "actors/retrieval/readable_content.hpp"
+#include "actors/store/retrieval/readable_content.hpp"
 #include "adapters/http/url.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/ipld/utf8.hpp"

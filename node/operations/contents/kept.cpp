@@ -1,10 +1,10 @@
 #include "node/operations/contents/kept.hpp"
 
 #include "actors/cluster/data/user_blocks.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/contents/unverified.hpp"
-#include "actors/retrieval/block_search.hpp"
+#include "actors/store/holdings/pins.hpp"
+#include "actors/store/retrieval/block_search.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "node/operations/core/hot_reads.hpp"
 #include "storage/hash/cid_names.hpp"

@@ -1,11 +1,11 @@
 // Uploads: open one, add to it, and commit it to make a content. The bytes arrive by each transport's own streams.
 #include "node/operations/contents/uploads.hpp"
 
-#include "actors/holdings/room_requests.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/warm/storage_rules.hpp"
+#include "actors/store/holdings/room_requests.hpp"
 #include "node/operations/contents/reference_paths.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/data_folder_guard.hpp"

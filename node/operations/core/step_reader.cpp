@@ -1,6 +1,6 @@
 #include "node/operations/core/step_reader.hpp"
 
-#include "actors/retrieval/read_source.hpp"
+#include "actors/store/retrieval/read_source.hpp"
 #include "storage/blocks/read_leases.hpp"
 
 namespace weir::api {

@@ -1,6 +1,6 @@
 #pragma once
-// A caller's requests to the block importer (actors/content/unpinned_import.hpp).
-#include "actors/content/unpinned_import.hpp"
+// A caller's requests to the block importer (actors/store/content/unpinned_import.hpp).
+#include "actors/store/content/unpinned_import.hpp"
 #include "node/operations/core/context.hpp"
 
 namespace weir::api {

@@ -1,8 +1,8 @@
 #pragma once
 // The node's blocks as one caller may read them: all of its contents and pins, its unpinned blocks, and what is public.
 // Any other block is errc::not_found, so a node that links to another owner's data does not expose it.
-#include "actors/retrieval/block_search.hpp"
-#include "actors/retrieval/read_source.hpp"
+#include "actors/store/retrieval/block_search.hpp"
+#include "actors/store/retrieval/read_source.hpp"
 #include "node/operations/core/step_reader.hpp"
 
 #include <set>

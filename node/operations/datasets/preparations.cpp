@@ -2,7 +2,7 @@
 #include "node/operations/datasets/preparations.hpp"
 
 #include "actors/datasets/piece_list_requests.hpp"
-#include "actors/replication/dataset_publisher.hpp"
+#include "actors/datasets/replication/dataset_publisher.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"

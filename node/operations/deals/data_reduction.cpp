@@ -1,8 +1,8 @@
 // The stored setting `data-reduction`, and the bytes that the node rents.
 #include "actors/model/encryption/data_reduction.hpp"
 
-#include "actors/encryption/encryption_service.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/store/encryption/encryption_service.hpp"
 #include "node/operations/core/operation.hpp"
 
 #include <cstdint>

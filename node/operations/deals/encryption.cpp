@@ -1,10 +1,10 @@
 // Encryption: the node's setting, the identities that open its pieces, and encrypting data that is stored already.
-#include "actors/encryption/encryption_service.hpp"
-#include "actors/encryption/reencryption.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
+#include "actors/store/encryption/encryption_service.hpp"
+#include "actors/store/encryption/reencryption.hpp"
 #include "messages/types/collections.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/views.hpp"

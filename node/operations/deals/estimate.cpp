@@ -11,7 +11,7 @@
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
-#include "actors/pieces/repacker.hpp"
+#include "actors/store/pieces/repacker.hpp"
 #include "messages/types/units.hpp"
 #include "node/config/cluster_policy.hpp"
 #include "node/config/tree_settings.hpp"

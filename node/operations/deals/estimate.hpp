@@ -1,7 +1,7 @@
 #pragma once
 // The request for an estimate of what storing would cost, and its response.
-#include "actors/deals/maker/estimate.hpp"
-#include "actors/users/budgets.hpp"
+#include "actors/accounts/users/budgets.hpp"
+#include "actors/filecoin/deals/maker/estimate.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 namespace weir::api::estimate_ops {

@@ -1,5 +1,5 @@
 // Pieces, with their deals, their contents and the last selection of providers.
-#include "actors/providers/provider_service.hpp"
+#include "actors/filecoin/providers/provider_service.hpp"
 #include "node/operations/contents/views.hpp"
 #include "storage/pieces/piece_cid.hpp"
 

@@ -1,7 +1,7 @@
 // Storage providers, and why they were or were not selected.
+#include "actors/filecoin/providers/provider_service.hpp"
 #include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/operators.hpp"
-#include "actors/providers/provider_service.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/operations/core/pages.hpp"
 #include "storage/filecoin/address_text.hpp"

@@ -1,7 +1,7 @@
 // The default storage configs of the node and of each instance.
 #include "node/operations/ffs/configs.hpp"
 
-#include "actors/ffs_settings/requests.hpp"
+#include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
 #include "node/operations/core/operation.hpp"

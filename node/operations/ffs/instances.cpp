@@ -1,8 +1,8 @@
 // FFS instances, their quotas, and the schedulers that they can use.
 #include "actors/model/ffs/instances.hpp"
 
-#include "actors/ffs_settings/requests.hpp"
-#include "actors/holdings/quota.hpp"
+#include "actors/ffs/ffs_settings/requests.hpp"
+#include "actors/store/holdings/quota.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/operations/core/pages.hpp"

@@ -1,7 +1,7 @@
 // The addresses of an FFS instance. No instance can use another's address or the node's.
-#include "actors/ffs_settings/requests.hpp"
+#include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/model/ffs/instances.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/filecoin/keys.hpp"
 

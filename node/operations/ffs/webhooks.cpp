@@ -1,5 +1,5 @@
 // Webhooks deliver the events of an FFS instance by HTTP POST.
-#include "actors/ffs_settings/requests.hpp"
+#include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/webhooks/poster.hpp"

@@ -1,8 +1,8 @@
 #include "node/operations/ipfs/ipfs_services.hpp"
 
-#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/peer_retrievals.hpp"
 #include "actors/ipfs/public_links.hpp"
+#include "actors/store/holdings/unpinned.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/listeners.hpp"

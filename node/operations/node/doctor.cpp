@@ -1,11 +1,11 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
+#include "actors/jobs/backups.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
-#include "actors/queue/backups.hpp"
-#include "actors/wallet/requests.hpp"
 #include "adapters/chain/rpc_client.hpp"
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"

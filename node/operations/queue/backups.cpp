@@ -1,7 +1,7 @@
 // The operation behind `weir backup`. It examines the folder as the node's user, before the job is saved.
-#include "actors/folder_sync/mount_table.hpp"
+#include "actors/backup/folder_backups.hpp"
+#include "actors/collections/folder_sync/mount_table.hpp"
 #include "actors/model/cluster/context.hpp"
-#include "actors/queue/folder_backups.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/support/backup_source.hpp"
 #include "node/support/folder_identity.hpp"

@@ -1,6 +1,6 @@
 // The job queue: its jobs, their runs, and what an offload job would choose.
+#include "actors/jobs/job_requests.hpp"
 #include "actors/model/gate/offload_policy.hpp"
-#include "actors/queue/job_requests.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api::queue_ops {

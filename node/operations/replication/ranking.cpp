@@ -1,6 +1,6 @@
 // Looking up providers by their metrics, and the sources of those metrics.
 #include "actors/model/datasets/ranking.hpp"
-#include "actors/replication/metric_collector.hpp"
+#include "actors/datasets/replication/metric_collector.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -1,7 +1,7 @@
 // The operations on replications.
 #include "node/operations/replication/replications.hpp"
 
-#include "actors/replication/replicator.hpp"
+#include "actors/datasets/replication/replicator.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/core/evidence.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The reads of replications and providers that front ends call.
 
-#include "actors/replication/replication_requests.hpp"
+#include "actors/datasets/replication/replication_requests.hpp"
 #include "adapters/json/value.hpp"
 #include "node/operations/core/pages.hpp"
 

@@ -1,7 +1,7 @@
 // The operations on single deals and tracked clients.
+#include "actors/datasets/replication/client_tracker.hpp"
+#include "actors/datasets/replication/replicator.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
-#include "actors/replication/client_tracker.hpp"
-#include "actors/replication/replicator.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/replication/replications.hpp"

@@ -1,9 +1,9 @@
 #include "node/operations/resolve/candidate_search.hpp"
 
 #include "actors/collections/entries.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/ffs/disowned.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
 

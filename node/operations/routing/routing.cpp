@@ -1,6 +1,6 @@
 // Finding providers and peers, and announcing public roots.
-#include "actors/holdings/unpinned.hpp"
 #include "actors/ipfs/routing/announcer.hpp"
+#include "actors/store/holdings/unpinned.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/operations/routing/requests.hpp"
 #include "node/operations/routing/routing_services.hpp"

@@ -1,5 +1,5 @@
 // Pins keep blocks on this node, whatever happens to the contents that they belong to.
-#include "actors/holdings/pins.hpp"
+#include "actors/store/holdings/pins.hpp"
 
 #include "node/operations/ipfs/requests.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // The block store's statistics and the result of its check. The API and `weir store` on a stopped node share them.
-#include "actors/maintenance/store_report.hpp"
+#include "actors/disk/store_report.hpp"
 #include "node/support/folder/file_check.hpp"
 
 namespace weir::json {

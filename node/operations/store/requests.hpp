@@ -1,6 +1,6 @@
 #pragma once
 // The requests of the operations on the block store that other front ends call.
-#include "actors/maintenance/store_report.hpp"
+#include "actors/disk/store_report.hpp"
 #include "actors/support/schema/type.hpp"
 #include "messages/actors/store.hpp"
 

@@ -1,10 +1,10 @@
 // The block store: statistics, the check, garbage collection.
-#include "actors/holdings/pieces/shelf.hpp"
-#include "actors/holdings/room_requests.hpp"
-#include "actors/maintenance/car_check.hpp"
+#include "actors/disk/car_check.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 #include "actors/recovery/deletions/held_deletion_service.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
+#include "actors/store/holdings/room_requests.hpp"
 #include "actors/support/held_releases.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/json.hpp"

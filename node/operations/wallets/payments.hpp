@@ -1,6 +1,6 @@
 #pragma once
 // What the node's wallets and those of FFS instances share: balances and payments.
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "node/operations/core/pages.hpp"
 
 namespace weir::api {

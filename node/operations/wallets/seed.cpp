@@ -1,6 +1,6 @@
 // The seed that the node's keys come from, and the secrets that can leave the node.
-#include "actors/encryption/encryption_service.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
+#include "actors/store/encryption/encryption_service.hpp"
 #include "node/operations/wallets/payments.hpp"
 
 namespace weir::schema {

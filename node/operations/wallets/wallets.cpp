@@ -1,5 +1,5 @@
 // The addresses whose keys the node holds.
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "node/operations/wallets/payments.hpp"
 
 namespace weir::api::wallet_ops {

@@ -1,4 +1,5 @@
 // Warm Storage: the account, its data sets, deposits, withdrawals and the budgets for rent.
+#include "actors/filecoin/warm/funds_service.hpp"
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/encryption/archive_records.hpp"
@@ -11,7 +12,6 @@
 #include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/model/warm/top_up.hpp"
-#include "actors/warm/funds_service.hpp"
 #include "node/operations/wallets/payments.hpp"
 #include "storage/ethereum/text.hpp"
 

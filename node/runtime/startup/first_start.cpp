@@ -1,8 +1,8 @@
 #include "node/runtime/startup/first_start.hpp"
 
 #include "actors/model/credentials/tokens.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "actors/support/service/directory.hpp"
-#include "actors/wallet/requests.hpp"
 #include "node/config/default_file.hpp"
 #include "node/runtime/startup/ask.hpp"
 #include "node/support/wall_clock.hpp"

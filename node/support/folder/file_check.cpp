@@ -1,7 +1,7 @@
 #include "node/support/folder/file_check.hpp"
 
+#include "actors/filecoin/wallet/wallet_signer.hpp"
 #include "actors/model/cluster/tables.hpp"
-#include "actors/wallet/wallet_signer.hpp"
 #include "adapters/libp2p/core/keys.hpp"
 #include "adapters/routing/keyring.hpp"
 #include "node/support/folder/folder_parts.hpp"

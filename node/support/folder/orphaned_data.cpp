@@ -1,8 +1,8 @@
 #include "node/support/folder/orphaned_data.hpp"
 
-#include "actors/holdings/holdings.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/store/holdings/holdings.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "actors/support/service/access.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/hash/block_cid.hpp"

@@ -1,7 +1,7 @@
 // The methods of the components.
 #include "tests/actors/cluster/member_fixture.hpp"
 
-#include "actors/holdings/shared_pin_set.hpp"
+#include "actors/store/holdings/shared_pin_set.hpp"
 
 namespace weir::cluster::component_tests {
 

@@ -1,5 +1,5 @@
 // The service `leader_jobs`.
-#include "actors/queue/job_requests.hpp"
+#include "actors/jobs/job_requests.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 
 namespace weir::cluster::leader_job_tests {

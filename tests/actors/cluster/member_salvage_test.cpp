@@ -1,5 +1,5 @@
-#include "actors/holdings/local_store_requests.hpp"
-#include "actors/member_copies/member_reads.hpp"
+#include "actors/store/holdings/local_store_requests.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

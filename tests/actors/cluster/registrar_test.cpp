@@ -1,9 +1,9 @@
 // The services `member_registrar`, `leader_registrar` and `index_copier`.
-#include "actors/holdings/ledger.hpp"
-#include "actors/member_copies/cluster_waits.hpp"
-#include "actors/member_copies/member_reads.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/store/holdings/ledger.hpp"
+#include "actors/store/member_copies/cluster_waits.hpp"
+#include "actors/store/member_copies/member_reads.hpp"
 #include "tests/actors/cluster/member_fixture.hpp"
 
 namespace weir::cluster::registrar_tests {

@@ -1,7 +1,7 @@
 // Objects of several callers on their way into one transaction.
 #include "actors/collections/objects.hpp"
-#include "actors/holdings/holdings.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/store/holdings/holdings.hpp"
 #include "actors/support/service/ask.hpp"
 #include "storage/hash/digest.hpp"
 #include "tests/actors/support/service_fixture.hpp"

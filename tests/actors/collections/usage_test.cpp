@@ -1,6 +1,6 @@
 // The accounts that the record store derives, and the limits on an owner's numbers.
 #include "actors/collections/entries.hpp"
-#include "actors/holdings/usage.hpp"
+#include "actors/store/holdings/usage.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/records/backup.hpp"
 #include "storage/records/transaction_batch.hpp"

@@ -1,8 +1,8 @@
 // The service `datasets`.
-#include "actors/checks/probe.hpp"
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/datasets/step_planner.hpp"
 #include "actors/model/datasets/source_failures.hpp"
+#include "actors/store/checks/probe.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {

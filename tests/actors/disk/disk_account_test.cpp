@@ -1,6 +1,6 @@
 // The rules of the disk account and of the forecast, without a node.
-#include "actors/holdings/disk_account.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/store/holdings/disk_account.hpp"
 
 #include "tests/support/temp_dir.hpp"
 

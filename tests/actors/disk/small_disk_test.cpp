@@ -1,6 +1,6 @@
 // Repairs, renewals and offloading on a node whose disk holds only a few of its pieces.
-#include "actors/holdings/disk_account.hpp"
-#include "actors/holdings/local_store_requests.hpp"
+#include "actors/store/holdings/disk_account.hpp"
+#include "actors/store/holdings/local_store_requests.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {

@@ -1,5 +1,5 @@
 // Verified deals: DataCap is looked at before anything leaves.
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 

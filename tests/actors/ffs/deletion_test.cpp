@@ -1,10 +1,10 @@
 // Deleting an instance while it works: nothing comes to be of it any more, and
 // what does not go at once goes by itself.
-#include "actors/content/changes.hpp"
 #include "actors/ffs/hot/hot_store.hpp"
 #include "actors/ffs/instances/instance_removal.hpp"
-#include "actors/holdings/pins.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
+#include "actors/store/content/changes.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "tests/actors/ffs/layers_fixture.hpp"
 
 #include <fstream>

@@ -1,6 +1,6 @@
 // The address of a new instance gets its first funds from the node: once, and deals wait for them.
-#include "actors/wallet/outbox.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/filecoin/wallet/outbox.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 

@@ -1,7 +1,7 @@
 // Quotas of bytes and spend: held at the limit, by two at once, and after a crash.
-#include "actors/holdings/pins.hpp"
-#include "actors/holdings/quota.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
+#include "actors/store/holdings/pins.hpp"
+#include "actors/store/holdings/quota.hpp"
 #include "tests/actors/ffs/ffs_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 

@@ -1,5 +1,5 @@
-#include "actors/holdings/pins.hpp"
 #include "actors/ipfs/pins/requests.hpp"
+#include "actors/store/holdings/pins.hpp"
 #include "tests/actors/ipfs/ipfs_fixture.hpp"
 
 namespace weir::test {

@@ -1,11 +1,11 @@
 #pragma once
 // A whole node with encryption and the catalog, and the means to read its parts back.
-#include "actors/holdings/pieces/shelf.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"

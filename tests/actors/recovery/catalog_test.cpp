@@ -1,6 +1,6 @@
+#include "actors/accounts/users/requests.hpp"
 #include "actors/model/providers/approval.hpp"
 #include "actors/support/subscription.hpp"
-#include "actors/users/requests.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/encrypted/piece_writer.hpp"
 #include "tests/actors/recovery/catalog_fixture.hpp"

@@ -1,5 +1,5 @@
 #include "tests/actors/support/domain_fixture.hpp"
-#include "actors/retrieval/readable_content.hpp"
+#include "actors/store/retrieval/readable_content.hpp"
 #include "messages/actors/block_reads.hpp"
 #include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"

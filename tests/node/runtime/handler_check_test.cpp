@@ -1,6 +1,6 @@
 // A node does not start if a service lacks a handler.
 #include "actors/ipfs/pins/requests.hpp"
-#include "actors/wallet/requests.hpp"
+#include "actors/model/wallet/requests.hpp"
 #include "node/api/core/routes.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 

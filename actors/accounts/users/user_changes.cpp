@@ -1,0 +1,165 @@
+// Creates and changes users, and marks them for deletion.
+#include "actors/accounts/credentials/api_keys.hpp"
+#include "actors/accounts/credentials/credential_service.hpp"
+#include "actors/accounts/credentials/issued_keys.hpp"
+#include "actors/accounts/users/account_service.hpp"
+#include "actors/accounts/users/passwords.hpp"
+#include "actors/collections/version_changes.hpp"
+#include "actors/model/contents/content_versions.hpp"
+#include "storage/filecoin/address_text.hpp"
+
+namespace weir::accounts {
+
+namespace {
+
+/// Returns an empty text when there is no password.
+task<std::string> hash_if_given(const request_context& c, const std::optional<std::string>& password) {
+  if (!password)
+    return std::string{};
+  WEIR_CHECK(check_lasting(c.who, *c.newest(), "set a password"));
+  return hash_password(c, *password);
+}
+
+task<created_user> create_account(const request_context& c, const create_user& q) {
+  WEIR_CO_CHECK(account_service::of(c).parts.options.check_local());
+  WEIR_CO_TRY(const auto name, parse_user_name(q.name));
+  WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), {}));
+  WEIR_AWAIT(const auto hash, hash_if_given(c, q.password));
+  user made{name, q.admin, hash, c.now(), q.quota};
+  WEIR_CO_TRY(made.limits, q.limits.applied_to({}));
+  const auto key = credentials::new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
+  auto add = [made, key](const records::reader& newest, transaction_builder& t) -> status {
+    WEIR_CHECK(add_user(newest, made, t));
+    return add_key(newest, key, t);
+  };
+  WEIR_AWAIT_CHECK(credentials::commit_credential(c, key.token, false, add));
+  crash_point("user.created");
+  co_return created_user{user_view::of(made), key.text, expires};
+}
+
+/// Otherwise an admin's lesser key could set a password and log in with all rights.
+result<stored<user>> find_to_change(const caller& who, const records::reader& state, const std::string& name) {
+  WEIR_TRY(auto found, find_account(who, state, name));
+  if (found.value.admin && !who.admin)
+    return fail(errc::forbidden, "An admin's account can be changed only with an admin token.");
+  return found;
+}
+
+status keep_issued_keys(const caller& who, const records::reader& state, const owner_id& name, transaction_builder& t) {
+  if (!who.admin)
+    return fail(errc::forbidden, "Only the operator may use `keepIssuedKeys`.");
+  return credentials::keep_issued_keys(state, name, t);
+}
+
+status check_may_update(const request_context& c, const update_user& q) {
+  const auto& options = account_service::of(c).parts.options;
+  if (q.password || q.admin || q.quota || !q.limits.empty())
+    WEIR_CHECK(options.check_local());
+  WEIR_CHECK(find_to_change(c.who, *c.newest(), q.name));
+  if (!c.who.admin && (q.admin || q.disabled || q.quota))
+    return fail(errc::forbidden, "Only the operator may change `admin`, `disabled` or `quota`.");
+  if (!c.who.admin && !q.limits.empty())
+    return fail(errc::forbidden, "Only the operator may change the limits of a user.");
+  if (q.admin.value_or(false))
+    WEIR_CHECK(check_lasting(c.who, *c.newest(), "make a user an admin"));
+  if (q.budget && !c.who.admin)
+    return fail(errc::forbidden, "Only the operator may change `budget`.");
+  if (q.budget && options.is_auth_server)
+    return fail(errc::precondition, "An auth server makes no deals. Set `budget` on each node that pays.");
+  return {};
+}
+
+task<user_view> update_account(const request_context& c, const update_user& q) {
+  WEIR_CO_CHECK(check_may_update(c, q));
+  WEIR_CO_TRY(const auto own, q.address && !q.address->empty() ? filecoin::parse_address(*q.address) : address{});
+  WEIR_AWAIT(const auto hash, hash_if_given(c, q.password));
+  auto build = [&](const records::reader& newest, user_view& view) -> result<transaction_builder> {
+    WEIR_TRY(const auto before, find_to_change(c.who, newest, q.name));
+    auto after = before.value;
+    after.password_hash = q.password ? hash : after.password_hash;
+    after.address = q.address ? own : after.address;
+    after.admin = q.admin.value_or(after.admin);
+    after.disabled = q.disabled.value_or(after.disabled);
+    after.quota = q.quota.value_or(after.quota);
+    WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
+    view = user_view::of(after);
+    transaction_builder t;
+    WEIR_CHECK(change_user(newest, before, after, c.who.token_hash, t));
+    if (q.keep_issued_keys) {
+      WEIR_CHECK(keep_issued_keys(c.who, newest, after.name, t));
+    } else if (before.value.admin && !after.admin) {
+      WEIR_TRY(view.ended_keys, credentials::keys_ended_by_demotion(newest, after.name, c.now()));
+    }
+    WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, c.current_epoch(), t));
+    return t;
+  };
+  if (user_view preview; q.dry_run) {
+    WEIR_CO_CHECK(build(*c.newest(), preview));
+    co_return preview;
+  }
+  WEIR_AWAIT(auto changed, c.commit<user_view>(build, {.patient = false}));
+  crash_point("user.changed");
+  co_return changed;
+}
+
+status check_may_delete_collections(const caller& who, const records::reader& state, const owner_id& owner) {
+  status allowed;
+  auto check = [&](const stored<collection_name>& row) {
+    allowed = collections::check_may_release_name(who, state, row.value.id);
+    return allowed.ok();
+  };
+  WEIR_CHECK(state.each<collection_name>(check, {records::encode_prefix(owner), {}}));
+  return allowed;
+}
+
+task<deletion_started> mark_for_deletion(const request_context& c, const delete_user& q) {
+  deletion_started started;
+  auto build = [&](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(const auto before, find_to_change(c.who, newest, q.name));
+    transaction_builder t;
+    WEIR_CHECK(collections::check_no_locks(newest, before.value.name, clock_reading{c.env()}));
+    WEIR_CHECK(check_may_delete_collections(c.who, newest, before.value.name));
+    if (q.keep_issued_keys) {
+      WEIR_CHECK(keep_issued_keys(c.who, newest, before.value.name, t));
+    } else if (c.who.admin && !before.value.deleting) { // else an attempt with an unknown outcome has listed them
+      WEIR_TRY(started.ended_keys, credentials::keys_issued_by(newest, before.value.name, c.now()));
+    }
+    WEIR_CHECK(begin_deletion(newest, before, t));
+    WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
+    return t;
+  };
+  WEIR_AWAIT_CHECK(c.commit(build, {.patient = false}));
+  crash_point("user.marked");
+  co_return started;
+}
+
+task<nothing> mirror_account(const request_context& c, const mirror_user& q) {
+  auto build = [q, now = c.now()](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto before, newest.find<user>(q.name));
+    if (!before) {
+      user made{q.name, q.admin, {}, now, q.quota};
+      WEIR_TRY(made.limits, q.limits.applied_to({}));
+      WEIR_CHECK(add_user(newest, made, t));
+    } else if (!before->value.disabled) {
+      auto after = before->value;
+      after.admin = q.admin;
+      after.quota = q.quota;
+      WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
+      WEIR_CHECK(change_user(newest, *before, after, {}, t));
+    }
+    return t;
+  };
+  return c.owner().commit(build, {.patient = false});
+}
+
+} // namespace
+
+void account_service::serve_users() {
+  serve(create_account);
+  serve(update_account);
+  serve(mark_for_deletion);
+  serve(mirror_account);
+}
+
+} // namespace weir::accounts

@@ -1,0 +1,96 @@
+// The kind folder: makes a collection follow a folder, with the executor of `weir sync`.
+#include "actors/backup/local_sink.hpp"
+#include "actors/collections/entries.hpp"
+#include "actors/collections/folder_sync/sync_executor.hpp"
+#include "actors/jobs/job_requests.hpp"
+
+namespace weir::queue {
+
+namespace {
+
+constexpr std::size_t max_planned_files = 20'000, max_message_notes_bytes = 4096;
+
+result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
+  const auto& s = job.settings;
+  folder_sync::sync_options options{.plan = {.source = s.source,
+                                             .links = s.links,
+                                             .folders = s.folders,
+                                             .deletes = s.deletes,
+                                             .allow_empty = s.allow_empty,
+                                             .deletes_excluded = s.delete_excluded,
+                                             .replaces_folders = true,
+                                             .limits = {s.exclude_caches, s.one_file_system}},
+                                    .is_backup = s.no_watch && s.deletes,
+                                    .force = job.forces_deletions,
+                                    .max_planned = max_planned_files};
+  for (const auto& pattern : s.exclude)
+    WEIR_CHECK(options.plan.excluded.add_typed(pattern, s.source));
+  return options;
+}
+
+class folder_job : folder_sync::sync_observer {
+public:
+  folder_job(job_run& run, collection into, folder_sync::sync_options options)
+      : run_{run}, sink_{run, std::move(into)}, executor_{std::move(options), sink_, *this} {}
+
+  /// Ends with the message of the run.
+  task<std::string> run() {
+    WEIR_AWAIT_CHECK(executor_.run());
+    const auto& failures = executor_.plan().failures;
+    if (failures.empty())
+      co_return summary();
+    const auto& last = failures.back();
+    const auto count = failures.size();
+    const bool has_others = executor_.totals().files + executor_.plan().unchanged > 0;
+    run_.failure = {last.code, false, has_others ? count : 0};
+    const auto what =
+        count == 1 ? "1 path was not stored: " : std::to_string(count) + " paths were not stored, such as ";
+    co_return fail(errc::io, what + last.value + ": " + last.message + " " + summary()); // an alert shows the start
+  }
+
+private:
+  bool is_cancelled() const override { return run_.is_stopping(); }
+
+  void on_progress(const job_progress& progress) override {
+    run_.d.job_progress->set(run_.job.owner, run_.job.name, progress);
+  }
+
+  std::string summary() const {
+    const auto& totals = executor_.totals();
+    auto text = "Stored " + std::to_string(totals.files) + " files."
+                + (run_.job.settings.deletes ? " Deleted " + std::to_string(totals.deleted) + "." : "");
+    for (const auto& each : executor_.notes().list(run_.job.settings.source))
+      if (text.size() + each.text.size() < max_message_notes_bytes)
+        text.append(" ").append(each.text);
+    return text;
+  }
+
+  job_run& run_;
+  local_sink sink_;
+  folder_sync::sync_executor executor_;
+};
+
+} // namespace
+
+status run_folder(job_run& run) {
+  if (!run.services.objects)
+    return fail(errc::unsupported, "This kind of job needs a node with the API role.");
+  run.on_exit = [&run] { run.d.job_progress->erase(run.job.owner, run.job.name); };
+  collection made{collection_id{run.d.world.uuid()}, run.job.owner, run.job.settings.target};
+  made.created = run.d.world.wall();
+  auto create = [made, job = run.job](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_CHECK(check_folder_target(newest, job));
+    WEIR_TRY(const auto known, collections::find_by_name(newest, made.owner, made.name));
+    return known ? transaction_builder{} : collections::create_collection(newest, made, false);
+  };
+  run.commit(create, [&run, made]() -> status {
+    WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
+    WEIR_TRY(auto options, sync_options_of(run.job));
+    const auto job = std::make_shared<folder_job>(run, into.value_or(made), std::move(options));
+    job->run().then([&run, job](const result<std::string>& outcome) { run.finish(outcome); });
+    return {};
+  });
+  return {};
+}
+
+} // namespace weir::queue

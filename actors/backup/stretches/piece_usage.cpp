@@ -1,0 +1,89 @@
+#include "actors/backup/stretches/piece_usage.hpp"
+
+#include <algorithm>
+
+namespace weir::queue {
+
+void piece_usage::offer(const placement& at) {
+  shares_.try_emplace(at.piece, share{at});
+}
+
+void piece_usage::require(const placement& at) {
+  shares_.insert_or_assign(at.piece, share{.at = at, .stays = true});
+}
+
+result<bool> piece_usage::use(const file_block& block) {
+  WEIR_TRY(const auto places, index_.find(block.id));
+  share* best = nullptr;
+  std::uint64_t offset = 0;
+  for (const auto& place : places) {
+    const auto found = shares_.find(place.piece);
+    if (found == shares_.end() || place.length != block.size)
+      continue;
+    auto& other = found->second;
+    if (best == nullptr || std::pair{other.stays, other.bytes} > std::pair{best->stays, best->bytes}) {
+      best = &other;
+      offset = place.offset;
+    }
+  }
+  if (best == nullptr || best->stays)
+    return best != nullptr;
+  const file_block noted{block.id, block.offset, block.size, block.is_leaf() ? bytes{} : block.data};
+  if (best->blocks.emplace(offset, noted).second)
+    best->bytes += block.size;
+  if (!best->is_sparse() && best->bytes * min_share >= stretch_size_) {
+    best->stays = true;
+    best->blocks.clear();
+  }
+  return true;
+}
+
+bool piece_usage::is_well_used(const cid& piece_id) const {
+  const auto found = shares_.find(piece_id);
+  return found != shares_.end() && found->second.is_used() && !found->second.is_sparse();
+}
+
+std::size_t piece_usage::used_pieces() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(shares_, [](const auto& entry) { return entry.second.is_used(); }));
+}
+
+std::vector<cid> piece_usage::choose_drained() const {
+  std::vector<cid> chosen;
+  std::vector<const share*> small;
+  for (const auto& [id, each] : shares_) {
+    if (each.blocks.empty())
+      continue;
+    if (each.is_sparse())
+      chosen.push_back(id);
+    else
+      small.push_back(&each);
+  }
+  if (small.size() <= max_small_shares)
+    return chosen;
+  std::ranges::sort(small, {}, &share::bytes);
+  std::uint64_t gathered = 0;
+  for (std::size_t i = 0; i < max_small_shares / 2 && (gathered += small[i]->bytes) <= stretch_size_; ++i)
+    chosen.push_back(small[i]->at.piece);
+  return chosen;
+}
+
+std::vector<file_block> piece_usage::blocks_in(const cid& piece_id) const {
+  std::vector<file_block> found;
+  for (const auto& [offset, block] : shares_.at(piece_id).blocks)
+    found.push_back(block);
+  return found;
+}
+
+result<std::vector<placement>> piece_usage::placements(const cid& root) const {
+  std::vector<placement> found;
+  for (const auto& [id, each] : shares_)
+    if (each.is_used())
+      found.push_back(each.at);
+  WEIR_TRY(const auto places, index_.find(root));
+  std::ranges::stable_partition(
+      found, [&places](const placement& at) { return std::ranges::count(places, at.piece, &block_place::piece) > 0; });
+  return found;
+}
+
+} // namespace weir::queue

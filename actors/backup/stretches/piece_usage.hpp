@@ -1,0 +1,66 @@
+#pragma once
+// Finds the blocks of one file in the pieces that it may use, and keeps which of those it needs.
+#include "actors/store/holdings/pieces/block_index.hpp"
+#include "messages/types/records.hpp"
+
+#include <map>
+
+namespace weir::queue {
+
+/// A block of the file. An inner node has its bytes, and a leaf can be read again at `offset`.
+struct file_block {
+  cid id;
+  std::uint64_t offset = 0, size = 0;
+  bytes data{};
+
+  bool is_leaf() const { return id.codec() == codec::raw; }
+};
+
+class piece_usage {
+public:
+  /// A piece drains if the file needs less than one part in so many of it.
+  static constexpr std::uint64_t min_share = 8;
+  /// Beyond so many small shares, up to half as many of the smallest are stored again together.
+  static constexpr std::size_t max_small_shares = 64;
+
+  /// A share is small below an eighth of `stretch_size`.
+  piece_usage(block_index index, std::uint64_t stretch_size) : index_{std::move(index)}, stretch_size_{stretch_size} {}
+
+  /// The file may use the piece of this placement.
+  void offer(const placement& at);
+  /// The file needs that piece, because it was just written for it.
+  void require(const placement& at);
+
+  /// Whether an offered piece has the block. The file then needs that piece.
+  result<bool> use(const file_block& block);
+  /// Whether the file needs the piece, and enough of it.
+  bool is_well_used(const cid& piece_id) const;
+  std::size_t used_pieces() const;
+
+  /// The pieces whose blocks should be stored again, so that their rent can end.
+  std::vector<cid> choose_drained() const;
+  /// All blocks that the file has in one of those, in the order of the piece.
+  std::vector<file_block> blocks_in(const cid& piece_id) const;
+  /// The file no longer needs those blocks of the piece. It still needs a piece that was required meanwhile.
+  void release(const cid& piece_id) { shares_.at(piece_id).blocks.clear(); }
+
+  /// One placement for each piece that the file needs. The piece with `root` comes first.
+  result<std::vector<placement>> placements(const cid& root) const;
+
+private:
+  struct share {
+    placement at;
+    std::uint64_t bytes = 0;
+    bool stays = false;                           ///< it is too large to be drained, and is no longer counted
+    std::map<std::uint64_t, file_block> blocks{}; ///< by their offsets in the piece, unless it `stays`
+
+    bool is_used() const { return stays || !blocks.empty(); }
+    bool is_sparse() const { return !stays && bytes * min_share < at.length; }
+  };
+
+  block_index index_;
+  std::uint64_t stretch_size_;
+  std::map<cid, share> shares_;
+};
+
+} // namespace weir::queue

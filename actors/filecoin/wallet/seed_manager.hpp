@@ -1,0 +1,28 @@
+#pragma once
+// Shows the seed that keys are derived from, and restores it from its words.
+#include "actors/filecoin/wallet/address_book.hpp"
+
+namespace weir {
+
+class seed_manager {
+public:
+  seed_manager(service& host, const wallet_chain& chain, std::shared_ptr<filecoin::keystore> keys,
+               address_book& addresses)
+      : host_{host}, chain_{chain}, keys_{std::move(keys)}, addresses_{addresses} {}
+
+  task<seed_answer> show(const show_seed& q);
+  task<restored_seed> restore(const restore_seed& q);
+
+private:
+  status may_restore(const restore_seed& q, const filecoin::seed_info& restored) const;
+  task<std::uint32_t> count_used_addresses(const restore_seed& q, const filecoin::key_line& line, std::uint32_t count);
+  task<bool> is_used(address addr);
+  task<bool> retire_replaced_seed(const std::string& words, const filecoin::key_line& line);
+
+  service& host_;
+  const wallet_chain& chain_;
+  std::shared_ptr<filecoin::keystore> keys_;
+  address_book& addresses_;
+};
+
+} // namespace weir

@@ -1,0 +1,157 @@
+#include "actors/store/pieces/block_reuse.hpp"
+
+#include "actors/model/pieces/encrypted_plan.hpp"
+
+#include <algorithm>
+#include <unordered_set>
+
+namespace weir {
+
+namespace block_reuse {
+
+/// The most that one reused piece adds to a content's line in the name list.
+constexpr std::uint64_t listed_piece_size = 320;
+
+/// What one earlier piece has of a file.
+struct share {
+  const placement* part = nullptr;
+  std::vector<std::size_t> blocks{}; ///< positions in the file's list
+  std::uint64_t bytes = 0;
+};
+
+/// The contents with one root. Their lists of blocks are equal.
+struct file {
+  std::vector<content_blocks*> twins;
+  std::vector<share> shares{};
+};
+
+/// The leaves of a piece that this packing has. Several files can have the same one.
+struct taken_leaves {
+  std::unordered_set<std::uint64_t> offsets;
+  std::uint64_t bytes = 0;
+};
+
+std::map<cid, file> group_by_root(std::vector<content_blocks>& contents, const previous_versions& previous) {
+  std::map<cid, file> files;
+  for (const auto& c : contents)
+    if (previous.contains(c.content))
+      files.try_emplace(c.root);
+  for (auto& c : contents)
+    if (const auto found = files.find(c.root); found != files.end())
+      found->second.twins.push_back(&c);
+  return files;
+}
+
+/// The previous version that serves all the twins, or null.
+const previous_version* common_version(const file& f, const previous_versions& previous) {
+  const previous_version* best = nullptr;
+  const auto rank = [](const previous_version& v) { return std::pair{v.copies, v.parts.size()}; };
+  for (const auto* twin : f.twins) {
+    const auto found = previous.find(twin->content);
+    if (found == previous.end() || twin->owner != f.twins[0]->owner)
+      return nullptr;
+    if (best == nullptr || rank(found->second) > rank(*best))
+      best = &found->second;
+  }
+  return best;
+}
+
+status find_shares(file& f, const previous_version& before, const block_locator& locate,
+                   std::map<cid, taken_leaves>& taken) {
+  std::map<cid, share> by_piece;
+  for (const auto& at : before.parts)
+    by_piece.try_emplace(at.piece, share{&at});
+  const auto& blocks = f.twins[0]->blocks;
+  for (std::size_t i = 1; i < blocks.size(); ++i) { // the root is always packed
+    if (!std::ranges::binary_search(before.leaves, blocks[i].id))
+      continue;
+    WEIR_TRY(const auto places, locate(blocks[i].id));
+    const auto place = std::ranges::find_if(
+        places, [&](const block_place& at) { return at.length == blocks[i].size && by_piece.contains(at.piece); });
+    if (place == places.end())
+      continue;
+    auto& own = by_piece.at(place->piece);
+    own.blocks.push_back(i);
+    own.bytes += place->length;
+    auto& all = taken[place->piece];
+    all.bytes += all.offsets.insert(place->offset).second ? place->length : 0;
+  }
+  for (auto& [id, found] : by_piece)
+    if (!found.blocks.empty())
+      f.shares.push_back(std::move(found));
+  return {};
+}
+
+/// Drops the smallest shares of a file that lies in too many pieces.
+void limit_shares(file& f, const piece_options& options, const reuse_limits& limits) {
+  std::ranges::stable_sort(f.shares, std::greater{}, &share::bytes);
+  const auto small = static_cast<std::size_t>(
+      std::ranges::count_if(f.shares, [&limits](const share& s) { return s.bytes < limits.small_share; }));
+  auto kept = f.shares.size() - (small > limits.max_small_shares ? small - limits.max_small_shares / 2 : 0);
+  for (const auto* twin : f.twins) {
+    const auto room = room_for_names(*twin, options);
+    kept = std::min<std::uint64_t>(kept, (room - std::min(room, twin->names)) / listed_piece_size);
+  }
+  f.shares.resize(std::min(kept, limits.max_pieces));
+}
+
+void omit_shares(const file& f, reused_parts& out) {
+  std::vector<bool> is_reused(f.twins[0]->blocks.size());
+  for (const auto& each : f.shares)
+    for (const auto i : each.blocks)
+      is_reused[i] = true;
+  for (auto* twin : f.twins) {
+    std::vector<planned_block> packed;
+    for (std::size_t i = 0; i < is_reused.size(); ++i)
+      if (!is_reused[i])
+        packed.push_back(std::move(twin->blocks.at(i)));
+    twin->blocks = std::move(packed);
+    twin->names += f.shares.size() * listed_piece_size;
+    for (const auto& each : f.shares)
+      out[twin->content].emplace_back(*each.part).content = twin->content;
+  }
+}
+
+} // namespace block_reuse
+
+result<reused_parts> omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
+                                        const block_locator& locate, const piece_options& options,
+                                        const reuse_limits& limits) {
+  auto files = block_reuse::group_by_root(contents, previous);
+  std::map<cid, block_reuse::taken_leaves> taken;
+  for (auto& [root, f] : files)
+    if (const auto* before = block_reuse::common_version(f, previous))
+      WEIR_CHECK(block_reuse::find_shares(f, *before, locate, taken));
+  reused_parts reused;
+  for (auto& [root, f] : files) {
+    std::erase_if(f.shares, [&](const block_reuse::share& s) {
+      return taken.at(s.part->piece).bytes * limits.min_share < s.part->length;
+    });
+    block_reuse::limit_shares(f, options, limits);
+    if (!f.shares.empty())
+      block_reuse::omit_shares(f, reused);
+  }
+  return reused;
+}
+
+void number_reused_parts(std::vector<planned_piece>& plans, reused_parts& reused) {
+  std::map<content_id, std::uint32_t> own_parts;
+  for (auto& plan : plans)
+    for (auto& segment : plan)
+      for (auto& part : segment.contents)
+        if (const auto found = reused.find(part.content); found != reused.end()) {
+          own_parts[part.content] = part.parts;
+          part.parts += static_cast<std::uint32_t>(found->second.size());
+        }
+  std::erase_if(reused, [&own_parts](const auto& entry) { return !own_parts.contains(entry.first); });
+  for (auto& [id, parts] : reused) {
+    auto next = own_parts.at(id);
+    const auto total = next + static_cast<std::uint32_t>(parts.size());
+    for (auto& at : parts) {
+      at.part = next++;
+      at.parts = total;
+    }
+  }
+}
+
+} // namespace weir
