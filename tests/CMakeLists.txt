@@ -84,17 +84,17 @@ if(TARGET weir)
   target_link_libraries(weir_minimal PRIVATE weir_node)
   # The system's Python is an optimized build. One from a version manager may take twice as long.
   find_program(WEIR_TEST_PYTHON python3 HINTS /usr/bin REQUIRED)
-  file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/e2e" e2e/*_test.py)
-  list(TRANSFORM e2e_tests REPLACE "\\.py$" "")
-  list(REMOVE_ITEM e2e_tests kill_test ffs_kill_test years_test) # `./dev test long` runs these in full
-  foreach(name ${e2e_tests})
-    add_test(NAME e2e_${name} COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}.py")
+  file(GLOB e2e_tests CONFIGURE_DEPENDS e2e/*_test.py e2e/*/*_test.py)
+  list(FILTER e2e_tests EXCLUDE REGEX "/(kill|ffs_kill|years)_test\\.py$") # `./dev test long` runs these in full
+  foreach(program ${e2e_tests})
+    cmake_path(GET program STEM name)
+    add_test(NAME e2e_${name} COMMAND "${WEIR_TEST_PYTHON}" "${program}")
     weir_slow_cases(slow e2e_${name})
     set_tests_properties(e2e_${name} PROPERTIES LABELS full TIMEOUT 1500 SKIP_RETURN_CODE 77
       ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>;WEIR_SLOW_CASES=${slow}")
   endforeach()
-  add_test(NAME e2e_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/kill_test.py" --quick)
-  add_test(NAME e2e_ffs_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/ffs_kill_test.py" --quick)
+  add_test(NAME e2e_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/model/kill_test.py" --quick)
+  add_test(NAME e2e_ffs_kill_test COMMAND "${WEIR_TEST_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/e2e/ffs/ffs_kill_test.py" --quick)
   set_tests_properties(e2e_kill_test e2e_ffs_kill_test
     PROPERTIES LABELS full TIMEOUT 600 ENVIRONMENT "WEIR_BINARY=$<TARGET_FILE:weir>")
 endif()

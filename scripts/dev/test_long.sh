@@ -33,7 +33,7 @@ long_slow_cases() {
   local program name status=0
   while read -r program name; do
     case $program in
-      e2e_*) python3 "tests/e2e/${program#e2e_}.py" "$name" ;;
+      e2e_*) python3 "$(find tests/e2e -name "${program#e2e_}.py")" "$name" ;;
       webui_browser) ;; # its cases build on one another, so the part `dashboard` runs them all
       # GoogleTest also succeeds when the filter matches nothing.
       *) "build/release/$program" --gtest_filter="$name" | awk '{ print } /^\[  PASSED  \] 1 test/ { passed = 1 } END { exit !passed }' ;;
@@ -45,7 +45,7 @@ long_slow_cases() {
 # Each core gets two processes, because they often wait. Each has three seeds, as model_test.py adds cases for every third.
 run_seeds() { # COUNT PROGRAM
   seq 1 3 "$1" | awk -v last="$1" '{ print $1 "-" ($1 + 2 < last ? $1 + 2 : last) }' |
-    xargs -P "$((2 * $(nproc)))" -I {} env WEIR_MODEL_SEEDS={} python3 "tests/e2e/$2"
+    xargs -P "$((2 * $(nproc)))" -I {} env WEIR_MODEL_SEEDS={} python3 "tests/e2e/model/$2"
 }
 
 # Clang is the default compiler, so nothing else shows that GCC still builds the program and the libraries.
@@ -60,7 +60,7 @@ long_disk_damage() {
   local first=${seeds%-*} last=${seeds#*-}
   local share=$(((last - first) / processes + 1))
   seq "$first" "$share" "$last" | awk -v share="$share" -v last="$last" '{ print $1 "-" ($1 + share > last ? last : $1 + share - 1) }' |
-    xargs -P "$processes" -I {} env WEIR_DAMAGE_SEEDS={} python3 tests/e2e/disk_damage_test.py
+    xargs -P "$processes" -I {} env WEIR_DAMAGE_SEEDS={} python3 tests/e2e/disk/disk_damage_test.py
 }
 
 long_dashboard() { tests/webui/run.sh; }
@@ -69,23 +69,23 @@ long_model_names() { run_seeds 50 model_names_test.py; }
 long_model_runs() { run_seeds 30 model_runs_test.py; }
 long_model_reuse() { run_seeds 30 model_reuse_test.py; }
 long_cluster_model_reuse() { WEIR_MODEL_MEMBERS=3 run_seeds 5 model_reuse_test.py; }
-long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recover_test.py; }
-long_kills() { python3 tests/e2e/kill_test.py --all --random 200; }
-long_ffs_kills() { python3 tests/e2e/ffs_kill_test.py --all --random 200; }
+long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recovery/recover_test.py; }
+long_kills() { python3 tests/e2e/model/kill_test.py --all --random 200; }
+long_ffs_kills() { python3 tests/e2e/ffs/ffs_kill_test.py --all --random 200; }
 long_cluster_simulation() { WEIR_CLUSTER_SEEDS=1000 build/release/node_test --gtest_filter='cluster_simulation.*'; }
-long_partitions() { python3 tests/e2e/cluster_partitions.py 1 24 3 && python3 tests/e2e/cluster_partitions.py 2 12 5; }
-long_upgrade() { python3 tests/e2e/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}"; }
+long_partitions() { python3 tests/e2e/cluster/cluster_partitions.py 1 24 3 && python3 tests/e2e/cluster/cluster_partitions.py 2 12 5; }
+long_upgrade() { python3 tests/e2e/cluster/cluster_upgrade.py "${WEIR_PREVIOUS_BINARY:-$(build_previous_release)}"; }
 long_cluster_model() { run_seeds 50 model_cluster.py; }
 long_model_years() { WEIR_MODEL_YEARS=5 run_seeds 100 model_years_test.py; }
 long_cluster_model_years() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 20 model_years_test.py; }
 long_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 run_seeds 60 model_progress_test.py; }
 long_cluster_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 10 model_progress_test.py; }
 long_model_upkeep() { WEIR_MODEL_KIND=upkeep run_seeds 30 model_progress_test.py; }
-long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/years_test.py; }
-long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/home_rehearsal_test.py; }
-long_institute() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/institute_rehearsal_test.py; }
-long_ordinary_year() { WEIR_YEAR=full python3 tests/e2e/ordinary_year_test.py; }
-long_warm_year() { python3 tests/e2e/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
+long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/model/years_test.py; }
+long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/backup/home_rehearsal_test.py; }
+long_institute() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/datasets/institute_rehearsal_test.py; }
+long_ordinary_year() { WEIR_YEAR=full python3 tests/e2e/backup/ordinary_year_test.py; }
+long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_DAYS:-365}"; }
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]

@@ -1,4 +1,4 @@
-// Port mappings on a router in memory. tests/e2e/reachability_test.py covers the two protocols.
+// Port mappings on a router in memory. tests/e2e/ipfs/reachability_test.py covers the two protocols.
 #include "adapters/port_mapping/mapping_session.hpp"
 #include "tests/libp2p/support.hpp"
 

@@ -456,7 +456,7 @@ def the_receiver_refuses(rig: Rig) -> Steps:
 def every_kind_has_a_row(folder: pathlib.Path) -> None:
     with signal_rig(folder, chain=False) as rig:
         codes = set(re.findall(r'^weir_conditions\{code="([^"]*)"', rig.start().api.request("GET", "/metrics", raw=True).decode(), re.M))
-    reference = (pathlib.Path(__file__).parents[2] / "docs/reference/monitoring.md").read_text()
+    reference = (pathlib.Path(__file__).parents[3] / "docs/reference/monitoring.md").read_text()
     check(codes == {code for code, *_ in ROWS}, f"{codes ^ {code for code, *_ in ROWS}}")
     check(not (missing := [code for code in codes if f"`{code}`" not in reference]), f"the reference lacks {missing}")
 

@@ -191,7 +191,7 @@ def a_member_reports_a_deleted_file_that_the_leader_cannot_see(folder: pathlib.P
 
 def the_examples_fit_real_providers(folder: pathlib.Path) -> None:
     """The criteria of the manual, and the estimate for a folder that becomes a data set."""
-    manual = (pathlib.Path(__file__).resolve().parents[2] / "docs/datasets.md").read_text()
+    manual = (pathlib.Path(__file__).resolve().parents[3] / "docs/datasets.md").read_text()
     with running(folder, "--devnet", "--devnet-profile", "real") as node:
         criteria = re.search(r"--criteria '([^']+)'", manual)[1]
         eventually(lambda: len(node.weir("provider", "lookup", "--criteria", criteria)) >= 3, "three providers that match")

@@ -12,7 +12,7 @@ from support.node.faults import refused, run_weir
 
 def each_command_syncs_once_and_fails_if_that_fails(folder: pathlib.Path) -> None:
     library, log = folder / "shim.so", folder / "syncs"
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("shim.c"), "-ldl"], check=True)
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).parents[1] / "shim.c", "-ldl"], check=True)
     environment = dict(os.environ, LD_PRELOAD=str(library), SHIM_SYNCS=str(log))
     write_tree(folder / "source", {"a": b"1", "b": b"2", "d/c": b"3"})
     (folder / "source/link").symlink_to("a")

@@ -15,7 +15,7 @@ def shim(folder, **settings):
     """An environment in which libc's clock and files do what a test wants; see shim.c."""
     library = folder / "shim.so"
     if not library.exists():
-        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, pathlib.Path(__file__).with_name("shim.c"),
+        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, pathlib.Path(__file__).parents[1] / "shim.c",
                         "-ldl"], check=True)
     return {"LD_PRELOAD": str(library), **{name: str(value) for name, value in settings.items()}}
 

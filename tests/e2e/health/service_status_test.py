@@ -11,7 +11,7 @@ from support.ipfs.swarm import swarm_node
 from support.node.faults import run_weir
 from support.polling import eventually
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 LANES = ["read", "history", "file", "password", "transfer", "download"]
 
 
