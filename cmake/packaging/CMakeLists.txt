@@ -16,18 +16,17 @@ endfunction()
 weir_install_libraries(types types)
 weir_install_libraries(storage storage)
 weir_install_libraries(client client wire)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS installed_headers.txt)
+file(STRINGS installed_headers.txt headers REGEX "^[^#]")
 if(TARGET weir_ipfs)
   weir_install_libraries(ipfs ipfs net)
-  install(DIRECTORY "${PROJECT_SOURCE_DIR}/adapters/libp2p" DESTINATION "${include_dir}/adapters" COMPONENT development
-    FILES_MATCHING PATTERN "*.hpp")
-  install(FILES "${PROJECT_SOURCE_DIR}/adapters/loop/uv_loop.hpp" DESTINATION "${include_dir}/adapters/loop" COMPONENT development)
+else()
+  list(FILTER headers EXCLUDE REGEX "^adapters/(libp2p|loop)/")
 endif()
-
-foreach(folder messages/types storage adapters/rpc/client)
-  install(DIRECTORY "${PROJECT_SOURCE_DIR}/${folder}/" DESTINATION "${include_dir}/${folder}" COMPONENT development
-    FILES_MATCHING PATTERN "*.hpp")
+foreach(header ${headers})
+  cmake_path(GET header PARENT_PATH folder)
+  install(FILES "${PROJECT_SOURCE_DIR}/${header}" DESTINATION "${include_dir}/${folder}" COMPONENT development)
 endforeach()
-install(FILES "${PROJECT_SOURCE_DIR}/adapters/rpc/errors.hpp" DESTINATION "${include_dir}/adapters/rpc" COMPONENT development)
 install(FILES "${PROJECT_SOURCE_DIR}/messages/rpc/weir.capnp" "${PROJECT_BINARY_DIR}/generated/messages/rpc/weir.capnp.h"
   "${PROJECT_SOURCE_DIR}/messages/rpc/operations.capnp" "${PROJECT_BINARY_DIR}/generated/messages/rpc/operations.capnp.h"
   DESTINATION "${include_dir}/messages/rpc" COMPONENT development)
