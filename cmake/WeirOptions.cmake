@@ -1,9 +1,9 @@
 # Flags that every target of Weir is built with.
 #
 # One configuration (release) serves ./dev run and ./dev test, so that a
-# newcomer's two cores build everything once. Actor, adapter and node code is
-# compiled at -O1: it is message passing, and -O2 costs a third more compile
-# time for nothing that can be measured. Hot code (storage/) asks for -O2 or
+# newcomer's two cores build everything once. The actor, adapter and node code
+# of hot_sources.txt is compiled at -O1: it is message passing, and -O2 costs a third more compile
+# time for nothing that can be measured. Hotter code (storage/) asks for -O2 or
 # -O3 in its own CMakeLists. No debug information: it saves a third again;
 # the dev preset has it.
 option(WEIR_FUZZ "build the fuzzers of tests/fuzz with libFuzzer" OFF)
@@ -48,10 +48,12 @@ endif()
 add_compile_options("$<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations;-Wno-unused-lambda-capture>")
 add_link_options(-fuse-ld=lld)
 
-# Cold code (WEIR_COLD_FOLDERS) shares the precompiled header of -O1. GCC accepts that at -Og, where its
+# Cold code (all that hot_sources.txt leaves out) shares the precompiled header of -O1. GCC accepts that at -Og, where its
 # -Wmaybe-uninitialized is unreliable. Clang's -Og is its -O1, so it gets -O0.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-O0>)
+  # Inlining only small functions saves an optimized batch an eighth of its compile time. The hash kernels are in none.
+  set(WEIR_HOT_OPTIONS $<$<CONFIG:Release>:-mllvm=-inline-threshold=75> $<$<CONFIG:Release>:-mllvm=-inlinehint-threshold=75>)
   # Otherwise Clang refuses the header at -O0. Ninja and ./dev keep it current.
   add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-validate-pch>")
 else()

@@ -11,21 +11,21 @@ function(_weir_sources out)
   set(${out} ${found} PARENT_SCOPE)
 endfunction()
 
-# Folders, with their subfolders, whose code runs rarely or waits for the network. A release build compiles them with
-# WEIR_COLD_OPTIONS (WeirOptions.cmake).
-set(WEIR_COLD_FOLDERS
-  "actors/(accounts/users|backup|datasets/replication|ffs/ffs_settings|health/arrivals|health/conditions|health/signals|jobs|recovery/rebuild)"
-  "actors/filecoin/providers|actors/filecoin/wallet|actors/filecoin/warm"
-  "actors/model/providers|actors/model/queue|actors/model/warm" # CMake allows only nine groups in all
-  "adapters/(chain|market|port_mapping|warm|webhooks)"
-  "node/(config|runtime/(recovery|startup)|support/folder)"
-  "node/api/(accounts|estuary|pinning|reference|s3/settings|singularity)"
-  "node/cli/(cluster|commands|datasets|kubo|named|program|recovery|setup)"
-  "node/operations/(accounts|datasets|deals|ffs|node|queue|replication|routing|store|wallets)")
-list(JOIN WEIR_COLD_FOLDERS "|" WEIR_COLD_FOLDERS)
+# A release build compiles the sources of actors/, adapters/ and node/ with WEIR_COLD_OPTIONS (WeirOptions.cmake), unless
+# hot_sources.txt lists them or a folder above them.
+set(_hot_list "${CMAKE_CURRENT_LIST_DIR}/hot_sources.txt")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${_hot_list}")
+file(STRINGS "${_hot_list}" WEIR_HOT_SOURCES REGEX "^[^#]")
+foreach(path ${WEIR_HOT_SOURCES})
+  if(NOT EXISTS "${PROJECT_SOURCE_DIR}/${path}")
+    message(FATAL_ERROR "${_hot_list} names ${path}, which does not exist.")
+  endif()
+endforeach()
+list(JOIN WEIR_HOT_SOURCES "|" WEIR_HOT_SOURCES)
 
 # Up to SIZE sources are compiled as one, so that the templates that they share are instantiated once. A batch has whole
 # neighbouring folders, or an equal part of a larger one, and so the names in their anonymous namespaces must differ.
+# Cold sources compile faster, so their batches have twice the size.
 # A source with options of its own is compiled alone, and so is each one in the preset `dev`.
 option(WEIR_BATCH "compile several sources as one" ON)
 function(weir_batch out name size)
@@ -43,22 +43,25 @@ function(weir_batch out name size)
       list(APPEND compiled "${source}")
       continue()
     endif()
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(RELATIVE_PATH folder BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE path)
     set(kind hot)
-    if(folder MATCHES "^(${WEIR_COLD_FOLDERS})(/|$)")
+    if(path MATCHES "^(actors|adapters|node)/" AND NOT path MATCHES "^(${WEIR_HOT_SOURCES})")
       set(kind cold)
     endif()
+    cmake_path(GET path PARENT_PATH folder)
     string(MAKE_C_IDENTIFIER "${folder}" folder)
     list(APPEND ${kind}_folders ${folder})
-    list(APPEND in_${folder} "${source}")
+    list(APPEND ${kind}_in_${folder} "${source}")
   endforeach()
   foreach(kind hot cold)
     list(REMOVE_DUPLICATES ${kind}_folders)
     list(SORT ${kind}_folders)
     set(group)
+    if(kind STREQUAL "cold")
+      math(EXPR size "2 * ${size}")
+    endif()
     foreach(folder ${${kind}_folders})
-      set(joined ${group} ${in_${folder}})
+      set(joined ${group} ${${kind}_in_${folder}})
       list(LENGTH joined count)
       if(count GREATER size)
         _weir_write_batches(compiled ${name} "${title}" ${kind} ${size} ${group})
@@ -67,7 +70,7 @@ function(weir_batch out name size)
       if(NOT group)
         set(title ${folder})
       endif()
-      list(APPEND group ${in_${folder}})
+      list(APPEND group ${${kind}_in_${folder}})
     endforeach()
     _weir_write_batches(compiled ${name} "${title}" ${kind} ${size} ${group})
   endforeach()
@@ -108,8 +111,9 @@ function(_weir_write_batches out name title kind size)
     # A type with a member of an anonymous namespace is taken for one of a header.
     set_source_files_properties("${file}" PROPERTIES COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-    if(PROJECT_IS_TOP_LEVEL AND kind STREQUAL "cold")
-      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS ${WEIR_COLD_OPTIONS})
+    if(PROJECT_IS_TOP_LEVEL)
+      string(TOUPPER "WEIR_${kind}_OPTIONS" options)
+      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS ${${options}})
     endif()
     list(APPEND ${out} "${file}")
   endforeach()
@@ -147,7 +151,7 @@ function(weir_link_optimized_first program)
     endif()
   endwhile()
   # The hash kernels are left out: their copies may use instructions that the processor lacks.
-  set(left_out "_cold\\.cpp\\.o$|/commp/kernel_|\\.[gp]ch$")
+  set(left_out "_cold\\.cpp\\.o$|/tree\\.cpp\\.o$|/commp/kernel_|\\.[gp]ch$")
   foreach(library weir_storage weir_types weir_messages weir_net weir_ipfs weir_adapters weir_actors weir_node)
     if(library IN_LIST needed)
       target_sources(${program} PRIVATE "$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,${left_out}>")

@@ -1,6 +1,7 @@
 #include "node/operations/collections/safe_runs.hpp"
 
 #include "messages/types/text.hpp"
+#include "messages/types/units.hpp"
 #include "node/operations/core/evidence.hpp"
 
 namespace weir::api {
