@@ -8,10 +8,12 @@ import random
 import re
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from urllib import request
 
 from support.accounts.users import As, create, key_of
 from support.clients.capnp_client import capnp, finish
+from support.clients.guide_runner import Reader, commands_of, page_text
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, ROOT, Api, Process, check, devnet_node, run_tests, weir, write_tree
 
@@ -117,6 +119,31 @@ def the_manuals_program_runs_on_a_follower(folder):
                                            "replications state completed", *["replicas state held"] * 2], done.stdout)
         check(follower.api.get("/api/v1/replications/archive")["activeDeals"] >= 2, "the replication has no deals")
         check([pin["owner"] for pin in follower.api.everything("/api/v1/cluster/pins")] == ["ann"], "the pin")
+
+
+def the_readmes_client_prints_job_states(folder):
+    section = re.search(r"^## Subscribe to job states\n(.*?)^## ", page_text("README.md"), re.DOTALL | re.MULTILINE)[1]
+    program = re.search(r"```python\n(.*?)```", section, re.DOTALL)[1]
+    write_tree(folder, {"jobs.py": program.encode(), "README.md": page_text("README.md").encode()})
+    (folder / "messages").symlink_to(ROOT / "messages")
+    start_node, create_tenant, start_client, *push = commands_of(section)
+    with Reader(folder) as reader, ThreadPoolExecutor() as pool:
+        reader.do(start_node)
+        token = reader.shell(create_tenant).split()[1]
+        command = start_client.replace("python3", f"exec {sys.executable}").replace("TOKEN", token)
+        client = subprocess.Popen(["bash", "-c", command], cwd=folder, env=reader.environment, stdout=subprocess.PIPE, text=True)
+        try:
+            def next_line():
+                return pool.submit(client.stdout.readline).result(DEADLINE)
+            check(next_line().startswith("Watching from revision "), "the client did not subscribe")
+            job = [reader.shell(re.sub(r"\bTOKEN", token, line)) for line in push][-1]
+            while not (line := next_line()).endswith(" done\n"):
+                check(re.fullmatch(rf"{job} baf\w+ (queued|inProgress)\n", line), f"the client printed {line!r}")
+            check(line.startswith(job), line)
+            reader.node.stop()
+            client.wait(DEADLINE)
+        finally:
+            client.kill()
 
 
 @on_a_node
@@ -325,4 +352,5 @@ if __name__ == "__main__":
     run_tests([every_method_checks_its_caller_as_http_does, requests_are_validated_and_absent_differs_from_zero, bytes_go_in_and_out,
                an_upload_keeps_the_order_of_its_calls_and_ends_once,
                a_watch_shows_a_user_only_their_records_and_no_secret, tokens_of_an_auth_server_work_until_they_are_revoked,
-               the_manuals_program_runs_on_a_follower, versions_locks_and_warm_storage_keep_their_rules])
+               the_manuals_program_runs_on_a_follower, the_readmes_client_prints_job_states,
+               versions_locks_and_warm_storage_keep_their_rules])

@@ -23,6 +23,11 @@ DEVNET = "weir devnet --data ~/devnet --port 3010"
 CHAIN = "http://127.0.0.1:3010/rpc/v1"
 FUND = "weir devnet fund $(weir wallet new --json | jq -r .addr) 100FIL --control http://127.0.0.1:3010"
 FUND_DEFAULT = FUND.replace("wallet new", "wallet ls")
+ON_DEVNET = {"calibration": f"calibration --chain {CHAIN}"}
+FUND_WARM = ["ACCOUNT=$(weir warm --json | jq -r .ethAddress)",
+             *(f"weir devnet fund $ACCOUNT {amount} --control http://127.0.0.1:3010" for amount in ("1FIL", "100USDFC"))]
+DEPOSIT = "weir wallet deposit 10USDFC"
+FAST_CLOCK = "weir devnet clock fast --control http://127.0.0.1:3010"
 SAVE_WORDS = "weir wallet seed show --yes --json | jq -r .words > words"
 PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09012": "f01002", "f09999": "f01002"}
 
@@ -44,12 +49,12 @@ def stop_node(reader: Reader) -> None:
 
 
 def await_backup(reader: Reader) -> None:
-    eventually(lambda: (reader.api.get("/api/v1/queue/jobs/backup")["lastRun"] or {}).get("state") == "done", "the backup")
+    eventually(lambda: reader.shell("weir queue show backup --json | jq -r .lastRun.state") == "done", "the backup")
 
 
 def copy_piece(reader: Reader) -> None:
     """Takes the piece of `photos` from a provider's disk."""
-    piece = reader.api.get("/api/v1/contents", cid=reader.environment["CID"])["items"][0]["pieces"][0]
+    piece = reader.shell("weir api contents.list --cid $CID --json | jq -r '.pieces[0]'")
     held = next(path for path in reader.home.rglob(f"{piece}*") if "devnet" in path.parts and path.is_file())
     (reader.home / "x.piece").write_bytes(held.read_bytes())
 
@@ -70,10 +75,11 @@ GUIDES = {
     "api.md": Guide(),
     "backup-and-recovery.md": Guide(
         node=None, setup=[DEVNET],
-        values={"URL": CHAIN, "ID": "$(weir status $CID --json | jq -r .id)",
+        values={**ON_DEVNET, "URL": CHAIN, "ID": "$(weir status $CID --json | jq -r .id)",
                 "/backup/backup.20260101T000000.000Z": "~/backups/backup.*"},
-        before={"weir sync": steps(FUND_DEFAULT, SAVE_WORDS),
-                "weir recover --dry-run": steps(*STORE_PHOTOS), "weir recover --data": stop_node,
+        before={"weir sync": steps(*FUND_WARM, DEPOSIT, FAST_CLOCK, SAVE_WORDS),
+                "weir recover --dry-run": steps(*STORE_PHOTOS),
+                "weir recover --chain": steps(stop_node, "rm -r ~/.local/share/weir ~/.config/weir"),
                 "weir store restore": steps("weir queue set backup --every 1d --target ~/backups", "weir queue run backup",
                                             await_backup, stop_node)}),
     "cars-and-pieces.md": Guide(
@@ -101,8 +107,8 @@ GUIDES = {
         not_run={"weir deal resolve": "needs a deal whose fate is unknown"}),
     "devnet.md": Guide(node=None, values={"0x…": "$(weir warm --json | jq -r .ethAddress)"}),
     "encryption.md": Guide(
-        node=None, setup=[DEVNET], values={"URL": CHAIN, "CID": "$CID", "-o data": "-o plain"},
-        before={"weir sync": FUND_DEFAULT, "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
+        node=None, setup=[DEVNET], values={**ON_DEVNET, "CID": "$CID", "-o data": "-o plain"},
+        before={"weir sync": steps(*FUND_WARM, DEPOSIT, FAST_CLOCK), "weir key export": steps(*STORE_PHOTOS, copy_piece)}),
     "estuary.md": Guide(),
     "ffs.md": Guide(
         node="--devnet --private-webhooks --config ~/schedulers.toml",
@@ -137,10 +143,7 @@ GUIDES = {
         before={"weir wallet passphrase": stop_node},
         not_run={"weir wallet withdraw": "needs an instance with escrow", "weir wallet send": "needs the funds of the withdrawal"}),
     "warm-storage.md": Guide(
-        node=None, setup=[DEVNET], values={"calibration": f"calibration --chain {CHAIN}"},
-        before={"weir wallet deposit": steps("ACCOUNT=$(weir warm --json | jq -r .ethAddress)", *(
-            f"weir devnet fund $ACCOUNT {amount} --control http://127.0.0.1:3010" for amount in ("1FIL", "100USDFC"))),
-                "weir add": "weir devnet clock fast --control http://127.0.0.1:3010"}),
+        node=None, setup=[DEVNET], values=ON_DEVNET, before={"weir wallet deposit": steps(*FUND_WARM), "weir add": FAST_CLOCK}),
 }
 
 

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from support.clients.guide_runner import commands_of, page_text
+from support.clients.guide_runner import check_against_help, commands_of, page_text
 from support.clients.terminal import Terminal, isolate
 from support.cluster.fixture import Cluster
 from support.harness import check, run_tests, same_trees, write_tree
@@ -58,6 +58,7 @@ def the_tour_runs_from_top_to_bottom(folder: pathlib.Path) -> None:
     [block] = blocks_of(section("README.md", "Tour"))
     tour = folder / "ann/weir-tour"
     with Terminal(folder / "ann") as terminal:
+        terminal.paste("set +o pipefail")  # as in a reader's shell, where a wait for a pipeline sees only its last command
         shown = terminal.paste(block)
         terminal.paste("kill $(jobs -p); wait")
     output = re.sub(r"#>.*", "", shown)  # the terminal also echoes the block
@@ -68,8 +69,18 @@ def the_tour_runs_from_top_to_bottom(folder: pathlib.Path) -> None:
     check([path.name for path in tour.parent.iterdir()] == [tour.name], "the tour wrote outside its folder")
 
 
-def the_first_screen_shows_real_output(folder: pathlib.Path) -> None:
-    [block] = blocks_of(section("README.md", "Weir"), "console")
+def the_first_screen_names_each_system_with_a_real_command(_: pathlib.Path) -> None:
+    first_screen = "\n".join(page_text("README.md").splitlines()[:45])
+    rows = dict(re.findall(r"^\| ([^|]+) \|[^|]+\| `(weir [^`]+)` \|", first_screen, re.MULTILINE))
+    check(list(rows) == ["Backup", "Powergate's FFS", "Estuary", "Singularity", "IPFS Cluster"], f"the table has {list(rows)}")
+    for command in rows.values():
+        check_against_help(command)
+    for text in ("./dev run", "./dev test", "never run on a real network"):
+        check(text in first_screen, f"the first screen lacks '{text}'")
+
+
+def the_backup_example_shows_real_output(folder: pathlib.Path) -> None:
+    [block] = blocks_of(section("README.md", "What a backup costs"), "console")
     with Cluster(folder, 0) as network, Terminal(folder / "ann") as terminal:
         WarmDevnet(network.control, "").upgrade(contracts="1.6.0")
         for command, printed in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", block, re.MULTILINE):
@@ -125,5 +136,5 @@ def the_guide_is_short_and_needs_no_internals(_: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     isolate()
-    run_tests([the_tour_runs_from_top_to_bottom, the_first_screen_shows_real_output, the_guide_goes_from_the_set_up_to_leaving,
-               the_guide_is_short_and_needs_no_internals])
+    run_tests([the_tour_runs_from_top_to_bottom, the_first_screen_names_each_system_with_a_real_command,
+               the_backup_example_shows_real_output, the_guide_goes_from_the_set_up_to_leaving, the_guide_is_short_and_needs_no_internals])
