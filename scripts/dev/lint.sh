@@ -1,20 +1,38 @@
-## lint [all]: the rules in tests/lint, including clang-tidy, ruff, mypy and shellcheck; "all" adds the slow_… rules
+## lint [quick|tidy|all]: the rules in tests/lint; quick: all but clang-tidy; tidy: only that; all: also the slow_… rules, and clang-tidy on unchanged files
 dev_lint() {
+  local kind=${1:-} failed=0 rule
+  case $kind in
+    "" | quick | tidy | all) ;;
+    *) echo "usage: ./dev lint [quick|tidy|all]" >&2 && return 2 ;;
+  esac
   dev_setup
-  install_missing clang-tidy-22 clang-22 shellcheck python3-venv
-  configure release
-  cmake --build --preset release --target weir_wire >/dev/null # clang-tidy needs the generated schema header
-  local failed=0 rule
-  for rule in tests/lint/*.py tests/lint/*.sh; do
-    case $rule in
-      tests/lint/common.py) continue ;;
-      tests/lint/slow_*) [ "${1:-}" = all ] || continue ;;
-    esac
-    case $rule in
-      *.py) python3 "$rule" ;;
-      *) bash "$rule" ;;
-    esac || { failed=$((failed + 1)); echo "lint: $(basename "$rule") failed"; }
-  done
-  [ $failed -eq 0 ] && echo "lint: all rules passed"
+  if [ "$kind" != tidy ]; then
+    install_missing shellcheck python3-venv
+    for rule in tests/lint/*.py tests/lint/*.sh; do
+      case $rule in
+        */common.py | */clang_tidy.py | */slow_*) ;;
+        *) run_lint_rule "$rule" ;;
+      esac
+    done
+  fi
+  if [ "$kind" != quick ] && [ $failed -eq 0 ]; then
+    install_missing clang-tidy-22 clang-22
+    configure release
+    cmake --build --preset release --target weir_wire >/dev/null # clang-tidy needs the generated schema header
+    if [ "$kind" = all ]; then
+      run_lint_rule tests/lint/clang_tidy.py --all
+      for rule in tests/lint/slow_*; do run_lint_rule "$rule"; done
+    else
+      run_lint_rule tests/lint/clang_tidy.py
+    fi
+  fi
+  [ $failed -eq 0 ] && echo "lint${kind:+ $kind}: all rules passed"
   return $failed
+}
+
+run_lint_rule() { # RULE [ARGUMENT...]; counts a failure in the caller's `failed`
+  case $1 in
+    *.py) python3 "$@" ;;
+    *) bash "$@" ;;
+  esac || { failed=$((failed + 1)); echo "lint: $(basename "$1") failed"; }
 }

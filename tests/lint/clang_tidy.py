@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""clang-tidy passes on new C++ files. Usage: clang_tidy.py [BUILD_FOLDER [PATH_PREFIX...]]
+"""clang-tidy passes on new C++ files. Usage: clang_tidy.py [--all] [BUILD_FOLDER [PATH_PREFIX...]]
+
+It checks the files that differ from the commit in clang_tidy_passed.txt, on which all of them passed. With --all, or after
+a change of the checks, it checks every file. If that succeeds on a tree without uncommitted changes, it records that commit.
 
 Parsing CAF or GoogleTest costs far more than parsing a source file, so the new files of neighbouring folders are checked
 as one unity batch with the flags of the build. A batch whose folders clash in their file-local names is split. Results
@@ -16,11 +19,14 @@ import shlex
 import subprocess
 import sys
 
-from common import ROOT, finish, new_files, relative
+from common import ROOT, finish, git, new_files, relative
 
 CLANG, TIDY = "clang++-22", "clang-tidy-22"  # earlier versions also check system headers, which doubles the time
 MAX_BATCH = 100  # files; a larger folder is a batch of its own
-BUILD = ROOT / (sys.argv[1] if len(sys.argv) > 1 else "build/release")
+ARGUMENTS = [word for word in sys.argv[1:] if word != "--all"]
+BUILD = ROOT / (ARGUMENTS[0] if ARGUMENTS else "build/release")
+PREFIXES = tuple(ARGUMENTS[1:])
+PASSED = ROOT / "tests/lint/clang_tidy_passed.txt"
 CAPNP_SHIM = ROOT / "cmake/capnp_with_clang.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ}  # a third of the time goes to page faults without them
@@ -88,10 +94,27 @@ def findings(number, flags, folders):
     return ""
 
 
+def changed_since_pass():
+    """The names of the files that differ from the recorded commit, or None if that commit vouches for nothing."""
+    commit, _, tool = PASSED.read_text().strip().partition(" ")
+    is_known = subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, capture_output=True, check=False).returncode == 0
+    if "--all" in sys.argv or tool != TIDY or not is_known:
+        return None
+    changed = {*git("diff", "--name-only", "--no-renames", commit), *git("ls-files", "--others", "--exclude-standard")}
+    return None if ".clang-tidy" in changed else changed
+
+
 CACHE.mkdir(parents=True, exist_ok=True)
 (BUILD / "lint").mkdir(exist_ok=True)
-selected = [path for path in new_files(".cpp", ".hpp") if relative(path).startswith(tuple(sys.argv[2:]) or "")]
+changed = changed_since_pass()
+clean_commit = None if git("status", "--porcelain") else git("rev-parse", "HEAD")[0]
+selected = [path for path in new_files(".cpp", ".hpp")
+            if relative(path).startswith(PREFIXES or "") and (changed is None or relative(path) in changed)]
 largest_first = sorted(make_batches(selected), key=lambda batch: -sum(map(len, batch[1])))
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     results = [pool.submit(findings, number, *batch) for number, batch in enumerate(largest_first)]
-finish("clang-tidy", [result.result() for result in results if result.result()])
+complaints = [result.result() for result in results if result.result()]
+if changed is None and clean_commit and not PREFIXES and not complaints:
+    PASSED.write_text(f"{clean_commit} {TIDY}\n")
+    print(f"clang-tidy: all files pass. Commit {relative(PASSED)}, so that later runs check only what changes.")
+finish("clang-tidy", complaints)
