@@ -159,7 +159,10 @@ bool block_repairer::restore_pieces(const std::vector<block_review::place>& dama
       continue;
     if (parts_.shelf->known_good(*id) == true)
       parts_.shelf->note_good(*id, std::nullopt);
+    ++open_restores_;
     pieces_.restore(*id).then([this, piece_id = *id](const result<nothing>& restored) {
+      --open_restores_;
+      report_if_done();
       if (restored)
         on_blocks_changed();
       else if (!blocks_.empty())
@@ -172,13 +175,18 @@ bool block_repairer::restore_pieces(const std::vector<block_review::place>& dama
   return has_begun;
 }
 
+/// Ends an earlier failure. A rescued block is not enough while the store still reads its piece's damaged file.
+void block_repairer::report_if_done() {
+  if (blocks_.empty() && open_restores_ == 0)
+    parts_.owner.report_outcome(repair_work, status{});
+}
+
 void block_repairer::finish(const cid& block, const status& outcome) {
   supplied_.erase(block);
   if (outcome) {
     blocks_.erase(block);
     on_blocks_changed();
-    if (blocks_.empty())
-      parts_.owner.report_outcome(repair_work, outcome);
+    report_if_done();
     return;
   }
   auto& failed = blocks_.at(block);

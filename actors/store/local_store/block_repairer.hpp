@@ -58,6 +58,7 @@ private:
   task<nothing> rewrite(cid block, bytes intact);
   /// Returns whether it has begun a restore.
   bool restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued);
+  void report_if_done();
   void finish(const cid& block, const status& outcome);
   task<nothing> record_as_missing(const cid& block);
   void schedule_retry();
@@ -72,6 +73,7 @@ private:
   std::map<cid, chunk> supplied_;
   std::deque<cid> to_inspect_, to_fetch_;
   bool is_inspecting_ = false, is_fetching_ = false, is_completing_ = false;
+  std::size_t open_restores_ = 0; ///< of pieces, begun by `restore_pieces`
   std::vector<task_promise<nothing>> idle_waiters_;
   std::chrono::minutes retry_delay_ = first_retry;
 };

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Serving, reading, checking and repairing encrypted pieces."""
+import os
 import pathlib
 import random
 import shutil
@@ -7,6 +8,7 @@ import shutil
 from support.cluster.fixture import Cluster
 from support.contents.encryption import add, close_buckets, content_of, download, piece_of, read_from_provider, store
 from support.datasets.node import fetch
+from support.disks.faults import build_shim
 from support.harness import Api, Process, check, devnet_node, run_tests, weir
 from support.node.backups import start_again, take_backup
 from support.node.files import flip_bits
@@ -148,7 +150,7 @@ def the_store_check_finds_and_repairs_a_damaged_pack(folder: pathlib.Path) -> No
 
 
 def a_check_without_repair_gets_a_damaged_name_list_from_a_provider(folder: pathlib.Path) -> None:
-    with devnet_node(folder, "--encrypt") as (node, api, _):
+    with devnet_node(folder, "--encrypt", LD_PRELOAD=str(build_shim(folder)), SHIM_HOLD_RENAME="1") as (node, api, _):
         def failures() -> str:
             services = next(c for c in api.get("/api/v1/doctor")["checks"] if c["name"] == "services")
             return services["detail"] if services["status"] == "warning" else ""
@@ -164,9 +166,16 @@ def a_check_without_repair_gets_a_damaged_name_list_from_a_provider(folder: path
         reported = eventually(failures, "the failed repair")
         check(pack.stem in reported and "No provider has it" not in reported, reported)
         check(read(api, content) == DATA, "the data differs")
+        [listed] = (node.folder / "blocks/.packs").glob("*.pack")
+        relisted = listed.with_stem(str(int(listed.stem) + 1))
+        os.mkfifo(hold := pathlib.Path(f"{relisted}.hold"))
         weir(api, "devnet", "set", provider, "corrupt-retrieval=off")
         api.post("/api/v1/store/check", {})
-        eventually(lambda: pack.read_bytes() == intact and not failures(), "the repair")
+        eventually(lambda: pack.read_bytes() == intact and relisted.exists(), "the new file")
+        check(failures(), "the failure has ended before the store reads the new file")
+        hold.write_bytes(b"")
+        hold.unlink()
+        eventually(lambda: not failures(), "the repair")
         check(api.post("/api/v1/store/check", {})["whole"], "the repaired pack counts as damaged")
 
 

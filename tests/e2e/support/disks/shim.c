@@ -3,6 +3,7 @@
    SHIM_READ_ONLY=FILE   While FILE exists, every change below the folder SHIM_FOLDER fails with EROFS.
    SHIM_BAD_FILE=LINK    While the hard link LINK exists, the 4096 bytes at SHIM_BAD_OFFSET of its file cannot be read: a read fails
                          with EIO, and a mapping with SIGBUS. Writing the sector again repairs it, as on a real disk.
+   SHIM_HOLD_RENAME      If it is set and the named pipe FILE.hold exists, a rename to FILE returns only when that pipe gets a writer.
 
    It makes the system calls itself, because the allocator maps memory before dlsym can be used. */
 #define _GNU_SOURCE
@@ -167,7 +168,15 @@ int remove(const char *path) {
 }
 
 int rename(const char *from, const char *to) {
-  return refuses(AT_FDCWD, to) ? -1 : (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0);
+  if (refuses(AT_FDCWD, to) || syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0) != 0)
+    return -1;
+  char pipe[4096];
+  if (getenv("SHIM_HOLD_RENAME") && snprintf(pipe, sizeof pipe, "%s.hold", to) < (int)sizeof pipe) {
+    const long fd = syscall(SYS_openat, AT_FDCWD, pipe, O_RDONLY | O_CLOEXEC);
+    if (fd >= 0)
+      close((int)fd);
+  }
+  return 0;
 }
 
 int mkdir(const char *path, mode_t mode) {
