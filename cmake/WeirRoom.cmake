@@ -1,7 +1,7 @@
 # weir_library(NAME FOLDER... LIBS lib...): a static library of all sources
 # below the folders. weir_test(NAME FOLDER... LIBS lib...): a GoogleTest
 # program of all *_test.cpp (and helpers) below the folders, registered with
-# CTest under the label LABEL (default: quick).
+# CTest under the label LABEL (default: quick). SHARDS N divides its cases among the tests NAME_1 to NAME_N.
 function(_weir_sources out)
   set(found)
   foreach(folder ${ARGN})
@@ -170,7 +170,7 @@ function(weir_slow_cases out name)
 endfunction()
 
 function(weir_test name)
-  cmake_parse_arguments(A "" "LABEL" "FOLDERS;LIBS" ${ARGN})
+  cmake_parse_arguments(A "" "LABEL;SHARDS" "FOLDERS;LIBS" ${ARGN})
   if(NOT A_LABEL)
     set(A_LABEL quick)
   endif()
@@ -186,10 +186,22 @@ function(weir_test name)
   weir_link_optimized_first(${name} ${A_LIBS})
   add_dependencies(quick_tests ${name})
   weir_slow_cases(slow ${name})
-  add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
-  set_tests_properties(${name} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
+  set(command ${name} --gtest_brief=1 "--gtest_filter=-${slow}")
+  if(A_SHARDS)
+    set(tests)
+    foreach(number RANGE 1 ${A_SHARDS})
+      math(EXPR index "${number} - 1")
+      add_test(NAME ${name}_${number} COMMAND ${command})
+      set_tests_properties(${name}_${number} PROPERTIES COST 1000 ENVIRONMENT "GTEST_TOTAL_SHARDS=${A_SHARDS};GTEST_SHARD_INDEX=${index}")
+      list(APPEND tests ${name}_${number})
+    endforeach()
+  else()
+    add_test(NAME ${name} COMMAND ${command})
+    set(tests ${name})
+  endif()
+  set_tests_properties(${tests} PROPERTIES LABELS ${A_LABEL} TIMEOUT 1500) # a busy machine is slow, not broken
   if(WEIR_SANITIZE)
-    set_tests_properties(${name} PROPERTIES TIMEOUT 9000)
+    set_tests_properties(${tests} PROPERTIES TIMEOUT 9000)
   endif()
 endfunction()
 

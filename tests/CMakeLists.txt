@@ -17,7 +17,7 @@ weir_precompile(weir_test_pch support/pch.hpp)
 add_library(weir_test_templates OBJECT optimized_templates.cpp)
 weir_test(types_test FOLDERS types LIBS weir_types)
 weir_test(messages_test FOLDERS messages LIBS weir_messages)
-weir_test(storage_test FOLDERS storage support LIBS weir_storage)
+weir_test(storage_test SHARDS 3 FOLDERS storage support LIBS weir_storage)
 # lasting_test.cpp checks every table that the sources declare.
 file(GLOB_RECURSE _record_headers CONFIGURE_DEPENDS ../actors/*.hpp ../storage/records/*.hpp)
 add_custom_command(OUTPUT tables/all_tables.hpp DEPENDS storage/records/list_tables.py ${_record_headers}
@@ -32,7 +32,7 @@ if(TARGET weir_adapters)
   target_link_libraries(warm_driver PRIVATE weir_adapters)
 endif()
 if(TARGET weir_actors)
-  weir_test(actors_test FOLDERS actors LIBS weir_actors weir_storage)
+  weir_test(actors_test SHARDS 3 FOLDERS actors LIBS weir_actors weir_storage)
 endif()
 if(TARGET weir_node)
   weir_test(node_test FOLDERS node LIBS weir_node)
@@ -104,8 +104,9 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS quick_tests.txt)
 file(STRINGS quick_tests.txt quick_tests REGEX "^[^#]")
 set_tests_properties(limits_test platform_test ${quick_tests} PROPERTIES LABELS quick)
 # CTest starts the tests with the highest cost first, and has no timings of its own in a new build folder.
-foreach(name actors_test storage_test adapters_test rpc_test node_test e2e_install_test e2e_released_test e2e_guides_test
-    e2e_recover_lists_test e2e_ordinary_year_test
+foreach(name adapters_test rpc_test node_test e2e_install_test e2e_released_test e2e_guides_test
+    e2e_recover_lists_test e2e_ordinary_year_test e2e_conditions_test e2e_recover_faults_test e2e_recover_choices_test
+    e2e_model_progress_test e2e_encrypted_reads_test e2e_repair_test e2e_piece_reader_test e2e_tour_test
     e2e_encryption_test e2e_warm_test e2e_warm_recover_test e2e_warm_choices_test e2e_wallet_test e2e_kill_test e2e_ffs_kill_test)
   if(TEST ${name})
     set_tests_properties(${name} PROPERTIES COST 1000)

@@ -7,5 +7,5 @@ dev_asan() {
   [ $# -gt 0 ] || set -- {types,messages,storage,actors,adapters,libp2p,node,rpc,webui}_test
   cmake --build --preset asan --parallel "$(compilers asan)" --target "$@"
   UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1 ctest --test-dir build/asan --output-on-failure --no-tests=error \
-    -j"$(available_cores)" --tests-regex "^($(IFS='|' && echo "$*"))\$"
+    -j"$(available_cores)" --tests-regex "^($(IFS='|' && echo "$*"))(_[0-9]+)?\$"
 }

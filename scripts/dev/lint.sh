@@ -1,20 +1,18 @@
-## lint [quick|tidy|all]: the rules in tests/lint; quick: all but clang-tidy; tidy: only that; all: also the slow_… rules, and clang-tidy on unchanged files
+## lint [quick|all]: the rules in tests/lint, and if they pass clang-tidy on what changed; quick: without clang-tidy; all: on every file, and the slow_… rules
 dev_lint() {
   local kind=${1:-} failed=0 rule
   case $kind in
-    "" | quick | tidy | all) ;;
-    *) echo "usage: ./dev lint [quick|tidy|all]" >&2 && return 2 ;;
+    "" | quick | all) ;;
+    *) echo "usage: ./dev lint [quick|all]" >&2 && return 2 ;;
   esac
   dev_setup
-  if [ "$kind" != tidy ]; then
-    install_missing shellcheck python3-venv
-    for rule in tests/lint/*.py tests/lint/*.sh; do
-      case $rule in
-        */common.py | */clang_tidy.py | */slow_*) ;;
-        *) run_lint_rule "$rule" ;;
-      esac
-    done
-  fi
+  install_missing shellcheck python3-venv
+  for rule in tests/lint/*.py tests/lint/*.sh; do
+    case $rule in
+      */common.py | */clang_tidy.py | */slow_*) ;;
+      *) run_lint_rule "$rule" ;;
+    esac
+  done
   if [ "$kind" != quick ] && [ $failed -eq 0 ]; then
     install_missing clang-tidy-22 clang-22
     configure release
