@@ -52,8 +52,6 @@ add_link_options(-fuse-ld=lld)
 # -Wmaybe-uninitialized is unreliable. Clang's -Og is its -O1, so it gets -O0.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(WEIR_COLD_OPTIONS $<$<CONFIG:Release>:-O0>)
-  # Inlining only small functions saves an optimized batch an eighth of its compile time. The hash kernels are in none.
-  set(WEIR_HOT_OPTIONS $<$<CONFIG:Release>:-mllvm=-inline-threshold=75> $<$<CONFIG:Release>:-mllvm=-inlinehint-threshold=75>)
   # Otherwise Clang refuses the header at -O0. Ninja and ./dev keep it current.
   add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-validate-pch>")
 else()

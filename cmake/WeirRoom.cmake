@@ -111,9 +111,8 @@ function(_weir_write_batches out name title kind size)
     # A type with a member of an anonymous namespace is taken for one of a header.
     set_source_files_properties("${file}" PROPERTIES COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-    if(PROJECT_IS_TOP_LEVEL)
-      string(TOUPPER "WEIR_${kind}_OPTIONS" options)
-      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS ${${options}})
+    if(PROJECT_IS_TOP_LEVEL AND kind STREQUAL "cold")
+      set_property(SOURCE "${file}" APPEND PROPERTY COMPILE_OPTIONS ${WEIR_COLD_OPTIONS})
     endif()
     list(APPEND ${out} "${file}")
   endforeach()
