@@ -63,7 +63,7 @@ configure() { # PRESET
 # As many compilers as keep the cores busy and fit into memory.
 compilers() { # [PRESET]
   local busy=$(($(available_cores) + 1)) compiler=${CXX:-$(configured_compiler "${1:-release}")} mib_each=1800 fit
-  [[ ${1:-release} != release || ${compiler:-clang} != *clang* ]] || mib_each=1000
+  [[ ${1:-release} != release || ${compiler:-clang} != *clang* ]] || mib_each=1200
   fit=$(($(available_memory) / mib_each))
   [ "$fit" -lt "$busy" ] && busy=$fit
   [ "$busy" -lt 1 ] && busy=1

@@ -35,7 +35,7 @@ expect "65536 16 17"
 host_with_64_gib container 0::/
 write sys/fs/cgroup/memory.max $((4 * gib))
 write sys/fs/cgroup/memory.stat "anon $gib" "file $((2 * gib))"
-expect "3072 16 3"
+expect "3072 16 2"
 CXX=g++ expect "3072 16 1"
 
 host_with_64_gib limit_of_an_ancestor 0::/pod/build
@@ -51,7 +51,7 @@ host_with_64_gib v1_container 4:memory:/docker/id 3:cpu,cpuacct:/docker/id 0::/
 write sys/fs/cgroup/memory/memory.limit_in_bytes $((2 * gib))
 write sys/fs/cgroup/cpu/cpu.cfs_quota_us 400000
 write sys/fs/cgroup/cpu/cpu.cfs_period_us 100000
-expect "2048 4 2"
+expect "2048 4 1"
 
 host_with_64_gib v1_no_limit 4:memory:/ 3:cpu:/
 write sys/fs/cgroup/memory/memory.limit_in_bytes 9223372036854771712
