@@ -141,7 +141,7 @@ def the_readmes_client_prints_job_states(folder):
                 check(re.fullmatch(rf"{job} baf\w+ (queued|inProgress)\n", line), f"the client printed {line!r}")
             check(line.startswith(job), line)
             reader.node.stop()
-            client.wait(DEADLINE)
+            check(client.wait(DEADLINE) == 1, "the client does not report the end of its node")
         finally:
             client.kill()
 

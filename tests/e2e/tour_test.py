@@ -71,7 +71,7 @@ def the_tour_runs_from_top_to_bottom(folder: pathlib.Path) -> None:
 
 def the_first_screen_names_each_system_with_a_real_command(_: pathlib.Path) -> None:
     first_screen = "\n".join(page_text("README.md").splitlines()[:45])
-    rows = dict(re.findall(r"^\| ([^|]+) \|[^|]+\| `(weir [^`]+)` \|", first_screen, re.MULTILINE))
+    rows = dict(re.findall(r"^\| ([^|]+) \|[^|]+\| `(weir [^`]+)`", first_screen, re.MULTILINE))
     check(list(rows) == ["Backup", "Powergate's FFS", "Estuary", "Singularity", "IPFS Cluster"], f"the table has {list(rows)}")
     for command in rows.values():
         check_against_help(command)
