@@ -9,6 +9,7 @@
 #include "actors/support/held_releases.hpp"
 #include "actors/support/service/gate_wakeups.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/support/subscription.hpp"
 #include "storage/records/loose_contents.hpp"
 #include "storage/support/crash_point.hpp"
 
