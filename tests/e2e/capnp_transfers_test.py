@@ -125,14 +125,15 @@ def the_manuals_ffs_program_survives_a_restart(folder: pathlib.Path) -> None:
         token = api.post("/api/v1/ffs/instances", {"name": "north"})["token"]
         sealing(api, False)
         words = [sys.executable, folder / "store.py", SCHEMAS / "weir.capnp", node.addresses["socket"], token, "file", "copy"]
-        with subprocess.Popen(words, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as program:
+        with subprocess.Popen(words, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as program:
             try:
                 first = program.stdout.readline()
+                check(first.endswith((" queued\n", " inProgress\n")), f"the program does not watch its job: {first!r}")
                 node.stop()
                 node.start()
                 check(node.wait_ready(), f"the node ended: {node.tail()}")
                 sealing(Api(node.addresses["api"]), True)
-                printed = first + program.communicate(timeout=DEADLINE)[0]
+                printed = first + "".join(program.communicate(timeout=DEADLINE))
             finally:
                 program.kill()
     check(program.returncode == 0 and (folder / "copy").read_bytes() == data, printed)
