@@ -9,7 +9,7 @@ dev_run() {
 
 # The range is the CPU time of a first build on a fast and on a slow machine (docs/performance.md).
 print_expected_build_time() {
-  local fast_seconds=900 slow_seconds=2200 cores jobs
+  local fast_seconds=570 slow_seconds=1560 cores jobs
   cores=$(available_cores) jobs=$(compilers)
   local used=$((jobs < cores ? jobs : cores))
   local fast=$((fast_seconds / used / 60 + 1)) slow=$((slow_seconds / used / 60 + 2))
