@@ -141,7 +141,7 @@ constexpr const char* generation_mark = "generation";
 
 /// Grows with every version of a record, and with every event and error that a journal or a record may name.
 std::uint64_t own_generation() {
-  constexpr std::uint64_t layout_changes = 1; // derived indexes, ordered values and compressed entries
+  constexpr std::uint64_t layout_changes = 2; // 1: derived indexes, ordered values and compressed entries; 2: format 12
   std::uint64_t sum = layout_changes + event_catalogue().size() + error_catalogue().size();
 #define WEIR_ADD_(R) sum += R::version;
   WEIR_EACH_RECORD(WEIR_ADD_)

@@ -1,4 +1,4 @@
-// This file describes the formats of feature levels 1 to 7. It does not change when a format does.
+// This file describes the formats of feature levels 1 to 8. It does not change when a format does.
 #include "actors/cluster/consensus/feature_gate.hpp"
 
 #include "actors/datasets/preparation_leases.hpp"
@@ -15,6 +15,7 @@
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/ipfs/tables.hpp"
+#include "actors/model/policy/tables.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/tables.hpp"
@@ -46,7 +47,8 @@ constexpr std::array limits_of_levels{level_limits{table_id::exported_cars, even
                                       level_limits{table_id::fee_charges, event_kind::risk_cleared},
                                       level_limits{table_id::batched_contents, event_kind::risk_cleared},
                                       level_limits{table_id::piece_lists, event_kind::deletion_released},
-                                      level_limits{table_id::run_marks, event_kind::deletion_released}};
+                                      level_limits{table_id::run_marks, event_kind::deletion_released},
+                                      level_limits{table_id::cluster_policies, event_kind::deletion_released}};
 static_assert(limits_of_levels.size() + 1 == supported_feature_level, "describe the previous level");
 static_assert(static_cast<int>(limits_of_levels[0].event) == 141 && static_cast<int>(limits_of_levels[1].event) == 149
                   && static_cast<int>(limits_of_levels[2].event) == 152
@@ -141,7 +143,7 @@ void drop_fields_of_level_7([[maybe_unused]] R& record) {
 
 /// Returns false if the level's version cannot hold the record.
 template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4,
-          std::uint32_t Level5, std::uint32_t Level6, std::uint32_t Level7>
+          std::uint32_t Level5, std::uint32_t Level6, std::uint32_t Level7, std::uint32_t Level8>
 bool rewrite_for_level(std::string& value, std::uint64_t level) {
   // A member row has no version of its own; the record of its group is checked instead.
   if constexpr (std::same_as<R, content>)
@@ -174,7 +176,8 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
       return false;
   // The run then counts as an ordinary failure.
   if constexpr (std::same_as<R, queue::queue_run>)
-    record = records::decode<R>(records::encode_as_version(*record, 1)).value_or(*record);
+    if (level < 8)
+      record = records::decode<R>(records::encode_as_version(*record, 1)).value_or(*record);
   if (level < 7)
     drop_fields_of_level_7(*record);
   if (level < 6)
@@ -187,7 +190,7 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, access_token>)
     if (level < 5 && record->scopes == append_scopes)
       return false;
-  enumerator_check check{std::array{Level1, Level2, Level3, Level4, Level5, Level6, Level7}.at(level - 1)};
+  enumerator_check check{std::array{Level1, Level2, Level3, Level4, Level5, Level6, Level7, Level8}.at(level - 1)};
   R::fields(std::as_const(*record), check);
   if constexpr (R::version > std::max(Level1 != 0 ? Level1 : Level2, 1U)) {
     auto older = records::encode_as_version_without_loss(*record, check.version);
@@ -206,14 +209,14 @@ struct table_format {
 /// A record with its version at each level. 0 is for a table that the level lacks.
 template <class R, std::uint32_t Level1 = 1, std::uint32_t Level2 = 1, std::uint32_t Level3 = Level2,
           std::uint32_t Level4 = Level3, std::uint32_t Level5 = Level4, std::uint32_t Level6 = Level5,
-          std::uint32_t Level7 = Level6>
+          std::uint32_t Level7 = Level6, std::uint32_t Level8 = Level7>
 constexpr table_format format_of{records::table_of<R>::id,
-                                 rewrite_for_level<R, Level1, Level2, Level3, Level4, Level5, Level6, Level7>};
+                                 rewrite_for_level<R, Level1, Level2, Level3, Level4, Level5, Level6, Level7, Level8>};
 /// A record that forwarded operations carry declares its versions itself.
 template <class R>
 constexpr table_format declared_format =
     format_of<R, R::level_versions[0], R::level_versions[1], R::level_versions[2], R::level_versions[3],
-              R::level_versions[4], R::level_versions[5], R::level_versions[6]>;
+              R::level_versions[4], R::level_versions[5], R::level_versions[6], R::level_versions[7]>;
 
 /// The other tables are indexes, and cluster-state, which the state machine writes.
 constexpr std::array table_formats{format_of<accounts::preferred_provider>,
@@ -236,8 +239,8 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<replaced_content>,
                                    format_of<public_root>,
                                    format_of<dag_fetch, 1, 3>,
-                                   format_of<queue::queue_job, 1, 1, 1, 1, 2, 3, 4>,
-                                   format_of<queue::queue_run>,
+                                   format_of<queue::queue_job, 1, 1, 1, 1, 2, 3, 4, 6>,
+                                   format_of<queue::queue_run, 1, 1, 1, 1, 1, 1, 1, 2>,
                                    format_of<replication, 1, 2, 2, 2, 2, 3>,
                                    format_of<replication_car>,
                                    format_of<provider_usage>,
@@ -247,11 +250,11 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<tracked_client>,
                                    format_of<tracked_deal>,
                                    format_of<auction_job>,
-                                   format_of<dataset_publication, 1, 1, 1, 1, 1, 1, 1>,
+                                   format_of<dataset_publication, 1, 1, 1, 1, 1, 1, 1, 2>,
                                    format_of<exported_car>,
                                    declared_format<content>,
                                    declared_format<bucket>,
-                                   format_of<piece, 2, 4, 4, 5, 5, 6>,
+                                   format_of<piece, 2, 4, 4, 5, 5, 6, 6, 7>,
                                    format_of<placement>,
                                    declared_format<deal>,
                                    format_of<provider, 4, 5, 5, 5, 5, 6, 7>,
@@ -281,17 +284,17 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<collection_name>,
                                    format_of<collection_entry>,
                                    format_of<s3_key, 1, 2, 2, 2, 3, 4>,
-                                   format_of<dataset>,
+                                   format_of<dataset, 1, 1, 1, 1, 1, 1, 1, 2>,
                                    format_of<dataset_name>,
                                    format_of<generation>,
                                    format_of<dataset_content>,
                                    format_of<skipped_path>,
-                                   format_of<archive_settings, 0, 2, 2, 3, 3, 4>,
+                                   format_of<archive_settings, 0, 2, 2, 3, 3, 4, 4, 5>,
                                    format_of<budgets::deal_charge, 0, 1>,
                                    format_of<budgets::user_budget, 0, 1>,
                                    format_of<catalog_state, 0, 1, 1, 2>,
                                    format_of<collection_document, 0, 1>,
-                                   format_of<collection_policy, 0, 1, 2>,
+                                   format_of<collection_policy, 0, 1, 2, 2, 2, 2, 2, 3>,
                                    format_of<dataset_options, 0, 2>,
                                    format_of<entry_version, 0, 1>,
                                    format_of<records::pin_claim, 0, 1>,
@@ -314,7 +317,8 @@ constexpr std::array table_formats{format_of<accounts::preferred_provider>,
                                    format_of<held_deletion, 0, 0, 0, 0, 0, 1>,
                                    format_of<held_deletion_content, 0, 0, 0, 0, 0, 1>,
                                    format_of<datasets::piece_list, 0, 0, 0, 0, 0, 1>,
-                                   format_of<run_marks, 0, 0, 0, 0, 0, 0, 1>};
+                                   format_of<run_marks, 0, 0, 0, 0, 0, 0, 1>,
+                                   format_of<policy_record, 0, 0, 0, 0, 0, 0, 0, 1>};
 
 /// The node derives these from other records, or observes them again, once the level has risen.
 bool writes_derived_record(const mutation& m) {

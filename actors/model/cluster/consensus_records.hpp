@@ -51,7 +51,7 @@ struct log_position {
 
 /// Raise it in a release that adds a table, an event or a record version, and describe the last one in
 /// feature_gate.cpp.
-inline constexpr std::uint64_t supported_feature_level = 8;
+inline constexpr std::uint64_t supported_feature_level = 9;
 
 /// The feature level: the newest formats that every member supports. Without this record it is 1.
 struct cluster_level {

@@ -18,8 +18,8 @@ namespace {
 
 /// The method names the layout of the request and the response. Each feature level has one, from level 1 on.
 constexpr std::array<std::string_view, cluster::supported_feature_level> level_methods{
-    "operation",   "operation.2", "operation.3", "operation.4",
-    "operation.5", "operation.6", "operation.7", "operation.8"};
+    "operation",   "operation.2", "operation.3", "operation.4", "operation.5",
+    "operation.6", "operation.7", "operation.8", "operation.9"};
 /// For a leader that is known, but does not run its actors yet or cannot be reached.
 constexpr retry_policy forward_retries{std::chrono::milliseconds{50}, std::chrono::milliseconds{400}};
 constexpr std::chrono::seconds forward_leader_wait{5};

@@ -15,7 +15,7 @@ from support.polling import eventually
 from support.recovery.steps import advance_to
 
 OLD = sys.argv.pop(1)
-LEVEL = 8
+LEVEL = 9
 # The harness remembers one API description for each address, and here the program behind an address changes.
 harness.not_as_described = lambda *_: None
 

@@ -2,6 +2,8 @@
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
+#include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/policy/tables.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/records/layout.hpp"
@@ -118,6 +120,25 @@ TEST(feature_level, level_7_keeps_its_own_fields) {
   const auto before = t.mutations;
   ASSERT_TRUE(restrict_to_level(t, 7));
   EXPECT_TRUE(std::ranges::equal(t.mutations, before, {}, &mutation::value, &mutation::value));
+}
+
+template <class R>
+void expect_unchanged_at_level_8(std::uint32_t version) {
+  const auto value = records::encode_as_version(test::sample<R>(), version);
+  transaction t{{}, {{records::table_of<R>::id, "key", value}}, {}};
+  ASSERT_TRUE(restrict_to_level(t, 8));
+  EXPECT_EQ(t.mutations.at(0).value, value);
+}
+
+TEST(feature_level, level_8_keeps_its_own_fields) {
+  expect_unchanged_at_level_8<piece>(7);
+  expect_unchanged_at_level_8<archive_settings>(5);
+  expect_unchanged_at_level_8<queue::queue_job>(6);
+  expect_unchanged_at_level_8<queue::queue_run>(2);
+  expect_unchanged_at_level_8<collection_policy>(3);
+  expect_unchanged_at_level_8<dataset>(2);
+  expect_unchanged_at_level_8<dataset_publication>(2);
+  expect_unchanged_at_level_8<policy_record>(1);
 }
 
 TEST(feature_level, a_compressed_piece_waits_for_level_8) {
