@@ -65,7 +65,7 @@ result<bool> is_hopeless(const records::reader& state, const content& c, epoch n
     return false;
   if (c.state < content_state::packed && !has_holes(c) && c.problem.code != errc::too_large)
     return false; // it waits for this node, and no provider has turned it down
-  const auto is_taken = [](const piece&, const deal_tally& t) { return t.proposed + t.written_off > 0; };
+  const auto is_taken = [](const piece&, const deal_tally& t) { return t.proposed + t.written_off_deals > 0; };
   WEIR_TRY(const bool kept, has_piece(state, c.id, is_taken));
   return !kept;
 }
@@ -76,7 +76,7 @@ result<std::optional<content_state>> revived_state(const records::reader& state,
   using next_state = std::optional<content_state>;
   if (c.state != content_state::failed)
     return next_state{};
-  const auto is_held = [](const piece&, const deal_tally& t) { return t.active + t.written_off > 0; };
+  const auto is_held = [](const piece&, const deal_tally& t) { return t.active + t.written_off_deals > 0; };
   WEIR_TRY(const bool is_with_providers, has_piece(state, c.id, is_held));
   if (is_with_providers)
     return next_state{content_state::degraded};

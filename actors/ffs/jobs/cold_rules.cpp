@@ -3,6 +3,7 @@
 #include "actors/ffs/jobs/cold_timeouts.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/pieces/plain_copies.hpp"
 #include "actors/model/providers/select.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -24,7 +25,7 @@ bool lives(const content& c) {
 
 bool counts(const deal& d, const cold_store& wish, epoch now) {
   auto margin = wish.config.renew ? wish.config.renew_threshold : 0;
-  return is_good(d.state) && !d.written_off && d.end - margin > now;
+  return repair::is_lasting(d, margin, now);
 }
 
 /// A problem of planning that waiting does not mend.

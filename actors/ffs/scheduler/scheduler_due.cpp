@@ -2,6 +2,7 @@
 #include "actors/ffs/jobs/job_due.hpp"
 #include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::ffs {
@@ -72,8 +73,8 @@ void scheduler_state::deal_over(const event& e) {
   if (!c || !*c)
     return;
   auto of = instance_of((*c)->value.owner);
-  bool slashed =
-      e.kind == event_kind::deal_slashed || (e.kind == event_kind::deal_unhealthy && (*x)->value.written_off);
+  bool slashed = e.kind == event_kind::deal_slashed
+                 || (e.kind == event_kind::deal_unhealthy && grade((*x)->value).has(doubt::written_off));
   auto build = [this, of, id = (*c)->value.cid, slashed](const records::reader& newest) -> result<transaction_builder> {
     transaction_builder t;
     WEIR_TRY(auto found, newest.find<cid_entry>({of, id}));

@@ -4,6 +4,7 @@
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/catalog/part_chain.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/providers/provider_choices.hpp"
@@ -199,7 +200,7 @@ private:
     WEIR_TRY(const auto all, deals_of_piece(state_, request_.what.cid));
     const auto deals = deals_for(request_.own, all);
     const auto was_released = [](const deal& d) {
-      return d.state == deal_state::expired && d.problem.code == errc::cancelled && !d.written_off;
+      return d.state == deal_state::expired && d.problem.code == errc::cancelled && !grade(d).has(doubt::written_off);
     };
     auto last_release = no_epoch;
     for (const auto& d : deals)

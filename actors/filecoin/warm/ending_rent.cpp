@@ -6,6 +6,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/verdict/copy_inspector.hpp"
 #include "actors/model/warm/copies.hpp"
@@ -71,7 +72,7 @@ private:
 
   result<std::vector<deal>> good_copies(const cid& id) const {
     WEIR_TRY(auto deals, deals_of_piece(state_, id));
-    std::erase_if(deals, [](const deal& d) { return !is_good(d.state) || d.written_off; });
+    std::erase_if(deals, [](const deal& d) { return !grade(d).is_kept(); });
     return deals;
   }
 

@@ -1,6 +1,7 @@
 #include "actors/filecoin/warm/piece_transfers.hpp"
 
 #include "actors/filecoin/warm/local_piece.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/outages.hpp"
 #include "actors/model/warm/pull_sources.hpp"
@@ -41,9 +42,8 @@ bool is_repair(const deal& copy, std::span<const deal> of_piece) {
   const auto was_final = [&copy](const moment& m) {
     return m.state == static_cast<std::uint8_t>(deal_state::activated) && m.at <= copy.created_at;
   };
-  return std::ranges::any_of(of_piece, [&](const deal& d) {
-    return (!is_good(d.state) || d.written_off) && std::ranges::any_of(d.life, was_final);
-  });
+  return std::ranges::any_of(
+      of_piece, [&](const deal& d) { return !grade(d).is_kept() && std::ranges::any_of(d.life, was_final); });
 }
 
 const std::shared_ptr<piece_transfers::transfer>& piece_transfers::shared_state_of(const deal& copy) {

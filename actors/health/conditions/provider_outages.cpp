@@ -13,20 +13,20 @@ namespace weir::health {
 
 namespace {
 
-bool is_failing_copy(const deal& d) {
-  return counts_as_copy(d) && (d.check_problem.any() || d.faulty_since != no_epoch);
+bool is_in_outage(const deal& d) {
+  return counts_as_copy(d) && grade(d).has(doubt::failed_check | doubt::faulty);
 }
 
 bool has_lasting_defect(const deal& d) {
   return counts_as_copy(d)
-         && (d.alert.any() || d.warm.unpaid || !d.same_operator_as.empty() || d.check_problem.code == errc::corrupt);
+         && (d.alert.any() || grade(d).has(doubt::unpaid | doubt::shared_operator | doubt::wrong_bytes));
 }
 
 /// `deals` are those of one target.
 bool is_only_outage(const std::vector<deal>& deals, std::uint32_t copies) {
   std::set<address> failing;
   for (const auto& d : deals)
-    if (is_failing_copy(d) && !has_lasting_defect(d))
+    if (is_in_outage(d) && !has_lasting_defect(d))
       failing.insert(d.provider);
   const std::size_t sound = weir::tally(deals).sound;
   const bool has_lasting = std::ranges::any_of(deals, has_lasting_defect);
@@ -53,9 +53,9 @@ result<outage_survey> survey_outages(const records::reader& state) {
   outage_survey survey;
   std::set<cid> pieces;
   WEIR_CHECK(state.each<deal>([&](const stored<deal>& d) {
-    if (is_failing_copy(d.value))
+    if (is_in_outage(d.value))
       survey.providers.insert(filecoin::to_text(d.value.provider));
-    if (is_failing_copy(d.value) || has_lasting_defect(d.value))
+    if (is_in_outage(d.value) || has_lasting_defect(d.value))
       pieces.insert(d.value.piece);
   }));
   for (const auto& id : pieces)

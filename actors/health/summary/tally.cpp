@@ -1,5 +1,6 @@
 #include "actors/health/summary/tally.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -295,7 +296,7 @@ void tally::put(const deal& d) {
   deals_.put(d, owner_of(d.content));
   risks_.put(d);
   // A deal that is written off shows as its degraded contents.
-  bool alerts = d.state == deal_state::active && !d.written_off;
+  bool alerts = grade(d).is_kept(copy_stage::active);
   troubles_.put("d" + d.uuid.value,
                 {"deal", d.uuid.value, alerts && d.alert.any() ? filecoin::to_text(d.provider) : "",
                  owner_of(d.content), alerts ? d.alert : problem{}, "explain", trouble::weight::fewer});

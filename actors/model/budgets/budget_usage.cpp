@@ -3,6 +3,7 @@
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/forecast.hpp"
@@ -43,7 +44,7 @@ private:
   status add_copies(bool by_owner) {
     return state_.each<deal>([&](const stored<deal>& row) {
       const auto& d = row.value;
-      if (!d.is_warm() || !is_good(d.state) || d.written_off)
+      if (!d.is_warm() || !grade(d).is_kept())
         return;
       const auto rent = monthly_rent(prices_.per_tib_month, d.warm.size);
       charge({}, d.state < deal_state::published ? rent + addition_fees(prices_, 1) : rent);

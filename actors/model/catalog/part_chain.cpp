@@ -2,6 +2,7 @@
 
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "storage/filecoin/keystore.hpp"
@@ -39,9 +40,9 @@ private:
 
 namespace {
 
+/// One copy is enough for a recovery, and an unpaid one can be read until it ends.
 bool has_passed_retrieval_check(const deal& d) {
-  return d.state == deal_state::active && !d.written_off && d.checked_at != no_epoch && !d.check_problem.any()
-         && d.faulty_since == no_epoch;
+  return grade(d).counts(copy_stage::active, doubt::shared_operator | doubt::unpaid);
 }
 
 result<known_part> examine_part(const records::reader& state, const piece& p, const catalog_survey& survey) {

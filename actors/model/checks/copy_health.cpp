@@ -21,7 +21,7 @@ using records::fact;
 
 namespace {
 
-static_assert(copy_check_options{}.replace_after == repair::unreadable_after);
+static_assert(copy_check_options{}.replace_after == unreadable_after);
 
 std::string days_text(epoch_delta epochs) {
   return std::to_string(epochs / epochs_per_day) + " days";
@@ -241,7 +241,7 @@ struct health_update {
     };
     WEIR_TRY(auto before, state.get<deal>(d.uuid));
     const auto& old = before.value;
-    bool changed = health(old) != health(d);
+    bool changed = health(old) != health(d) || (!old.failed_ranges.empty() && d.failed_ranges.empty());
     bool new_alert = d.alert.any() && d.alert.message != old.alert.message;
     if (!changed && !new_alert && old.checked_at == d.checked_at && old.failed_ranges == d.failed_ranges)
       return {};
@@ -265,10 +265,11 @@ struct health_update {
 std::string objection_to(const deal& d, const check_results& results) {
   if (!d.keep_unsealed)
     return "The deal is sealed-only.";
-  if (d.faulty_since != no_epoch || is_early_copy(d))
+  const auto graded = grade(d);
+  if (graded.has(doubt::faulty) || is_early_copy(d))
     return fault_text(d);
-  if (d.is_warm() && (d.warm.unpaid || d.end != open_end))
-    return d.warm.unpaid ? "The rent is not paid." : "The data set was terminated.";
+  if (graded.has(doubt::unpaid | doubt::terminated))
+    return graded.has(doubt::unpaid) ? "The rent is not paid." : "The data set was terminated.";
   auto found = results.find(d.uuid);
   if (found == results.end() || !found->second.retrieval)
     return "The check could not be run; try again.";

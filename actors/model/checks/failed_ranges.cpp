@@ -15,6 +15,14 @@ bool add_failed_range(deal& d, const checked_range& range) {
   return true;
 }
 
+std::vector<checked_range> ranges_to_check(const deal& d, std::span<const checked_range> drawn) {
+  auto ranges = d.failed_ranges;
+  for (const auto& next : drawn)
+    if (std::ranges::count(ranges, next) == 0)
+      ranges.push_back(next);
+  return ranges;
+}
+
 std::optional<checked_range> failed_range_in(const records::reader& state, const cid& piece_id,
                                              const records::facts& fields) {
   constexpr std::uint64_t max_length = 12 << 20; // the fetcher's limit

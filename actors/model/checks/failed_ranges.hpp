@@ -1,6 +1,7 @@
 #pragma once
 // The ranges that a provider has failed to return. Random ranges would miss the damage of a provider that has lost a
 // part of a piece, so the deal stores these, and each retrieval check begins with them.
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/support/committer.hpp"
 
 #include <optional>
@@ -15,8 +16,12 @@ bool add_failed_range(deal& d, const checked_range& range);
 
 /// Whether a read has failed, and no check has followed yet.
 inline bool has_unchecked_failure(const deal& d) {
-  return !d.failed_ranges.empty() && !d.check_problem.any();
+  const auto graded = grade(d);
+  return graded.has(doubt::failed_range) && !graded.has(doubt::failed_check);
 }
+
+/// The ranges of the copy's next check: those that have failed, and then those of `drawn`.
+std::vector<checked_range> ranges_to_check(const deal& d, std::span<const checked_range> drawn);
 
 /// The range that the fields of a `retrieval.failed` name, if any.
 std::optional<checked_range> failed_range_in(const records::reader& state, const cid& piece_id,

@@ -4,6 +4,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_attributes.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "storage/records/facts.hpp"
@@ -213,7 +214,7 @@ result<std::uint32_t> copies_to_renew(const records::reader& state, const conten
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   std::set<address> holders, lasting;
   for (const auto& d : deals) {
-    if (d.state != deal_state::active || d.written_off || !d.content.value.empty())
+    if (!grade(d).is_kept(copy_stage::active) || !d.content.value.empty())
       continue;
     holders.insert(d.provider);
     if (d.end - deal_policy{}.renew_before > now)

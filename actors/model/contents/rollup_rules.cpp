@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <set>
 
 namespace weir {
 
@@ -28,22 +27,18 @@ bool everywhere(std::span<const deal_tally> parts, std::uint32_t copies, Count c
 
 deal_tally tally(std::span<const deal> deals) {
   std::map<address, deal_state> best;
-  std::set<address> sound;
   deal_tally t;
   for (auto& d : deals) {
     if (!is_good(d.state))
       continue;
-    if (d.written_off) {
-      ++t.written_off;
+    if (!grade(d).is_kept()) {
+      ++t.written_off_deals;
       continue;
     }
     auto [at, fresh] = best.try_emplace(d.provider, d.state);
     at->second = std::max(at->second, d.state);
-    if (d.state == deal_state::active && !d.check_problem.any() && d.faulty_since == no_epoch
-        && d.same_operator_as.empty() && !d.warm.unpaid)
-      sound.insert(d.provider);
   }
-  t.sound = static_cast<std::uint32_t>(sound.size());
+  t.sound = count_holders(deals, no_epoch, tolerated_by_verdict);
   for (auto& [provider, s] : best) {
     ++t.good;
     t.proposed += s >= deal_state::proposed;

@@ -1,6 +1,7 @@
 #pragma once
 // From the states of deals to the station of a piece and of its contents:
 // the one place where it is decided (docs/decisions 0007). Pure functions.
+#include "actors/model/deals/copy_grade.hpp"
 #include "messages/types/event.hpp"
 #include "messages/types/records.hpp"
 
@@ -9,6 +10,9 @@
 
 namespace weir {
 
+/// A failed read raises no alarm before the check that follows it. The end of a deal is the risk of its renewal.
+inline constexpr doubt tolerated_by_verdict = doubt::no_recent_check | doubt::failed_range | doubt::expired;
+
 /// Distinct providers of a piece whose best deal has come at least this far. A deal that is written off is left out.
 struct deal_tally {
   std::uint32_t good = 0; ///< intended and better: may still count
@@ -16,8 +20,8 @@ struct deal_tally {
   std::uint32_t published = 0;
   std::uint32_t activated = 0;
   std::uint32_t active = 0;
-  std::uint32_t sound = 0;       ///< active, independent, and not known to be faulty or unretrievable
-  std::uint32_t written_off = 0; ///< active deals that no longer count; they may still hold the bytes
+  std::uint32_t sound = 0;             ///< active, with no doubt but those that a verdict tolerates
+  std::uint32_t written_off_deals = 0; ///< active deals that no longer count; they may still hold the bytes
 };
 
 deal_tally tally(std::span<const deal> deals);

@@ -3,6 +3,7 @@
 #include "actors/model/datasets/dataset_options.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/ranking.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/plan.hpp"
 
@@ -202,7 +203,7 @@ result<std::uint64_t> count_live_deals(const records::reader& state, const repli
   for (const auto& car : cars) {
     WEIR_TRY(const auto deals, deals_of(state, car));
     for (const auto& d : deals)
-      if (is_good(d.state) && !d.written_off) {
+      if (grade(d).is_kept()) {
         live.insert(d.uuid);
         renewed.insert(d.replaces);
       }

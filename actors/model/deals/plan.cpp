@@ -1,6 +1,7 @@
 #include "actors/model/deals/plan.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/other_bytes.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
@@ -23,7 +24,7 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
   deal_plan plan;
   std::set<deal_uuid> replaced;
   for (auto& d : deals)
-    if (is_good(d.state) && !d.written_off && !d.replaces.value.empty())
+    if (grade(d).is_kept() && !d.replaces.value.empty())
       replaced.insert(d.replaces);
   std::set<address> lasting, failed, unusable;
   for (auto& d : deals) {
@@ -40,7 +41,7 @@ deal_plan plan_promise(const promise& p, const std::vector<deal>& deals, const d
       continue;
     if (repair::is_lasting(d, policy.renew_before, now))
       lasting.insert(d.provider);
-    else if (d.written_off)
+    else if (!grade(d).is_kept())
       unusable.insert(d.provider);
     else if (!replaced.contains(d.uuid))
       plan.renew.push_back(d);

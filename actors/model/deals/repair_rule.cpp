@@ -16,12 +16,11 @@ bool is_exempt_from_repair(const deal& d) {
 }
 
 /// A first failure is no evidence yet: it is often transient, and may be this node's.
-bool is_failing_copy(const deal& d) {
-  return d.check_failed_for > 0 || d.faulty_since != no_epoch;
-}
+constexpr doubt tolerated_by_repair =
+    doubt::no_recent_check | doubt::failed_check | doubt::wrong_bytes | doubt::failed_range | doubt::shared_operator;
 
 bool may_return_bytes(const deal& d) {
-  return is_good(d.state) && (is_exempt_from_repair(d) || d.check_failed_for < unreadable_after);
+  return is_good(d.state) && (is_exempt_from_repair(d) || !grade(d).has(doubt::unreadable));
 }
 
 epoch first_active_at(const deal& d) {
@@ -32,7 +31,7 @@ epoch first_active_at(const deal& d) {
 } // namespace
 
 bool is_lasting(const deal& d, epoch_delta renew_before, epoch now) {
-  return is_good(d.state) && !d.written_off && d.end - renew_before > now;
+  return grade(d).is_kept() && d.end - renew_before > now;
 }
 
 copy_census count_copies(std::span<const deal> deals, epoch now) {
@@ -41,12 +40,13 @@ copy_census count_copies(std::span<const deal> deals, epoch now) {
   for (const auto& d : deals) {
     if (d.state != deal_state::active)
       continue;
-    found.is_unpaid = found.is_unpaid || d.warm.unpaid;
+    const auto graded = grade(d);
+    found.is_unpaid = found.is_unpaid || graded.has(doubt::unpaid);
     if (!is_lasting(d, deal_policy{}.renew_before, now))
       continue;
-    if (is_failing_copy(d))
+    if (!graded.counts(copy_stage::active, tolerated_by_repair | doubt::unpaid))
       found.is_stuck = found.is_stuck || is_exempt_from_repair(d) || d.alert.code == errc::needs_approval;
-    else if (!d.warm.unpaid)
+    else if (!graded.has(doubt::unpaid))
       readable.insert(d.provider);
   }
   found.readable = static_cast<std::uint32_t>(readable.size());
@@ -66,7 +66,7 @@ bool are_replacements_futile(std::span<const deal> deals) {
     const auto active_at = first_active_at(d);
     if (next_start != starts.begin() && active_at != no_epoch)
       was_read_back[*std::prev(next_start)] |=
-          d.check_failed_for == 0 || d.check_failing_since - active_at >= unreadable_after;
+          !grade(d).has(doubt::failed_again) || d.check_failing_since - active_at >= unreadable_after;
   }
   const auto last_success = std::ranges::find_if(was_read_back, [](const auto& round) { return round.second; });
   return std::distance(was_read_back.begin(), last_success) >= max_futile_rounds;

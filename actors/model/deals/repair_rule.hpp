@@ -6,6 +6,7 @@
 // answer.
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/wanted_contents.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 
 #include <set>
 #include <span>
@@ -14,8 +15,6 @@ namespace weir::repair {
 
 /// The most that a gap between two observations counts, so that a node that was off does not take it for a wait.
 inline constexpr epoch_delta max_counted_gap = 3 * epochs_per_day;
-/// A copy that has failed its checks for this long is no source.
-inline constexpr epoch_delta unreadable_after = 7 * epochs_per_day;
 
 /// Whether the deal counts towards its target, so that no other one is bought in its place.
 bool is_lasting(const deal& d, epoch_delta renew_before, epoch now);

@@ -28,8 +28,10 @@ namespace warm {
 struct set_record;
 }
 
-/// Whether a deal is evidence of a copy: it is sound, and has passed a retrieval check in the last 14 days.
+/// Whether a deal is evidence of a copy: it is active and has no doubt, so it has passed a recent retrieval check.
 bool is_verified_copy(const deal& d, epoch now);
+/// The providers whose copy lacks at most such a check. That is enough where no local copy is given up.
+std::uint32_t count_proven_copies(std::span<const deal> deals, epoch now);
 
 /// Where a piece can be read without a provider: its file on any member, or the source that gives its CAR.
 enum class local_copy : std::uint8_t { none, file, source };

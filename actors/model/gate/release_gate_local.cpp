@@ -3,6 +3,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
@@ -22,8 +23,6 @@ namespace weir {
 
 namespace {
 
-/// Twice the interval of retrieval checks.
-constexpr epoch_delta max_check_age = 14 * epochs_per_day;
 /// The most verified copies that the release of a local copy needs. A content that has one copy needs only that.
 constexpr std::uint32_t max_verified_copies = 2;
 
@@ -65,7 +64,9 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
   for (const auto& d : deals) {
     // A sealed-only deal passes no check, so CARs that were generated for such deals would fill the disk.
     const bool is_sealed_as_asked =
-        need.is_generated && !d.keep_unsealed && tally({&d, 1}).active == 1 && !warm::is_unread_copy(d, now);
+        need.is_generated && !d.keep_unsealed
+        && grade(d, now).counts(copy_stage::active,
+                                doubt::no_recent_check | doubt::any_check_failure | doubt::failed_range);
     if (!is_verified_copy(d, now) && !is_sealed_as_asked)
       continue;
     verified.insert(d.provider);
@@ -76,7 +77,7 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
     return {};
   if (verified.size() >= need.copies)
     return "Its deals are due for renewal.";
-  if (std::ranges::any_of(deals, [now](const deal& d) { return warm::is_unread_copy(d, now); }))
+  if (std::ranges::any_of(deals, [now](const deal& d) { return grade(d, now).has(doubt::unread); }))
     return "The node has not read a recent proof of its warm copies.";
   return std::to_string(verified.size()) + " of the " + std::to_string(need.copies)
          + " copies that it needs have recently passed a retrieval check.";
@@ -87,12 +88,15 @@ status check_early_copy(const records::reader& state, const deal& d, epoch now, 
     return fail(errc::precondition, "Not all its copies are warm and final on chain.");
   WEIR_TRY(const auto record, state.get<warm::set_record>(d.warm.set));
   const auto& set = record.value;
-  if (!set.is_open() || d.faulty_since != no_epoch)
+  const auto graded = grade(d, now);
+  if (!set.is_open() || graded.has(doubt::faulty))
     return fail(errc::precondition, "A provider is giving up its copy.");
   if (set.proven_at == no_epoch || set.unproven_since != no_epoch || warm::is_proof_expired(set.proven_at, now))
     return fail(errc::precondition, "The proofs of a copy's data set are not current.");
-  const bool is_checked = d.checked_at != no_epoch && now - d.checked_at <= max_check_age;
-  if (d.check_problem.any() || !d.failed_ranges.empty() || (!is_checked && check == first_check::required))
+  // The caller counts the operators, and reads the account.
+  const auto tolerated =
+      doubt::shared_operator | doubt::unpaid | (check == first_check::pending ? doubt::no_recent_check : doubt::none);
+  if (!graded.counts(copy_stage::activated, tolerated))
     return fail(errc::precondition, "A copy has not passed a retrieval check.");
   return {};
 }
@@ -100,7 +104,7 @@ status check_early_copy(const records::reader& state, const deal& d, epoch now, 
 status check_early_piece(const records::reader& state, const cid& piece_id, epoch now, first_check check) {
   WEIR_TRY(const auto p, state.get<piece>(piece_id));
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  std::erase_if(deals, [](const deal& d) { return !is_good(d.state) || d.written_off; });
+  std::erase_if(deals, [](const deal& d) { return !grade(d).is_kept(); });
   for (const auto& d : deals)
     WEIR_CHECK(check_early_copy(state, d, now, check));
   WEIR_TRY(const auto operators, operators_of(state, deals));
@@ -129,8 +133,11 @@ status check_early_release(const records::reader& state, const content& c, epoch
 }
 
 bool is_verified_copy(const deal& d, epoch now) {
-  return tally({&d, 1}).sound == 1 && d.end > now && d.checked_at != no_epoch && now - d.checked_at <= max_check_age
-         && !warm::is_unread_copy(d, now);
+  return grade(d, now).counts(copy_stage::active, doubt::none);
+}
+
+std::uint32_t count_proven_copies(std::span<const deal> deals, epoch now) {
+  return count_holders(deals, now, doubt::no_recent_check);
 }
 
 result<release_decision> release_gate::piece_file(const cid& piece_id, const deal_policy& policy, bool forced,
@@ -173,7 +180,7 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
                 p->value.problem.any() ? "It needs new deals, which are blocked. " + p->value.problem.message
                                        : "It needs new deals, which are made from this file.");
   const bool has_early_copy =
-      !forced && std::ranges::any_of(deals, [](const deal& d) { return is_early_copy(d) && !d.written_off; });
+      !forced && std::ranges::any_of(deals, [](const deal& d) { return is_early_copy(d) && grade(d).is_kept(); });
   if (!has_early_copy && std::ranges::count(deals, deal_state::active, &deal::state) == 0)
     return hold("piece", name, "No provider has a copy.");
   if (forced)
@@ -239,9 +246,11 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
       return hold("content", name, chain_not_current);
     WEIR_TRY(const auto deals, deals_of_piece(state_, at.piece));
     const auto now = env_.clock->now();
-    if (std::ranges::none_of(warm::without_unread_copies(deals, now), [now](const deal& d) {
-          return tally({&d, 1}).active == 1 && d.end > now;
-        }))
+    const auto is_held = [now](const deal& d) { // the offload has asked for more, unless it was forced
+      const auto graded = grade(d, now);
+      return graded.is_kept(copy_stage::active) && !graded.has(doubt::unread | doubt::expired);
+    };
+    if (std::ranges::none_of(deals, is_held))
       return hold("content", name, "No provider has a copy of piece " + at.piece.text() + ".");
   }
   return has_files ? allow("content", name, release_reason::redundant) : unless_unread(release_reason::redundant);

@@ -42,7 +42,7 @@ result<release_decision> release_gate::unneeded_piece(const piece& p, const piec
 result<std::optional<release_permit>> release_gate::emptied_piece(const records::reader& state, const piece& p,
                                                                   const piece_needs& needs,
                                                                   const std::optional<release_permit>& for_claims) {
-  const bool has_copies = needs.deals().activated + needs.deals().written_off > 0;
+  const bool has_copies = needs.deals().activated + needs.deals().written_off_deals > 0;
   if (needs.is_needed() || (has_copies && !for_claims))
     return std::optional<release_permit>{};
   WEIR_TRY(const bool is_accounted_for, are_contents_accounted_for(state, p));

@@ -9,7 +9,6 @@
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/queue/kept_backups.hpp"
-#include "actors/model/warm/proof_age.hpp"
 
 #include <algorithm>
 
@@ -31,8 +30,8 @@ result<replicated_copies> replicated_copies_of(const records::reader& state, con
   for (const auto& at : places.parts) {
     WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
     const auto counted = tally(deals_for(id, deals));
-    const auto sound = tally(warm::without_unread_copies(deals_for(id, deals), now)).sound;
-    found = {std::max(found.live, counted.good + counted.written_off), std::min(found.sound, sound)};
+    const auto sound = count_proven_copies(deals_for(id, deals), now);
+    found = {std::max(found.live, counted.good + counted.written_off_deals), std::min(found.sound, sound)};
   }
   return found;
 }
@@ -135,7 +134,7 @@ result<release_decision> release_gate::replaced_marker(const content_id& id, boo
     return allow(kind, id.value, release_reason::unwanted);
   WEIR_TRY(const auto deals, deals_of_piece(state_, at->value.piece));
   const auto old = tally(deals);
-  if (old.good + old.written_off == 0)
+  if (old.good + old.written_off_deals == 0)
     return allow(kind, id.value, release_reason::unwanted);
   if (!env_.is_chain_current())
     return hold(kind, id.value, awaits_current_chain);
@@ -148,8 +147,7 @@ result<release_decision> release_gate::replaced_marker(const content_id& id, boo
     WEIR_TRY(const auto its_deals, deals_of_piece(state_, piece_id));
     if (p.value.state == piece_state::retired)
       return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " is no longer renewed.");
-    if (tally(warm::without_unread_copies(its_deals, env_.clock->now())).sound
-        < std::max(std::min(old.sound, p.value.copies), 1U))
+    if (count_proven_copies(its_deals, env_.clock->now()) < std::max(std::min(old.sound, p.value.copies), 1U))
       return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " has fewer sound copies.");
   }
   return allow(kind, id.value, release_reason::replaced);

@@ -1,6 +1,7 @@
 #include "actors/model/gate/reused_parts.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 
@@ -13,8 +14,8 @@ namespace {
 
 /// A proof that the node has not read lately is no doubt. Otherwise the first run after a holiday would send all again.
 bool is_doubtful_copy(const deal& d) {
-  return d.written_off || d.check_problem.any() || !d.failed_ranges.empty() || d.faulty_since != no_epoch
-         || !d.same_operator_as.empty() || d.warm.unpaid || (d.state >= deal_state::activated && d.end != open_end);
+  return !grade(d).counts(copy_stage::intended, doubt::no_recent_check)
+         || (!d.is_warm() && d.state >= deal_state::activated);
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "storage/records/group_settlement.hpp"
@@ -291,7 +292,7 @@ private:
     WEIR_TRY(const auto keys, state_.keys<records::piece_deals>(piece_id));
     for (const auto& [in, uuid] : keys) {
       WEIR_TRY(const auto d, read_after<deal>(records::encode_key(uuid)));
-      if (d && (d->state == deal_state::active || (is_early_copy(*d) && !d->check_problem.any())))
+      if (d && (d->state == deal_state::active || (is_early_copy(*d) && !grade(*d).has(doubt::failed_check))))
         return true;
     }
     return false;

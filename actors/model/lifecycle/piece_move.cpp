@@ -13,7 +13,7 @@ using records::fact;
 namespace {
 
 auto safety_of(const deal_tally& deals) {
-  return std::tuple{deals.sound, deals.activated, deals.written_off, deals.good};
+  return std::tuple{deals.sound, deals.activated, deals.written_off_deals, deals.good};
 }
 
 } // namespace
@@ -43,7 +43,7 @@ status piece_move::leave(const content& c, std::span<const placement> from) {
     if (claimed != &left && safety_of(claimed->needs.deals()) >= safety_of(deals))
       return {};
     claimed->released.insert(c.id);
-  } else if (deals.good + deals.written_off == 0) {
+  } else if (deals.good + deals.written_off_deals == 0) {
     return {};
   }
   auto old_place = from[0];

@@ -112,8 +112,9 @@ struct rolling {
 
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
   problem loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
-    bool held = c.state != content_state::degraded || c.local || p.local
-                || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off > 0; });
+    bool held =
+        c.state != content_state::degraded || c.local || p.local
+        || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off_deals > 0; });
     if (held || is_elsewhere(c, p.cid))
       return {};
     auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
@@ -133,7 +134,7 @@ struct rolling {
     const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
     const bool is_sent =
         std::ranges::any_of(deals, datasets::has_downloaded) && datasets::is_generated_car(state, piece_id);
-    return with_copy[piece_id] = is_here || is_sent || t.published + t.written_off > 0;
+    return with_copy[piece_id] = is_here || is_sent || t.published + t.written_off_deals > 0;
   }
 
   /// A data set's CAR that cannot be generated again can be lost even before it has a replication.

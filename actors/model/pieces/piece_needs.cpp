@@ -1,6 +1,7 @@
 #include "actors/model/pieces/piece_needs.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
@@ -29,7 +30,7 @@ std::optional<copy_period> period_of(const deal& d) {
     return std::nullopt;
   copy_period period{d.provider, start == d.life.end() ? d.created_at : start->at};
   const auto last = std::ranges::find(d.life, static_cast<std::uint8_t>(d.state), &moment::state);
-  if (d.written_off && d.written_off_at != no_epoch) // a terminated warm copy has no such epoch
+  if (grade(d).has(doubt::written_off) && d.written_off_at != no_epoch) // a terminated warm copy has no such epoch
     period.until = d.written_off_at;
   else if (!is_good(d.state))
     period.until = last == d.life.end() ? d.end : last->at;

@@ -23,7 +23,7 @@ public:
 
   bool is_needed() const { return weir::is_needed(kinds_); }
   /// Whether the piece's deals, or a file from which they can be replaced, are of use to a content that has moved out.
-  bool can_keep_moved() const { return copies_for_moved_ > 0 || deals_.good + deals_.written_off > 0; }
+  bool can_keep_moved() const { return copies_for_moved_ > 0 || deals_.good + deals_.written_off_deals > 0; }
   const deal_tally& deals() const { return deals_; }
 
   /// The record with the count, target and state that follow. It never retires the piece. It does bring back one that

@@ -61,7 +61,7 @@ struct part_deals {
   }
 
   bool outlasts(const deal& d, epoch_delta margin) const {
-    return is_good(d.state) && !d.written_off && d.end - margin > now && !(d.is_warm() && lacks_funds);
+    return grade(d).is_kept() && d.end - margin > now && !(d.is_warm() && lacks_funds);
   }
 
   problem renewal_problem(std::uint32_t copies, const renewal_terms& terms) const {
@@ -84,16 +84,16 @@ struct part_deals {
   }
 
   bool relies_on_unread_copies(std::uint32_t copies, epoch at) const {
-    return std::ranges::any_of(deals, [at](const deal& d) { return warm::is_unread_copy(d, at); })
-           && tally(warm::without_unread_copies(deals, at)).sound < copies;
+    return std::ranges::any_of(deals, [at](const deal& d) { return grade(d, at).has(doubt::unread); })
+           && count_holders(deals, at, tolerated_by_verdict) < copies;
   }
 
   problem retrieval_problem() const {
     std::set<std::string> failing;
     for (const auto& d : deals)
-      if (counts_as_copy(d) && d.check_problem.any())
+      if (counts_as_copy(d) && grade(d).has(doubt::failed_check))
         failing.insert(filecoin::to_text(d.provider)
-                       + (d.check_problem.code == errc::corrupt ? " (returned wrong bytes)" : ""));
+                       + (grade(d).has(doubt::wrong_bytes) ? " (returned wrong bytes)" : ""));
     std::string names;
     for (const auto& name : failing)
       names += (names.empty() ? "" : ", ") + name;
@@ -151,7 +151,7 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
       part.lacks_funds = deadline != no_epoch && deadline <= part.now;
       end = sooner_epoch(end == open_end ? no_epoch : end, account ? account->value.kept_until : no_epoch);
     }
-    if (!warm::is_unread_copy(d, read_due_))
+    if (!grade(d, read_due_).has(doubt::unread))
       found.kept_until = std::max(found.kept_until, end);
     for (const auto change : {d.end - terms.renew_before, d.end - terms.deadline()})
       if (change > part.now && d.end != open_end)

@@ -1,6 +1,7 @@
 #pragma once
 // Finds out from the deals of a content how long providers keep it, and what threatens that. Contents that share a
 // piece share the work. It judges one snapshot, and can be used on any one thread.
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/verdict/piece_risks.hpp"
 
 #include <map>
@@ -13,7 +14,7 @@ namespace weir {
 inline constexpr epoch_delta renewal_deadline = 15 * epochs_per_day;
 
 inline bool counts_as_copy(const deal& d) {
-  return (d.state == deal_state::activated || d.state == deal_state::active) && !d.written_off;
+  return grade(d).is_kept(copy_stage::activated);
 }
 
 /// Whether the problem stays until a person acts. The deal maker overcomes the others, or the renewal becomes overdue.

@@ -123,7 +123,7 @@ std::string deal_sentence(const deal& d, epoch now) {
 
 /// Neither here, nor with a provider who took it as far as the chain.
 bool has_no_copy(const content& c, const piece& p, const deal_tally& t) {
-  return c.state != content_state::removed && !c.local && !p.local && t.published + t.written_off == 0;
+  return c.state != content_state::removed && !c.local && !p.local && t.published + t.written_off_deals == 0;
 }
 
 /// Only whoever added it may still have it.

@@ -1,9 +1,9 @@
 #include "actors/model/verdict/risk_survey.hpp"
 
 #include "actors/model/checks/copy_health.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
-#include "actors/model/warm/proof_age.hpp"
 #include "storage/records/content_groups.hpp"
 
 #include <algorithm>
@@ -31,7 +31,7 @@ bool has_risk(const std::vector<owner_risk>& among, const owner_risk& wanted) {
 result<bool> has_failed_everywhere(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
   std::erase_if(deals, [](const deal& d) { return !is_checked_copy(d) || !d.keep_unsealed; });
-  return !deals.empty() && std::ranges::all_of(deals, [](const deal& d) { return d.check_problem.any(); });
+  return !deals.empty() && std::ranges::all_of(deals, [](const deal& d) { return grade(d).has(doubt::failed_check); });
 }
 
 /// Whether the last copies were written off, and the piece's state does not show that yet.
@@ -39,7 +39,7 @@ result<bool> is_about_to_degrade(const records::reader& state, const cid& piece_
   WEIR_TRY(const auto p, state.find<piece>(piece_id));
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   return p && p->value.state == piece_state::placed && p->value.copies != 0
-         && std::ranges::none_of(deals, [](const deal& d) { return d.state == deal_state::active && !d.written_off; });
+         && std::ranges::none_of(deals, [](const deal& d) { return grade(d).is_kept(copy_stage::active); });
 }
 
 /// Decides from the deals alone. Otherwise sets `next_change`.
@@ -50,7 +50,8 @@ result<bool> can_have_risk(const records::reader& state, risk_survey& survey, bo
     if (!is_good(d.state) || d.state < deal_state::activated)
       continue;
     const auto due = d.is_warm() ? funds_deadline : d.end - deal_policy{}.renew_before;
-    if (!d.content.value.empty() || (reports_checks && d.check_problem.any()) || warm::is_unread_copy(d, read_due)
+    if (!d.content.value.empty()
+        || grade(d, read_due).has(reports_checks ? doubt::unread | doubt::failed_check : doubt::unread)
         || (due != no_epoch && due <= survey.found.at))
       return true;
     if (!d.is_warm())

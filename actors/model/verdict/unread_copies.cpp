@@ -1,5 +1,6 @@
 #include "actors/model/verdict/unread_copies.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/verdict/copy_inspector.hpp"
 #include "actors/model/warm/tables.hpp"
 
@@ -29,7 +30,7 @@ result<epoch> oldest_unread_proof(const records::reader& state, epoch read_due) 
                            [read_due](const auto& set) { return warm::is_proof_expired(set.second, read_due); }))
     return oldest;
   WEIR_CHECK(state.each<deal>([&](const records::stored<deal>& d) {
-    if (warm::is_unread_copy(d.value, read_due) && (oldest == no_epoch || d.value.warm.proven_at < oldest))
+    if (grade(d.value, read_due).has(doubt::unread) && (oldest == no_epoch || d.value.warm.proven_at < oldest))
       oldest = d.value.warm.proven_at;
   }));
   return oldest;

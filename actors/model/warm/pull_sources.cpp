@@ -1,5 +1,6 @@
 #include "actors/model/warm/pull_sources.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
 
 #include <algorithm>
@@ -9,11 +10,14 @@ namespace weir::warm {
 namespace {
 
 bool is_pull_source(const deal& d) {
-  return d.is_warm() && is_good(d.state) && d.state != deal_state::intended && !d.check_problem.any();
+  const auto graded = grade(d);
+  return d.is_warm() && graded.stage >= copy_stage::proposed && !graded.has(doubt::failed_check);
 }
 
 int source_rank(const deal& d) {
-  return d.written_off || d.faulty_since != no_epoch ? 2 : d.state == deal_state::active ? 0 : 1;
+  return grade(d).has(doubt::written_off | doubt::faulty | doubt::failed_range) ? 2
+         : d.state == deal_state::active                                        ? 0
+                                                                                : 1;
 }
 
 } // namespace

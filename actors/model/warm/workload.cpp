@@ -1,5 +1,6 @@
 #include "actors/model/warm/workload.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -30,9 +31,7 @@ status add_unpacked_contents(const records::reader& state, const bucket& unpacke
 
 status add_missing_copies(const records::reader& state, const piece& p, waiting_copies& waiting) {
   WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
-  const auto is_paid = [](const deal& d) {
-    return is_good(d.state) && d.state >= deal_state::published && !d.written_off && d.content.value.empty();
-  };
+  const auto is_paid = [](const deal& d) { return grade(d).is_kept(copy_stage::published) && d.content.value.empty(); };
   const auto missing = p.copies - std::min(p.copies, static_cast<std::uint32_t>(std::ranges::count_if(deals, is_paid)));
   if (missing == 0)
     return {};

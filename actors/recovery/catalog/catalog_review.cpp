@@ -70,7 +70,7 @@ result<bool> review_marker(const records::reader& state, const content& marker, 
   if (is_superseded(*part, review)) // A warm copy would be removed at once, while a market deal runs on.
     return is_continued_elsewhere(*part, review.survey)
            && std::ranges::any_of(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::active; });
-  if (const auto t = tally(deals); t.good + t.written_off > 0)
+  if (const auto t = tally(deals); t.good + t.written_off_deals > 0)
     return true;
   WEIR_TRY(const auto p, state.get<piece>(part->piece));
   const bool is_wanted =

@@ -7,8 +7,8 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
+#include "actors/model/gate/release_gate.hpp"
 #include "actors/model/verdict/verdict.hpp"
-#include "actors/model/warm/proof_age.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "storage/records/set_counts.hpp"
 
@@ -74,7 +74,7 @@ private:
     if (const auto known = sound_.find(piece_id); known != sound_.end())
       return known->second;
     WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
-    return sound_[piece_id] = tally(warm::without_unread_copies(deals, epoch_)).sound;
+    return sound_[piece_id] = count_proven_copies(deals, epoch_);
   }
 
   result<bool> is_stored(const content& c) {

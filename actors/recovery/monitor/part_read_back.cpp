@@ -1,6 +1,7 @@
 #include "actors/recovery/monitor/part_read_back.hpp"
 
 #include "actors/model/catalog/part_format.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/providers/endpoint.hpp"
 #include "storage/encrypted/attachments.hpp"
@@ -46,7 +47,7 @@ result<problem> part_read_back::read(const cid& piece_id, bool is_whole) {
   std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
   if (deals.empty())
     return problem{errc::unreachable, "It has no active deal."};
-  std::ranges::sort(deals, {}, [](const deal& d) { return d.check_problem.any(); });
+  std::ranges::sort(deals, {}, [](const deal& d) { return grade(d).has(doubt::failed_check); });
   std::vector<provider_endpoint> from;
   for (const auto& d : deals)
     if (const auto holder = outside_.env.look()->get<provider>(d.provider))

@@ -4,6 +4,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "messages/types/times.hpp"
@@ -108,9 +109,10 @@ status drop_runs_with_content(const records::reader& state, const content_id& id
 
 result<bool> has_serving_provider(const records::reader& state, const cid& piece_id) {
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
-  return std::ranges::any_of(deals, [](const deal& d) {
-    return (d.state == deal_state::activated || d.state == deal_state::active) && !d.check_problem.any();
-  });
+  // A run is whole while its bytes can be read, however soon they may be gone.
+  constexpr auto tolerated = doubt::no_recent_check | doubt::failed_range | doubt::written_off | doubt::faulty
+                             | doubt::shared_operator | doubt::unpaid | doubt::terminated;
+  return std::ranges::any_of(deals, [](const deal& d) { return grade(d).counts(copy_stage::activated, tolerated); });
 }
 
 result<bool> can_be_read(const records::reader& state, const content& c, const std::set<cid>& unreadable) {

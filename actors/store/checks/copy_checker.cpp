@@ -137,10 +137,7 @@ private:
     WEIR_CO_TRY(const auto p, newest()->find<provider>(x.provider));
     if (!p)
       co_return nothing{};
-    auto probes = x.failed_ranges;
-    for (const auto& next : r.probes)
-      if (std::ranges::count(probes, next) == 0)
-        probes.push_back(next);
+    const auto probes = ranges_to_check(x, r.probes);
     const auto from = endpoint_for(p->value);
     last_probed_[x.provider] = r.now;
     for (const auto& next : probes) {
@@ -209,7 +206,7 @@ private:
         continue;
       if (!found->second.retrieval->any())
         co_return false; // that holder is the witness
-      failing = x.check_problem.any() ? &x : failing;
+      failing = grade(x).has(doubt::failed_check) ? &x : failing;
     }
     if (failing == nullptr)
       co_return false;

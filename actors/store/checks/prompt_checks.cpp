@@ -27,7 +27,7 @@ void prompt_checks::on_read(const event& e) {
   if (has_failed)
     keep_failed_range(piece_id, e);
   const auto contradicts = [&](const deal& x) {
-    return x.check_problem.any() != has_failed && filecoin::to_text(x.provider) == e.subject;
+    return grade(x).has(doubt::failed_check) != has_failed && filecoin::to_text(x.provider) == e.subject;
   };
   if (std::ranges::none_of(active_deals_of(*owner_.newest(), piece_id).value_or({}), contradicts))
     return;

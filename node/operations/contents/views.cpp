@@ -1,5 +1,6 @@
 #include "node/operations/contents/views.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
 
 #include <algorithm>
@@ -95,7 +96,9 @@ result<const std::vector<deal_brief>*> deal_lookup::of_piece(const cid& piece) {
     if (!shown)
       continue;
     const auto& d = record->value;
-    const char* check = d.checked_at == no_epoch ? "unchecked" : d.check_problem.any() ? "failed" : "passed";
+    const char* check = d.checked_at == no_epoch            ? "unchecked"
+                        : grade(d).has(doubt::failed_check) ? "failed"
+                                                            : "passed";
     found.push_back({std::move(record->value), check});
   }
   std::ranges::stable_sort(found, {}, &deal::created);

@@ -1,5 +1,6 @@
 #include "actors/filecoin/deals/maker/provider_trials.hpp"
 
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/plan.hpp"
 
 #include <algorithm>
@@ -25,7 +26,7 @@ bool provider_trials::note(const deal& x) {
     return false;
   auto& t = trials_[x.provider];
   const bool was_full = is_full(t);
-  if (x.checked_at != no_epoch && !x.check_problem.any()) {
+  if (!grade(x).has(doubt::unchecked | doubt::failed_check)) {
     proven_.insert(x.provider);
     trials_.erase(x.provider);
     return true;
