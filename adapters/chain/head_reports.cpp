@@ -25,6 +25,12 @@ void head_reports::deliver(std::optional<epoch> finalized, std::int64_t now, std
   auto changes = std::exchange(gathered_, {});
   if (!std::exchange(fresh_, false) || !head_)
     return;
+  const auto is_revert = [](const head_change& c) { return c.what == head_change::kind::revert; };
+  if (newest_ && head_->height < newest_->changes.back().at.height && std::ranges::none_of(changes, is_revert)) {
+    missed_ = true; // another node of the endpoint has answered, which is behind
+    head_ = newest_->changes.back().at;
+    return;
+  }
   newest_ = head_changes{{{head_change::kind::current, *head_}}, finalized_};
   if (lags(now, longest_lag)) {
     missed_ = true;

@@ -84,6 +84,13 @@ rpc_call tipset_call(epoch height) {
   return made("ChainGetTipSetByHeight", json::array({height.value, json::array()}));
 }
 
+rpc_call actor_call(const address& of, const tipset& at) {
+  auto key = json::array();
+  for (const auto& block : at.cids)
+    key.items.push_back(link(block));
+  return made("StateGetActor", json::array({to_text(of), std::move(key)}));
+}
+
 rpc_call call_of(const chain::get_head&) {
   return made("ChainHead", json::array());
 }

@@ -14,6 +14,7 @@ rpc_call network_version_call();
 rpc_call version_call(); ///< of the node; has the block delay
 rpc_call genesis_call(); ///< the first tipset
 rpc_call tipset_call(epoch height);
+rpc_call actor_call(const address& of, const tipset& at);
 /// The `value` of the error where a node does not have the call, as some gateways do not have every one.
 inline constexpr std::string_view no_such_method = "-32601";
 

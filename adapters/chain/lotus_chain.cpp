@@ -67,16 +67,42 @@ struct chain_actor_state {
     on_network_name = o.on_network_name;
     feed_events events{[this](head_changes heads) {
                          request_network_name();
+                         if (!heads.changes.empty() && heads.changes.back().what != head_change::kind::revert)
+                           note_head(heads.changes.back().at);
                          tell(heads);
                        },
                        [this](chain_health health) {
                          if (health.problem.code != errc::none)
                            spdlog::warn("chain: {}", to_string(health.problem));
+                         if (warm_client && health.problem.code == errc::wrong_network)
+                           warm_client->on_wrong_network();
                          tell(health);
                        }};
     feed = std::make_unique<head_feed>(loop, client, *rpc, std::move(how), std::move(events));
     if (o.start_warm)
       warm_client = o.start_warm(std::bind_front(&chain_actor_state::call_same_chain, this));
+  }
+
+  tipset note_head(tipset head) const {
+    if (warm_client)
+      warm_client->on_head(head);
+    return head;
+  }
+
+  caf::result<std::uint64_t> nonce(const chain::get_nonce& request) {
+    if (!request.is_final)
+      return ask_surely<std::uint64_t>(call_of(request), read_uint);
+    return walk_for<std::uint64_t>([this, of = request.of](auto done) {
+      call_same_chain(call_of(chain::get_finalized{}), [this, of, done](const result<json_ptr>& got) mutable {
+        const auto final = got ? decoding([&] { return read_tipset(**got); }) : result<tipset>{got.error()};
+        if (!final)
+          return done(final.error());
+        rpc->call(actor_call(of, *final), [done](const result<json_ptr>& actor) mutable {
+          done(actor ? decoding([&] { return read_uint(member(**actor, "Nonce")); })
+                     : result<std::uint64_t>{actor.error()});
+        });
+      });
+    });
   }
 
   /// The answer arrives before the listeners, which start with the first head, have an address of a provider.
@@ -272,10 +298,13 @@ chain_actor::behavior_type lotus_chain(chain_actor_state::pointer self, loop::uv
       [&s](atom::subscribe, const chain_listener& listener) { return s.subscribe(listener), nothing{}; },
       [&s](const chain::get_info&) { return s.info(); },
       [&s](atom::get) { return s.genesis(); },
-      [&s](const chain::get_head& r) { return s.ask<tipset>(call_of(r), read_tipset); },
+      [&s](const chain::get_head& r) {
+        return s.ask<tipset>(call_of(r), [&s](const json::value& j) { return s.note_head(read_tipset(j)); });
+      },
       [&s](const chain::get_finalized& r) { return s.ask<tipset>(call_of(r), read_tipset); },
       [&s](const chain::list_miners&) {
-        return s.walk_for<std::vector<address>>([&s](auto done) { list_providers(*s.rpc, std::move(done)); });
+        return s.walk_for<std::vector<address>>(
+            [&s](auto done) { list_providers(*s.rpc, *s.history, s.head(), std::move(done)); });
       },
       [&s](const chain::get_miner& r) {
         return s.ask<miner_info>(call_of(r), [m = r.miner](const json::value& j) { return read_miner_info(j, m); });
@@ -295,7 +324,7 @@ chain_actor::behavior_type lotus_chain(chain_actor_state::pointer self, loop::uv
       },
       [&s](const chain::get_collateral& r) { return s.ask<collateral_bounds>(call_of(r), read_collateral); },
       [&s](const chain::get_datacap& r) { return s.datacap(r); },
-      [&s](const chain::get_nonce& r) { return s.ask_surely<std::uint64_t>(call_of(r), read_uint); },
+      [&s](const chain::get_nonce& r) { return s.nonce(r); },
       [&s](const chain::sign& r) { return s.ask<bytes>(call_of(r), read_signature); },
       [&s](const chain::get_account_key& r) { return s.ask<address>(call_of(r), read_address); },
       [&s](const chain::verify& r) { return s.ask<bool>(call_of(r), read_bool); },

@@ -55,10 +55,18 @@ void chain_clock::poke() {
     schedule();
 }
 
-bool chain_clock::pending() const {
+bool chain_clock::is_active_within(epoch_delta epochs) const {
   auto& chain = node_.chain();
   return !chain.pool().empty() || hooks_.providers_waiting()
-         || chain.head()->height() - last_active_ <= chain.params().finality + options_.linger;
+         || chain.head()->height() - last_active_ <= epochs + options_.linger;
+}
+
+bool chain_clock::pending() const {
+  return is_active_within(node_.chain().params().finality);
+}
+
+bool chain_clock::needs_each_epoch() const {
+  return node_.chain().params().is_public() ? is_active_within(0) : pending();
 }
 
 void chain_clock::schedule() {
@@ -108,7 +116,7 @@ void chain_clock::advance(epoch_delta epochs, std::function<void(result<epoch>)>
 
 epoch chain_clock::next_stop(epoch target) const {
   auto head = node_.chain().head()->height();
-  if (pending())
+  if (needs_each_epoch())
     return head + 1;
   auto next = std::min(target, head + options_.jump);
   for (auto due : {next_due(node_.chain().state()), hooks_.providers_due()})

@@ -46,6 +46,8 @@ public:
   /// Something may be pending now.
   void poke();
   bool pending() const;
+  /// Whether an advance must make the next epoch. On the profile `public` it skips the wait for finality.
+  bool needs_each_epoch() const;
   /// Goes `epochs` on, waiting for providers and clients on the way; `done` gets the new head.
   void advance(epoch_delta epochs, std::function<void(result<epoch>)> done);
 
@@ -58,6 +60,7 @@ private:
   void schedule();
   void tick();
   bool hurries() const;
+  bool is_active_within(epoch_delta epochs) const;
   void step_command();
   epoch next_stop(epoch target) const;
   bool make_epoch(epoch to);

@@ -105,7 +105,22 @@ status set_gateway(core& c, const json::value& j) {
   if (json::find_member(j, "lookBack")) {
     WEIR_TRY(limits.look_back, whole(j, "lookBack", max_advance));
   }
+  auto backend = c.rpc->backend();
+  if (json::find_member(j, "lag")) {
+    WEIR_TRY(backend.lag, whole(j, "lag", c.node->chain().params().finality));
+  }
+  if (json::find_member(j, "every")) {
+    WEIR_TRY(const auto every, whole(j, "every", 1000));
+    if (every == 0)
+      return bad_field("every", j["every"], "an integer from 1 to 1000");
+    backend.every = static_cast<std::uint64_t>(every);
+  }
+  if (json::find_member(j, "stuck")) {
+    WEIR_TRY(const bool is_stuck, flag_field(j, "stuck"));
+    backend.set_stuck(*c.node, is_stuck);
+  }
   c.rpc->gateway() = limits;
+  c.rpc->backend() = std::move(backend);
   return {};
 }
 
@@ -172,9 +187,11 @@ void skip_to(core& c, epoch target, const core::done<epoch>& answer) {
   const auto head = c.node->chain().head()->height();
   if (head >= target)
     return answer(head);
-  auto next = c.clock->pending() ? head + 1 : target;
+  auto next = c.clock->needs_each_epoch() ? head + 1 : target;
   auto stop_at = [&](epoch due) { next = due > head ? std::min(next, due) : next; };
   stop_at(next_due(c.node->chain().state()));
+  if (const auto& params = c.node->chain().params(); params.is_public()) // the tipset that is final at the end
+    stop_at(target - params.finality);
   for (const auto& p : c.providers)
     stop_at(p->activity().due);
   if (next > head + 1) // the clock makes the last epoch, and waits for providers and clients

@@ -49,6 +49,7 @@ status core::start() {
     ipni.add_warm_providers(*warm_storage);
     rpc::context where{*node, people.master, is_faulty};
     where.warm_provider_url = [this](std::uint64_t id) { return warm_storage->url_of(id); };
+    where.defers_execution = node->chain().params().is_public();
     where.gateway.on = node->chain().params().strict();
     rpc = std::make_unique<rpc::rpc_server>(loop, std::move(where), opts.token);
     clock = std::make_unique<chain_clock>(loop, *node, opts.clock, hooks());

@@ -19,6 +19,7 @@
 //   /devnet/reorg         {"depth": N, "drop"?: true} POST /devnet/rpc-outage    {"on": bool} or {"seconds": N} POST
 //   /devnet/out-of-sync   {"on": bool} or {"seconds": N} POST /devnet/datacap {"address", "bytes": N}
 //   POST /devnet/gateway       {"on"?: bool, "callsPerMinute"?: N, "lookBack"?: N}   see rpc/gateway.hpp
+//   POST /devnet/gateway       {"lag"?: N, "stuck"?: bool, "every"?: N}   see rpc/slow_backend.hpp
 //   GET  /devnet/warm          the Warm Storage contracts, providers, data sets and payers
 //   POST /devnet/warm          {"contracts"?, "version"?, "tibPrice"?, "setPrice"?}   upgrades the contracts
 //
@@ -34,7 +35,17 @@
 namespace weir::devnet {
 
 /// Limits: what small data can meet, or those of Curio, a public gateway and network version 29.
-enum class profile : std::uint8_t { small, real };
+/// `public_network` is `real` with the contracts of 1.6.0, and executes a tipset's messages in the next one.
+enum class profile : std::uint8_t { small, real, public_network };
+
+/// "small", "real" or "public".
+inline profile profile_named(std::string_view name) {
+  return name == "public" ? profile::public_network : name == "real" ? profile::real : profile::small;
+}
+
+inline epoch_delta default_finality(profile of) {
+  return of == profile::public_network ? 900 : 5;
+}
 
 struct options {
   std::filesystem::path folder;

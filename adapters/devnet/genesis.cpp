@@ -61,7 +61,7 @@ provider_seed provider_number(const options& o, std::size_t i) {
   s.defaults.price = p.price;
   s.defaults.verified_price = p.price / 10;
   s.defaults.max_piece = sector_32_gib;
-  s.defaults.min_piece = o.limits == profile::real ? std::uint64_t{16} << 30 : 256;
+  s.defaults.min_piece = o.limits != profile::small ? std::uint64_t{16} << 30 : 256;
   return s;
 }
 
@@ -79,7 +79,9 @@ population populate(const options& o) {
   auto& p = all.params;
   p.seed = o.seed;
   p.network = o.limits == profile::real ? "weir-devnet-real" : "weir-devnet";
-  if (o.limits == profile::real)
+  if (o.limits == profile::public_network)
+    p.network = chain_params::public_network;
+  if (o.limits != profile::small)
     p.network_version = 29;
   p.genesis_time = o.genesis_time;
   p.genesis_salt = o.genesis_salt;

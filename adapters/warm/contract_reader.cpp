@@ -84,39 +84,26 @@ error too_many(const char* what, std::size_t limit) {
   return fail(errc::too_large, std::string{"The chain lists too many "} + what + ".", {}, std::to_string(limit));
 }
 
-} // namespace
-
-result<std::string> contract_reader::request_text(std::string method, std::string params) {
-  const auto got = send_({std::move(method), std::move(params)});
+result<std::string> text_of_reply(const result<lotus::json_ptr>& got) {
   if (!got)
     return translated(got.error());
   return lotus::decoding([&got] { return lotus::read_text(**got); });
 }
 
-result<uint256> contract_reader::request_quantity(std::string method, std::string params) {
-  WEIR_TRY(const auto text, request_text(std::move(method), std::move(params)));
+result<uint256> quantity_of_reply(const result<lotus::json_ptr>& got) {
+  WEIR_TRY(const auto text, text_of_reply(got));
   const auto number = ethereum::parse_quantity(text);
   return number ? number : lotus::bad_answer(number.error().message);
 }
 
+} // namespace
+
 // The call names no sender, because one that is not on chain yet can make it fail.
 result<bytes> contract_reader::call_address(const eth_address& to, std::string_view signature, const arguments& given,
                                             epoch at) {
-  const auto call_at = [&](epoch height) {
-    const auto block = height.value < 0
-                           ? std::string{"latest"}
-                           : ethereum::quantity_text(uint256::of(static_cast<std::uint64_t>(height.value)));
-    return request_text("eth_call", R"([{"to":")" + ethereum::data_text(to.data) + R"(","data":")"
-                                        + ethereum::data_text(ethereum::abi_call(signature, given)) + R"("},")" + block
-                                        + R"("])");
-  };
-  auto text = call_at(at);
-  // This is the wording of Lotus for an epoch without a block.
-  if (!text && at.value > 0 && text.error().message.find("null round") != std::string::npos) {
-    WEIR_TRY(const auto got, send_(lotus::tipset_call(at))); // the tipset before it, which has the same state
-    WEIR_TRY(const auto before, lotus::decoding([&got] { return lotus::read_tipset(*got); }));
-    text = call_at(std::clamp(before.height, epoch{0}, at));
-  }
+  const auto request = R"({"to":")" + ethereum::data_text(to.data) + R"(","data":")"
+                       + ethereum::data_text(ethereum::abi_call(signature, given)) + R"("})";
+  const auto text = text_of_reply(states_.call("eth_call", request, at));
   if (!text && text.error().code == errc::precondition)
     return fail(errc::precondition, getter_failure(signature, "reverted", text.error()), text.error().value);
   if (!text)
@@ -186,7 +173,7 @@ status contract_reader::read_proving_period(contracts& at) {
 result<contract_reader::discovery> contract_reader::discover() {
   discovery made;
   auto& found = made.found;
-  WEIR_TRY(const auto chain_id, request_quantity("eth_chainId", "[]"));
+  WEIR_TRY(const auto chain_id, quantity_of_reply(send_({"eth_chainId", "[]"})));
   if (!chain_id.u64())
     return lotus::bad_answer("the chain id has more than 64 bits");
   found.chain_id = *chain_id.u64();
@@ -234,6 +221,7 @@ result<contracts> contract_reader::read(const get_contracts& request) {
 }
 
 result<price_list> contract_reader::read(const get_prices&) {
+  WEIR_CHECK(states_.refresh());
   WEIR_TRY(const auto known, read(get_contracts{.needs = contract_parts::view}));
   if (known.view == known.service) { // no failing view contract shows an upgrade
     WEIR_TRY(const auto version, unless_broken(read_version(known)));
@@ -248,15 +236,17 @@ result<id_list> contract_reader::endorsed_providers() {
   return unless_broken(call(&contracts::endorsements, "getProviderIds()", {}, only_ids));
 }
 
-result<provider_info> contract_reader::registry_entry(std::uint64_t id) {
+result<provider_info> contract_reader::registry_entry(std::uint64_t id, epoch at) {
   constexpr std::uint64_t pdp_product = 0;
-  auto found = call(&contracts::registry, "getProviderWithProduct(uint256,uint8)", {id, pdp_product}, decode_provider);
+  auto found =
+      call(&contracts::registry, "getProviderWithProduct(uint256,uint8)", {id, pdp_product}, decode_provider, at);
   if (reverted_with(found, "Error(string)"))
     return fail(errc::not_found, "The registry has no provider with this id.", std::to_string(id));
   return found;
 }
 
 result<std::vector<provider_info>> contract_reader::read(const list_providers&) {
+  WEIR_CHECK(states_.refresh());
   std::set<std::uint64_t> approved;
   for (std::uint64_t offset = 0;; offset += contract_page_size) {
     WEIR_TRY(const auto page,
@@ -286,7 +276,7 @@ result<provider_info> contract_reader::read(const get_provider& request) {
   if (id == 0) {
     WEIR_TRY(id, call(&contracts::registry, "getProviderIdByAddress(address)", {request.registered_as}, only_number));
   }
-  WEIR_TRY(auto provider, registry_entry(id));
+  WEIR_TRY(auto provider, registry_entry(id, request.at));
   WEIR_TRY(provider.approved, call(&contracts::view, "isProviderApproved(uint256)", {id}, only_flag));
   WEIR_TRY(const auto endorsed, endorsed_providers());
   provider.endorsed = std::ranges::count(endorsed, id) > 0;
@@ -294,6 +284,7 @@ result<provider_info> contract_reader::read(const get_provider& request) {
 }
 
 result<account> contract_reader::read(const get_account& request) {
+  WEIR_CHECK(states_.refresh());
   WEIR_TRY(const auto known, read(get_contracts{.needs = contract_parts::token}));
   account found;
   if (request.with_deposit) {
@@ -308,8 +299,8 @@ result<account> contract_reader::read(const get_account& request) {
     WEIR_TRY(const auto tokens, call(&contracts::token, "balanceOf(address)", {request.payer}, only_word));
     found.tokens = tokens.amount();
   }
-  WEIR_TRY(const auto fil,
-           request_quantity("eth_getBalance", R"([")" + ethereum::data_text(request.payer.data) + R"(","latest"])"));
+  const auto payer = '"' + ethereum::data_text(request.payer.data) + '"';
+  WEIR_TRY(const auto fil, quantity_of_reply(states_.call("eth_getBalance", payer, no_epoch)));
   found.fil = fil.amount();
   return found;
 }
@@ -338,6 +329,7 @@ result<std::vector<data_set>> contract_reader::walk_data_sets(const eth_address&
 // Deleting a set moves the payer's last set into its place, where a walk over several pages would miss it. So such a
 // walk is repeated until two agree.
 result<std::vector<data_set>> contract_reader::read(const list_data_sets& request) {
+  WEIR_CHECK(states_.refresh());
   std::vector<data_set> previous;
   for (int walk = 0; walk < max_set_walks; ++walk) {
     WEIR_TRY(auto sets, walk_data_sets(request.payer));
@@ -400,9 +392,10 @@ result<piece_state> contract_reader::read(const get_piece& request) {
     return state;
   WEIR_TRY(state.piece,
            call(&contracts::verifier, "getPieceCid(uint256,uint256)", piece, decode_piece_cid, request.at));
-  // While the challenge range is empty, as before the first proving period, this getter underflows.
+  // While the challenge range is empty, as before the first proving period, this getter underflows. After a
+  // deletion it reverts with a text, until the next period fixes the range.
   auto challenged = call(&contracts::verifier, "pieceChallengable(uint256,uint256)", piece, only_flag, request.at);
-  if (!reverted_with(challenged, "Panic(uint256)")) {
+  if (!reverted_with(challenged, "Panic(uint256)") && !reverted_with(challenged, "Error(string)")) {
     WEIR_TRY(state.challenged, std::move(challenged));
   }
   WEIR_TRY(const auto removals, scheduled_removals(request.set, request.at));

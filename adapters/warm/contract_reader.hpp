@@ -2,6 +2,7 @@
 // Answers the requests of messages/actors/warm.hpp that read the contracts, with `eth_call`. Every function blocks, and
 // several threads may call them at once.
 #include "adapters/chain/rpc_envelope.hpp"
+#include "adapters/warm/state_selector.hpp"
 #include "messages/actors/warm.hpp"
 #include "storage/ethereum/abi.hpp"
 
@@ -13,10 +14,9 @@ namespace weir::warm {
 
 class contract_reader {
 public:
-  /// Blocks, and is thread-safe.
-  using rpc = std::function<result<lotus::json_ptr>(lotus::rpc_call)>;
+  explicit contract_reader(const state_selector::rpc& send) : send_{send}, states_{send} {}
 
-  explicit contract_reader(rpc send) : send_{std::move(send)} {}
+  state_selector& states() { return states_; }
 
   result<contracts> read(const get_contracts& request);
   result<price_list> read(const get_prices& request);
@@ -49,8 +49,6 @@ private:
     status require(unsigned parts) const;
   };
 
-  result<std::string> request_text(std::string method, std::string params);
-  result<uint256> request_quantity(std::string method, std::string params);
   result<bytes> call_address(const eth_address& to, std::string_view signature, const arguments& given, epoch at);
   /// Calls one of the known contracts, and decodes its reply.
   template <class Decode>
@@ -61,12 +59,13 @@ private:
   result<std::string> read_version(const contracts& at);
   status read_proving_period(contracts& at);
   result<std::vector<std::uint64_t>> endorsed_providers();
-  result<provider_info> registry_entry(std::uint64_t id);
+  result<provider_info> registry_entry(std::uint64_t id, epoch at = no_epoch);
   result<std::vector<std::uint64_t>> scheduled_removals(std::uint64_t set, epoch at);
   result<std::vector<data_set>> walk_data_sets(const eth_address& payer);
   result<std::vector<stored_piece>> kept_pieces(std::uint64_t set, std::size_t max_count);
 
-  rpc send_;
+  state_selector::rpc send_;
+  state_selector states_;
   std::mutex mutex_; ///< for the two members below
   std::optional<discovery> known_;
   std::chrono::steady_clock::time_point known_since_;

@@ -19,6 +19,7 @@ namespace {
 using piece_generator = decltype(upload_piece::generate);
 
 constexpr std::uint64_t upload_chunk_size = 1 << 20;
+constexpr const char* pull_path = "/pdp/piece/pull";
 
 std::string set_path(std::uint64_t set) {
   return "/pdp/data-sets/" + std::to_string(set);
@@ -126,8 +127,9 @@ void provider_client::pause(loop::milliseconds time) {
     cancelled_.wait_for(lock, time, [this] { return is_cancelled_; });
 }
 
-status provider_client::check_pause(const std::string& url) const {
-  const auto seconds = options_.pauses->remaining(url).count();
+status provider_client::check_pause(const std::string& url, bool is_pull) const {
+  const auto seconds =
+      std::max(options_.pauses->remaining(url).count(), is_pull ? options_.pull_pauses->remaining(url).count() : 0);
   if (seconds == 0)
     return {};
   return fail(errc::overloaded, "The provider has asked for a pause with Retry-After.", {}, std::to_string(seconds));
@@ -139,11 +141,12 @@ result<http::client_response> provider_client::exchange(const std::string& base,
   if (url.empty())
     return fail(errc::unreachable, "The provider has no valid http or https URL.");
   request.url = url + path;
+  const bool is_pull = path == pull_path;
   request.max_body = status_only ? UINT64_MAX : options_.max_reply;
-  WEIR_CHECK(check_pause(url));
+  WEIR_CHECK(check_pause(url, is_pull));
   http::client_response reply;
   const auto on_head = [&](const http::client_head& head) {
-    options_.pauses->note(url, head.status, head.fields);
+    (is_pull ? options_.pull_pauses : options_.pauses)->note(url, head.status, head.fields);
     reply = {head.status, head.fields, {}};
   };
   const auto on_data = [&](bytes_view data) {
@@ -152,7 +155,7 @@ result<http::client_response> provider_client::exchange(const std::string& base,
   };
   const auto done = http_.stream(std::move(request), {on_head, on_data});
   if (reply.status >= 400)
-    WEIR_CHECK(check_pause(url));
+    WEIR_CHECK(check_pause(url, is_pull));
   if (done || (status_only && reply.status != 0))
     return reply;
   if (done.error().code == errc::too_large)
@@ -205,7 +208,7 @@ status provider_client::put_piece(const upload_piece& request, const std::string
   if (reply->status == 409) { // it has the bytes, or an upload of them is still open and may yet fail
     WEIR_TRY(const bool is_stored, send(find_piece{request.url, request.piece}));
     return is_stored ? status{}
-                     : fail(errc::overloaded, "The provider is still receiving another upload of the piece.");
+                     : fail(errc::overloaded, "The provider is still receiving another upload of the piece.", "409");
   }
   if (reply->status != 204)
     return provider_error(*reply, false);
@@ -276,7 +279,7 @@ result<pull_state> provider_client::send(const pull_piece& request, const eth_ad
   body += request.set == 0 ? R"(,"recordKeeper":")" + ethereum::address_text(service) + '"'
                            : R"(,"dataSetId":)" + std::to_string(request.set);
   body += R"(,"pieces":[)" + json::object({{"pieceCid", piece}, {"sourceUrl", source + "/piece/" + piece}}).dump();
-  WEIR_TRY(const auto reply, submit("POST", request.url, "/pdp/piece/pull", body + "]}"));
+  WEIR_TRY(const auto reply, submit("POST", request.url, pull_path, body + "]}"));
   return parse_pull_reply(reply, request.piece);
 }
 

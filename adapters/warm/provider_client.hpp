@@ -18,6 +18,8 @@ struct provider_options {
   std::size_t max_reply = 64 << 10; ///< bytes
   /// Shared by all clients that are made from copies of these options.
   std::shared_ptr<http::retry_after_gate> pauses = std::make_shared<http::retry_after_gate>();
+  /// A full queue of pulls holds back no other request.
+  std::shared_ptr<http::retry_after_gate> pull_pauses = std::make_shared<http::retry_after_gate>();
 };
 
 /// For one thread at a time, except `cancel`.
@@ -39,7 +41,7 @@ public:
   void cancel();
 
 private:
-  status check_pause(const std::string& url) const;
+  status check_pause(const std::string& url, bool is_pull) const;
   /// With `status_only`, a body that is too large is cut off and is no error.
   result<http::client_response> exchange(const std::string& base, const std::string& path, http::client_request request,
                                          bool status_only = false);

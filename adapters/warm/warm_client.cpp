@@ -78,6 +78,9 @@ public:
     std::visit([&](auto& body) { route(std::move(body), std::move(done)); }, request.body);
   }
 
+  void on_head(const tipset& head) override { reader_.states().on_head(head); }
+  void on_wrong_network() override { reader_.states().reset(); }
+
 private:
   using work = std::function<result<response_message>(provider_client&)>;
 
@@ -95,8 +98,10 @@ private:
   template <class Request>
   result<typename Request::response> send(provider_client& client, const Request& request) {
     if constexpr (std::is_same_v<Request, add_pieces> || std::is_same_v<Request, pull_piece>) {
-      WEIR_TRY(const auto known, reader_.read(get_contracts{.needs = contract_parts::none}));
-      return client.send(request, known.service);
+      const auto known = reader_.read(get_contracts{.needs = contract_parts::none});
+      if (!known) // the provider has no part in an error of the chain
+        return fail(errc::cancelled, known.error().message);
+      return client.send(request, known->service);
     } else {
       return client.send(request);
     }

@@ -167,6 +167,7 @@ struct get_collateral {
 };
 struct get_nonce {
   address of;
+  bool is_final = false; ///< counts only the messages that were executed by the finalized tipset
 };
 struct estimate_gas {
   chain_call call;

@@ -16,7 +16,10 @@ namespace weir::warm {
 //   errc::unsupported   the endpoint has no `eth_call`, or the chain has no Warm Storage
 //   errc::precondition  the call reverted; `value` has the selector of the contract's error
 // `at` selects the state after that epoch, which must be below the head, such as the finalized one. `no_epoch` is the
-// latest.
+// newest that the node knows.
+
+/// The newest state is at most this far behind the head. If the endpoint has none so new, that is errc::out_of_sync.
+inline constexpr epoch_delta max_read_lag = 5;
 
 /// The members of `contracts` that have a getter of their own, which an upgrade can break. They are bits.
 struct contract_parts {
@@ -41,6 +44,7 @@ struct get_provider {
   using response = provider_info;
   std::uint64_t id = 0;
   eth_address registered_as{}; ///< selects the provider by its account if `id` is 0
+  epoch at = no_epoch;         ///< for its entry in the registry
 };
 struct get_account {
   using response = account;

@@ -66,7 +66,7 @@ struct node_options {
   epoch_delta start_delay = 0;            ///< from a proposal to the deal's start; 0: the default
   std::uint64_t trial_deals = 4;          ///< for a provider that has returned no copy yet; 0: no limit
   std::uint64_t devnet_seed = 1;
-  std::string devnet_profile = "small";  ///< small | real: the limits of its providers
+  std::string devnet_profile = "small";  ///< small | real | public: the limits of its providers
   epoch_delta journal_epochs = 0;        ///< how long the journal is kept; 0: the default
   bool private_webhooks = false;         ///< they may call addresses inside
   bool private_providers = false;        ///< those of a real network may be at addresses inside

@@ -228,10 +228,10 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into(o.exclude_providers, parse_providers(split_provider_list(t))); }},
     {"devnet-seed", "NUMBER", "random seed of a new devnet", "1",
      [](node_options& o, text t) { return into(o.devnet_seed, parse_number(t)); }},
-    {"devnet-profile", "small|real",
-     "provider limits of a new devnet: suited to small test data, or like the real network", "small",
+    {"devnet-profile", "small|real|public",
+     "provider limits of a new devnet: suited to small test data, like the real network, or that with its finality too", "small",
      [](node_options& o, text t) {
-       return into_choice(o.devnet_profile, t, {"small", "real"});
+       return into_choice(o.devnet_profile, t, {"small", "real", "public"});
      }},
     {"hot-layer", "NAME", "hot layer of the default FFS scheduler, defined in the configuration file",
      "store, the built-in layer", [](node_options& o, text t) { return o.hot_layer = t, status{}; }},

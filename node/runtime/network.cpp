@@ -91,7 +91,8 @@ result<std::unique_ptr<network>> network::open(caf::actor_system& system, const 
     wish.seed = options.devnet_seed;
     wish.genesis_time = new_genesis_time();
     wish.genesis_salt = new_genesis_salt();
-    wish.limits = options.devnet_profile == "real" ? devnet::profile::real : devnet::profile::small;
+    wish.limits = devnet::profile_named(options.devnet_profile);
+    wish.finality = devnet::default_finality(wish.limits);
     WEIR_TRY(p.net, devnet::devnet::start(std::move(wish)));
     chain.url = p.net->rpc_url();
   } else {

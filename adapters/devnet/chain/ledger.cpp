@@ -28,6 +28,8 @@ void deploy_warm_storage(ledger& l, const chain_params& params) {
   }
   const auto owner = eth_address::from_filecoin(address::from_id(actor::first_account)).value_or({});
   l.evm = contracts::deploy(owner, providers, params.strict());
+  if (params.is_public())
+    contracts::install_release(l.evm.edit(), "1.6.0");
 }
 
 } // namespace

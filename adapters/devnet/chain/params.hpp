@@ -46,6 +46,7 @@ struct genesis_miner {
 };
 
 struct chain_params {
+  static constexpr const char* public_network = "weir-devnet-public";
   std::string network = "weir-devnet";
   std::uint32_t network_version = 28;
   std::uint64_t seed = 1;
@@ -65,6 +66,8 @@ struct chain_params {
 
   /// A chain of the `real` profile: DataCap is gone, and a deal that missed its start stays locked until its turn.
   bool strict() const { return network_version >= 29; }
+  /// A chain of the `public` profile. Its clients see the outcome of a tipset's messages in the next one.
+  bool is_public() const { return network == public_network; }
 };
 
 } // namespace weir::devnet

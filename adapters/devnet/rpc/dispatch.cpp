@@ -23,6 +23,17 @@ int http_status(int code) {
   return code == invalid_request ? 400 : code >= parse_error && code < -32000 && code != range_too_large ? 500 : 200;
 }
 
+class view_scope {
+public:
+  view_scope(chain_node& node, chain_node::view older) : node_{node} { node_.show(std::move(older)); }
+  view_scope(const view_scope&) = delete;
+  view_scope& operator=(const view_scope&) = delete;
+  ~view_scope() { node_.show({}); }
+
+private:
+  chain_node& node_;
+};
+
 rpc_failure wrong_count(const std::string& method, std::size_t got, std::size_t want) {
   return {invalid_params,
           "wrong param count (method '" + method + "'): " + std::to_string(got) + " != " + std::to_string(want)};
@@ -123,7 +134,11 @@ void dispatcher::run(const json::value& id, const std::string& name, const argum
   const bool with_optional_block = name == "eth_estimateGas" && params.size() == 2;
   if (params.size() != found->second.params && !with_optional_block)
     throw wrong_count(name, params.size(), found->second.params);
-  auto result = found->second.run(context_, params);
+  auto result = [&] {
+    const view_scope older{context_.node,
+                           ws == nullptr ? context_.backend.next_view(context_.node) : chain_node::view{}};
+    return found->second.run(context_, params);
+  }();
   done(id.is_null() ? json::value{} : result_reply(id, std::move(result)), 200);
 }
 

@@ -4,6 +4,7 @@
 #include "adapters/devnet/chain/chain_node.hpp"
 #include "adapters/devnet/rpc/gateway.hpp"
 #include "adapters/devnet/rpc/json_values.hpp"
+#include "adapters/devnet/rpc/slow_backend.hpp"
 #include "storage/filecoin/keys.hpp"
 
 #include <functional>
@@ -19,6 +20,8 @@ struct context {
   std::function<bool(std::uint64_t)> is_faulty = [](std::uint64_t) { return false; };
   gateway_limits gateway = {};
   std::function<std::string(std::uint64_t)> warm_provider_url = {}; ///< by the registry's id
+  slow_backend backend = {};
+  bool defers_execution = false; ///< the head's messages have no receipt and no effect on "latest" yet, as in Lotus
 };
 
 using arguments = std::vector<json::value>;

@@ -97,7 +97,10 @@ json::value sync_state(context& c, const arguments&) {
 } // namespace
 
 void check_look_back(context& c, epoch height) {
-  if (c.gateway.on && c.node.head()->height() - height > c.gateway.look_back)
+  auto oldest = c.node.head()->height() - c.gateway.look_back;
+  if (c.node.chain().params().is_public() && oldest > epoch{0}) // the null rounds of a skip stand for tipsets
+    oldest = c.node.chain().at_height(oldest)->height();
+  if (c.gateway.on && height < oldest)
     throw rpc_failure{1, "bad tipset height: lookbacks of more than "
                              + std::to_string(c.gateway.look_back * epoch_seconds) + "s are disallowed"};
 }

@@ -1,6 +1,7 @@
 // The eth_ methods that clients of Warm Storage use. There are no logs.
 #include "adapters/devnet/chain/fevm.hpp"
 #include "adapters/devnet/rpc/methods.hpp"
+#include "storage/ethereum/block_hash.hpp"
 #include "storage/ethereum/keccak.hpp"
 #include "storage/ethereum/text.hpp"
 #include "storage/ethereum/transaction.hpp"
@@ -33,17 +34,33 @@ std::string hex_amount(const token_amount& amount) {
 }
 
 std::string block_hash_text(const cid& block) {
-  return ethereum::data_text(block.empty() ? bytes(32) : to_bytes(block.data().last(32)));
+  return ethereum::data_text(block.empty() ? bytes(32) : ethereum::block_hash({&block, 1}));
 }
 
-bool names_head(const json::value& tag) {
-  return tag.is_null() || tag.text == "latest" || tag.text == "pending";
+tipset_ptr latest_tipset(context& c) {
+  const auto head = c.node.head();
+  return c.defers_execution && head->height() > epoch{0} ? c.node.chain().at_height(head->height() - 1) : head;
+}
+
+tipset_ptr tipset_of_hash(context& c, const std::string& hash) {
+  constexpr int max_searched = 2000;
+  auto at = c.node.head();
+  for (int i = 0; at && i < max_searched; ++i, at = c.node.chain().at_height(at->height() - 1))
+    if (block_hash_text(at->block_cid) == hash) {
+      check_look_back(c, at->height());
+      return at;
+    }
+  throw rpc_failure{1, "failed to get tipset by hash: ipld: could not find " + hash};
 }
 
 /// A number must be below the head, because Lotus has not executed the head's messages yet.
 tipset_ptr tipset_of_block(context& c, const json::value& tag) {
   auto head = c.node.head();
-  if (names_head(tag))
+  if (tag.is_object())
+    return tipset_of_hash(c, tag["blockHash"].text);
+  if (tag.is_null() || tag.text == "latest")
+    return latest_tipset(c);
+  if (tag.text == "pending")
     return head;
   if (tag.text == "finalized" || tag.text == "safe")
     return c.node.chain().at_height(std::max(epoch{0}, head->height() - c.node.chain().params().finality));
@@ -132,7 +149,7 @@ cid message_of_hash(context& c, const json::value& hash) {
 
 std::optional<found_message> landed_transaction(context& c, const json::value& hash) {
   auto found = c.node.chain().find(message_of_hash(c, hash));
-  return found && found->at->height() <= c.node.head()->height() ? found : std::nullopt;
+  return found && found->at->height() <= latest_tipset(c)->height() ? found : std::nullopt;
 }
 
 std::string eth_text_of(const address& of) {
@@ -210,7 +227,7 @@ void add_eth_methods(method_table& table) {
                                  hex_amount(token_amount{c.node.chain().params().base_fee + suggested_premium}));
                            }};
   table["eth_blockNumber"] = {
-      0, [](context& c, const arguments&) { return json::scalar(hex_number(c.node.head()->height().value)); }};
+      0, [](context& c, const arguments&) { return json::scalar(hex_number(latest_tipset(c)->height().value)); }};
   table["eth_getBalance"] = {2, [](context& c, const arguments& p) {
                                const auto* found = eth_account(c, p);
                                return json::scalar(hex_amount(found ? found->balance : token_amount{}));

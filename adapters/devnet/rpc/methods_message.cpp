@@ -98,13 +98,14 @@ json::value wallet_sign(context& c, const arguments& p) {
 
 json::value message_lookup(context& c, const cid& message) {
   auto found = c.node.chain().find(message);
-  if (!found || found->at->height() > c.node.head()->height())
+  const auto height = found ? found->at->height() + (c.defers_execution ? 1 : 0) : no_epoch;
+  if (!found || height > c.node.head()->height())
     return {};
   return json::object({{"Message", show(found->message->id)},
                        {"Receipt", show(found->message->outcome)},
                        {"ReturnDec", nullptr},
                        {"TipSet", show_key(*found->at)},
-                       {"Height", found->at->height().value}});
+                       {"Height", height.value}});
 }
 
 void add_message_methods(method_table& table) {

@@ -21,6 +21,7 @@ public:
   bool outage() const { return outage_; }
 
   gateway_limits& gateway() { return dispatcher_.where().gateway; }
+  slow_backend& backend() { return dispatcher_.where().backend; }
   std::uint64_t client_calls() const { return dispatcher_.calls(); }
   /// How many requests were answered with 429.
   std::uint64_t rate_limited() const { return rate_limited_; }

@@ -208,7 +208,8 @@ void warm_network::stop() {
 std::string warm_network::url_of(std::uint64_t id) {
   if (auto started = start_providers(); !started)
     spdlog::error("devnet: cannot start the warm providers: {}", to_string(started.error()));
-  return providers_.at(id - 1)->url();
+  const auto& provider = *providers_.at(id - 1);
+  return provider.is("unlisted") ? "" : provider.url();
 }
 
 bool warm_network::awaits_proofs() const {
@@ -247,7 +248,7 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
     if (!local.contains(key) && !on_chain.contains(key))
       return fail(errc::invalid_argument, "A warm provider has no setting with this name.", key,
                   "approved, block, corrupt-retrieval, endorsed, fail-pulls, hang, lagging, lose-answer, no-pulls, "
-                  "offline, parking, paused, refuse, serve, silent, skip-ids, stall-pulls, terminate");
+                  "offline, parking, paused, refuse, serve, silent, skip-ids, stall-pulls, terminate, unlisted");
     if (value != "on" && value != "off")
       return fail(errc::invalid_argument, "The value is not valid for this provider setting.", value, "on or off");
     const bool on = value == "on";

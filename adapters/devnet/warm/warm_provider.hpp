@@ -152,7 +152,8 @@ private:
   piece_shelf shelf_;
   switches switches_{{"serve", true},    {"corrupt-retrieval", false}, {"offline", false},    {"hang", false},
                      {"refuse", false},  {"lose-answer", false},       {"paused", false},     {"parking", false},
-                     {"lagging", false}, {"no-pulls", false},          {"fail-pulls", false}, {"stall-pulls", false}};
+                     {"lagging", false}, {"no-pulls", false},          {"fail-pulls", false}, {"stall-pulls", false},
+                     {"unlisted", false}};
   offence_throttle throttle_;
   std::map<std::string, upload, std::less<>> uploads_;
   std::uint64_t uploads_done_ = 0, blocked_requests_ = 0;

@@ -209,12 +209,11 @@ result<devnet::options> devnet_options(const parsed& p, const data_folder& folde
   if (port > 65535)
     return fail(errc::usage, "--port must be between 0 and 65535.", p.get("port"), "65535");
   o.port = static_cast<std::uint16_t>(port);
-  WEIR_TRY(const auto finality, parse_number(p.get("finality", "5")));
+  o.limits = devnet::profile_named(p.get("profile"));
+  WEIR_TRY(const auto finality, parse_number(p.get("finality", std::to_string(devnet::default_finality(o.limits)))));
   if (finality == 0 || finality > 900)
     return fail(errc::usage, "--finality must be between 1 and 900.", p.get("finality"), "900");
   o.finality = static_cast<epoch_delta>(finality);
-  if (p.get("profile") == "real")
-    o.limits = devnet::profile::real;
   auto mode = devnet::clock_mode_from(p.get("clock", "automatic"));
   if (!mode)
     return fail(errc::usage, "--clock must be automatic, still or fast.", p.get("clock"));
@@ -265,8 +264,9 @@ std::vector<command> process_commands() {
        {{"data", "DIR", "folder for its chain and providers; required"},
         {"port", "PORT", "port of its RPC and control API (default: the previous port, or a free one)"},
         {"seed", "NUMBER", "random seed of a new devnet (default: 1)"},
-        {"profile", "NAME", "provider limits (default: small)", false, {"small", "real"}},
-        {"finality", "EPOCHS", "after which a tipset is final, up to 900; the same at every start (default: 5)"},
+        {"profile", "NAME", "provider limits (default: small)", false, {"small", "real", "public"}},
+        {"finality", "EPOCHS",
+         "after which a tipset is final, up to 900; the same at every start (default: 5, and 900 for public)"},
         {"clock", "MODE", "clock mode (default: automatic)", false, {"automatic", "still", "fast"}},
         {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
   };

@@ -29,7 +29,8 @@ struct recovery_system_config : caf::actor_system_config {
   }
 };
 
-/// Repeats a call that was refused for its rate, for about four minutes, and one without an answer twice.
+/// Repeats a call that was refused for its rate or by a backend that is behind, for about four minutes, and one without
+/// an answer twice.
 template <class Call>
 auto retry_outside_call(Call call) {
   constexpr int max_refusals = 9, max_silences = 2;
@@ -37,7 +38,7 @@ auto retry_outside_call(Call call) {
   for (int tries = 0;; ++tries, pause *= 2) {
     auto answer = call();
     const auto code = answer ? errc::none : answer.error().code;
-    const bool is_refused = code == errc::overloaded;
+    const bool is_refused = code == errc::overloaded || code == errc::out_of_sync;
     const bool is_silent = code == errc::unreachable || code == errc::timeout;
     if (tries >= (is_refused ? max_refusals : is_silent ? max_silences : 0))
       return answer;

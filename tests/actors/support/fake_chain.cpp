@@ -222,7 +222,7 @@ chain_actor::behavior_type fake_chain(chain_actor::pointer self, chain_world_ptr
           return syncing();
         if (!w->accounts.empty() && !w->accounts.contains(q.of))
           return to_caf(fail(errc::not_found, "actor not found"));
-        return w->nonce + w->pool.size();
+        return q.is_final ? w->final_nonce : w->nonce + w->pool.size();
       },
       [w](const chain::estimate_gas& q) {
         auto call = q.call;

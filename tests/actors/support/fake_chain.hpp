@@ -32,7 +32,7 @@ struct chain_world {
   token_amount escrow, locked;
   token_amount datacap;                     ///< of everybody, bytes
   std::map<address, token_amount> accounts; ///< when there are any, all others have nothing and never had
-  std::uint64_t nonce = 0;
+  std::uint64_t nonce = 0, final_nonce = 0;
   std::map<cid, filecoin::signed_message> pool;
   std::map<cid, message_receipt> landed;
   std::set<cid> replaced;    ///< whose nonces others took

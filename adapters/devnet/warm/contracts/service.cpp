@@ -38,14 +38,11 @@ abi_values upgrade_service(frame& f, const abi_reader& in) {
   return {};
 }
 
-abi_values install_release(frame& f, const abi_reader& in) {
+abi_values switch_release(frame& f, const abi_reader& in) {
   require_owner(f);
-  const auto release = find_release(in.text(0));
-  if (!release)
+  if (!find_release(in.text(0)))
     revert_saying("The devnet does not have this release.");
-  auto& state = f.state.edit();
-  state.prices = release->prices;
-  state.serves_views = release->serves_views;
+  install_release(f.state.edit(), in.text(0));
   return {};
 }
 
@@ -74,7 +71,7 @@ void add_owner_methods(method_table& table) {
   });
   table.add("devnetSetSilent(uint256,bool)", set_provider_silent);
   table.add("devnetUpgrade(string,uint256,uint256)", upgrade_service);
-  table.add("devnetInstallRelease(string)", install_release);
+  table.add("devnetInstallRelease(string)", switch_release);
   table.add("devnetSkipPieceIds(uint256,uint256)", skip_piece_ids);
 }
 

@@ -94,6 +94,13 @@ std::optional<service_release> find_release(std::string_view version) {
   return std::nullopt;
 }
 
+void install_release(contract_state& state, std::string_view version) {
+  const auto release = find_release(version).value_or(service_release{});
+  state.version = version;
+  state.prices = release.prices;
+  state.serves_views = release.serves_views;
+}
+
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods) {
   shared_state deployed;
   auto& state = deployed.edit();

@@ -150,6 +150,8 @@ inline constexpr const char* release_names = "1.3.1, 1.4.0, 1.5.0 or 1.6.0";
 std::optional<service_release> find_release(std::string_view version);
 
 /// Registers the providers with ids from 1. All but the last are approved, and the first two are endorsed.
+/// Sets the version, the prices and the views of a release that `find_release` knows.
+void install_release(contract_state& state, std::string_view version);
 shared_state deploy(const eth_address& owner, const std::vector<eth_address>& providers, bool mainnet_periods);
 
 /// "warm1" for the id 1.
