@@ -109,11 +109,33 @@ void message_tracker::recheck_landed() {
       host_.mark(item_of(id));
 }
 
+/// The finalized state is read, because a machine that is often switched off may never run until the finality of what
+/// it has seen itself.
+task<bool> message_tracker::is_nonce_used_for_good(std::string id) {
+  constexpr epoch_delta reading_interval = 30;
+  auto& m = open_.at(id);
+  const auto now = host_.current_epoch();
+  if (m.used_at == no_epoch || m.is_nonce_final || host_.env().clock->finalized() > m.used_at)
+    co_return m.used_at != no_epoch;
+  if (m.final_nonce_read_at != no_epoch && now - m.final_nonce_read_at < reading_interval)
+    co_return false;
+  m.final_nonce_read_at = now;
+  const chain::get_nonce request{m.message.from, true};
+  WEIR_AWAIT_RESULT(const auto next, chain_.ask(request));
+  const auto still = open_.find(id);
+  if (still == open_.end())
+    co_return false;
+  still->second.is_nonce_final = next && *next > still->second.message.nonce;
+  co_return still->second.is_nonce_final;
+}
+
 /// While this pass runs, only a tick can remove the message, and only if it has landed and is not being pushed.
 task<nothing> message_tracker::follow_message(std::string id) {
   if (!chain_ || !open_.contains(id) || open_.at(id).pushing)
     co_return nothing{};
-  const bool final = open_.at(id).used_at != no_epoch && host_.env().clock->finalized() > open_.at(id).used_at;
+  WEIR_AWAIT(const bool final, is_nonce_used_for_good(id));
+  if (!open_.contains(id))
+    co_return nothing{};
   WEIR_AWAIT_RESULT(const auto receipt, chain_.ask(chain::search_message{open_.at(id).message.cid}));
   if (!open_.contains(id))
     co_return nothing{};

@@ -52,10 +52,12 @@ public:
 private:
   struct pending {
     chain_message message;
-    bool known = true;          ///< a chain node may have it
-    bool pushing = false;       ///< no other task touches it meanwhile
-    bool settled = false;       ///< its nonce is used for good, but the chain node finds no message for it
-    epoch used_at = no_epoch;   ///< since when its nonce is used, while the message is not found
+    bool known = true;        ///< a chain node may have it
+    bool pushing = false;     ///< no other task touches it meanwhile
+    bool settled = false;     ///< its nonce is used for good, but the chain node finds no message for it
+    epoch used_at = no_epoch; ///< since when its nonce is used, while the message is not found
+    epoch final_nonce_read_at = no_epoch;
+    bool is_nonce_final = false;
     unsigned idle_ticks = 0;    ///< ticks at which the chain did not have it, or was not asked
     unsigned confirmations = 0; ///< pushes at this fee after which it was in the pool
     bool at_max_fee = false;    ///< it was logged that no replacement fits the limit
@@ -67,12 +69,14 @@ private:
       known = true;
       settled = false;
       used_at = no_epoch;
+      is_nonce_final = false;
     }
   };
   static constexpr std::string_view item_prefix = "message ";
   static std::string item_of(const std::string& message_id) { return std::string{item_prefix} + message_id; }
 
   static bool is_due(pending& m, epoch finalized);
+  task<bool> is_nonce_used_for_good(std::string id);
   task<nothing> follow_message(std::string id);
   task<nothing> record_receipt(pending& m, const message_receipt& receipt);
   task<push_outcome> push(pending& m, bool final);

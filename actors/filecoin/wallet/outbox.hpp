@@ -4,6 +4,7 @@
 // bytes are pushed again, which the chain knows to be the same message.
 // One message of an address is under way at a time, so no nonce is skipped.
 // Plain logic of records: the wallet actor does the talking.
+#include "actors/model/wallet/message_outcome.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/actors/deals.hpp"
 #include "storage/filecoin/keystore.hpp"
@@ -50,9 +51,6 @@ result<transaction_builder> mark_taken_back(const records::reader& state, const 
 result<transaction_builder> mark_lost(const records::reader& state, const std::string& id, const std::string& why);
 /// Its nonce is used for good, but the chain node does not find the message. It is never pushed again.
 result<transaction_builder> mark_settled(const records::reader& state, const std::string& id);
-inline bool is_settled_message(const chain_message& m) {
-  return m.state == message_state::sent && m.problem.code == errc::outcome_unknown;
-}
 
 /// Messages that are not known to have landed for good or failed, and what waits to be signed.
 result<std::vector<chain_message>> open_messages(const records::reader& state, epoch finalized);

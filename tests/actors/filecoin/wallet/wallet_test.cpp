@@ -238,6 +238,19 @@ TEST_F(wallet_outbox, a_message_that_landed_beyond_the_look_back_is_not_pushed_a
   EXPECT_FALSE(message(id).problem.any());
 }
 
+TEST_F(wallet_outbox, a_message_whose_nonce_is_used_in_the_final_state_ends_before_finality) {
+  chain->finality = 900;
+  chain->slow = true;
+  auto id = *send(own);
+  fell();
+  chain->execute();
+  chain->forgetful = true;
+  chain->final_nonce = chain->nonce;
+  start();
+  live(15);
+  EXPECT_EQ(message(id).problem.code, errc::outcome_unknown);
+}
+
 TEST_F(wallet_outbox, a_payment_that_a_reorganisation_takes_back_is_made_again) {
   auto id = *send(own);
   live(1);
