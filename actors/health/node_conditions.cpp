@@ -169,6 +169,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   add("policy", find_policy_differences(*state));
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));
+  add("deposit", find_deposit_condition(*state, auto_deposit));
   if (auto sources = find_source_conditions(*state, query.arrivals, query.now)) {
     add("runs", std::move(sources->conditions));
     findings.sources = std::move(sources->sources);

@@ -1168,6 +1168,7 @@ struct Provider {
   lacksHttpRetrieval @30 :Bool; # of a market provider
   name @31 :Text; # this and the next: of a warm provider
   unapproved @32 :Bool;
+  unlisted @33 :Bool; # the registry has no address for it
 }
 
 # Of all providers that answered when they were last asked.

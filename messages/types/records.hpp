@@ -454,7 +454,7 @@ struct deal {
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 7;
+  static constexpr std::uint32_t version = 8;
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -496,6 +496,9 @@ struct provider {
   std::string name{};      ///< a warm provider's own text in the registry
   bool unapproved = false; ///< a warm provider that gets copies only where it is named
 
+  bool is_unlisted = false;    ///< the registry no longer has `service_url`, so a recovery could not find its copies
+  epoch refused_at = no_epoch; ///< of its last failure, unless it has accepted a deal since
+
   bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -535,6 +538,8 @@ struct provider {
     v("incidentAt", s.incident_at, 6);
     v("name", s.name, 7);
     v("unapproved", s.unapproved, 7);
+    v("unlisted", s.is_unlisted, 8);
+    v("refusedAt", s.refused_at, 8);
   }
 };
 

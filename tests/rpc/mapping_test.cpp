@@ -26,7 +26,8 @@ TEST(capnp_mapping, every_field_of_a_record_has_a_member) {
   EXPECT_EQ((fields_without_member<wire::Deal, deal>()),
             "content round keepUnsealed imported replaceable checkFailingSince checkFailedFor writtenOffAt "
             "transferStalled");
-  EXPECT_EQ((fields_without_member<wire::Provider, provider>()), "checksFailingSince checkFailedAt incidentAt");
+  EXPECT_EQ((fields_without_member<wire::Provider, provider>()),
+            "checksFailingSince checkFailedAt incidentAt refusedAt");
   EXPECT_EQ((fields_without_member<wire::Selection, selection>()), "");
   EXPECT_EQ((fields_without_member<wire::Rejection, rejection>()), "");
   EXPECT_EQ((fields_without_member<wire::InstanceInfo, ffs::instance>()), "createdAt defaults movedFrom");

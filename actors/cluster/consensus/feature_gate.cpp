@@ -168,6 +168,10 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, warm::account_record>)
     if (level < 4)
       record->costs = {};
+  // Refusals are then forgotten, and a provider that has left the registry keeps its copies.
+  if constexpr (std::same_as<R, warm::account_record> || std::same_as<R, provider>)
+    record =
+        records::decode<R>(records::encode_as_version(*record, std::same_as<R, provider> ? 7 : 2)).value_or(*record);
   if constexpr (std::same_as<R, warm::set_record>)
     if (level < 4)
       record->fees.clear();

@@ -1,16 +1,15 @@
 #include "actors/filecoin/warm/copy_planner.hpp"
 
 #include "actors/filecoin/warm/ending_rent.hpp"
+#include "actors/filecoin/warm/set_chooser.hpp"
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/catalog/part_chain.hpp"
 #include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
-#include "actors/model/providers/provider_choices.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/payer.hpp"
-#include "actors/model/warm/pull_sources.hpp"
 
 #include <algorithm>
 
@@ -18,8 +17,6 @@ namespace weir::warm {
 
 namespace {
 
-/// A provider whose set was ended for missing proofs gets no new one for this long.
-constexpr epoch_delta avoid_after_silence = 30 * epochs_per_day;
 /// While a deletion or a repacking waits to lower the rent, the catalog's own pieces get this many copies beyond the
 /// node's budget in any such period. That wait can last, and every run can cause a piece, so they need a limit.
 constexpr std::size_t max_extra_catalog_copies = 4;
@@ -42,13 +39,14 @@ budgets::owner_amounts divide_among_owners(const budgets::piece_shares& shares, 
 
 class copy_planner {
 public:
-  copy_planner(const records::reader& state, const plan_copies& request, const planning_facts& facts)
-      : state_{state}, request_{request}, facts_{facts} {}
+  copy_planner(const records::reader& state, const plan_copies& request, const planning_facts& facts, set_chooser sets)
+      : state_{state}, request_{request}, facts_{facts}, sets_{std::move(sets)} {}
 
   result<copy_plan> run() {
-    WEIR_CHECK(state_.each<set_record>([this](const stored<set_record>& s) { sets_.push_back(s.value); }));
-    WEIR_TRY(wants_indexing_, may_be_indexed());
-    WEIR_CHECK(choose_providers());
+    WEIR_TRY(wants_indexing_, sets_.may_be_indexed(request_.what));
+    auto wanted = request_.wanted;
+    wanted.trials.is_upkeep = request_.repairs > 0;
+    plan_.answer = sets_.choose(std::move(wanted), wants_indexing_);
     if (plan_.answer.chosen.empty())
       return std::move(plan_);
     WEIR_CHECK(make_intents());
@@ -61,62 +59,9 @@ public:
   }
 
 private:
-  /// Indexing publishes every block of the piece, so all its contents must be public now.
-  result<bool> may_be_indexed() const {
-    if (!request_.what.providers.ipfs_indexing || request_.what.encrypted)
-      return false;
-    WEIR_TRY(const auto keys, state_.keys<records::piece_contents>(request_.what.cid));
-    for (const auto& key : keys) {
-      WEIR_TRY(const auto found, state_.find<content>(std::get<1>(key)));
-      if (!found || found->value.state == content_state::removed)
-        continue;
-      WEIR_TRY(const bool is_public, is_public_content(state_, found->value));
-      if (!is_public)
-        return false;
-    }
-    return true;
-  }
-
-  /// Why the provider cannot take this piece, for reasons that only Warm Storage has.
-  problem objection_to(const provider& p) const {
-    if (wants_indexing_ && !p.indexes_ipfs)
-      return {errc::unsupported, "The provider does not offer IPFS indexing."};
-    const auto is_silent = [&](const set_record& s) {
-      if (s.provider != p.id || s.unproven_since == no_epoch)
-        return false;
-      if (s.is_open())
-        return s.pieces != 0;
-      const auto left_at = s.closed_at != no_epoch ? s.closed_at : s.end;
-      return s.unproven_since < left_at && facts_.now - left_at < avoid_after_silence;
-    };
-    if (std::ranges::any_of(sets_, is_silent))
-      return {errc::chain_error, "The provider has missed the last proof of its data set."};
-    return {};
-  }
-
-  status choose_providers() {
-    std::vector<provider> known;
-    WEIR_CHECK(state_.each<provider>([&](stored<provider> p) {
-      if (!p.value.is_warm())
-        return;
-      if (const auto why = objection_to(p.value); why.any()) {
-        p.value.reachable = false;
-        p.value.problem = why;
-      }
-      known.push_back(std::move(p.value));
-    }));
-    auto wanted = request_.wanted;
-    for (const auto& s : sets_) // each further set has its own monthly fee
-      if (s.is_open() && s.data_set != 0 && s.indexed == wants_indexing_)
-        wanted.terms.trusted.push_back(s.provider);
-    plan_.answer = accounts::choose_unsuspended(state_, std::move(wanted), known, facts_.limits, facts_.now);
-    return {};
-  }
-
   set_record set_for(const provider& p) {
-    for (const auto& s : sets_)
-      if (s.provider == p.id && s.payer == facts_.account.payer && s.takes_pieces() && s.indexed == wants_indexing_)
-        return s;
+    if (const auto* open = sets_.find_set(p.id, wants_indexing_))
+      return *open;
     std::array<std::uint8_t, 12> random{};
     facts_.world.random(random);
     random[0] |= 1U; // the id has no leading zero byte
@@ -133,18 +78,9 @@ private:
 
   status make_intents() {
     WEIR_TRY(const auto present, deals_of_piece(state_, request_.what.cid));
-    const auto sources = pull_sources(present);
     for (const auto& to : plan_.answer.chosen) {
-      WEIR_TRY(auto intent, make_copy(request_.what, set_for(to), facts_.prices.per_tib_month,
-                                      deal_uuid{facts_.world.uuid()}, facts_.now, facts_.world.wall()));
-      if (!sources.empty()) { // a pull needs the source's exact size, which a recovered piece's record does not have
-        intent.warm.piece = sources[0].warm.piece;
-        intent.warm.size = sources[0].warm.size;
-        intent.warm.rent = monthly_rent(facts_.prices.per_tib_month, intent.warm.size);
-      }
-      intent.content = request_.own;
-      intent.round = request_.wanted.terms.round;
-      intent.warm.nonce = nonce_for(intent, present);
+      WEIR_TRY(auto intent,
+               sets_.make_intent(request_.what, request_.own, request_.wanted.terms.round, set_for(to), present));
       plan_.intents.push_back(std::move(intent));
     }
     return {};
@@ -186,10 +122,8 @@ private:
     cost.of_node = cost.of_node + prices.per_set_month + creation;
     if (++usage.open_sets > default_warm_copies && are_all_limited)
       cost.owner_rent = cost.owner_rent + prices.per_set_month;
-    const auto is_full = [&copy](const set_record& s) {
-      return s.provider == copy.provider && s.is_open() && !s.takes_pieces();
-    };
-    if (std::ranges::none_of(sets_, is_full))
+    const auto is_full = [&copy](const set_record& s) { return s.provider == copy.provider && !s.takes_pieces(); };
+    if (std::ranges::none_of(sets_.open_sets(), is_full))
       cost.owner_fees = cost.owner_fees + creation;
     return cost;
   }
@@ -382,7 +316,7 @@ private:
   const records::reader& state_;
   const plan_copies& request_;
   const planning_facts& facts_;
-  std::vector<set_record> sets_;
+  set_chooser sets_;
   bool wants_indexing_ = false;
   bool is_catalog_ = false; ///< the piece holds only a part of the catalog
   std::uint32_t repairs_ = 0;
@@ -393,7 +327,8 @@ private:
 } // namespace
 
 result<copy_plan> make_plan(const records::reader& state, const plan_copies& request, const planning_facts& facts) {
-  return copy_planner{state, request, facts}.run();
+  WEIR_TRY(auto sets, set_chooser::load(state, facts));
+  return copy_planner{state, request, facts, std::move(sets)}.run();
 }
 
 } // namespace weir::warm

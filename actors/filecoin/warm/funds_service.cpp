@@ -1,6 +1,7 @@
 #include "actors/filecoin/warm/funds_service.hpp"
 
 #include "actors/model/policy/policy.hpp"
+#include "actors/model/warm/automatic_moves.hpp"
 #include "actors/model/warm/funds_moves.hpp"
 #include "actors/model/warm/leaving.hpp"
 #include "actors/support/service/service.hpp"
@@ -64,9 +65,10 @@ private:
 
   task<automatic_move> find_move() const {
     return run_blocking(pool_lane::read, [state = newest(), archive = env().archive]() -> result<automatic_move> {
-      WEIR_TRY(const bool may_deposit,
-               deposits_automatically(*state, cluster::is_auto_deposit_on(*state, archive.get())));
-      return next_automatic_move(*state, may_deposit);
+      WEIR_TRY(const auto known, state->find<account_record>(account_record::key));
+      if (!known)
+        return automatic_move{};
+      return next_automatic_move(*state, known->value, cluster::is_auto_deposit_on(*state, archive.get()));
     });
   }
 
@@ -81,9 +83,18 @@ private:
     const read_account fresh{.from_chain = true}; // the stored one may be older than the last message
     WEIR_AWAIT_CHECK(ask(fresh));
     WEIR_AWAIT(next, find_move());
-    if (next.request) {
-      WEIR_AWAIT_CHECK(ask(*next.request));
-    }
+    if (!next.request)
+      co_return nothing{};
+    WEIR_AWAIT_RESULT(const auto sent, ask(*next.request));
+    const auto record = [&](const records::reader& state) {
+      return record_move_outcome(state, to_status(sent), current_epoch());
+    };
+    WEIR_CO_TRY(const auto before, newest()->get<account_record>(account_record::key));
+    WEIR_AWAIT_CHECK(commit(record));
+    WEIR_CO_TRY(const auto after, newest()->get<account_record>(account_record::key));
+    if (after.value.refusal.count == before.value.refusal.count)
+      co_return to_result(to_status(sent));
+    WEIR_AWAIT_CHECK(ask(fresh)); // the forecast depends on it
     co_return nothing{};
   }
 

@@ -90,7 +90,9 @@ private:
   status on_absent(const landing& at) {
     if (d_.state != deal_state::published) {
       const problem late{errc::timeout, "The provider did not add the piece to its data set in time."};
-      return at.is_overdue ? end_with(deal_state::failed, late, true) : status{};
+      const problem displaced{errc::cancelled, "Another addition has used the nonce of its permission."};
+      return at.is_overdue ? end_with(deal_state::failed, at.is_displaced ? displaced : late, !at.is_displaced)
+                           : status{};
     }
     d_.warm.data_set = d_.warm.piece_id = 0;
     d_.warm.rented = false;
@@ -122,7 +124,10 @@ private:
       WEIR_CHECK(apply_proofs(listing));
     else
       note_leaving(true);
-    return listing.end != no_epoch ? apply_notice(listing.end) : status{};
+    if (listing.end != no_epoch)
+      return apply_notice(listing.end);
+    const auto defect = unlisted_holder_defect(state_, d_);
+    return defect.any() && !d_.written_off ? write_off(defect) : status{};
   }
 
   status apply_proofs(const set_listing& listing) {

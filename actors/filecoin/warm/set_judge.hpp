@@ -16,8 +16,9 @@ struct landing {
   std::uint64_t data_set = 0; ///< 0: it is not there
   std::uint64_t piece_id = 0;
   bool is_final = false;
-  bool is_overdue = false; ///< not there, and past its time limit
-  bool ends_batch = false; ///< it is the last piece of its addition
+  bool is_overdue = false;   ///< not there, and past its time limit
+  bool ends_batch = false;   ///< it is the last piece of its addition
+  bool is_displaced = false; ///< not there, because another batch has used its nonce
 };
 
 /// What a complete reading of a set adds.
@@ -46,6 +47,7 @@ struct set_observation {
   epoch challenged_at = no_epoch;                ///< the chain's head after that was read, which can be after `now`
   std::optional<set_listing> listing;
   bool has_read_challenges = false;
+  epoch confirm_at = no_epoch; ///< the listing leaves out bad news, which can be confirmed from then on
 };
 
 /// Applies the observation to these deals of the set.

@@ -28,6 +28,9 @@ struct set_queue {
   std::set<std::tuple<bool, unix_ms, deal_uuid>> order{}; ///< of those: repairs first, then the oldest
   std::uint64_t known_data_set = 0;                       ///< the provider has said that it knows this one
   unix_ms quiet_until{};
+  /// After a failed addition nothing is read or sent until either has come.
+  unix_ms retry_time{};
+  epoch retry_epoch = no_epoch;
   /// Transfers use the reader's last reading until then, while the same nonces are under way.
   epoch recall_until = no_epoch;
   std::set<std::string> under_way_at_reading{};

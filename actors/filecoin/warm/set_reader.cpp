@@ -10,6 +10,8 @@ namespace {
 
 /// The chain node's "latest" state is that before the newest tipset, and it may lag a little.
 constexpr epoch_delta state_lag = 2;
+/// Filecoin's consensus reverts no more. A notice is believed sooner, because its repair takes days anyway.
+constexpr epoch_delta max_finality = 900, notice_depth = 20;
 constexpr std::uint64_t max_periods_back = 64;
 constexpr std::chrono::seconds head_timeout{60};
 
@@ -107,6 +109,7 @@ private:
       if (listed.id < batch.use.next_piece_id && listed.piece == d.warm.piece && std::ranges::none_of(q_.deals, has_it))
         found = {batch.use.set, listed.id, is_final, false, listed.id + 1 == batch.use.next_piece_id};
     }
+    found.is_displaced = found.data_set == 0 && batch.use.set != 0;
     return found;
   }
 
@@ -159,6 +162,7 @@ private:
       listing.activation = state->activation;
     }
     if (state && state->live) {
+      WEIR_AWAIT_CHECK(confirm_notice(&listing));
       WEIR_AWAIT_CHECK(read_pieces(&listing));
       WEIR_AWAIT_CHECK(read_proofs(&listing, state->activation));
     } else { // a chain node that lags would say the same, but cannot answer for the final state
@@ -189,7 +193,7 @@ private:
   }
 
   /// Looks further back only when a series of missing proofs has begun since the last reading.
-  task<nothing> read_proofs(set_listing* into, epoch activation) const {
+  task<nothing> read_proofs(set_listing* into, epoch activation) {
     const auto until = into->end == no_epoch ? q_.now - state_lag : std::min(q_.now - state_lag, into->end);
     const auto closed = activation == no_epoch ? 0 : closed_periods(activation, seen_.period, until);
     const auto end_of = [&](std::uint64_t period) {
@@ -211,6 +215,41 @@ private:
       } else if (into->unproven_since == no_epoch) {
         into->unproven_since = end_of(first + i);
       }
+    }
+    if (q_.set.unproven_since == no_epoch && into->unproven_since != no_epoch) {
+      WEIR_AWAIT_CHECK(confirm_missed_proof(into, activation));
+    }
+    co_return nothing{};
+  }
+
+  /// An endpoint that is stuck makes all sets miss their proofs at once. So a miss is read again at a final tipset, or
+  /// sooner if the endpoint has shown a later proof of another set.
+  task<nothing> confirm_missed_proof(set_listing* into, epoch activation) {
+    const auto deadline = into->unproven_since;
+    const auto final_epoch = std::max(q_.finalized, q_.now - max_finality);
+    if (final_epoch >= deadline || q_.newest_proof >= deadline) {
+      const auto period = static_cast<std::uint64_t>((deadline - activation) / seen_.period - 1);
+      const auto at = final_epoch >= deadline ? final_epoch : q_.now - state_lag;
+      WEIR_AWAIT(const auto proven, call(get_proven_periods{seen_.data_set, period, 1, at}));
+      if (!proven.at(0))
+        co_return nothing{};
+    }
+    into->unproven_since = no_epoch;
+    seen_.confirm_at = q_.now + std::clamp<epoch_delta>(deadline - final_epoch, 1, epochs_per_day / 24);
+    co_return nothing{};
+  }
+
+  /// A reorganization can take a termination back, and the node would have bought replacements.
+  task<nothing> confirm_notice(set_listing* into) {
+    if (into->end == no_epoch || !q_.set.is_open())
+      co_return nothing{};
+    const auto at = std::max({q_.finalized, q_.now - notice_depth, epoch{0}});
+    WEIR_AWAIT_RESULT(const auto earlier, call(get_data_set{seen_.data_set, at}));
+    if (!earlier && earlier.error().code != errc::not_found)
+      co_return earlier.error();
+    if (!earlier || earlier->set.end == no_epoch) {
+      into->end = no_epoch;
+      seen_.confirm_at = q_.now + std::clamp<epoch_delta>(q_.now - at, 1, notice_depth);
     }
     co_return nothing{};
   }

@@ -25,6 +25,7 @@ struct set_query {
   unix_ms time;
   bool wants_listing = false;          ///< if false, only pending copies are checked
   epoch challenges_read_at = no_epoch; ///< when the challenged range was last asked for
+  epoch newest_proof = no_epoch;       ///< of any of the node's sets
 };
 
 /// Asks for the chain's head, and returns at least `query.now`. It dates an earlier reading of the latest state: the

@@ -1,5 +1,6 @@
 // The service that owns the account of Warm Storage, its budgets and the records of its providers.
 #include "actors/filecoin/warm/copy_planner.hpp"
+#include "actors/filecoin/warm/stray_sets.hpp"
 #include "actors/filecoin/warm/warm_service_base.hpp"
 #include "actors/filecoin/warm/warm_services.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
@@ -13,6 +14,7 @@
 
 #include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/text.hpp"
+#include "storage/support/crash_point.hpp"
 
 namespace weir::warm {
 
@@ -83,6 +85,21 @@ private:
     has_sent_ = false;
     const bool awaits_first_funds = auto_deposit() && funds_.account.funds.zero();
     mark_at(key, current_epoch() + (awaits_first_funds ? fresh_reading : one_hour));
+    if (current_costs_ && !is_paused() && is_older(drained_at_, epochs_per_day)) {
+      drained_at_ = current_epoch();
+      WEIR_AWAIT_CHECK(drain_stray_sets());
+    }
+    co_return nothing{};
+  }
+
+  task<nothing> drain_stray_sets() const {
+    const planning_facts facts{funds_, limits_, false, current_epoch(), env().world};
+    auto plan = [state = newest(), facts] { return plan_drain(*state, facts); };
+    WEIR_AWAIT(const auto successors, run_blocking(pool_lane::read, std::move(plan)));
+    for (const auto& each : successors) {
+      WEIR_AWAIT_CHECK(commit([&each](const records::reader& state) { return intend_successor(state, each); }));
+      crash_point("deal.intended");
+    }
     co_return nothing{};
   }
 
@@ -154,6 +171,18 @@ private:
     co_return reading;
   }
 
+  /// Its copies are then replaced, so the final state must show it too.
+  task<bool> has_left_registry(provider_info entry) const {
+    const auto known = newest()->get<provider>(entry.account.to_filecoin());
+    if (!multiaddr_of(entry.url).empty() || !known || known->value.service_url.empty())
+      co_return false;
+    if (known->value.is_unlisted)
+      co_return true;
+    const get_provider request{.id = entry.id, .at = env().clock->finalized()};
+    WEIR_AWAIT_RESULT(const auto final_entry, call(request));
+    co_return final_entry&& multiaddr_of(final_entry->url).empty();
+  }
+
   task<nothing> refresh_providers() {
     const auto now = current_epoch();
     note_named(limits_.only);
@@ -186,9 +215,10 @@ private:
                             : task<nothing>{nothing{}});
       for (std::size_t i = 0; i < pings.size(); ++i) {
         WEIR_AWAIT_RESULT(const auto answer, std::move(pings[i]));
+        WEIR_AWAIT(const bool is_unlisted, has_left_registry(entries[first + i]));
         const auto build = [&](const records::reader& state) {
           return record_provider(state, entries[first + i], answer ? fail(errc::none) : answer.error(), now,
-                                 is_named(entries[first + i]));
+                                 is_named(entries[first + i]), is_unlisted);
         };
         WEIR_AWAIT_CHECK(commit(build));
       }
@@ -275,7 +305,7 @@ private:
   }
 
   task<nothing> on_check_change(const request_context& /* c */, const check_set_change& q) {
-    WEIR_AWAIT_CHECK(refresh_costs_after(q.is_pull && check_change(q) ? one_hour : 0));
+    WEIR_AWAIT_CHECK(refresh_costs_after(q.permits_nothing_new && check_change(q) ? one_hour : 0));
     co_return to_result(check_change(q));
   }
 
@@ -425,7 +455,7 @@ private:
   funds_snapshot funds_;
   status current_costs_; ///< an error while `funds_` has old prices or balances of sets
   std::set<address> named_;
-  epoch providers_read_at_ = no_epoch;
+  epoch providers_read_at_ = no_epoch, drained_at_ = no_epoch;
   std::uint64_t readings_ = 0, newest_number_ = 0;
   bool has_sent_ = false; ///< a message of the account has ended since it was last read
   bool knows_sets_ = false;

@@ -11,6 +11,7 @@
 #include "messages/support/log.hpp"
 #include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
+#include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::warm {
@@ -45,8 +46,8 @@ private:
 
   static std::vector<event_kind> watched_events() {
     using enum event_kind;
-    return {deal_intended, deal_proposed, deal_published,   deal_activated,      deal_failed,
-            deal_rejected, deal_expired,  payments_resumed, warm_account_changed};
+    return {deal_intended, deal_proposed,    deal_published,       deal_activated,   deal_failed,  deal_rejected,
+            deal_expired,  payments_resumed, warm_account_changed, provider_changed, provider_lost};
   }
 
   status start(const records::reader& state) override {
@@ -70,6 +71,8 @@ private:
   }
 
   void on_event(const event& e) override {
+    if (e.kind == event_kind::provider_changed || e.kind == event_kind::provider_lost)
+      return on_provider_event(e);
     if (e.kind == event_kind::warm_account_changed) {
       const auto account = newest()->get<account_record>(account_record::key);
       const bool is_in_debt = account && account->value.is_in_debt(account->value.read_at);
@@ -81,6 +84,17 @@ private:
     }
     for (const auto& [id, set] : sets_)
       list_again(id);
+  }
+
+  void on_provider_event(const event& e) {
+    if (sets_.empty())
+      return;
+    const auto holder = newest()->get<provider>(filecoin::parse_address(e.subject).value_or({}));
+    if (!holder || !holder->value.is_unlisted)
+      return;
+    for (const auto& set : newest()->list<set_record>().value_or({}))
+      if (set.value.provider == holder->value.id && sets_.contains(set.value.id))
+        list_again(set.value.id);
   }
 
   void on_deal_event(const event& e) {
@@ -153,11 +167,17 @@ private:
     set_query query{self(), handles().chain, set->value, {}, current_epoch(), env().clock->finalized(), now()};
     query.challenges_read_at = known.challenges_read_at;
     query.wants_listing = known.list_at <= query.now;
-    if (query.wants_listing)
+    if (query.wants_listing) {
       known.list_at = open_end; // an event during the pass lowers it again
+      WEIR_CO_CHECK(newest()->each<set_record>([&query](const stored<set_record>& other) {
+        query.newest_proof = std::max(query.newest_proof, other.value.proven_at);
+      }));
+    }
     WEIR_AWAIT_RESULT(const auto followed, read_and_act(std::move(query)));
-    if (!followed)
+    if (!followed) {
       known.list_at = epoch{0};
+      known.overdue_since.clear(); // no permission could be sent again either
+    }
     co_return followed;
   }
 
@@ -201,7 +221,10 @@ private:
       const auto found = seen.landings.find(d.uuid);
       if (was_offline_since(env().world, known[d.uuid])) // the permission is sent again first
         known[d.uuid] = {};
-      if (found != seen.landings.end() && found->second.data_set == 0 && seen.now > d.start && !is_paused())
+      if (found == seen.landings.end() || found->second.data_set != 0 || is_paused())
+        continue;
+      // A displaced copy cannot get another nonce before that is final.
+      if ((found->second.is_displaced ? env().clock->finalized() : seen.now) > d.start)
         found->second.is_overdue = has_waited_since(overdue[d.uuid] = known[d.uuid], seen.set);
     }
     known = std::move(overdue);
@@ -386,12 +409,16 @@ private:
       within(known.list_at, seen.data_set != 0 && !seen.is_final ? 10 : std::min(seen.period, epochs_per_day));
       if (seen.listing && seen.listing->activation != no_epoch && seen.listing->activation <= seen.now)
         within(known.list_at, seen.period - (seen.now - seen.listing->activation + seen.period - 4) % seen.period);
+      if (seen.confirm_at != no_epoch)
+        within(known.list_at, seen.confirm_at - seen.now);
       if (seen.listing && seen.listing->end > seen.now)
         within(known.list_at, seen.listing->end - seen.now);
     }
     for (const auto& d : deals) {
-      if (d.state == deal_state::proposed || d.state == deal_state::intended)
-        within(next, d.attempts != 0 || d.state == deal_state::proposed ? 1 : request_interval);
+      if (d.state == deal_state::proposed)
+        within(next, 1);
+      else if (d.state == deal_state::intended) // the answer to a permission may have been lost, but not each time
+        within(next, d.attempts == 1 || d.attempts == 2 ? 1 : request_interval);
       else if (d.state == deal_state::published)
         within(next, 10);
       else if (d.state == deal_state::activated && d.warm.covered_from > seen.now)

@@ -21,6 +21,8 @@ constexpr std::chrono::milliseconds max_gathering = std::chrono::minutes{30};
 constexpr std::chrono::milliseconds pause_after_offence{30'000};
 /// A copy waits this much longer for a provider that has sent a Retry-After. Curio's block lasts five minutes.
 constexpr std::chrono::minutes retry_after_grace{10};
+/// Curio's claim on a piece whose upload has broken off can last this long. It answers 409 meanwhile.
+constexpr std::chrono::minutes upload_claim_time{60};
 /// The timeout by the chain, which a devnet can move faster than the clock.
 constexpr epoch_delta max_failing_epochs = 7 * epochs_per_day;
 
@@ -80,8 +82,28 @@ private:
     return level_in == nullptr || level_in(*newest()).value_or(0) >= 4;
   }
 
+  /// Marks the set for the end of its wait, if it has one.
+  bool is_backing_off(const std::string& set) {
+    const auto& queue = sets_.at(set);
+    if (now() >= queue.retry_time || current_epoch() >= queue.retry_epoch)
+      return false;
+    mark_at(set, queue.retry_time);
+    mark_at(set, queue.retry_epoch);
+    return true;
+  }
+
+  /// Each try of an addition reads the chain, so the waits grow fourfold.
+  void back_off(const deal& failed) {
+    const retry_policy retries{.first = upload_retries.first, .max = policy_.patience / 2};
+    const auto failures = progress_of(failed).failures;
+    const auto wait = failures == 0 ? std::chrono::milliseconds{} : retries.delay_after(2 * failures - 1);
+    auto& queue = sets_.at(failed.warm.set);
+    queue.retry_time = unix_ms{now().value + wait.count()};
+    queue.retry_epoch = current_epoch() + 2 + wait / std::chrono::seconds{epoch_seconds};
+  }
+
   task<nothing> reconcile(const std::string& key) override {
-    if (is_paused() || !sets_.contains(key))
+    if (is_paused() || !sets_.contains(key) || is_backing_off(key))
       co_return nothing{};
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(key));
     WEIR_CO_TRY(const auto to, newest()->get<provider>(set.value.provider));
@@ -127,6 +149,7 @@ private:
         auto recorded = standing.is == landed ? accept(copy) : commit(assign);
         WEIR_AWAIT_CHECK(std::move(recorded));
       } else if (standing.is == undecided) {
+        progress_of(copy).failures = 0; // the provider could not add it
         mark_at(next->set.id, current_epoch() + 5);
       } else if (standing.is == bound) {
         repeated[due[i].held_nonce].push_back(copy);
@@ -187,11 +210,14 @@ private:
       co_return nothing{};
     auto work = is_submission ? submit(next) : transfer(&next);
     WEIR_AWAIT_RESULT(const auto done, std::move(work));
-    if (!done)
-      WEIR_AWAIT_CHECK(conclude_failure(next.copies, done.error()));
-    else if (!is_submission)
+    if (done && !is_submission)
       mark(next.set.id);
-    co_return nothing{};
+    if (done)
+      co_return nothing{};
+    WEIR_AWAIT_RESULT(const auto concluded, conclude_failure(next.copies, done.error()));
+    if (!concluded && is_submission)
+      back_off(next.copies[0]);
+    co_return concluded;
   }
 
   /// For a batch of one copy. The step is chosen again, because another set may have begun to upload the piece.
@@ -285,7 +311,10 @@ private:
 
   task<add_pieces> sign_addition(const batch* next, bool is_pull) const {
     add_pieces request{next->url, next->data_set, {}, {}};
-    check_set_change change{.set = next->set.id, .pieces = next->copies.size(), .is_pull = is_pull};
+    const auto was_permitted = [next](const deal& d) { return d.attempts != 0 && d.warm.nonce == next->nonce; };
+    check_set_change change{.set = next->set.id,
+                            .pieces = next->copies.size(),
+                            .permits_nothing_new = is_pull || std::ranges::all_of(next->copies, was_permitted)};
     for (const auto& copy : next->copies) {
       request.pieces.push_back(copy.warm.piece);
       change.size += copy.warm.size;
@@ -371,7 +400,11 @@ private:
       state.failing_since_epoch = current_epoch();
     }
     const bool is_pause = why.code == errc::overloaded && !why.limit.empty();
-    const auto timeout = is_pause ? policy_.patience + retry_after_grace : policy_.patience;
+    const bool is_claimed = why.code == errc::overloaded && why.value == "409";
+    const auto timeout = policy_.patience
+                         + (is_claimed ? upload_claim_time
+                            : is_pause ? retry_after_grace
+                                       : std::chrono::minutes{});
     const bool is_overdue =
         since(state.failing_since) >= timeout || current_epoch() - state.failing_since_epoch >= max_failing_epochs;
     const bool is_lasting = why.code == errc::precondition || why.code == errc::insufficient_funds

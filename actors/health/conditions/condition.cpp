@@ -43,6 +43,8 @@ std::span<const condition_kind> condition_kinds() {
        "Make sure that the old node is off, and run `weir resume`."},
       {warm_account, "warm-account", warning, "The account of warm storage needs attention.",
        "`weir warm` shows the account, and `weir wallet deposit AMOUNT` adds to it."},
+      {deposit_blocked, "deposit-blocked", warning, "USDFC has been in the wallet for a day, and is not deposited.",
+       "Remove the cause that the message names, or run `weir wallet deposit AMOUNT`."},
       {sync_failing, "sync-failing", serious, "The syncs of a collection keep failing.",
        "`weir status COLLECTION` lists what failed. Fix or exclude it, and sync again."},
       {sync_overdue, "sync-overdue", serious, "The schedule of a collection has brought no complete run.",

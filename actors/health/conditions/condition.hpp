@@ -29,6 +29,7 @@ enum class condition_code : std::uint8_t {
   chain_unreachable,
   payments_paused,
   warm_account,
+  deposit_blocked,
   sync_failing,
   sync_overdue,
   job_failing,

@@ -12,4 +12,7 @@ namespace weir::health {
 result<std::vector<condition>> find_funds_condition(const records::reader& state, bool auto_deposit,
                                                     const chain_evidence& chain);
 
+/// For tokens that `auto_deposit` has left in the wallet for a day.
+result<std::vector<condition>> find_deposit_condition(const records::reader& state, bool auto_deposit);
+
 } // namespace weir::health

@@ -17,13 +17,6 @@ namespace {
 constexpr epoch_delta needs_lifetime = 120;
 constexpr epoch_delta shares_lifetime = epochs_per_day;
 
-bool was_active_once(const deal& d) {
-  return std::ranges::any_of(d.life, [](const moment& m) {
-    const auto state = static_cast<deal_state>(m.state);
-    return state == deal_state::activated || state == deal_state::active;
-  });
-}
-
 token_amount average_price(const std::vector<deal>& deals, bool is_warm) {
   token_amount sum;
   std::uint64_t count = 0;
@@ -36,6 +29,13 @@ token_amount average_price(const std::vector<deal>& deals, bool is_warm) {
 }
 
 } // namespace
+
+bool was_active_once(const deal& d) {
+  return std::ranges::any_of(d.life, [](const moment& m) {
+    const auto state = static_cast<deal_state>(m.state);
+    return state == deal_state::activated || state == deal_state::active;
+  });
+}
 
 std::uint32_t upkeep_deals(const deal_plan& plan, const std::vector<deal>& deals) {
   std::set<address> providers;

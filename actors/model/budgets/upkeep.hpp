@@ -8,6 +8,8 @@
 
 namespace weir::budgets {
 
+bool was_active_once(const deal& d);
+
 /// How many of the wanted deals replace copies that were active once. `deals` are those that the plan was made from.
 std::uint32_t upkeep_deals(const deal_plan& plan, const std::vector<deal>& deals);
 

@@ -163,6 +163,8 @@ struct health_update {
     auto duration = " for " + days_text(options.replace_after) + " or more.";
     if (d.is_warm() && d.end != open_end)
       return warm::termination_notice(d);
+    if (auto unlisted = warm::unlisted_holder_defect(state, d); unlisted.any())
+      return unlisted;
     if (!d.same_operator_as.empty())
       return {errc::precondition, name + " has the same operator as " + filecoin::to_text(d.same_operator_as)
                                       + ", so their copies count as one."};
@@ -181,7 +183,7 @@ struct health_update {
                           "automatically."};
     if (!d.keep_unsealed)
       return {errc::none, "The deal is sealed-only, so it is not replaced automatically."};
-    if (!d.same_operator_as.empty() || is_approved)
+    if (!d.same_operator_as.empty() || is_approved || warm::unlisted_holder_defect(state, d).any())
       return {};
     if (!fails_for_long(d) && !faulty_for_long(d))
       return {errc::none, "It is not replaced yet, because no other provider answered for part of that time."};

@@ -23,10 +23,24 @@ result<bool> wants_deals(const records::reader& state, const piece& p, const dea
   return false;
 }
 
+result<std::uint32_t> copies_needed(const records::reader& state, const deal& d) {
+  if (d.content.value.empty()) {
+    WEIR_TRY(const auto p, state.find<piece>(d.piece));
+    return p && p->value.state != piece_state::retired ? p->value.copies : 0U;
+  }
+  WEIR_TRY(const auto c, state.find<content>(d.content));
+  return c && c->value.state != content_state::removed ? c->value.copies : 0U;
+}
+
 result<bool> is_wanted(const records::reader& state, const deal& d, const deal_policy& policy, epoch now) {
   WEIR_TRY(auto deals, deals_of_piece(state, d.piece));
   std::erase_if(deals, [](const deal& x) { return x.state == deal_state::intended; });
   auto taken = deals_for(d.content, deals);
+  const auto is_predecessor = [&d](const deal& x) { return x.uuid == d.replaces && is_good(x.state); };
+  if (d.is_warm() && std::ranges::any_of(taken, is_predecessor)) { // that copy's set is being drained
+    WEIR_TRY(const auto copies, copies_needed(state, d));
+    return copies > 0;
+  }
   if (d.content.value.empty()) {
     WEIR_TRY(auto p, state.find<piece>(d.piece));
     return p && plan_deals(p->value, taken, policy, now).wanted > 0;

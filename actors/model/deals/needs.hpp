@@ -12,6 +12,9 @@ bool awaits_bytes(const deal& d);
 /// contents, or to one that has terms of its own.
 result<bool> wants_deals(const records::reader& state, const piece& p, const deal_policy& policy, epoch now);
 
+/// The copies that the deal's piece requires, or its content if that has terms of its own.
+result<std::uint32_t> copies_needed(const records::reader& state, const deal& d);
+
 /// What promised the deal still needs it, or one in its place, beside those that providers have taken.
 result<bool> is_wanted(const records::reader& state, const deal& d, const deal_policy& policy, epoch now);
 

@@ -119,6 +119,7 @@ void blame(provider& p, const deal& ended, const deal_policy& policy, epoch now)
     p.incident_at = now;
   }
   p.avoid_until = now + avoid_time(p.deals_failed, policy);
+  p.refused_at = now;
 }
 
 /// Doubles with each failed attempt at this piece, up to the shortest ban.
@@ -142,6 +143,7 @@ void note_refusal(provider& p, epoch now) {
 status credit_provider(const records::reader& state, const address& id, epoch now, transaction_builder& t) {
   return change_provider(state, id, t, [now](provider& p) {
     ++p.deals_made;
+    p.refused_at = no_epoch;
     p.avoid_until = std::min(p.avoid_until, now); // it says since when it has done well
   });
 }

@@ -69,6 +69,7 @@ provider learned_of(const provider& before, provider p, epoch now) {
   p.retrievals_failed = before.retrievals_failed;
   p.avoid_until = before.avoid_until;
   p.incident_at = before.incident_at;
+  p.refused_at = before.refused_at;
   p.checks_failing_since = before.checks_failing_since;
   p.check_failed_at = before.check_failed_at;
   p.country = before.country;

@@ -3,12 +3,14 @@
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/warm/leaving.hpp"
+#include "actors/model/warm/set_ranking.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
@@ -82,10 +84,16 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
 
 /// The deals that stay: the best `copies` verified ones at distinct providers. Empty if there are fewer.
 std::vector<deal> copies_to_keep(std::vector<deal> deals, const provider_filter& filter, std::uint32_t copies,
-                                 epoch now) {
+                                 std::span<const warm::set_record> ranked, epoch now) {
   std::erase_if(deals, [&](const deal& d) { return !is_verified_copy(d, now) || !admits(filter, d.provider); });
+  std::set<deal_uuid> replaced;
+  for (const auto& d : deals)
+    replaced.insert(d.replaces);
   // A market deal is paid for already, so it comes first.
-  std::ranges::sort(deals, {}, [](const deal& d) { return std::tuple{d.is_warm(), d.created, d.uuid}; });
+  std::ranges::sort(deals, {}, [&](const deal& d) {
+    const auto rank = std::ranges::find(ranked, d.warm.set, &warm::set_record::id) - ranked.begin();
+    return std::tuple{d.is_warm(), replaced.contains(d.uuid), rank, d.created, d.uuid};
+  });
   std::set<address> providers;
   std::erase_if(deals,
                 [&](const deal& d) { return providers.size() == copies || !providers.insert(d.provider).second; });
@@ -162,8 +170,14 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
                   [](const deal& d) { return d.state != deal_state::activated && d.state != deal_state::active; });
     if (surplus.size() <= need.copies)
       continue;
+    WEIR_TRY(const auto ranked, warm::ranked_sets(state_));
     const auto kept =
-        copies_to_keep(surplus, own.value.empty() ? p.value.providers : provider_filter{}, need.copies, now);
+        copies_to_keep(surplus, own.value.empty() ? p.value.providers : provider_filter{}, need.copies, ranked, now);
+    // The successor of a copy in a stray set is no surplus while it awaits its proof and its check.
+    const auto awaits_its_turn = [&kept](const deal& d) {
+      return grade(d).is_kept() && std::ranges::find(kept, d.replaces, &deal::uuid) != kept.end();
+    };
+    found.is_waiting = std::erase_if(surplus, awaits_its_turn) > 0 || found.is_waiting;
     auto why = why_surplus_stays(need, kept.size(), evidence.carries_catalog, is_relied_on);
     if (why.empty())
       why = held_by_damage(env_);

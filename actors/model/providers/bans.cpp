@@ -65,7 +65,7 @@ result<transaction_builder> lift_ban(const records::reader& state, const address
   WEIR_TRY(const auto before, state.get<provider>(id));
   auto after = before.value;
   after.deals_failed = 0;
-  after.avoid_until = after.checks_failing_since = after.check_failed_at = no_epoch;
+  after.avoid_until = after.refused_at = after.checks_failing_since = after.check_failed_at = no_epoch;
   if (after.reachable && !after.lacks_http_retrieval)
     after.problem = {};
   change_ban(before, after, t);

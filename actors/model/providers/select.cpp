@@ -142,7 +142,15 @@ struct screening {
     return no(p, errc::none, {});
   }
 
+  /// A repair may get its turn in the budget only rarely, so it does not spend one on a provider that has just refused.
+  bool is_last_resort(const provider& p) const {
+    return wanted.trials.is_upkeep && p.refused_at != no_epoch
+           && now - std::max(p.refused_at, p.avoid_until) <= 60 * epochs_per_day;
+  }
+
   bool better(const provider& a, const provider& b) const {
+    if (is_last_resort(a) != is_last_resort(b))
+      return is_last_resort(b);
     bool trusts_a = listed(wanted.terms.trusted, a.id), trusts_b = listed(wanted.terms.trusted, b.id);
     if (trusts_a != trusts_b)
       return trusts_a;
@@ -173,7 +181,7 @@ void prefer_new_domain(std::span<const provider*> candidates, const std::set<std
     return name.empty() || !used.contains(name);
   };
   const auto best = std::ranges::find_if(candidates, is_new);
-  if (best != candidates.end() && !fails_checks(**best, screen.now))
+  if (best != candidates.end() && !fails_checks(**best, screen.now) && !screen.is_last_resort(**best))
     std::rotate(candidates.begin(), best, best + 1);
 }
 

@@ -1,5 +1,6 @@
 #include "actors/model/warm/account_rules.hpp"
 
+#include "actors/model/warm/automatic_moves.hpp"
 #include "actors/model/warm/funds_moves.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -93,7 +94,10 @@ result<forecast_inputs> read_forecast_inputs(const records::reader& state, const
   wallet.payer = reading.payer;
   wallet.fil = reading.seen.fil;
   wallet.tokens = reading.seen.tokens;
-  WEIR_TRY(inputs.coming_deposit, coming_deposit(state, wallet, auto_deposit));
+  wallet.read_at = reading.at;
+  WEIR_TRY(const auto move, next_automatic_move(state, wallet, auto_deposit));
+  inputs.coming_deposit = move.coming_deposit();
+  inputs.tokens_since = move.waiting_since;
   return inputs;
 }
 
@@ -109,6 +113,7 @@ result<funds_snapshot> assess_account(const records::reader& state, const accoun
   after.read_at = reading.at;
   after.fil = seen.fil;
   after.tokens = seen.tokens;
+  after.tokens_since = reading.inputs.tokens_since;
   after.funds = seen.funds;
   after.available = seen.available;
   after.rent = seen.rent_per_epoch * month;
@@ -141,9 +146,19 @@ result<transaction_builder> record_account(const records::reader& state, const a
     return t;
   known ? t.update(*known, after) : t.create(after);
   const auto summary = [](const account_record& a) {
-    return std::tuple{a.payer,          a.tokens,           a.funds,     a.rent,      a.top_up_by,
-                      a.rent_allowance, a.lockup_allowance, a.tib_price, a.set_price, a.problem.message,
-                      a.fil.zero(),     a.available.zero()};
+    return std::tuple{a.payer,
+                      a.tokens,
+                      a.funds,
+                      a.rent,
+                      a.top_up_by,
+                      a.rent_allowance,
+                      a.lockup_allowance,
+                      a.tib_price,
+                      a.set_price,
+                      a.problem.message,
+                      lacks_gas(a),
+                      a.fil < token_amount{min_gas_reserve},
+                      a.available.zero()};
   };
   if (summary(after) != summary(before))
     t.say(event_kind::warm_account_changed, "account", {}, {fact("funds", after.funds), fact("rent", after.rent)});
@@ -185,7 +200,7 @@ std::string multiaddr_of(std::string_view url) {
 }
 
 result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
-                                            epoch now, bool is_named) {
+                                            epoch now, bool is_named, bool is_unlisted) {
   using records::fact;
   transaction_builder t;
   const auto id = entry.account.to_filecoin();
@@ -199,6 +214,7 @@ result<transaction_builder> record_provider(const records::reader& state, const 
   after.owner = entry.payee.to_filecoin();
   after.name = entry.name;
   after.unapproved = !entry.approved;
+  after.is_unlisted = is_unlisted;
   after.endorsed = entry.endorsed;
   after.indexes_ipfs = entry.indexes_ipfs;
   after.max_piece = std::bit_floor(entry.max_piece_size / 127 * 128);

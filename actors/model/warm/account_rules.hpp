@@ -39,8 +39,9 @@ result<transaction_builder> record_account(const records::reader& state, const a
 allowance allowance_after(const account& before, const token_amount& deposit, const price_list& prices);
 
 /// `ping` is the error of asking the provider, or errc::none. A provider without approval is usable only if `is_named`.
+/// `is_unlisted` says that the final state has no URL of it either.
 result<transaction_builder> record_provider(const records::reader& state, const provider_info& entry, const error& ping,
-                                            epoch now, bool is_named = false);
+                                            epoch now, bool is_named = false, bool is_unlisted = false);
 
 /// The multiaddress of an http or https URL without a path; empty for any other.
 std::string multiaddr_of(std::string_view url);

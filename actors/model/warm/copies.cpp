@@ -107,4 +107,12 @@ problem termination_notice(const deal& copy) {
                                   + " was terminated, and ends at epoch " + std::to_string(copy.end.value) + "."};
 }
 
+problem unlisted_holder_defect(const records::reader& state, const deal& copy) {
+  const auto holder = state.get<provider>(copy.provider);
+  if (!holder || !holder->value.is_unlisted)
+    return {};
+  return {errc::not_found, "Provider " + filecoin::to_text(copy.provider)
+                               + " has no URL in the registry, so a recovery would not find this copy."};
+}
+
 } // namespace weir::warm

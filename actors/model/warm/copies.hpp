@@ -37,5 +37,7 @@ void say_set(const set_record& set, transaction_builder& t);
 
 /// The defect of a copy whose set was terminated.
 problem termination_notice(const deal& copy);
+/// The defect of a copy that a recovery could not find, or none.
+problem unlisted_holder_defect(const records::reader& state, const deal& copy);
 
 } // namespace weir::warm

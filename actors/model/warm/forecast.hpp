@@ -21,6 +21,7 @@ struct forecast_inputs {
   waiting_copies waiting{};
   bulk_additions bulk{};
   token_amount coming_deposit{}; ///< the node is about to deposit it by itself
+  epoch tokens_since = no_epoch; ///< for `account_record`
 };
 
 /// The `costs` of `funds.account`, except for gas.

@@ -1,11 +1,14 @@
 #pragma once
-// How much may leave the account of Warm Storage, and what the node moves without a command. Plain logic.
+// How much may leave the account of Warm Storage. Plain logic.
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/funds.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "storage/ethereum/warm_calls.hpp"
 
 namespace weir::warm {
+
+/// 0.001 FIL, which the wallet requires beyond the amount of any message.
+inline constexpr std::uint64_t min_gas_reserve = 1'000'000'000'000'000;
 
 /// The `purpose` of the request's chain message.
 std::string purpose_of(const move_funds& q);
@@ -21,23 +24,7 @@ result<ethereum::contract_call> transfer_of(const contracts& at, const account& 
 /// because withdrawing that needs gas.
 result<token_amount> sendable_fil(const account_record& account);
 
-/// Whether the node deposits the tokens that arrive. Besides the setting `auto_deposit`, that needs a budget.
-result<bool> deposits_automatically(const records::reader& state, bool auto_deposit);
-/// Whether the wallet has less FIL than its last message needed, or none.
+/// Whether the wallet has less FIL than its last message needed, or than any message needs.
 bool lacks_gas(const account_record& account);
-/// The wallet's tokens without those that were withdrawn. It blocks.
-result<token_amount> arrived_tokens(const records::reader& state, const account_record& account);
-/// What the node will deposit without a person's help. Zero without gas, while payments are paused, and after a failed
-/// message. It blocks.
-result<token_amount> coming_deposit(const records::reader& state, const account_record& account, bool auto_deposit);
-
-struct automatic_move {
-  std::optional<move_funds> request{};
-  epoch not_before = no_epoch; ///< after a failed message, each repetition of which costs gas
-};
-
-/// The move that is due by the stored account. None while payments are paused or a message of the account is under way.
-/// It blocks.
-result<automatic_move> next_automatic_move(const records::reader& state, bool may_deposit);
 
 } // namespace weir::warm

@@ -56,7 +56,7 @@ struct check_set_change {
   std::string set; ///< the key of its record. An addition may be the one that creates it.
   bool is_removal = false;
   std::uint64_t pieces = 0, size = 0; ///< `size` is their sum, in bytes
-  bool is_pull = false;               ///< nothing is sent to the chain, so a recent reading that covers it is enough
+  bool permits_nothing_new = false;   ///< for a pull or a repetition, a recent reading that covers it is enough
 };
 
 /// Moves tokens between the wallet and Filecoin Pay, or from the wallet to another account. The response is the CID of

@@ -44,9 +44,23 @@ struct account_costs {
   }
 };
 
+/// The automatic deposits or withdrawals that were refused in a row before they became messages.
+struct move_refusal {
+  std::uint32_t count = 0;
+  epoch at = no_epoch; ///< of the last one
+  weir::problem problem{};
+
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("count", s.count);
+    v("at", s.at);
+    v("problem", s.problem);
+  }
+};
+
 /// The account that pays for all warm copies, as the chain last showed it. It exists once Warm Storage was used.
 struct account_record {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   static constexpr const char* key = "node";
   address payer;   ///< f410
   std::string tag; ///< the value of `node_key`, which tells this node's sets from those of another with the same seed
@@ -60,6 +74,8 @@ struct account_record {
   std::string contract_version;
   weir::problem problem; ///< an alert
   account_costs costs;
+  epoch tokens_since = no_epoch; ///< the wallet has had tokens that `auto-deposit` asks to deposit
+  move_refusal refusal;
 
   /// The forecast for 30 days: the rent at today's prices, and the fees.
   token_amount monthly_cost() const { return rent + costs.rent_rise + costs.monthly_fees; }
@@ -83,6 +99,8 @@ struct account_record {
     v("contractVersion", s.contract_version);
     v("problem", s.problem);
     v("costs", s.costs, 2);
+    v("tokensSince", s.tokens_since, 3);
+    v("refusal", s.refusal, 3);
   }
 };
 

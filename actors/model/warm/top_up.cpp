@@ -2,6 +2,7 @@
 
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/warm/account_rules.hpp"
+#include "actors/model/warm/automatic_moves.hpp"
 #include "actors/model/warm/funds_moves.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/workload.hpp"

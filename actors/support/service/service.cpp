@@ -21,6 +21,8 @@ struct service::frame {
   using response_promise = caf::typed_response_promise<service_response>;
   /// The timer is set again after this long, so that a change of the wall clock is noticed.
   static constexpr std::chrono::milliseconds max_sleep{3'600'000};
+  /// A pass that the chain node was too far behind for is also repeated after so many epochs.
+  static constexpr epoch_delta out_of_sync_retry = 4;
 
   frame(service& logic, service_options chosen) : logic{logic}, options{std::move(chosen)}, queue{options.parallel} {}
 
@@ -151,6 +153,8 @@ struct service::frame {
       report(key, outcome.error());
       auto& retries = failing.contains(key) ? failing.at(key) : failing.emplace(key, new_retries()).first->second;
       retry_later(key, retries.next());
+      if (outcome.error().code == errc::out_of_sync && logic.current_epoch() != no_epoch)
+        logic.mark_at(key, logic.current_epoch() + out_of_sync_retry);
     }
     queue.done(key);
     if (this_pass.contains(key) && (!outcome || logic.is_settled(key))) {

@@ -134,6 +134,8 @@ http::response warm_provider::create_set(const http::request&, const json::value
 }
 
 std::string warm_provider::submit_addition(std::uint64_t set, const eth_address& listener, const json::value& body) {
+  if (is("refuse-additions"))
+    throw pdp_refusal{500, "Failed to send transaction: insufficient funds for gas"};
   const auto pieces = requested_pieces(body);
   for (const auto& piece : pieces) {
     const auto key = *to_piece_cid_v1(piece);

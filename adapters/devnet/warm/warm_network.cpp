@@ -248,7 +248,8 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
     if (!local.contains(key) && !on_chain.contains(key))
       return fail(errc::invalid_argument, "A warm provider has no setting with this name.", key,
                   "approved, block, corrupt-retrieval, endorsed, fail-pulls, hang, lagging, lose-answer, no-pulls, "
-                  "offline, parking, paused, refuse, serve, silent, skip-ids, stall-pulls, terminate, unlisted");
+                  "offline, parking, paused, refuse, refuse-additions, serve, silent, skip-ids, stall-pulls, "
+                  "terminate, unlisted");
     if (value != "on" && value != "off")
       return fail(errc::invalid_argument, "The value is not valid for this provider setting.", value, "on or off");
     const bool on = value == "on";

@@ -150,10 +150,10 @@ private:
   filecoin::secret_key key_;
   std::filesystem::path folder_;
   piece_shelf shelf_;
-  switches switches_{{"serve", true},    {"corrupt-retrieval", false}, {"offline", false},    {"hang", false},
-                     {"refuse", false},  {"lose-answer", false},       {"paused", false},     {"parking", false},
-                     {"lagging", false}, {"no-pulls", false},          {"fail-pulls", false}, {"stall-pulls", false},
-                     {"unlisted", false}};
+  switches switches_{{"serve", true},     {"corrupt-retrieval", false}, {"offline", false},    {"hang", false},
+                     {"refuse", false},   {"lose-answer", false},       {"paused", false},     {"parking", false},
+                     {"lagging", false},  {"no-pulls", false},          {"fail-pulls", false}, {"stall-pulls", false},
+                     {"unlisted", false}, {"refuse-additions", false}};
   offence_throttle throttle_;
   std::map<std::string, upload, std::less<>> uploads_;
   std::uint64_t uploads_done_ = 0, blocked_requests_ = 0;

@@ -82,7 +82,8 @@ std::vector<command> devnet_commands() {
        "(epoch), slow (ms), seal-time (epochs), download-tries. "
        "Text: refuse (a reason), operator (a name), answer and retrieval (normal, garbage or flood). "
        "The warm providers, warm1 to warm6, have the switches approved, endorsed, silent, serve, corrupt-retrieval, "
-       "offline, hang, refuse, lose-answer, paused, parking, lagging, no-pulls, fail-pulls, stall-pulls and unlisted, "
+       "offline, hang, refuse, refuse-additions, lose-answer, paused, parking, lagging, no-pulls, fail-pulls, "
+       "stall-pulls and unlisted, "
        "and take "
        "terminate=SET, terminate=all, block=SECONDS and skip-ids=COUNT.",
        "f01000 refuse='not today'",

@@ -4,6 +4,7 @@
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/providers/domains.hpp"
+#include "actors/model/warm/automatic_moves.hpp"
 #include "actors/model/warm/funds_moves.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
@@ -34,10 +35,12 @@ setup_check check_warm_gas(const warm::account_record& account, const std::strin
             payer + " has " + account.fil.fil() + ", and its last message needed " + account.costs.message_gas.fil()
                 + ".",
             "Send a little FIL to " + payer + "."};
-  if (!account.fil.zero())
+  if (!warm::lacks_gas(account))
     return {"warm-gas", check_status::ok, payer + " has " + account.fil.fil() + "."};
   return {"warm-gas", account.funds.zero() ? check_status::failed : check_status::warning,
-          payer + " has no FIL, so it cannot deposit or withdraw.", "Send a little FIL to " + payer + "."};
+          payer + " has " + (account.fil.zero() ? "no FIL" : "only " + account.fil.fil())
+              + ", so it cannot deposit or withdraw.",
+          "Send a little FIL to " + payer + "."};
 }
 
 /// For an account that has no costs yet, from which an amount would follow.

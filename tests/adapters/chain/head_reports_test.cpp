@@ -56,6 +56,14 @@ TEST_F(head_reports_test, after_a_break_the_newest_head_is_current) {
   EXPECT_EQ(take(), "none c9 f4 ");
 }
 
+TEST_F(head_reports_test, the_head_of_a_backend_that_is_behind_is_dropped) {
+  for (const int height : {9, 7, 8, 10}) {
+    reports.gather({change(kind::current, height)});
+    reports.deliver(epoch{3});
+  }
+  EXPECT_EQ(take(), "c9 f3 c10 f3 ");
+}
+
 TEST_F(head_reports_test, too_many_at_a_time_are_one_head) {
   for (std::int64_t i = 0; i < 1500; ++i)
     reports.gather({change(kind::apply, i)});

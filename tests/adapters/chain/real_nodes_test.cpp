@@ -55,6 +55,17 @@ TEST_F(real_nodes, a_gateway_has_the_table_of_the_newest_certificate) {
   EXPECT_EQ(providers(), std::vector{address::from_id(77)});
 }
 
+TEST_F(real_nodes, providers_with_recent_deals_are_added_to_an_old_certificate) {
+  set("F3GetLatestCertificate", {{"GPBFTInstance", 77}, {"ECChain", json::array({{{"Epoch", 50}}})}});
+  set("F3GetPowerTableByInstance", json::array({power_of(77)}));
+  set("GetActorEventsRaw", json::array({published_event(1, 8000)}));
+  begin();
+  listen();
+  notify(json::array({change("current", 9000)}));
+  ASSERT_TRUE(hears.next().starts_with("c9000"));
+  EXPECT_EQ(providers(), (std::vector{address::from_id(77), address::from_id(1000)}));
+}
+
 TEST_F(real_nodes, a_network_without_f3_lists_all_miners) {
   set_error("F3GetECPowerTable", 1, "f3 is not running");
   set_error("F3GetLatestCertificate", 1, "f3 is not running");

@@ -46,6 +46,8 @@ struct warm_reader : testing::Test {
 
   result<lotus::json_ptr> answer(const lotus::rpc_call& call) {
     std::string member = R"("result":"0x4cb2f")";
+    if (call.method == "ChainHead")
+      member = R"("result":{"Height":1000,"Cids":[{"/":")" + piece.text() + R"("}],"Blocks":[{"Timestamp":1}]})";
     if (call.method == "eth_call") {
       const auto params = *json::parse(call.params);
       const auto data = *ethereum::parse_data(params.items.at(0)["data"].text);
@@ -117,6 +119,9 @@ TEST_F(warm_reader, takes_only_the_expected_revert_for_an_answer) {
   EXPECT_TRUE(state->live && !state->challenged && state->removal_scheduled);
   EXPECT_EQ(state->piece, piece);
   EXPECT_EQ(last_block, "0xff");
+  reverts("pieceChallengable(uint256,uint256)", "Error(string)"); // after a deletion
+  EXPECT_TRUE(reader.read(get_piece{1, 4}));
+  EXPECT_EQ(last_block, "0x3e7");
 }
 
 TEST_F(warm_reader, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {

@@ -291,7 +291,7 @@ task<nothing> deal_maker::record_outcome(const target_plan& p, const plan_outcom
 /// Releases the plan's share of the budgets, its place in the payer's line and its claim on providers.
 void deal_maker::release_turn(const target_plan& p) {
   const auto& key = p.key;
-  budgets_.release(key);
+  budgets_.release(p);
   funding_.leave_line(key);
   providers_.release(key);
   if (!key.own.value.empty())

@@ -62,14 +62,19 @@ status plan_budgets::keep_to_node_budget(target_plan& p) {
   if (p.upkeep < p.intents.size()) {
     WEIR_TRY(for_upkeep, kept_free(p, {budget_kind::window, {}, policy_.budget.period}));
   }
+  waiting_repairs_.erase(p.key);
+  const auto for_repairs = needed_by_earlier_repairs(p);
   const auto pending = reserved_for(node_account);
-  WEIR_TRY(auto spent, totals_.get(node_account.value, policy_.budget.limit - pending - for_upkeep - p.price(), now,
+  WEIR_TRY(auto spent, totals_.get(node_account.value,
+                                   policy_.budget.limit - pending - std::max(for_upkeep, for_repairs) - p.price(), now,
                                    [&] { return budget_spent(*state, policy_.budget, now); }));
   spent = spent + pending;
   for (std::size_t i = 0; i < p.intents.size(); ++i) {
     const auto price = funds_of(p.intents[i]);
-    const auto others = i < p.upkeep ? token_amount{} : for_upkeep;
+    const auto others = i < p.upkeep ? for_repairs : for_upkeep;
     if (!price.zero() && spent + others + price > policy_.budget.limit) {
+      if (i < p.upkeep && p.plan.renew.empty() && price <= policy_.budget.limit)
+        waiting_repairs_[p.key] = {rank_of(p), price};
       const auto needed = keep_first_intents(p, i, "the node's");
       p.over_budget = budget_exceeded(policy_.budget, spent, needed, others);
       WEIR_TRY(const bool is_catalog, recovery::holds_only_a_marker(*state, p.what));
@@ -221,6 +226,22 @@ void plan_budgets::reserve(const target_plan& p) {
   reserved_[p.key] = std::move(amounts);
 }
 
+void plan_budgets::release(const target_plan& p) {
+  reserved_.erase(p.key);
+  if (p.over_budget.code == errc::none) // it is done, or waits for something else
+    waiting_repairs_.erase(p.key);
+}
+
+/// Repairs take turns, so that small ones cannot keep a large one waiting. A renewal has a deadline, and waits for
+/// none.
+token_amount plan_budgets::needed_by_earlier_repairs(const target_plan& p) const {
+  token_amount sum;
+  if (p.upkeep > 0 && p.plan.renew.empty())
+    for (const auto& [key, waiting] : waiting_repairs_)
+      sum = waiting.first < rank_of(p) ? sum + waiting.second : sum;
+  return sum;
+}
+
 token_amount plan_budgets::reserved_for(const owner_id& account) const {
   token_amount sum;
   for (const auto& [key, amounts] : reserved_)
@@ -286,7 +307,11 @@ void plan_budgets::on_event(const event& e) {
     return;
   }
   totals_.mark_inexact();
-  if (e.kind != event_kind::deal_rejected)
+  const auto state = service_.newest();
+  const auto ended = state->get<deal>(deal_uuid{e.subject});
+  // A rejected repair is due again, and new data must not take its share. Other rejections change no need.
+  if (e.kind != event_kind::deal_rejected || !ended
+      || std::ranges::any_of(deals_of_piece(*state, ended->value.piece).value_or({}), budgets::was_active_once))
     upkeep_.invalidate();
 }
 

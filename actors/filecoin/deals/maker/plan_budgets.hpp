@@ -29,7 +29,8 @@ public:
   void trim_plan(target_plan& p, std::size_t count);
   /// Moves the plan's reservation into the running totals, whether or not its commit is known to have succeeded.
   void count_spending(const target_plan& p);
-  void release(const promise_key& key) { reserved_.erase(key); }
+  /// Call it when the plan's pass has ended.
+  void release(const target_plan& p);
 
   /// Returns what the plan must leave free for repairs and renewals. A plan that only adds copies must also leave the
   /// later renewals of its own piece in the wallet.
@@ -46,13 +47,20 @@ public:
   void on_delivery_ended() { totals_.mark_inexact(); }
 
 private:
+  /// The piece with the fewest copies goes first, and then the oldest.
+  using repair_rank = std::tuple<std::uint32_t, std::int64_t, promise_key>;
+  static repair_rank rank_of(const target_plan& p) { return {p.plan.lasting, p.what.created_at.value, p.key}; }
+
   status keep_to_node_budget(target_plan& p);
   result<budgets::owner_set> keep_to_user_budgets(target_plan& p);
+  token_amount needed_by_earlier_repairs(const target_plan& p) const;
   token_amount reserved_for(const owner_id& account) const;
 
   const service& service_;
   const deal_policy& policy_;
   std::map<promise_key, budgets::owner_amounts> reserved_; ///< by the plans whose intents are not committed yet
+  std::map<promise_key, std::pair<repair_rank, token_amount>>
+      waiting_repairs_; ///< for the node's budget, with the price of a copy
   budgets::running_totals totals_;
   budgets::upkeep_reserve upkeep_;
 };

@@ -42,6 +42,19 @@ TEST(operator_groups, peer_ids_owners_and_workers_link_providers_transitively) {
   EXPECT_EQ(groups.of(all[4].id), address::from_id(1));
 }
 
+TEST(provider_health, a_repair_tries_others_before_the_provider_that_has_refused) {
+  std::vector known{offering(1), offering(2)};
+  known[0].refused_at = epoch{1000};
+  known[0].avoid_until = epoch{1240};
+  selection_request wanted{.wanted = 1};
+  const epoch now{1000 + 30 * epochs_per_day};
+  EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[0].id);
+  wanted.trials.is_upkeep = true;
+  EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[1].id);
+  wanted.exclude = {known[1].id};
+  EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[0].id);
+}
+
 std::vector<std::uint64_t> chosen_ids(const std::vector<provider>& known, std::uint32_t wanted, epoch now) {
   std::vector<std::uint64_t> ids;
   for (const auto& p : choose({{}, 1024, wanted, {}, false, {}}, known, {}, now).chosen)
