@@ -96,6 +96,22 @@ status deal_search::add_warm_payer(const eth_address& payer) {
   return {};
 }
 
+status deal_search::add_provider_url(const std::string& url) {
+  for (const auto& asked : warm_sets_) {
+    auto is_known = from_.has_warm_set(url, asked.set.id);
+    if (!is_known)
+      return fail(is_known.error().code, "The provider of --provider-url cannot be asked. " + is_known.error().message,
+                  url);
+    if (!*is_known)
+      continue;
+    for (auto& each : warm_sets_)
+      if (each.set.provider_id == asked.set.provider_id)
+        each.provider.url = url;
+    return {};
+  }
+  return fail(errc::not_found, "The provider of --provider-url has no data set of these seed words.", url);
+}
+
 void deal_search::list_warm_copies() {
   warm_copies_.clear();
   for (const auto& each : warm_sets_) {

@@ -38,6 +38,8 @@ public:
 
   /// Lists the warm sets of the account. Call it once. A chain without Warm Storage has none.
   status add_warm_payer(const eth_address& payer);
+  /// Gives the URL to the provider whose sets it knows. errc::not_found if it knows none.
+  status add_provider_url(const std::string& url);
   /// Forgets the sets for which `is_other` holds, and their copies. Returns whether there were any.
   bool drop_warm_sets(const std::function<bool(const warm::stored_set&)>& is_other);
 

@@ -34,6 +34,8 @@ public:
   result<rebuilt_node> run(const filecoin::key_line& line, const eth_address& warm_payer) {
     from_.progress("Listing the warm copies");
     WEIR_CHECK(search_.add_warm_payer(warm_payer));
+    for (const auto& url : options_.provider_urls)
+      WEIR_CHECK(search_.add_provider_url(url));
     node_choice node{search_, from_.head, options_.node_tag};
     WEIR_CHECK(node.apply_wanted());
     WEIR_CHECK(find_first_deals(line, warm_payer));
@@ -184,6 +186,20 @@ private:
     return true;
   }
 
+  /// Empty if the registry or an option has the URL of each holder.
+  std::string unlisted_providers_text() const {
+    std::set<std::string> names;
+    for (const auto& each : search_.warm_sets())
+      if (each.provider.url.empty() && !each.pieces.empty())
+        names.insert(" " + ethereum::address_text(each.set.provider_account) + " (" + each.provider.name + ")");
+    std::string text;
+    for (const auto& name : names)
+      text += name;
+    return text.empty() ? text
+                        : " The registry has no URL of these providers:" + text
+                              + ". If you know one, pass it with --provider-url.";
+  }
+
   status check_findings(const eth_address& warm_payer) {
     const auto& all = pieces_.all();
     if (all.empty()) {
@@ -201,7 +217,7 @@ private:
     if (const auto hidden = std::ranges::find_if(all, is_hidden); hidden != all.end() && !options_.accept_no_catalog)
       return fail(errc::unreachable, "No catalog was found, and piece " + hidden->first.text()
                                          + " may have it but cannot be read. " + hidden->second.problem
-                                         + " Try again later, or pass --without-catalog.");
+                                         + unlisted_providers_text() + " Try again later, or pass --without-catalog.");
     if (!from_.list_deals)
       return fail(errc::not_found, "The piece of this deal has no catalog that opens with these words. Check the "
                                    "words, name another deal, or add --explorer.");
@@ -228,6 +244,8 @@ private:
       found_.warn("missing-warm-copies",
                   "The seed's Ethereum account is in use, but the chain node does not serve the Ethereum API, so no "
                   "warm copies were looked for. If the node had any, repeat the recovery through a gateway.");
+    if (const auto text = unlisted_providers_text(); !text.empty())
+      found_.warn("unlisted-providers", "Some copies could not be asked for." + text);
     if (search_.is_market_unlisted())
       found_.warn("missing-deals", "The chain node does not list the market's deals, so only warm copies and the deals "
                                    "that the catalog names were found. If the node made market deals, repeat the "
@@ -267,14 +285,42 @@ private:
   report found_;
 };
 
+/// Whether a piece that was listed could not be read, or one that the catalog names was not listed.
+bool may_have_met_a_change(const result<rebuilt_node>& outcome) {
+  if (!outcome)
+    return outcome.error().code == errc::unreachable || outcome.error().code == errc::not_found;
+  const auto& found = outcome->found;
+  return found.has_read_failures || !found.missing_parts.empty()
+         || std::ranges::any_of(found.unknown, [](const auto& p) { return !p.problem.empty(); });
+}
+
 } // namespace
 
 result<rebuilt_node> rebuild(const std::string& words, const sources& from, const rebuild_options& options,
                              const std::filesystem::path& folder) {
   WEIR_TRY(const auto line, filecoin::key_line::of(words));
-  WEIR_TRY(auto keys, keys_from_words(words));
-  WEIR_TRY(const auto payer, ethereum::account_key(words));
-  return node_rebuilder{from, options, folder, std::move(keys)}.run(line, ethereum::address_of(payer));
+  WEIR_TRY(const auto payer_key, ethereum::account_key(words));
+  const auto payer = ethereum::address_of(payer_key);
+  std::set<std::pair<std::uint64_t, std::uint64_t>> listed; // the sets and ids of the last listing
+  auto watched = from;
+  watched.list_warm_sets = [&](const eth_address& of) {
+    auto sets = from.list_warm_sets(of);
+    listed.clear();
+    for (const auto& each : sets.value_or({}))
+      for (const auto& stored : each.pieces)
+        listed.emplace(each.set.id, stored.id);
+    return sets;
+  };
+  constexpr int max_attempts = 4;
+  for (int attempt = 1;; ++attempt) {
+    WEIR_TRY(auto keys, keys_from_words(words));
+    auto outcome = node_rebuilder{watched, options, folder, std::move(keys)}.run(line, payer);
+    const auto used = listed;
+    if (attempt == max_attempts || used.empty() || !may_have_met_a_change(outcome) || !watched.list_warm_sets(payer)
+        || listed == used)
+      return outcome;
+    from.progress("The warm copies have changed meanwhile, so the recovery starts again");
+  }
 }
 
 } // namespace weir::recovery

@@ -16,6 +16,7 @@ struct rebuild_options {
   std::string history{};          ///< the id of the one to take; empty for the one that a user changed last
   /// Returns the id of the history to take, if two have changes of their own. Without it the report warns.
   std::function<result<std::string>(const std::vector<history_summary>&)> ask_history{};
+  std::vector<std::string> provider_urls{}; ///< of warm providers, in place of those in the registry
 };
 
 struct rebuilt_node {
@@ -26,7 +27,8 @@ struct rebuilt_node {
 /// The subfolders of a data folder that `rebuild` writes.
 inline constexpr const char* rebuilt_folders[] = {"datasets", "ipns", "records"};
 
-/// Writes `rebuilt_folders` below `folder`, and replaces those of an earlier call.
+/// Writes `rebuilt_folders` below `folder`, and replaces those of an earlier call. If a piece cannot be read
+/// and the warm sets have changed meanwhile, as beside a running node, it starts again, up to three times.
 /// errc::malformed for words that are no seed phrase; errc::not_found if the chain has no deal of theirs;
 /// errc::unreachable if no piece can be read; errc::wrong_network, errc::data_too_new and the errors of `from`.
 result<rebuilt_node> rebuild(const std::string& words, const sources& from, const rebuild_options& options,

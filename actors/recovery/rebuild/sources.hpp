@@ -33,6 +33,8 @@ struct sources {
   provider_link providers;
   std::function<void(const std::string&)> progress;
   std::function<result<warm::account>(const eth_address& payer)> get_warm_account{};
+  /// Asks the warm provider at this URL.
+  std::function<result<bool>(const std::string& url, std::uint64_t set)> has_warm_set{};
 };
 
 } // namespace weir::recovery

@@ -1,5 +1,6 @@
 #include "node/cli/recovery/recover.hpp"
 
+#include "actors/model/warm/account_rules.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
@@ -34,6 +35,13 @@ status read_recovery_options(const parsed& given, recovery::recovery_request& re
     if (request.options.first_deal == deal_id{})
       return fail(errc::usage, "--deal must be the number of a deal on chain.", given.get("deal"));
     request.listing.is_enabled = false;
+  }
+  for (auto url : given.all("provider-url")) {
+    if (url.ends_with('/'))
+      url.pop_back();
+    if (warm::multiaddr_of(url).empty())
+      return fail(errc::usage, "--provider-url must be an http or https URL without a path.", url);
+    request.options.provider_urls.push_back(std::move(url));
   }
   request.options.renew_unknown = given.has("renew-unknown");
   request.options.accept_no_catalog = given.has("without-catalog");
@@ -137,6 +145,8 @@ std::vector<command> recovery_commands() {
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
         {"node", "TAG", "recover the node whose warm data sets have this tag, if several nodes share the seed"},
+        {"provider-url", "URL", "read from the warm provider at this URL, if the registry lacks it or has an old one",
+         true},
         {"history", "ID", "recover this history (default: the one that a user changed last)"},
         {"set", "NAME=VALUE", "write this setting to the new configuration file too", true},
         {"dry-run", "", "report what would be recovered, and change nothing; exits with 1 if data is unreadable"},

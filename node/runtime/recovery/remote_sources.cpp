@@ -139,6 +139,9 @@ result<std::unique_ptr<remote_sources>> remote_sources::open(const node_options&
   s.get_warm_account = [&c](const eth_address& payer) {
     return c.ask_warm(warm::get_account{.payer = payer, .with_allowance = false, .with_tokens = false});
   };
+  s.has_warm_set = [&c](const std::string& url, std::uint64_t set) {
+    return c.ask_warm(warm::find_data_set{url, set});
+  };
   s.providers = provider_link::through(c.system, c.net->fetcher);
   if (!listing.explorer.empty()) {
     s.list_deals = [&c, url = listing.explorer](const client_keys& of) { return c.list_from_explorer(url, of); };
