@@ -155,13 +155,13 @@ def replacement_run(user: HomeUser, options: argparse.Namespace) -> dict[str, fl
 
 def run_once(name: str, folder: pathlib.Path, shared_source: pathlib.Path, options: argparse.Namespace) -> dict[str, float]:
     if run := {"backup": backup_run, "replacement": replacement_run}.get(name):
-        with home_user(folder, folder / "home") as user:
+        with home_user(folder, folder / "home", "real") as user:
             return run(user, options)
     measure, disks = {"turnover": (turnover.measure_turnover, turnover.UNLIMITED_DISKS),
                       "first-backup": (turnover.measure_first_backup, turnover.HOME_DISKS)}[name]
     if not shared_source.exists():
         write_files(shared_source, disks * turnover.FREE // MIB, 2 * MIB)
-    with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk, "--finality", "900") as user:
+    with small_disk(folder, turnover.DISK_MIB) as disk, home_user(folder, disk) as user:
         return measure(user, shared_source)
 
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""What storage costs beyond its data, on the devnet's `real` profile. Every figure is a ratio of bytes or of prices.
+"""What storage costs beyond its data, on the devnet's `real` profile. Every figure is a count, or a ratio of bytes or of prices.
 
 photos: encrypted photos of 100 to 300 kB are synced with the catalog on, and get six market deals. Buckets and pieces have a 2,048th
 of their real size, and the photos fill five and a half buckets. The bytes count for the pieces of the buckets that filled by size.
 The bill counts every deal until all photos are safe, against `weir estimate` for the folder.
 records, repacking: one simulated year of warm storage each, which prices_age.py describes. Nothing in them is random.
+sets, refusals: on the profile `public`, the data sets that are left a month after six incidents, and the calls to the chain in the ten
+minutes in which a provider refuses an addition.
 
 Each other figure is the median of --runs runs with different photos. Exit status 1: a floor was missed.
 """
@@ -22,10 +24,14 @@ import prices_age  # noqa: E402
 from support.contents.prices import await_safe, close_global, paid_deals, price_of, scaled_node, write_photos  # noqa: E402
 from support.harness import check, scratch, weir  # noqa: E402
 from support.values import MIB  # noqa: E402
+from support.warm.public_network import count_calls_during_refusals, laptop_with_safe_file, run_incidents  # noqa: E402
+from support.warm.site import DAY  # noqa: E402
 
 BUCKET_SIZE, BUCKETS, COPIES = 8 * MIB, 5.5, 6
 PAID, SENT = "bytes paid for each stored byte and copy", "bytes sent for each stored byte, six copies"
 BILL = "the bill against the estimate"
+SETS = "sets that are not terminated a month after six incidents, for two copies"
+CALLS = "calls to the chain each minute while a provider refuses additions"
 
 
 @dataclasses.dataclass
@@ -54,7 +60,21 @@ def photos_run(folder: pathlib.Path, number: int) -> dict[str, float]:
                 BILL: price_of(deals) / int(estimate["cost"])}
 
 
+def sets_run(folder: pathlib.Path, _: int) -> dict[str, float]:
+    with laptop_with_safe_file(folder) as laptop:
+        run_incidents(laptop, 6)
+        laptop.pass_time(30 * DAY)
+        check(laptop.verdict() == "safe", "the files are not safe")
+        return {SETS: len(laptop.holders()), "sets that were opened": max(each["id"] for each in laptop.net.sets())}
+
+
+def refusals_run(folder: pathlib.Path, _: int) -> dict[str, float]:
+    with laptop_with_safe_file(folder) as laptop:
+        return {CALLS: count_calls_during_refusals(laptop) / 10}
+
+
 SCENARIOS = {"photos": Scenario(photos_run, {PAID: (1, 1.15), SENT: (COPIES, 6.6), BILL: (0.9, 1.1)}),
+             "sets": Scenario(sets_run, {SETS: (2, 2)}), "refusals": Scenario(refusals_run, {CALLS: (0, 20)}),
              "records": Scenario(lambda folder, _: prices_age.records_growth(folder), {prices_age.RECORDS: (1, 2.3)}, runs=1),
              "repacking": Scenario(lambda folder, _: prices_age.repacking_cost(folder), {prices_age.REPACKING: (0, 1.5)}, runs=1)}
 

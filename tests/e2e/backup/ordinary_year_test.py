@@ -19,7 +19,7 @@ from support.node.faults import as_ordinary_user
 from support.node.signals import Receiver
 from support.polling import eventually
 from support.servers.push_monitor import Monitor, push_monitor
-from support.warm.days import real_network
+from support.warm.days import public_network
 from support.year.audit import Audit
 from support.year.drill import Snapshot, run_drill
 from support.year.files import PRIVATE_FOLDER, ExternalDisk, HomeFiles
@@ -151,7 +151,7 @@ class Year:
 def only_the_planted_troubles_alert(folder: pathlib.Path) -> None:
     os.umask(0o022)  # Under root, the node runs as another user than the one who writes the files.
     receiver = Receiver()
-    with push_monitor() as monitor, serving(receiver.handle) as receiver.url, real_network(folder) as cluster:
+    with push_monitor() as monitor, serving(receiver.handle) as receiver.url, public_network(folder) as cluster:
         year = Year(folder, Network(cluster), monitor, receiver)
         cluster.others.append(year.machine.node)
         with contextlib.closing(year.files):

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """The institute rehearsal: one api member and three core members replicate a data set that is many times their disks.
 
-All have Singularity's configuration, and each core member has a public URL. One core member lacks the mount of the source. The
-leader loses its chain on the way, and goes on serving. The only commands are `weir prep start` and `weir rep start`.
+They use the devnet's profile `public`. All have Singularity's configuration, and each core member has a public URL. One core
+member lacks the mount of the source. The leader loses its chain on the way, and goes on serving.
+The only commands are `weir prep start` and `weir rep start`.
 WEIR_REHEARSAL=full stores ten times the disks of the core members together, as `./dev test long institute` does. Those disks cannot be
 much smaller: a member sets aside 34 MiB, and its records and its log take about 90 KiB for each CAR.
 The short form has the case without stored CARs only if it is named.
@@ -23,6 +24,7 @@ from collections.abc import Callable
 from support.cluster.faults import ChainLink, hide_mount
 from support.cluster.fixture import Cluster, Member
 from support.cluster.hosts import OutsideAddress
+from support.cluster.public import PublicCluster
 from support.datasets.nights import Survey
 from support.datasets.services import config
 from support.harness import DEADLINE, Failure, check, run_tests, weir, write_tree
@@ -122,7 +124,8 @@ class Institute:
                 carried, end = now, time.monotonic() + DEADLINE
             if time.monotonic() > end or len(self.cluster.running()) < len(self.cluster.members):
                 raise Failure(f"timed out waiting for {what}: {self.replication()}\n{self.api.get('/api/v1/datasets/survey')}")
-            self.cluster.control.post("/devnet/advance", {"epochs": 5})
+            is_downloading = any(self.api.get("/api/v1/deals", state=state)["items"] for state in ("intended", "proposed"))
+            self.cluster.control.post("/devnet/advance", {"epochs": 5 if is_downloading else 150})
             return probe()
         eventually(step, what, 100 * DEADLINE, interval=0.25)
         print(f"     {time.monotonic() - self.began:4.0f} s, sent {[size // MIB for size in self.sent().values()]} MiB: {what}", flush=True)
@@ -156,7 +159,7 @@ class Institute:
             check(read == path.read_bytes(), f"{path} differs")
 
     def pass_nights(self) -> None:
-        survey, words = Survey(self.cluster, self.api, self.source), seed_words(self.api)
+        survey, words = Survey(self.cluster, self.api, self.source, 150), seed_words(self.api)
         survey.define_job("--delete")
         pieces, cars = survey.bought(), survey.status()["generations"]
         for night in range(NIGHTS):
@@ -179,7 +182,7 @@ class Institute:
 
 
 def rehearse(folder: pathlib.Path, *options: str) -> None:
-    with contextlib.ExitStack() as stack, Cluster(folder, 0, "--metric-interval", "500ms") as cluster:
+    with contextlib.ExitStack() as stack, PublicCluster(folder, "--metric-interval", "500ms") as cluster:
         institute = Institute(cluster, stack)
         institute.replicate(*options)
         institute.check_outcome()
@@ -196,7 +199,7 @@ def cars_are_generated_by_the_members_that_serve_them(folder: pathlib.Path) -> N
 
 
 def nights_of_changes_end_with_a_recovery(folder: pathlib.Path) -> None:
-    with contextlib.ExitStack() as stack, Cluster(folder, 0, "--metric-interval", "500ms") as cluster:
+    with contextlib.ExitStack() as stack, PublicCluster(folder, "--metric-interval", "500ms") as cluster:
         institute = Institute(cluster, stack, DEAL_SIZE)
         institute.start()
         institute.until(lambda: institute.replication()["state"] == "completed", "the replication")

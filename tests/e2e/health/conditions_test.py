@@ -236,6 +236,19 @@ def the_deposit_runs_low(rig: Rig) -> Steps:
     site.deposit()
 
 
+@row("deposit-blocked", "warning")
+def the_wallet_has_no_gas(rig: Rig) -> Steps:
+    site = Site(rig.start("--storage", "warm", "--auto-deposit").api, WarmDevnet(rig.cluster.control, ""))
+    rig.weir("warm", "budget", "5USDFC")
+    address = site.account()["ethAddress"]
+    site.net.fund(address, "5USDFC")
+    site.account()
+    rig.advance(DAY + 10)
+    yield lambda: (rig.advance(1), site.account())
+    site.net.fund(address, "1FIL")
+    site.until(lambda: int(site.account()["funds"]), "the deposit", 1)
+
+
 @row("warm-sets-unread", "serious")
 def an_upgrade_drops_the_getter_of_proofs(rig: Rig) -> Steps:
     chain = ContractProxy(rig.cluster)

@@ -171,7 +171,7 @@ class Model:
 
 def test_of(seed: int) -> Callable[[pathlib.Path], None]:
     def test(folder: pathlib.Path) -> None:
-        with large_files(folder, *(["--max-piece", "8MiB"] if seed % 2 == 0 else []), members=MEMBERS) as files:
+        with large_files(folder, *(["--max-piece", "8MiB"] if seed % 2 == 0 else []), members=MEMBERS, profile="public") as files:
             model = Model(files, seed)
             try:
                 model.run()

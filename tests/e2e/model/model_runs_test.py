@@ -20,7 +20,7 @@ from support.model.timeline import DAY, EPOCH_SECONDS, HOUR
 from support.node.faults import run_weir
 from support.polling import eventually_strict
 from support.recovery.steps import recover, seed_words
-from support.warm.days import Days, real_network
+from support.warm.days import Days, public_network
 
 DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "6"))
 NAME = "files"
@@ -220,7 +220,7 @@ class Backup:
                 shutil.copytree(devnet.folder / "devnet", folder / "devnet/devnet")
             finally:
                 devnet.child.send_signal(signal.SIGCONT)
-            with real_network(folder) as world:
+            with public_network(folder) as world:
                 world.control.post("/devnet/gateway", {"on": False})
                 self.restore(world, "new")
 
@@ -276,7 +276,7 @@ class Backup:
 
 def test_of(seed: int) -> Callable[[pathlib.Path], None]:
     def test(folder: pathlib.Path) -> None:
-        with real_network(folder) as cluster:
+        with public_network(folder) as cluster:
             backup = Backup(cluster, seed)
             try:
                 backup.run()

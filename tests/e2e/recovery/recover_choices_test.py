@@ -58,12 +58,6 @@ def store_with_catalog(site: Site, *files: str) -> None:
     site.until(lambda: site.api.get("/api/v1/catalog")["upToDate"], "the catalog")
 
 
-def count_histories(cluster: Cluster, words: str) -> int:
-    """0 while a piece cannot be read, as when the running node adds or removes it during the rehearsal."""
-    done = run_recover(cluster, words, "--dry-run")
-    return len(json.loads(done.stdout)["histories"]) if done.returncode == 0 else 0
-
-
 def the_history_that_a_user_changed_last_is_taken_and_any_can_be_chosen(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
         old = funded_site(cluster)
@@ -74,7 +68,7 @@ def the_history_that_a_user_changed_last_is_taken_and_any_can_be_chosen(folder: 
         lose(cluster)
         trial = Site(start_recovered(cluster, "trial").api, old.net)
         weir(trial.api, "resume")
-        trial.until(lambda: count_histories(cluster, words) == 2, "the trial's catalog")
+        trial.until(lambda: len(recover(cluster, words, "--dry-run")["histories"]) == 2, "the trial's catalog")
         report = recover(cluster, words, "--dry-run")
         first = report["histories"][0]
         check(first["chosen"] and first["generation"] == 1 and "fork" not in warnings(report), str(report))
@@ -94,7 +88,7 @@ def the_history_that_a_user_changed_last_is_taken_and_any_can_be_chosen(folder: 
         new = Site(start_recovered(cluster, "new").api, old.net)
         check("on the old node" in names(new.api) and "on the trial" not in names(new.api), str(names(new.api)))
         weir(new.api, "resume")
-        new.until(lambda: count_histories(cluster, words) == 3, "the new catalog")
+        new.until(lambda: len(recover(cluster, words, "--dry-run")["histories"]) == 3, "the new catalog")
         chosen = recover(cluster, words, "--dry-run")["histories"][0]
         check(chosen["id"] not in {each["id"] for each in report["histories"]}, "the choice did not last")
         other = recover(cluster, words, "--dry-run", "--history", report["histories"][0]["id"])

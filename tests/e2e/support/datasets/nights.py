@@ -20,8 +20,9 @@ PENDING = ("intended", "proposed", "published", "activated")
 
 
 class Survey:
-    def __init__(self, cluster: Cluster, api: Api, source: pathlib.Path) -> None:
+    def __init__(self, cluster: Cluster, api: Api, source: pathlib.Path, step: int = 10) -> None:
         self.cluster, self.api, self.source = cluster, api, source
+        self.step = step  # the epochs that pass between two checks of the deals
 
     def define_job(self, *options: object) -> None:
         weir(self.api, "queue", "set", "survey", "--kind", "rescan", "--source", "survey", "--every", "300d", *options)
@@ -41,7 +42,7 @@ class Survey:
     def settle(self) -> None:
         """Moves the chain until nothing waits, and every CAR has its deals."""
         def is_safe() -> bool:
-            self.cluster.control.post("/devnet/advance", {"epochs": 10})
+            self.cluster.control.post("/devnet/advance", {"epochs": self.step})
             return self.status()["verdict"] == "safe" and not any(self.api.get("/api/v1/deals", state=state)["items"] for state in PENDING)
         eventually(is_safe, "the deals", interval=0.05)
 

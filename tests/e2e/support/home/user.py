@@ -43,7 +43,7 @@ class Command:
 class HomeUser:
     """`disk` is the home directory. The default ports are free, because the network namespace is new."""
 
-    def __init__(self, folder: pathlib.Path, disk: pathlib.Path, stack: contextlib.ExitStack, *devnet_options: str) -> None:
+    def __init__(self, folder: pathlib.Path, disk: pathlib.Path, stack: contextlib.ExitStack, profile: str) -> None:
         self.folder, self.disk, self.stack, self.link = folder, disk, stack, Link()
         self.environment = dict(os.environ, HOME=str(disk), XDG_CONFIG_HOME="", XDG_DATA_HOME="", WEIR_API="", WEIR_TOKEN="")
         self.node = Process("node", disk / ".local/share/weir", ["node"], self.environment)
@@ -53,8 +53,7 @@ class HomeUser:
         self.pending, self.pending_since = set(), 0.0
         self.max_arranging_seconds = 5
         (folder / "devnet").mkdir()
-        devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet", "--profile", "real", "--clock", "still",
-                                                       *devnet_options])
+        devnet = Process("devnet", folder / "devnet", ["devnet", "--data", folder / "devnet", "--profile", profile, "--clock", "still"])
         self.devnet = devnet
         stack.callback(devnet.kill)
         with self.link.outside():
@@ -157,11 +156,11 @@ class HomeUser:
 
 
 @contextlib.contextmanager
-def home_user(folder: pathlib.Path, disk: pathlib.Path, *devnet_options: str) -> Iterator[HomeUser]:
+def home_user(folder: pathlib.Path, disk: pathlib.Path, profile: str = "public") -> Iterator[HomeUser]:
     disk.mkdir(exist_ok=True)
     with contextlib.ExitStack() as stack:
         try:
-            yield HomeUser(folder, disk, stack, *devnet_options)
+            yield HomeUser(folder, disk, stack, profile)
         except Failure:
             shutil.copytree(disk, folder / "disk-at-failure", ignore=shutil.ignore_patterns("*.sock"))
             raise

@@ -185,6 +185,7 @@ class OwnerRun(Run):
         account = self.site.api.get("/api/v1/warm", refresh="true")
         for amount in ("10FIL", "100USDFC"):
             self.truth.warm.fund(account["ethAddress"], amount)
+        self.time.advance(2)  # a transfer is visible only after its tipset
         self.site.api.post("/api/v1/warm/deposit", {"amount": "100USDFC"})
         self.time.until(lambda: int(self.site.api.get("/api/v1/warm", refresh="true")["tokens"]) <= int(account["tokens"]), "the deposit")
 

@@ -1,4 +1,4 @@
-"""A site as an operator sets it up: the settings of `weir init`, a heartbeat, the devnet's profile `real`, and a small disk."""
+"""A site as an operator sets it up: the settings of `weir init`, a heartbeat, the devnet's profile `public`, and a small disk."""
 import contextlib
 import dataclasses
 import json
@@ -9,7 +9,8 @@ import shutil
 import subprocess
 import tomllib
 
-from support.cluster.fixture import Cluster, Member
+from support.cluster.fixture import Member
+from support.cluster.public import PublicCluster
 from support.harness import DEADLINE, WEIR, Skipped, check, weir
 from support.model.owner import STORAGES
 from support.model.years import MEMBERS
@@ -47,23 +48,18 @@ def settings_of_init(folder: pathlib.Path, chain: str, *options: str) -> list[st
             for word in ([f"--{name}"] if value is True else [f"--{name}", str(value)])]
 
 
-class InitializedCluster(Cluster):
+class InitializedCluster(PublicCluster):
     """Its nodes get the settings that `weir init` writes for `init_options`. `disks` is closed after they have ended."""
 
     def __init__(self, folder: pathlib.Path, init_options: list[str], *options: str) -> None:
         if not shutil.which("age"):
             raise Skipped("age is not installed")
-        super().__init__(folder, 0, "--small-block", "0", *options)
+        super().__init__(folder, "--small-block", "0", *options)
         self.init_options, self.disks = init_options, contextlib.ExitStack()
-        self.devnet.arguments += ["--profile", "real"]
 
     def __enter__(self) -> "InitializedCluster":
         super().__enter__()
         try:
-            # Pieces of 16 GiB are too much work, and the node would wait out a rate limit in real time.
-            self.control.post("/devnet/gateway", {"callsPerMinute": 0})
-            for provider in self.control.get("/devnet/providers"):
-                self.control.post(f"/devnet/providers/{provider['id']}", {"min-piece": 256})
             self.options += settings_of_init(self.folder / "init", self.devnet.addresses["rpc"], *self.init_options)
         except BaseException:
             super().__exit__()

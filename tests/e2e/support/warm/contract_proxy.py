@@ -1,4 +1,4 @@
-"""A proxy before the devnet's chain, which counts the calls, breaks getters of the contracts and renames providers."""
+"""A proxy before the devnet's chain, which counts the calls, breaks methods and getters, and renames providers."""
 import collections
 import re
 import urllib.parse
@@ -35,7 +35,7 @@ class ContractProxy(DelayingProxy):
         rpc = cluster.devnet.addresses["rpc"]
         super().__init__(0, urllib.parse.urlparse(rpc).port)
         self.url = cluster.options[cluster.options.index("--chain") + 1] = rpc.replace(f":{self.target_port}", f":{self.server_address[1]}")
-        self.broken = ""
+        self.broken = self.missing_method = ""
         self.methods: collections.Counter[str] = collections.Counter()
         self.getters: collections.Counter[str] = collections.Counter()
         self.urls: dict[bytes, bytes] = {}
@@ -51,6 +51,8 @@ class ContractProxy(DelayingProxy):
 
     def forward(self, data: bytes) -> bytes:
         self.methods.update(name.decode() for name in re.findall(rb'"method":"([\w.]+)"', data))
+        if self.missing_method:
+            data = data.replace(self.missing_method.encode(), self.missing_method.lower().encode())
         for old, new in self.urls.items():
             data = data.replace(old, new)
         return re.sub(rb'("to":"0x\w{40}","data":"0x)(\w{8})', self.change_call, data)

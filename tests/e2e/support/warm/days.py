@@ -46,7 +46,11 @@ class Days:
         return eventually(lambda: probe() or self.store_waiting_data() or self.finish_day(), what)
 
 
-def real_network(folder: pathlib.Path) -> Cluster:
+def real_network(folder: pathlib.Path, profile: str = "real") -> Cluster:
     cluster = Cluster(folder, 0)
-    cluster.devnet.arguments += ["--profile", "real", "--clock", "still"]
+    cluster.devnet.arguments += ["--profile", profile, "--clock", "still"]
     return cluster
+
+
+def public_network(folder: pathlib.Path) -> Cluster:
+    return real_network(folder, "public")

@@ -158,8 +158,9 @@ class LargeFiles(Days):
 
 
 @contextlib.contextmanager
-def large_files(folder: pathlib.Path, *options: object, catalog: bool = True, members: int = 1) -> Iterator[LargeFiles]:
-    with real_network(folder) as cluster:
+def large_files(folder: pathlib.Path, *options: object, catalog: bool = True, members: int = 1,
+                profile: str = "real") -> Iterator[LargeFiles]:
+    with real_network(folder, profile) as cluster:
         files = LargeFiles(cluster, start_members(cluster, "node", members, (*OPTIONS, *options, *(["--catalog"] if catalog else []))))
         files.node_options = options if catalog else (*OPTIONS, *options)
         yield files

@@ -29,6 +29,7 @@ class Site:
         before = self.account()
         self.net.fund(before["ethAddress"], "10FIL")
         self.net.fund(before["ethAddress"], "100USDFC")
+        self.until(lambda: int(self.account()["tokens"]) > int(before["tokens"]), "the tokens", 1)
         self.api.post("/api/v1/warm/deposit", {"amount": amount})
         self.until(lambda: int(self.account()["funds"]) > int(before["funds"]), "the deposit", 1)
 
