@@ -34,6 +34,14 @@ result<collections::copy_one_request> copy_request_of(const s3_call& c, const co
     return fail(errc::invalid_argument, "x-amz-metadata-directive must be COPY or REPLACE.");
   } else if (source.collection == into.id && source.path == c.key && named.version.empty()) {
     return c.refuse_as(errors::invalid_request, "An object can be copied onto itself only to replace its metadata.");
+  } else {
+    copy.other_headers = source.headers;
+    std::erase_if(copy.other_headers, [](const entry_header& header) { // the service keeps these
+      return collections::is_internal_header(header) || header.name.starts_with("x-amz-checksum-");
+    });
+    WEIR_TRY(copy.replace_metadata, drop_derived_metadata(c, copy.other_headers));
+    if (copy.replace_metadata)
+      copy.source_etag = source.etag;
   }
   return copy;
 }

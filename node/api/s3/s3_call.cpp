@@ -1,5 +1,7 @@
 #include "node/api/s3/s3_call.hpp"
 
+#include "actors/collections/folder_sync/planned_file.hpp"
+#include "actors/collections/version_reads.hpp"
 #include "adapters/http/retry_after.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/streams/upload_pump.hpp"
@@ -25,12 +27,24 @@ bool lists_etag(std::string_view list, const std::string& etag) {
 /// Removes the coding of the transfer, which the stored bytes do not have.
 std::string without_aws_chunked(std::string_view codings) {
   std::string kept;
-  for (std::size_t start = 0, end = 0; start < codings.size(); start = end + 1) {
-    end = std::min(codings.find(',', start), codings.size());
-    if (const auto coding = codings.substr(start, end - start); http::trimmed(coding) != "aws-chunked")
+  for (const auto coding : split_views(codings, ','))
+    if (const auto name = http::trimmed(coding); !name.empty() && ascii_lower(name) != "aws-chunked")
       kept.append(kept.empty() ? "" : ",").append(coding);
-  }
   return std::string{http::trimmed(kept)};
+}
+
+/// Whether the object that the request replaces, or one of its newest versions, has this CID.
+result<bool> is_replaced_cid(const s3_call& c, std::string_view text) {
+  constexpr std::size_t max_versions = 100;
+  const auto state = c.newest();
+  WEIR_TRY(const auto into, c.find_bucket(*state, c.bucket));
+  bool is_found = false;
+  std::size_t seen = 0;
+  WEIR_CHECK(collections::each_version(*state, into.id, c.key, [&](const collections::found_version& version) {
+    is_found = !version.delete_marker && version.entry.cid.text() == text;
+    return !is_found && ++seen < max_versions;
+  }));
+  return is_found;
 }
 
 } // namespace
@@ -110,6 +124,16 @@ std::string unquoted(std::string_view etag) {
   return text;
 }
 
+result<bool> drop_derived_metadata(const s3_call& c, std::vector<entry_header>& headers) {
+  constexpr std::string_view cid_header = "x-amz-meta-cid";
+  const auto sent_cid = collections::header_of(headers, cid_header);
+  WEIR_TRY(const bool is_stale, sent_cid.empty() ? result<bool>{false} : is_replaced_cid(c, sent_cid));
+  const auto is_derived = [&](const entry_header& header) {
+    return header.name == folder_sync::change_stamp_header || (is_stale && header.name == cid_header);
+  };
+  return std::erase_if(headers, is_derived) > 0;
+}
+
 result<std::vector<entry_header>> stored_headers(const s3_call& c) {
   std::vector<entry_header> headers;
   for (const auto& field : c.request().fields) {
@@ -119,11 +143,14 @@ result<std::vector<entry_header>> stored_headers(const s3_call& c) {
       continue;
     auto value =
         name == "content-encoding" ? without_aws_chunked(field.value) : std::string{http::trimmed(field.value)};
+    if (!is_metadata && value.empty()) // the AWS SDK for Java sends aws-chunked in a field of its own
+      continue;
     if (const auto known = std::ranges::find(headers, name, &entry_header::name); known != headers.end())
       known->value += "," + value;
-    else if (is_metadata || !value.empty())
+    else
       headers.push_back({std::move(name), std::move(value)});
   }
+  WEIR_CHECK(drop_derived_metadata(c, headers));
   if (const auto checked = collections::check_headers(headers); !checked && checked.error().code == errc::too_large)
     return c.refuse_as(errors::metadata_too_large, "The metadata must not exceed " + checked.error().limit + ".");
   return headers;

@@ -54,6 +54,9 @@ std::string unquoted(std::string_view etag);
 
 /// The headers of the request that are stored with an object.
 result<std::vector<entry_header>> stored_headers(const s3_call& c);
+/// Removes the metadata that Weir has derived from other bytes, and that a client sends back with new ones: the change
+/// stamp of a sync, and the CID of the object that is replaced. Returns whether there was any.
+result<bool> drop_derived_metadata(const s3_call& c, std::vector<entry_header>& headers);
 /// What If-Match and If-None-Match demand of the object that a request replaces.
 result<entry_condition> write_condition(const s3_call& c);
 
