@@ -177,8 +177,10 @@ result<std::string> status_line_of(const context& c, const cluster::object_id& i
                      own);
 }
 
+/// Ignores `filter`, as ipfs-cluster does when a request names its CIDs.
 task<nothing> send_statuses(const command& c, std::vector<std::string> texts) {
-  WEIR_CO_TRY(const auto options, status_options::of(c));
+  status_options options;
+  WEIR_CO_TRY(options.local, c.flag("local"));
   if (texts.size() > max_cids)
     co_return fail(errc::too_large, "`cids` has too many CIDs.", {}, std::to_string(max_cids));
   std::string lines;

@@ -86,6 +86,7 @@ def the_rest_api_and_the_ipfs_proxy_have_the_access_rules_of_the_api(folder: pat
         check(status == 200 and added[0]["cid"] == raw_cid(b"alice's"), f"it added {added}")
         (own,) = call(rest, "GET", "/pins?filter=pinned", alice)[1]
         check([p["status"] for p in own["peer_map"].values()] == ["pinned"] * 2 and own["name"] == "mine", f"it is {own}")
+        check(call(rest, "GET", f"/pins?filter=error&cids={own['cid']}", alice)[1][0]["cid"] == own["cid"], "`cids` is filtered")
         status, (problem,) = call(rest, "DELETE", f"/pins/{own['cid']}")
         check(status == problem["code"] == 404 and call(rest, "GET", "/allocations")[1] == [], "the operator has that pin")
         for path in ("/pins/nonsense", f"/pins/{own['cid']}?replication=x", f"/pins/{own['cid']}?mode=some"):
