@@ -8,7 +8,7 @@
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/queue/daily_time.hpp"
 #include "messages/types/text.hpp"
-#include "storage/import/ignore_rules.hpp"
+#include "storage/import/saved_patterns.hpp"
 #include "storage/records/transaction_batch.hpp"
 
 #include <algorithm>
@@ -95,8 +95,10 @@ status add_collection(records::transaction_batch& batch, const request_context& 
 /// Makes a pattern that names a path below the folder `from` name the same path below `to`.
 std::string moved_pattern(const std::string& pattern, const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;
-  const std::size_t start = pattern.starts_with('!') ? 1 : pattern.starts_with("- ") ? 2 : 0;
-  const auto path = fs::path{expand_pattern(pattern).substr(start)}.lexically_normal().string();
+  const auto start = saved_mark_size(pattern);
+  const bool is_of_borg = start > 0 && pattern[start - 1] == ':'; // it may leave out the first slash
+  const auto path =
+      (fs::path{is_of_borg ? "/" : ""} / expand_pattern(pattern).substr(start)).lexically_normal().string();
   const auto top = (fs::path{from} / "").lexically_normal().string();
   return path.starts_with(top) ? pattern.substr(0, start) + (fs::path{to} / path.substr(top.size())).string() : pattern;
 }
@@ -120,6 +122,7 @@ result<queue_job> changed_backup(const records::reader& state, queue_job job, co
   s.at = q.at.empty() ? s.at : q.at;
   s.on.clear();
   s.exclude = q.exclude.value_or(s.exclude);
+  WEIR_CHECK(edit_saved_patterns(s.exclude, q.remove_exclude, q.add_exclude));
   s.delete_excluded = q.delete_excluded.value_or(s.delete_excluded);
   s.links = s.folders = s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
   WEIR_CHECK(check_folder_target(state, job));
@@ -127,9 +130,6 @@ result<queue_job> changed_backup(const records::reader& state, queue_job job, co
 }
 
 task<job_view> put(const request_context& c, const put_backup_request& q) {
-  ignore_rules scratch;
-  for (const auto& pattern : q.exclude.value_or(std::vector<std::string>{}))
-    WEIR_CHECK(scratch.add_typed(pattern, q.source));
   const auto build = [&c, &q, id = collection_id{c.env().world.uuid()}](const records::reader& state,
                                                                         job_view& out) -> result<transaction_builder> {
     const auto member = c.env().cluster ? c.env().cluster->self : std::string{};
@@ -150,13 +150,9 @@ task<job_view> put(const request_context& c, const put_backup_request& q) {
   return c.commit<job_view>(build, {.patient = false});
 }
 
-} // namespace backup_rules
-
 /// A paused mirror continues, as after a recovery, unless most of its files have not been restored.
 result<std::uint64_t> check_first_deletions(const records::reader& state, const put_backup_request& q,
-                                            const std::string& member) {
-  WEIR_TRY(const auto before, backup_rules::find_backup(state, q, member));
-  WEIR_TRY(const auto job, backup_rules::changed_backup(state, before, q, member));
+                                            const queue_job& before, const queue_job& job) {
   WEIR_TRY(const auto known, collections::find_by_name(state, node_owner, job.settings.target));
   const bool has_mirrored = before.settings.deletes;
   if (!known || q.allow_deletions || (has_mirrored && !before.paused))
@@ -172,16 +168,40 @@ result<std::uint64_t> check_first_deletions(const records::reader& state, const 
               known->name);
 }
 
+} // namespace backup_rules
+
+result<backup_preview> preview_backup(const records::reader& state, const put_backup_request& q,
+                                      const std::string& member) {
+  WEIR_TRY(const auto before, backup_rules::find_backup(state, q, member));
+  backup_preview found;
+  WEIR_TRY(found.job, backup_rules::changed_backup(state, before, q, member));
+  WEIR_CHECK(check_job(found.job));
+  const auto& s = found.job.settings;
+  ignore_rules scratch;
+  WEIR_CHECK(add_saved_patterns(scratch, s.exclude, s.source));
+  for (const auto& pattern : q.exclude ? before.settings.exclude : std::vector<std::string>{})
+    if (std::ranges::count(s.exclude, backup_rules::moved_pattern(pattern, before.settings.source, s.source)) == 0
+        && std::ranges::count(s.exclude, pattern) == 0)
+      found.dropped.push_back(pattern);
+  WEIR_TRY(found.missing, backup_rules::check_first_deletions(state, q, before, found.job));
+  return found;
+}
+
 void backup_settings::describe(schema::builder& f) {
   f("source", source, "The folder of the node's machine: an absolute path, or one that starts with ~.").required();
   f("name", name, "The collection. The default is the folder's name, or `home` for a home folder.");
   f("at", at, "The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.");
-  f("exclude", exclude, "The patterns of paths to leave out, as for `weir sync`.");
+  f("exclude", exclude,
+    "The patterns of paths to leave out, as for `weir sync`. They replace the saved ones. `#ignore-file:PATH` stands "
+    "for the lines of that file, which each run reads.");
   f("deleteExcluded", delete_excluded, "Delete the stored files that are excluded, so that their versions expire.");
   f("allowDeletions", allow_deletions, "Start although the collection has files that the folder lacks.");
   f("callerFolder", caller_folder,
     "Sent by `weir backup` to identify its folder. It is refused if the node's is another.");
   f("expectEvery", expect_every, collections::expect_every_help);
+  f("addExclude", add_exclude, "Patterns to append to the saved ones.");
+  f("removeExclude", remove_exclude, "Saved patterns or ignore files to remove.");
+  f("dryRun", dry_run, "Return the job as it would be, and change nothing.");
 }
 
 void serve_backup_requests(service& jobs) {

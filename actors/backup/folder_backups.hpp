@@ -11,6 +11,8 @@ struct backup_settings {
   bool allow_deletions = false;
   std::string caller_folder;
   std::optional<arrival_rhythm> expect_every;
+  std::vector<std::string> add_exclude, remove_exclude;
+  bool dry_run = false;
   void describe(schema::builder& f);
 };
 
@@ -21,9 +23,15 @@ struct put_backup_request : backup_settings {
   std::string default_name;
 };
 
-/// Returns the number of stored files that the backup would begin to delete, because its folder lacks them.
-/// errc::precondition if that needs `allow_deletions`. It blocks. `member` is empty outside a cluster.
-result<std::uint64_t> check_first_deletions(const records::reader& state, const put_backup_request& q,
-                                            const std::string& member);
+struct backup_preview {
+  queue_job job;                    ///< as the request would leave it
+  std::vector<std::string> dropped; ///< the saved patterns that `exclude` lacks
+  std::uint64_t missing = 0;        ///< the stored files that it would begin to delete, because its folder lacks them
+};
+
+/// Checks the request and its ignore files, and changes nothing. errc::precondition if the deletions need
+/// `allow_deletions`. It blocks. `member` is empty outside a cluster.
+result<backup_preview> preview_backup(const records::reader& state, const put_backup_request& q,
+                                      const std::string& member);
 
 } // namespace weir::queue

@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/collections/folder_sync/sync_executor.hpp"
 #include "actors/jobs/job_requests.hpp"
+#include "storage/import/saved_patterns.hpp"
 
 namespace weir::queue {
 
@@ -23,8 +24,7 @@ result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
                                     .is_backup = s.no_watch && s.deletes,
                                     .force = job.forces_deletions,
                                     .max_planned = max_planned_files};
-  for (const auto& pattern : s.exclude)
-    WEIR_CHECK(options.plan.excluded.add_typed(pattern, s.source));
+  WEIR_CHECK(add_saved_patterns(options.plan.excluded, s.exclude, s.source));
   return options;
 }
 

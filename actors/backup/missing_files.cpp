@@ -2,7 +2,7 @@
 
 #include "actors/collections/folder_sync/mount_table.hpp"
 #include "storage/datasets/name_escape.hpp"
-#include "storage/import/ignore_rules.hpp"
+#include "storage/import/saved_patterns.hpp"
 
 #include <filesystem>
 
@@ -60,8 +60,7 @@ private:
 result<missing_files> find_missing_files(const records::reader& state, const collection_id& id,
                                          const job_settings& settings) {
   ignore_rules excluded;
-  for (const auto& pattern : settings.exclude)
-    WEIR_CHECK(excluded.add_typed(pattern, settings.source));
+  WEIR_CHECK(add_saved_patterns(excluded, settings.exclude, settings.source));
   source_lookup source{settings};
   missing_files found;
   const auto examine = [&](const stored<collection_entry>& entry) {

@@ -1,6 +1,6 @@
 #include "node/support/backup_source.hpp"
 
-#include "storage/import/ignore_rules.hpp"
+#include "storage/import/saved_patterns.hpp"
 
 namespace weir {
 
@@ -12,7 +12,7 @@ std::string default_backup_name(const std::filesystem::path& source) {
 }
 
 std::string with_canonical_source(const std::string& pattern, const std::filesystem::path& source) {
-  const std::size_t start = pattern.starts_with('!') ? 1 : pattern.starts_with("- ") ? 2 : 0;
+  const auto start = saved_mark_size(pattern);
   const auto path = pattern.substr(start), top = (source / "").string();
   if (!path.starts_with('/') || path.starts_with(top))
     return pattern;

@@ -22,17 +22,26 @@ std::vector<std::string> slash_separated(std::string_view text) {
   return names;
 }
 
+/// After a mismatch, the last "**" takes one more name.
 bool segments_match(const std::vector<std::string>& pattern, const std::vector<std::string>& names) {
-  std::vector<bool> matched(names.size() + 1); // [n]: the segments so far match the first n names
-  matched[0] = true;
-  for (const auto& segment : pattern) {
-    std::vector<bool> next(matched.size());
-    for (std::size_t n = 0; n < next.size(); ++n)
-      next[n] = segment == "**" ? matched[n] || (n > 0 && next[n - 1])
-                                : n > 0 && matched[n - 1] && ::fnmatch(segment.c_str(), names[n - 1].c_str(), 0) == 0;
-    matched = std::move(next);
+  std::size_t next = 0, retry_segment = SIZE_MAX, retry_name = 0;
+  for (std::size_t name = 0; name < names.size();) {
+    if (next < pattern.size() && pattern[next] == "**") {
+      retry_segment = ++next;
+      retry_name = name;
+    } else if (next < pattern.size() && ::fnmatch(pattern[next].c_str(), names[name].c_str(), 0) == 0) {
+      ++next;
+      ++name;
+    } else if (retry_segment == SIZE_MAX) {
+      return false;
+    } else {
+      next = retry_segment;
+      name = ++retry_name;
+    }
   }
-  return matched.back();
+  while (next < pattern.size() && pattern[next] == "**")
+    ++next;
+  return next == pattern.size();
 }
 
 /// Empty if it is not set. A service may have no HOME.
@@ -46,21 +55,42 @@ std::string variable_value(const std::string& name) {
   return found == nullptr ? "" : name == "HOME" ? user.pw_dir : user.pw_name;
 }
 
-/// What is left of an absolute pattern whose wildcards match the path of `root` itself. Each starts with a slash.
-std::vector<std::string> patterns_below(const std::string& pattern, const std::string& root) {
+/// What is left of an absolute pattern whose wildcards match the path of `root` itself. Each starts with a slash. With
+/// `needs_text`, stars alone do not match that path, because `/*/build` in a .gitignore is relative to the folder.
+std::vector<std::string> patterns_below(const std::string& pattern, const std::string& root, bool needs_text) {
+  namespace fs = std::filesystem;
   std::error_code ignored;
-  const auto names = slash_separated(std::filesystem::absolute(root, ignored).lexically_normal().string());
+  const auto typed = fs::absolute(root, ignored).lexically_normal();
+  const auto names = slash_separated(typed.string());
+  const auto real_names = slash_separated(fs::weakly_canonical(typed, ignored).string());
   const auto all = slash_separated(pattern);
   std::vector<std::string> found, head;
+  if (names.empty())
+    found.push_back(pattern);
   for (std::size_t i = 0; i + 1 < all.size(); ++i) {
     head.push_back(all[i]);
-    if (!segments_match(head, names))
+    needs_text = needs_text && all[i].find_first_not_of('*') == std::string::npos;
+    if (needs_text || (!segments_match(head, names) && (real_names.empty() || !segments_match(head, real_names))))
       continue;
     auto& rest = found.emplace_back();
     for (auto next = all[i] == "**" ? i : i + 1; next < all.size(); ++next)
       rest.append("/").append(all[next]);
     rest.append(pattern.ends_with('/') ? "/" : "");
   }
+  return found;
+}
+
+/// Borg matches from the start of the path that it was given, which is the absolute one without its first slash, or
+/// else a relative one. `sh:` with a slash at its end keeps the folder itself.
+std::vector<std::string> borg_patterns_below(std::string pattern, bool is_prefix, const std::string& root) {
+  pattern.erase(pattern.find_last_not_of(is_prefix ? " /" : " ") + 1);
+  pattern.erase(0, pattern.starts_with("./") ? 2 : 0);
+  if (pattern.empty())
+    return {};
+  const auto glob = is_prefix ? literal_pattern(pattern) : pattern + (pattern.ends_with('/') ? "*" : "");
+  auto found = patterns_below("/" + glob, root, false);
+  if (found.empty() && !glob.starts_with('/'))
+    found.push_back("/" + glob);
   return found;
 }
 
@@ -87,20 +117,28 @@ std::vector<std::string> paths_below(const std::string& pattern, const std::stri
   return found;
 }
 
-/// Makes brackets plain characters, as they are in a name that the shell has completed.
-std::string with_literal_brackets(std::string_view path) {
+std::string with_escaped(std::string_view path, std::string_view characters) {
   std::string pattern;
   for (const char c : path)
-    pattern.append(c == '[' || c == '\\' ? "\\" : "").push_back(c);
+    pattern.append(characters.find(c) != std::string_view::npos ? "\\" : "").push_back(c);
   return pattern;
 }
 
 } // namespace
 
+std::size_t pattern_mark_size(std::string_view line) {
+  const std::size_t sign = line.starts_with('!') ? 1 : line.starts_with("- ") ? 2 : 0;
+  return sign + (line.substr(sign).starts_with("sh:") || line.substr(sign).starts_with("pp:") ? 3 : 0);
+}
+
+std::string literal_pattern(std::string_view path) {
+  return with_escaped(path, "*?[\\ ");
+}
+
 std::string expand_pattern(std::string_view line) {
   constexpr std::string_view name_characters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
   std::string text{line};
-  const std::size_t start = line.starts_with('!') ? 1 : line.starts_with("- ") ? 2 : 0;
+  const auto start = pattern_mark_size(line);
   if (line.substr(start).starts_with("~/") && !variable_value("HOME").empty())
     text.replace(start, 1, "$HOME");
   for (auto at = text.find('$'); at != std::string::npos; at = text.find('$', at + 1)) {
@@ -128,7 +166,33 @@ void ignore_rules::add(std::string_view line) {
     made.segments.insert(made.segments.begin(), "**");
   if (made.segments.back() == "**") // matches what is inside a folder, not the folder itself
     made.segments.emplace_back("*");
+  constexpr std::string_view special = "*?[]\\";
+  const auto& last = made.segments.back();
+  made.prefix = last.substr(0, last.find_first_of(special));
+  made.suffix = last.substr(last.find_last_of(special) + 1);
+  (made.prefix == last ? by_last_name_[last] : with_wildcards_).push_back(rules_.size());
   rules_.push_back(std::move(made));
+}
+
+void ignore_rules::add_spelling(const std::string& mark, const std::string& pattern, const std::string& root) {
+  const std::string negation = mark.starts_with('!') ? "!" : "";
+  const auto expanded = expand_pattern(pattern);
+  if (mark.ends_with(':')) {
+    for (const auto& below : borg_patterns_below(expanded, mark.ends_with("pp:"), root))
+      add(negation + below);
+    return;
+  }
+  if (mark == "- " && pattern.find_first_not_of(' ') != std::string::npos) // only a slash at its start anchors it
+    add((pattern.starts_with('/') ? "" : "**/") + pattern);
+  auto paths = paths_below(expanded, root);
+  if (expanded != pattern && (pattern.starts_with('/') || !expanded.starts_with('/')))
+    add(negation + expanded);
+  if (expanded.starts_with('/') && paths.empty())
+    paths = patterns_below(expanded, root, true);
+  for (const auto& path : paths) {
+    std::error_code ignored; // brackets are plain characters in a name that the shell has completed
+    add(negation + (std::filesystem::exists(root + path, ignored) ? with_escaped(path, "[\\") : path));
+  }
 }
 
 status ignore_rules::add_typed(std::string_view line, const std::string& root) {
@@ -140,26 +204,11 @@ status ignore_rules::add_typed(std::string_view line, const std::string& root) {
   add(line);
   if (rules_.size() == first)
     return {};
-  const std::string negation = line.starts_with('!') ? "!" : "";
-  const bool is_rclone = line.starts_with("- ");
-  const auto pattern = line.substr(is_rclone ? 2 : negation.size());
-  std::vector<std::string> spellings{std::string{pattern}};
-  if (!is_utf8(pattern))
-    add(negation + spellings.emplace_back(latin1_to_utf8(pattern)));
-  for (const auto& spelling : spellings) {
-    if (is_rclone && spelling.find_first_not_of(' ') != std::string::npos) // only a slash at its start anchors it
-      add((spelling.starts_with('/') ? "" : "**/") + spelling);
-    const auto expanded = expand_pattern(spelling);
-    auto paths = paths_below(expanded, root);
-    if (expanded != spelling && (spelling.starts_with('/') || !expanded.starts_with('/')))
-      add(negation + expanded);
-    if (expanded != spelling && expanded.starts_with('/') && paths.empty())
-      paths = patterns_below(expanded, root);
-    for (const auto& path : paths) {
-      std::error_code ignored;
-      const bool exists = std::filesystem::exists(root + path, ignored);
-      add(negation + (exists ? with_literal_brackets(path) : path));
-    }
+  const std::string mark{line.substr(0, pattern_mark_size(line))}, pattern{line.substr(mark.size())};
+  add_spelling(mark, pattern, root);
+  if (!is_utf8(pattern)) {
+    add(latin1_to_utf8(line));
+    add_spelling(mark, latin1_to_utf8(pattern), root);
   }
   for (auto i = first; i < rules_.size(); ++i)
     rules_[i].typed = typed_.size();
@@ -167,14 +216,31 @@ status ignore_rules::add_typed(std::string_view line, const std::string& root) {
   return {};
 }
 
+template <class Visit>
+void ignore_rules::each_match(std::string_view path, bool is_folder, Visit visit) const {
+  const auto names = rules_.empty() ? std::vector<std::string>{} : slash_separated(path);
+  if (names.empty())
+    return;
+  const auto& name = names.back();
+  const auto compare = [&](std::size_t index) {
+    const auto& r = rules_[index];
+    if (name.starts_with(r.prefix) && name.ends_with(r.suffix) && (is_folder || !r.folders_only)
+        && segments_match(r.segments, names))
+      visit(index);
+  };
+  if (const auto named = by_last_name_.find(name); named != by_last_name_.end())
+    std::ranges::for_each(named->second, compare);
+  std::ranges::for_each(with_wildcards_, compare);
+}
+
 void ignore_rules::mark_matches(std::string_view path, bool is_folder, std::vector<bool>& matched) const {
   if (typed_.empty())
     return;
   matched.resize(typed_.size());
-  const auto names = slash_separated(path);
-  for (const auto& r : rules_)
-    if (r.typed < matched.size() && !matched[r.typed] && (is_folder || !r.folders_only))
-      matched[r.typed] = segments_match(r.segments, names);
+  each_match(path, is_folder, [&](std::size_t index) {
+    if (rules_[index].typed < matched.size())
+      matched[rules_[index].typed] = true;
+  });
 }
 
 std::vector<std::string> ignore_rules::unmatched(const std::vector<bool>& matched) const {
@@ -193,11 +259,9 @@ bool ignore_rules::excludes_path(std::string_view path, bool is_folder) const {
 }
 
 bool ignore_rules::excludes(std::string_view path, bool is_folder) const {
-  const auto names = slash_separated(path);
-  const auto last = std::find_if(rules_.rbegin(), rules_.rend(), [&](const rule& r) {
-    return (is_folder || !r.folders_only) && segments_match(r.segments, names);
-  });
-  return last != rules_.rend() && !last->negated;
+  std::size_t after_last = 0;
+  each_match(path, is_folder, [&after_last](std::size_t index) { after_last = std::max(after_last, index + 1); });
+  return after_last != 0 && !rules_[after_last - 1].negated;
 }
 
 } // namespace weir

@@ -18,5 +18,9 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (typed.add_typed(pattern, "missing/folder"))
     typed.mark_matches(path, true, matched);
   fuzz::require(!typed.excludes(path, true) || typed.unmatched(matched).empty());
+  fuzz::require(pattern_mark_size(pattern) <= pattern.size());
+  ignore_rules literal;
+  literal.add("/" + literal_pattern(path));
+  fuzz::require(literal.empty() || path.find('\0') != std::string_view::npos || literal.excludes(path, true));
   return 0;
 }

@@ -54,6 +54,18 @@ void schedule_next(queue_job& job, unix_ms now, unix_ms since) {
     make_due(job, now.value + static_cast<std::int64_t>(job.settings.every) * 1000, "schedule");
 }
 
+status check_excludes(const std::vector<std::string>& patterns) {
+  constexpr std::size_t max_patterns = 4096, max_pattern_size = 1024, max_total_size = 256 << 10;
+  std::size_t total = 0, longest = 0;
+  for (const auto& pattern : patterns) {
+    total += pattern.size();
+    longest = std::max(longest, pattern.size());
+  }
+  if (patterns.size() > max_patterns || longest > max_pattern_size || total > max_total_size)
+    return fail(errc::invalid_argument, "`exclude` can have 4096 patterns of up to 1024 bytes, and 256 KiB in all.");
+  return {};
+}
+
 status check_kind_settings(const job_settings& s) {
   const bool has_source = s.kind == "pin" || s.kind == "folder" || s.kind == "rescan";
   for (const auto& [name, given, allowed] :
@@ -91,9 +103,7 @@ status check_kind_settings(const job_settings& s) {
                 s.on);
   if (s.kind == "backup" && !s.target.empty() && !s.target.starts_with('/'))
     return fail(errc::invalid_argument, "`target` must be an absolute path.", s.target);
-  if (s.exclude.size() > 256 || std::ranges::any_of(s.exclude, [](const auto& text) { return text.size() > 1024; }))
-    return fail(errc::invalid_argument, "`exclude` can have 256 patterns of up to 1024 bytes.");
-  return {};
+  return check_excludes(s.exclude);
 }
 
 /// Adds the alert if `t`, which ends a run, makes the job's failure a lasting one, and its end likewise.

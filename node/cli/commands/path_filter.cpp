@@ -1,6 +1,7 @@
 #include "node/cli/commands/path_filter.hpp"
 
 #include "node/cli/commands/shared.hpp"
+#include "storage/import/saved_patterns.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -21,6 +22,13 @@ bool may_hold_secrets(const std::string& path, bool is_folder) {
   return rules.excludes(path.substr(path.rfind('/') + 1), is_folder);
 }
 
+status each_ignore_file_line(const context& c, const std::function<status(std::string_view)>& take) {
+  const auto take_line = [&take](std::string_view line, std::size_t) { return take(line); };
+  for (const auto& file : c.given().all("ignore-file"))
+    WEIR_CHECK(each_text_line(file, max_ignore_file_line, take_line));
+  return {};
+}
+
 } // namespace
 
 void noted_paths::add(const std::string& path) {
@@ -34,8 +42,7 @@ std::string noted_paths::text() const {
 }
 
 status each_exclude_pattern(const context& c, const std::function<status(std::string_view)>& take) {
-  for (const auto& file : c.given().all("ignore-file"))
-    WEIR_CHECK(each_text_line(file, 4096, [&take](std::string_view line, std::size_t) { return take(line); }));
+  WEIR_CHECK(each_ignore_file_line(c, take));
   for (const auto& pattern : c.given().all("exclude"))
     WEIR_CHECK(take(pattern));
   return {};
@@ -43,8 +50,17 @@ status each_exclude_pattern(const context& c, const std::function<status(std::st
 
 result<ignore_rules> exclude_rules(const context& c, const std::string& root) {
   ignore_rules rules;
-  WEIR_CHECK(each_exclude_pattern(c, [&](std::string_view line) { return rules.add_typed(line, root); }));
+  WEIR_CHECK(each_ignore_file_line(c, [&](std::string_view line) { return rules.add_typed(line, root); }));
+  WEIR_CHECK(add_saved_patterns(rules, c.given().all("exclude"), root)); // a backup passes its patterns on as these
   return rules;
+}
+
+void warn_of_unmatched(context& c, const ignore_rules& rules, const std::vector<bool>& matched) {
+  noted_paths unmatched;
+  for (const auto& pattern : rules.unmatched(matched) | std::views::reverse) // those of --exclude first
+    unmatched.add(printable(pattern));
+  if (unmatched.count > 0)
+    c.note("warning: " + counted(unmatched.count, "exclude pattern") + " matched nothing: " + unmatched.text());
 }
 
 path_filter::path_filter(const ignore_rules& rules, const std::string& root) : rules_{rules} {
@@ -73,11 +89,7 @@ void path_filter::report(context& c, bool is_encrypted) const {
     c.note(data_folder_note(printable(folder)));
   if (excluded_.count > 0 && !c.given().has("quiet"))
     c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
-  noted_paths unmatched;
-  for (const auto& pattern : rules_.unmatched(matched_) | std::views::reverse) // those of --exclude first
-    unmatched.add(printable(pattern));
-  if (unmatched.count > 0)
-    c.note("warning: " + counted(unmatched.count, "exclude pattern") + " matched nothing: " + unmatched.text());
+  warn_of_unmatched(c, rules_, matched_);
   if (secret_.count > 0 && !is_encrypted && !c.given().has("encrypt"))
     c.note("warning: unless encrypted, deals are public and cannot be withdrawn, and these paths may hold secrets: "
            + secret_.text() + ". Leave them out with --exclude, or run `weir rm` before the bucket is packed.");

@@ -17,6 +17,8 @@ struct noted_paths {
 /// Visits the lines of --ignore-file, and then the patterns of --exclude.
 status each_exclude_pattern(const context& c, const std::function<status(std::string_view)>& take);
 result<ignore_rules> exclude_rules(const context& c, const std::string& root);
+/// `matched` is from `ignore_rules::mark_matches`.
+void warn_of_unmatched(context& c, const ignore_rules& rules, const std::vector<bool>& matched);
 
 /// Filters the paths of one walk, and remembers those that the user must be told about.
 class path_filter {

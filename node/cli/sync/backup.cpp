@@ -12,6 +12,7 @@
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/sync/remote_backup.hpp"
 #include "node/support/folder_identity.hpp"
+#include "storage/import/saved_patterns.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -21,21 +22,60 @@ namespace weir::cli {
 namespace backup_command {
 
 /// The node may run as another user, in another folder, and reads JSON. So the patterns are expanded here.
-result<json::value> exclude_patterns(const context& c, const std::string& source) {
+void add_pattern(json::value& patterns, std::string_view line, const context& c, const std::string& source) {
   namespace fs = std::filesystem;
   const auto typed = (fs::path{c.argument(0)} / "").lexically_normal();
-  auto patterns = json::array();
-  WEIR_CHECK(each_exclude_pattern(c, [&](std::string_view line) {
-    auto pattern = expand_pattern(is_utf8(line) ? std::string{line} : latin1_to_utf8(line));
-    const std::size_t start = pattern.starts_with('!') ? 1 : 0;
-    std::error_code ignored;
-    if (typed.is_relative() && pattern.substr(start).starts_with(typed.native()) && !fs::exists(typed / typed, ignored))
-      pattern.replace(start, typed.native().size(), (fs::path{source} / "").string());
-    if (!trim_spaces(pattern).empty() && !pattern.starts_with('#'))
-      patterns.items.push_back(json_string(std::move(pattern)));
-    return status{};
-  }));
-  return patterns;
+  auto pattern = expand_pattern(is_utf8(line) ? std::string{line} : latin1_to_utf8(line));
+  const std::size_t start = pattern.starts_with("- ") ? 0 : pattern_mark_size(pattern);
+  std::error_code ignored;
+  if (typed.is_relative() && pattern.substr(start).starts_with(typed.native()) && !fs::exists(typed / typed, ignored))
+    pattern.replace(start, typed.native().size(), (fs::path{source} / "").string());
+  if (!trim_spaces(pattern).empty() && (!pattern.starts_with('#') || pattern.starts_with(ignore_file_mark)))
+    patterns.items.push_back(json_string(std::move(pattern)));
+}
+
+/// Only its path is saved, so it must be the same file for every run.
+result<std::string> ignore_file_pattern(const std::string& file) {
+  std::error_code ignored;
+  const auto path = std::filesystem::absolute(file, ignored).lexically_normal().string();
+  if (!std::filesystem::is_regular_file(path, ignored) || path.starts_with("/dev/") || path.starts_with("/proc/")
+      || !is_utf8(path))
+    return fail(errc::usage, "--reread-ignore-file needs a regular file whose path is UTF-8.", printable(file));
+  return std::string{ignore_file_mark} + path;
+}
+
+status add_exclude_fields(const context& c, const std::string& source, json::value& body) {
+  const auto& given = c.given();
+  const auto add_all = [&](const char* option, json::value& patterns) {
+    patterns.type = json::value::kind::array;
+    for (const auto& line : given.all(option))
+      add_pattern(patterns, line, c, source);
+  };
+  if (given.has("reread-ignore-file")) {
+    for (const auto& file : given.all("ignore-file")) {
+      WEIR_TRY(auto pattern, ignore_file_pattern(file));
+      member_at(body, "exclude").items.push_back(json_string(std::move(pattern)));
+    }
+    add_all("exclude", member_at(body, "exclude"));
+  } else if (given.has("exclude") || given.has("ignore-file")) {
+    auto& patterns = member_at(body, "exclude") = json::array();
+    WEIR_CHECK(each_exclude_pattern(c, [&](std::string_view line) {
+      add_pattern(patterns, line, c, source);
+      return status{};
+    }));
+  }
+  if (given.has("add-exclude"))
+    add_all("add-exclude", member_at(body, "addExclude"));
+  if (given.has("remove-exclude"))
+    add_all("remove-exclude", member_at(body, "removeExclude"));
+  return {};
+}
+
+std::string short_list(const json::value& patterns) {
+  noted_paths noted;
+  for (const auto& pattern : patterns.items)
+    noted.add(pattern.text);
+  return noted.text();
 }
 
 /// Whether the word can continue a time of day, as "pm", "UTC", "+01:00" and a second time do.
@@ -60,7 +100,7 @@ std::string mistake_in_name(const parsed& given, const std::string& source) {
   if (name.empty() || name == folder.filename() || (name == "home" && is_home))
     return {};
   const auto option = given.preceding_options.contains(1) ? given.preceding_options.at(1) : "";
-  if (option == "exclude" || option == "ignore-file" || name.find('*') != std::string::npos)
+  if (option.ends_with("exclude") || option == "ignore-file" || name.find('*') != std::string::npos)
     return "NAME looks like a further pattern or file of an option. Repeat the option for each, and quote wildcards.";
   if (option == "at" && continues_time(name))
     return "NAME looks like the rest of the time. Give one time in the node's time zone, as one word: 21:00 or 9pm.";
@@ -95,6 +135,20 @@ result<json::value> save_backup(context& c, const json::value& body, const std::
   return c.node().send("POST", "/queue/backups", body.dump());
 }
 
+/// A backup that would be refused for its deletions is shown too, because the list is what the user must decide on.
+result<int> preview(context& c, json::value body, const std::string& source, const result<json::value>& planned) {
+  auto job = planned;
+  if (!job && !c.given().has("allow-deletions")) {
+    member_at(body, "allowDeletions") = json::scalar(true);
+    if (job = save_backup(c, body, source); job)
+      c.note("warning: this backup would be refused. " + planned.error().message);
+  }
+  if (!job)
+    return planned.error();
+  warn_of_dropped_excludes(c, (*job)["droppedExcludes"]);
+  return preview_backup_run(c, *job);
+}
+
 result<int> run(context& c) {
   const auto& given = c.given();
   std::error_code failed;
@@ -103,6 +157,10 @@ result<int> run(context& c) {
                           : std::filesystem::absolute(c.argument(0), failed).string();
   if (given.has("once") && !given.has("from-here"))
     return fail(errc::usage, "--once needs --from-here. To run a backup of the node now, use `weir queue run`.");
+  if (given.has("reread-ignore-file") && !given.has("ignore-file"))
+    return fail(errc::usage, "--reread-ignore-file needs --ignore-file FILE.");
+  if (given.has("dry-run") && given.has("on-node"))
+    return fail(errc::usage, "--dry-run reads DIR itself, so it cannot be combined with --on-node.");
   if (given.has("once"))
     return run_remote_backup(c, source);
   auto body = json::object({{"source", source}, {"at", given.get("at")}});
@@ -116,10 +174,9 @@ result<int> run(context& c) {
     member_at(body, "expectEvery") = json_string(given.get("expect-every"));
   if (given.has("allow-deletions"))
     member_at(body, "allowDeletions") = json::scalar(true);
-  if (given.has("exclude") || given.has("ignore-file")) {
-    WEIR_TRY(auto patterns, exclude_patterns(c, source));
-    member_at(body, "exclude") = std::move(patterns);
-  }
+  if (given.has("dry-run"))
+    member_at(body, "dryRun") = json::scalar(true);
+  WEIR_CHECK(add_exclude_fields(c, source, body));
   if (given.has("from-here"))
     return set_up_remote_backup(c, body);
   auto saved = save_backup(c, body, source);
@@ -127,6 +184,8 @@ result<int> run(context& c) {
     return fail(
         errc::forbidden,
         "Only the operator can back up a folder of the node's machine. For one of this machine, pass --from-here.");
+  if (given.has("dry-run"))
+    return preview(c, body, source, saved);
   WEIR_TRY(const auto job, std::move(saved));
   c.print(job,
           fill(job["at"].text.empty() ? "Backing up {source} to the collection {target}, now and then once a day."
@@ -135,7 +194,8 @@ result<int> run(context& c) {
   for (const auto& path : job["leftOut"].items)
     c.note(weir::folder_sync::left_out_note(weir::folder_sync::remark::other_file_system, printable(path.text)));
   if (!job["exclude"].items.empty())
-    c.note(fill("Excluded: {exclude:list}", job));
+    c.note("Excluded: " + short_list(job["exclude"]));
+  warn_of_dropped_excludes(c, job["droppedExcludes"]);
   if (job["deleteExcluded"].boolean())
     c.note("Stored files that are excluded count as deleted, and their versions expire.");
   if (const auto missing = job["missingFiles"].u64().value_or(0); missing > 0)
@@ -148,6 +208,12 @@ result<int> run(context& c) {
 }
 
 } // namespace backup_command
+
+void warn_of_dropped_excludes(context& c, const json::value& patterns) {
+  if (!patterns.items.empty())
+    c.note("warning: the new patterns replace the saved ones, so these no longer apply: "
+           + backup_command::short_list(patterns) + ". --add-exclude keeps the saved ones.");
+}
 
 std::vector<command> backup_commands() {
   return {{"backup DIR [NAME]",
@@ -163,6 +229,10 @@ std::vector<command> backup_commands() {
             expect_every_option,
             exclude_option,
             ignore_file_option,
+            {"reread-ignore-file", "", "save the path of --ignore-file instead of its lines, and read it for each run"},
+            {"add-exclude", "PATTERN", "add a pattern to the saved ones, which --exclude would replace", true},
+            {"remove-exclude", "PATTERN", "remove a saved pattern, or an ignore file by its absolute path", true},
+            {"dry-run", "", "list what a run would send and delete, and change nothing"},
             {"delete-excluded",
              "true|false",
              "delete stored files that are excluded, so that their versions expire",

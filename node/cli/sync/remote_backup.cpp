@@ -7,15 +7,17 @@
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/saved_login.hpp"
 #include "node/cli/setup/systemd_service.hpp"
+#include "node/cli/sync/backup.hpp"
 #include "node/cli/sync/sync.hpp"
 #include "node/cli/sync/sync_target.hpp"
 #include "node/config/default_file.hpp"
 #include "node/support/backup_source.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/import/ignore_rules.hpp"
+#include "storage/import/saved_patterns.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
@@ -89,9 +91,16 @@ status apply_request(settings& s, const json::value& wanted) {
   s.delete_excluded = wanted.has("deleteExcluded") ? wanted["deleteExcluded"].boolean() : s.delete_excluded;
   if (wanted.has("exclude"))
     s.exclude.clear();
+  const auto patterns = [&](const char* field) {
+    std::vector<std::string> found;
+    for (const auto& pattern : wanted[field].items)
+      found.push_back(with_canonical_source(pattern.text, s.source));
+    return found;
+  };
+  std::ranges::copy(patterns("exclude"), std::back_inserter(s.exclude));
+  WEIR_CHECK(edit_saved_patterns(s.exclude, patterns("removeExclude"), patterns("addExclude")));
   ignore_rules scratch;
-  for (const auto& pattern : wanted["exclude"].items)
-    WEIR_CHECK(scratch.add_typed(s.exclude.emplace_back(with_canonical_source(pattern.text, s.source)), s.source));
+  WEIR_CHECK(add_saved_patterns(scratch, s.exclude, s.source));
   return wanted.has("expectEvery") ? to_status(arrival_rhythm::parse(wanted["expectEvery"].text)) : status{};
 }
 
@@ -199,7 +208,39 @@ result<int> run_once(context& c, const settings& s) {
   return folder_sync::run(run, true);
 }
 
+result<int> preview(context& c, const settings& s, const std::string& name) {
+  auto job = to_json(s);
+  member_at(job, "target") = json_string(!name.empty()          ? name
+                                         : s.collection.empty() ? default_backup_name(s.source)
+                                                                : s.collection);
+  return preview_backup_run(c, job);
+}
+
 } // namespace remote_backup
+
+json::value read_remote_backup(const std::string& source) {
+  const auto s = remote_backup::load(source);
+  if (!s || s->collection.empty())
+    return {};
+  auto job = remote_backup::to_json(*s);
+  for (const char* name : {"excludeCaches", "oneFileSystem"})
+    member_at(job, name) = json::scalar(true);
+  return job;
+}
+
+result<int> preview_backup_run(context& c, const json::value& job) {
+  remote_backup::settings s{.source = job["source"].text, .collection = job["target"].text};
+  for (const auto& pattern : job["exclude"].items)
+    s.exclude.push_back(pattern.text);
+  if (!s.exclude.empty())
+    c.note(fill("Patterns: {exclude:list}", job));
+  auto arguments = remote_backup::sync_arguments(c, s, {"dry-run", "force", "versions"});
+  if (job["deleteExcluded"].boolean())
+    arguments.options["delete-excluded"] = {""};
+  const auto sync = sync_command();
+  context run{sync, std::move(arguments), c.out(), c.err()};
+  return folder_sync::run(run, true);
+}
 
 result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   if (c.given().has("on-node"))
@@ -208,7 +249,12 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   if (std::error_code ignored; !std::filesystem::is_directory(s.source, ignored) || !is_utf8(s.source))
     return fail(errc::invalid_argument, "DIR must be a folder whose path is UTF-8.", printable(c.argument(0)));
   WEIR_CHECK(check_outside_data_folders(s.source));
+  auto dropped = wanted.has("exclude") ? s.exclude : std::vector<std::string>{};
   WEIR_CHECK(remote_backup::apply_request(s, wanted));
+  std::erase_if(dropped, [&s](const std::string& pattern) { return std::ranges::count(s.exclude, pattern) > 0; });
+  warn_of_dropped_excludes(c, json::array_of(dropped));
+  if (c.given().has("dry-run"))
+    return remote_backup::preview(c, s, wanted["name"].text);
   WEIR_TRY(const auto arguments, remote_backup::timer_arguments(c, s));
   WEIR_TRY(const auto collection, remote_backup::prepare_collection(c, s, wanted));
   auto shown = remote_backup::to_json(s);
@@ -234,12 +280,15 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
 }
 
 result<int> run_remote_backup(context& c, const std::string& source) {
-  for (const char* name : {"at", "expect-every", "exclude", "ignore-file", "delete-excluded", "on-node"})
+  for (const char* name :
+       {"at", "expect-every", "exclude", "ignore-file", "add-exclude", "remove-exclude", "delete-excluded", "on-node"})
     if (c.given().has(name) || c.given().arguments.size() > 1)
       return fail(errc::usage, "--once uses the saved settings. To change them, repeat the command without --once.");
   WEIR_TRY(const auto s, remote_backup::load(source));
   if (s.collection.empty())
     return fail(errc::not_found, "This folder has no backup. Set one up with `weir backup DIR --from-here`.", s.source);
+  if (c.given().has("dry-run"))
+    return remote_backup::preview(c, s, {});
   auto outcome = remote_backup::run_once(c, s);
   if (outcome || !folder_sync::is_outage(outcome.error()))
     return outcome;

@@ -10,5 +10,9 @@ namespace weir::cli {
 result<int> set_up_remote_backup(context& c, const json::value& wanted);
 /// Makes one run with the saved settings of the folder.
 result<int> run_remote_backup(context& c, const std::string& source);
+/// The saved settings of the folder, with the fields of a job and `collection`. Null if it has none.
+json::value read_remote_backup(const std::string& source);
+/// Lists what a run of this job, or of these settings, would send to `target` and delete there.
+result<int> preview_backup_run(context& c, const json::value& job);
 
 } // namespace weir::cli

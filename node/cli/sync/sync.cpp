@@ -171,7 +171,7 @@ public:
     if (of_nodes_.count > 0)
       c_.note("warning: the collection has " + counted(of_nodes_.count, "path") + " from a data folder, such as "
               + printable(of_nodes_.first.front())
-              + ". They may hold the node's keys, and --delete keeps them. Remove them with `weir rm`.");
+              + ". They may hold the node's keys, and --delete keeps them. Remove them with `weir forget`.");
   }
 
 private:

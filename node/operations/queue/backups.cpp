@@ -17,18 +17,20 @@ namespace fs = std::filesystem;
 struct backup_view : queue::job_view {
   std::vector<std::string> left_out;
   std::uint64_t missing = 0;
+  std::vector<std::string> dropped;
   void describe(schema::builder& f) {
     job_view::describe(f);
     f.named("Backup");
     f("leftOut", left_out, "The file systems that are mounted below the folder now, and are not stored.");
     f("missingFiles", missing, "For a paused backup that continues, the stored files that its next run deletes.");
+    f("droppedExcludes", dropped, "The patterns that were saved before, and that `exclude` lacks.");
   }
 };
 
 struct examined_folder {
   queue::put_backup_request request;
   std::vector<std::string> left_out{};
-  std::uint64_t missing = 0;
+  queue::backup_preview preview{};
 };
 
 result<examined_folder> examine(const context& c, const queue::backup_settings& q) {
@@ -56,11 +58,10 @@ result<examined_folder> examine(const context& c, const queue::backup_settings& 
   examined_folder found{{q, default_backup_name(path)}};
   auto& request = found.request;
   request.source = path.string();
-  if (request.exclude)
-    for (auto& pattern : *request.exclude)
+  for (auto* patterns : {request.exclude ? &*request.exclude : nullptr, &request.add_exclude, &request.remove_exclude})
+    for (auto& pattern : patterns != nullptr ? std::span{*patterns} : std::span<std::string>{})
       pattern = with_canonical_source(pattern, path);
-  WEIR_TRY(found.missing,
-           queue::check_first_deletions(*c.newest(), request, c.node->cluster ? c.node->cluster->self : ""));
+  WEIR_TRY(found.preview, queue::preview_backup(*c.newest(), request, c.node->cluster ? c.node->cluster->self : ""));
   for (const auto& inside : folder_sync::mount_table{request.source, {.one_file_system = true}}.skipped())
     found.left_out.push_back(datasets::printable_path((path / inside).parent_path().string()));
   return found;
@@ -69,8 +70,12 @@ result<examined_folder> examine(const context& c, const queue::backup_settings& 
 task<backup_view> put(const context& c, const queue::backup_settings& q) {
   const auto examine_folder = [c, q] { return examine(c, q); };
   WEIR_AWAIT(auto folder, c.run_blocking(pool_lane::read, examine_folder));
-  WEIR_AWAIT(auto job, c.ask(std::move(folder.request)));
-  co_return backup_view{std::move(job), std::move(folder.left_out), folder.missing};
+  auto& preview = folder.preview;
+  WEIR_CO_TRY(auto job, queue::job_view::of(*c.newest(), preview.job));
+  if (!q.dry_run) {
+    WEIR_AWAIT(job, c.ask(std::move(folder.request)));
+  }
+  co_return backup_view{std::move(job), std::move(folder.left_out), preview.missing, std::move(preview.dropped)};
 }
 
 operations table() {
