@@ -1,5 +1,6 @@
 #include "actors/collections/collection_service.hpp"
 
+#include "actors/collections/path_removal.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
@@ -73,6 +74,7 @@ collection_service::collection_service(collection_parts given)
   serve_entries(*this);
   serve_objects(*this);
   serve_versions(*this);
+  serve_path_removal(*this);
   serve_runs(*this);
 }
 

@@ -50,6 +50,7 @@ std::vector<std::pair<std::string, definitions>> commands_by_task() {
        {{"add, rm, collection, pin", "Add, remove, organize and pin files and folders"},
         {"ls, find, get, verify", "List, search, download or compare them"},
         {"backup, sync, snapshots", "Back up a folder daily or once, list its runs"},
+        {"du, forget", "Show what takes room, remove a path from history"},
         {"prep, rep, retrieve", "Prepare, replicate and download a large data set"},
         {"dag, cid, car, offline", "Work with DAGs and CARs, mostly without a node"}}},
       {"Manage deals and funds",

@@ -5,6 +5,7 @@ The folder has copies of the machine's public files in /usr and /opt, and genera
 first: `weir backup`, until the files are safe and offloaded.
 unchanged: the next night's run.
 changed: a night after 1 % of the files were edited, 0.2 % removed, 0.2 % renamed and 0.5 % added, until it is safe.
+du: `weir du` of the whole backup, by the clock. It is the median of three runs, and must take under two seconds.
 recovery: `weir recover` into a new data folder, the node's start and `weir resume`. restic has no such step.
 restore: `weir get` through the recovered node, which has no local copy. Contents, modes, times and links must equal the source's.
 
@@ -32,7 +33,7 @@ from changes_fixture import initialized_node  # noqa: E402
 from files_bench import disk_bytes  # noqa: E402
 from home_node import HomeNode, run_measured  # noqa: E402
 from installed import restic_binary  # noqa: E402
-from support.harness import check, scratch  # noqa: E402
+from support.harness import WEIR, check, scratch  # noqa: E402
 from support.recovery.steps import seed_words  # noqa: E402
 from support.values import MIB  # noqa: E402
 from support.warm.days import real_network  # noqa: E402
@@ -40,6 +41,7 @@ from support.warm.large_files import NAME  # noqa: E402
 
 Figures = dict[str, float]
 MAX_CPU_RATIO = {"first": 1.5, "unchanged": 0.6, "restore": 1.3}
+MAX_DU_SECONDS = 2
 DISK_PER_BYTE, DISK_PER_FILE = 5, 8192  # the source, the node's blocks and pieces, and two providers
 
 
@@ -92,6 +94,11 @@ class Run:
             self.home.await_safe()
         figures |= self.restic("backup", self.home.source)
 
+    def du(self, figures: Figures) -> None:
+        runs = [run_measured([WEIR, "du", NAME, "--json"], WEIR_API=self.home.api.base) for _ in range(3)]
+        total, seconds = json.loads(runs[0][1])["total"], [usage.wall for usage, _ in runs]
+        figures |= {"wall s": statistics.median(seconds), "slowest s": max(seconds), "files": total["files"], "old versions": total["oldVersions"]}
+
     def recovery(self, figures: Figures) -> None:
         home, words = self.home, seed_words(self.home.api)
         home.node.kill()
@@ -116,7 +123,7 @@ class Run:
         figures |= self.restic("restore", "latest", "--target", restored)
 
 
-ROWS = (Run.first, Run.unchanged, Run.changed, Run.recovery, Run.restore)
+ROWS = (Run.first, Run.unchanged, Run.changed, Run.du, Run.recovery, Run.restore)
 
 
 def measure(folder: pathlib.Path, amount: home_folder.Amount) -> Iterator[tuple[str, Figures]]:
@@ -153,6 +160,7 @@ def measure(folder: pathlib.Path, amount: home_folder.Amount) -> Iterator[tuple[
 def print_row(name: str, figures: Figures, as_json: bool) -> bool:
     """Returns whether the row misses its floor."""
     missed = name in MAX_CPU_RATIO and figures["ratio"] > MAX_CPU_RATIO[name]
+    missed = missed or (name == "du" and figures["wall s"] >= MAX_DU_SECONDS)
     text = f"{name:11}" + "  ".join(f"{label} {round(value, 2)}" for label, value in figures.items())
     print(json.dumps({"row": name, **figures, "missed": missed}) if as_json else text + "  misses the floor" * missed, flush=True)
     return missed

@@ -230,6 +230,8 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/collections/{id}/versions", "ruo"},
     {"DELETE /api/v1/collections/{id}/versions", "suo"},
     {"GET /api/v1/collections/{id}/summary", "ruo"},
+    {"GET /api/v1/collections/{id}/usage", "ruo"},
+    {"POST /api/v1/collections/{id}/forget", "suo"},
     {"PATCH /api/v1/collections/{id}/entry", "suo"},
     {"POST /api/v1/collections/{id}/revert", "suno"},
     {"POST /api/v1/collections/{id}/prune", "suo"},

@@ -1,6 +1,7 @@
 // What ls, status, explain, offload and restore do with contents, and rm.
 #include "node/cli/commands/contents.hpp"
 
+#include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/cli/commands/wait.hpp"
 
@@ -195,16 +196,43 @@ status remove_with_paths(context& c, const json::value& listed) {
                                  : "deals run until they expire and are not renewed");
 }
 
+/// The lookup of names passes ID/PATH for a file whose content other paths have too. Those stay.
+status remove_named(context& c, const json::value& content, const std::string& path) {
+  for (const auto& at : content["paths"].items)
+    if (at["path"].text == path)
+      return to_status(forget_path(c, at["collection"].text, fill("{name}/{path}", at),
+                                   json::object({{"path", path}, {"content", content["id"]}})));
+  if (content["paths"].items.empty() || path.empty())
+    return remove_with_paths(c, content);
+  return fail(errc::not_found, "The content is not at this path. To remove it with all its paths, give only its id.",
+              path);
+}
+
 int rm(context& c) {
   int worst = 0;
-  for (const auto& argument : c.given().arguments)
-    worst = std::max(worst, for_each_content(c, take_apart(argument).name, [&](const json::value& content) {
-                       return remove_with_paths(c, content);
-                     }));
+  for (const auto& argument : c.given().arguments) {
+    const auto named = take_apart(argument);
+    const auto remove = [&](const json::value& content) { return remove_named(c, content, named.path); };
+    worst = std::max(worst, for_each_content(c, named.name, remove));
+  }
   return worst;
 }
 
 } // namespace
+
+result<json::value> forget_path(context& c, const std::string& collection, const std::string& label, json::value body) {
+  const bool dry_run = c.given().has("dry-run");
+  body.members.emplace_back("dryRun", json::scalar(dry_run));
+  WEIR_TRY(auto removed, c.node().send("POST", "/collections/" + coded(collection) + "/forget", body.dump()));
+  removed.members.emplace_back("dryRun", json::scalar(dry_run));
+  c.print(removed, label + (dry_run ? "  would remove " : "  removed ")
+                       + counted(removed["files"].u64().value_or(0), "file") + " and "
+                       + counted(removed["oldVersions"].u64().value_or(0), "old version")
+                       + fill(" ({size:size})", removed));
+  if (!removed["otherPaths"].items.empty())
+    c.note(fill("Left: the same bytes at {otherPaths:list}.", removed));
+  return removed;
+}
 
 result<int> list_own_contents(context& c, bool standalone) {
   const auto& g = c.given();
@@ -297,7 +325,8 @@ int restore_contents(context& c, const std::string& id) {
 std::vector<command> content_commands() {
   return {
       {"rm CONTENT…",
-       "Remove contents. Their deals run until they expire and are not renewed. Warm copies are removed.",
+       "Remove contents. Their deals run until they expire and are not renewed. Warm copies are removed. The path of a "
+       "file in a collection removes only that path.",
        "photos --dry-run",
        rm,
        {content_owner_option, dry_run_option}},

@@ -8,6 +8,9 @@ namespace weir::cli {
 inline const option content_owner_option{"owner", "OWNER",
                                          "act on this user's data (operator only); `weir ls` shows the owners"};
 
+/// Sends `entries.forget` with this body and with --dry-run, prints the outcome, and returns it.
+result<json::value> forget_path(context& c, const std::string& collection, const std::string& label, json::value body);
+
 /// `weir ls` without an argument.
 result<int> list_own_contents(context& c, bool standalone = false);
 /// These two describe the pins of a CID that is no content.

@@ -10,11 +10,6 @@
 
 namespace weir::cli {
 
-namespace mistakes {
-
-namespace fs = std::filesystem;
-
-/// Quotes the word if a shell would not pass it on as it is.
 std::string shell_word(const std::string& word) {
   const auto is_plain = [](unsigned char x) {
     return std::isalnum(x) != 0 || x > 127
@@ -27,6 +22,10 @@ std::string shell_word(const std::string& word) {
     quoted += x == '\'' ? std::string{"'\\''"} : std::string{x};
   return quoted + "'";
 }
+
+namespace mistakes {
+
+namespace fs = std::filesystem;
 
 std::string owner_words(const context& c) {
   return c.given().has("owner") ? " --owner " + shell_word(c.given().get("owner")) : "";

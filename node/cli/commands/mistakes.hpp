@@ -4,6 +4,9 @@
 
 namespace weir::cli {
 
+/// Quotes the word if a shell would not pass it on as it is.
+std::string shell_word(const std::string& word);
+
 /// For `weir rm`: errc::not_found with the right command if the text names a collection or a path in one.
 status check_is_not_in_collection(context& c, const std::string& text);
 /// For a name that the node does not know: errc::not_found with the stored name if it is the path of a local file.

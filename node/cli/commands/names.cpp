@@ -50,7 +50,12 @@ constexpr lookup_rule lookup_rules[] = {
 struct name_match {
   std::string id, cid, owner;
   bool by_name = false;
+  bool by_path = false; ///< for `weir rm`: a file in a collection has this path and this content
 };
+
+std::ptrdiff_t count_paths(const json::value& content, const std::string& path) {
+  return std::ranges::count(content["paths"].items, path, [](const json::value& at) { return at["path"].text; });
+}
 
 /// Returns the items that have `text` as their name or as a prefix of an id, or nothing if no list may be read.
 result<std::optional<std::vector<name_match>>> find_matches(context& c, const lookup_rule& rule,
@@ -64,11 +69,13 @@ result<std::optional<std::vector<name_match>>> find_matches(context& c, const lo
     const auto path = list[0] == '~' ? instance_path(c) + parts[0].substr(1) : parts[0];
     auto visit = [&](const json::value& item) {
       const bool by_name = item[rule.name].text == text;
+      const bool by_path = c.which().name == "rm" && count_paths(item, text) > 0;
       const auto id = std::ranges::find_if(ids, [&](const auto& member) {
-        return by_name ? item.has(member) : text.size() >= min_prefix_length && item[member].text.starts_with(text);
+        return by_name || by_path ? item.has(member)
+                                  : text.size() >= min_prefix_length && item[member].text.starts_with(text);
       });
       if (id != ids.end() && item["state"].text != "removed")
-        found.push_back({item[*id].text, item["cid"].text, item["owner"].text, by_name});
+        found.push_back({item[*id].text, item["cid"].text, item["owner"].text, by_name, by_path});
       return ++read <= max_items_read && (id != ids.end() || !list.ends_with("?after"));
     };
     const auto listed = c.node().each(path, parts.size() > 1 ? query{{parts[1], text}} : query{}, visit);
@@ -107,18 +114,48 @@ status check_no_other_meaning(context& c, const std::string& text, const std::st
               text);
 }
 
-/// A content keeps the name that it was uploaded with when its file is renamed or deleted.
-status check_is_current_path(context& c, const std::string& text, const std::string& id) {
+/// The id of the content, or ID/PATH if other paths have the content too. A content keeps the name that it was uploaded
+/// with when its file is renamed or deleted.
+result<std::string> removal_target(context& c, const std::string& text, const std::string& id) {
   WEIR_TRY(const auto content, c.node().get("/contents/" + coded(id)));
   const auto places = places_in_collections(content);
-  if (places.empty()
-      || std::ranges::count(content["paths"].items, text, [](const json::value& at) { return at["path"].text; }) > 0)
-    return {};
+  if (places.empty())
+    return id;
+  if (const auto current = count_paths(content, text); current > 0) {
+    const auto& first = content["paths"].items.front();
+    const auto is_elsewhere = [&first](const json::value& at) {
+      return at["collection"].text != first["collection"].text || at["path"].text != first["path"].text;
+    };
+    if (content["paths"].items.size() == 1 && std::ranges::none_of(content["oldVersions"].items, is_elsewhere))
+      return id;
+    if (current == 1 && c.which().name == "rm")
+      return id + "/" + text;
+    return fail(errc::precondition,
+                "Several paths have this content. `weir forget COLLECTION/PATH` removes one. To remove the content "
+                "with all its paths and versions, give its id: "
+                    + id + ".",
+                text);
+  }
   return fail(errc::precondition,
               "This name is not a current path of its content, which is " + places.front()
                   + (places.size() > 1 ? " and " + std::to_string(places.size() - 1) + " more" : "")
                   + ". To remove the content with all its paths and versions, give its id: " + id + ".",
               text);
+}
+
+/// A content is named after its first path. So the file that has the path now comes before the earlier versions of that
+/// path, and before the files that have left it. A content outside the collections keeps its name.
+status prefer_current_path(context& c, std::vector<name_match>& found) {
+  if (std::ranges::none_of(found, &name_match::by_path))
+    return {};
+  for (const auto& m : found) {
+    WEIR_TRY(const auto content, m.by_name && !m.by_path ? c.node().get("/contents/" + coded(m.id)) : json::value{});
+    if (content.is_object() && places_in_collections(content).empty())
+      return {};
+  }
+  for (auto& m : found)
+    m.by_name = m.by_path;
+  return {};
 }
 
 result<std::string> look_up(context& c, const lookup_rule& rule, const std::string& text) {
@@ -127,6 +164,7 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
     return text; // the command reports why
   if (rule.ids.find("cid") != rule.ids.npos)
     prefer_own(c, *found);
+  WEIR_CHECK(prefer_current_path(c, *found));
   const bool by_name = std::ranges::any_of(*found, &name_match::by_name);
   if (rule.noun == "bucket" ? by_name || found->empty() || text == "global"
                             : found->empty() && text.size() >= min_cid_length)
@@ -157,7 +195,7 @@ result<std::string> look_up(context& c, const lookup_rule& rule, const std::stri
   if (ids.size() == 1 && by_name && c.which().name == "rm")
     WEIR_CHECK(check_no_other_meaning(c, text, *ids.begin()));
   if (ids.size() == 1 && by_name && (c.which().name == "rm" || c.which().name == "api contents.remove"))
-    WEIR_CHECK(check_is_current_path(c, text, *ids.begin()));
+    return removal_target(c, text, *ids.begin());
   if (ids.size() == 1 && (by_name || !destructive || ids.contains(text)))
     return *ids.begin();
   if (!destructive && cids.size() == 1 && !cids.contains(""))

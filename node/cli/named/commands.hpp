@@ -10,5 +10,6 @@ std::vector<command> status_commands();
 std::vector<command> catalog_commands();
 std::vector<command> local_copy_commands();
 std::vector<command> verify_commands();
+std::vector<command> usage_commands();
 
 } // namespace weir::cli

@@ -38,6 +38,7 @@ constexpr std::array command_groups{
     status_commands,
     verify_commands,
     snapshot_commands,
+    usage_commands,
     local_copy_commands,
     content_commands,
     download_commands,

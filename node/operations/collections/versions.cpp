@@ -1,7 +1,9 @@
 // The versions of a collection's entries: list, change, remove and prune.
+#include "actors/collections/path_removal.hpp"
 #include "actors/collections/path_search.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
+#include "node/operations/collections/folder_usage.hpp"
 
 #include <algorithm>
 
@@ -116,6 +118,13 @@ operations table() {
                    {.description = "A page can be short or empty and still have a next one."}),
       define<summary>("entries.summary", "GET /collections/{id}/summary", allow::reader,
                       "Show the totals and the verdict of a folder of a collection."),
+      define<get_folder_usage>("entries.usage", "GET /collections/{id}/usage", allow::reader,
+                               "List the largest subfolders and files of a folder, with their old versions."),
+      define<collections::forget_request>(
+          "entries.forget", "POST /collections/{id}/forget", allow::writer,
+          "Remove a file or folder for good, with all its versions.",
+          {.description = "It removes nothing if a version is locked, and otherwise 500 at a time. After an error, "
+                          "repeat the request."}),
       define<collections::change_version_request>("entries.change", "PATCH /collections/{id}/entry", allow::writer,
                                                   "Change the tags or the lock of a version."),
       define<collections::remove_version_request>(

@@ -84,7 +84,7 @@ def sync_keeps_what_was_stored_at_the_path_of_a_data_folder(folder: pathlib.Path
         write_tree(folder / "earlier", {"share/node/keys.key": b"key", "share/gone": b"gone"})
         cli(node, "sync", folder / "earlier", "home")
         warning = cli(node, "sync", home, "home", "--delete").stderr
-        check("share/node/keys.key" in warning and "weir rm" in warning, warning)
+        check("share/node/keys.key" in warning and "weir forget" in warning, warning)
         left = {path for path in paths(node, "home") if path.startswith("share/")}
         check(left == {"share/b", "share/node/keys.key"}, left)
 
