@@ -510,6 +510,12 @@ interface EntriesApi @0xc82234ad74b3bf89 {
   find @18 (request :EntriesFindRequest) -> EntriesFindResult;
   # Search the present, renamed and deleted paths of a collection. A page can be short or empty and still have a next one.
   # `entries.find`. For any caller. An FFS token needs the scope `read`.
+  usage @19 (request :EntriesUsageRequest) -> FolderUsage;
+  # List the largest subfolders and files of a folder, with their old versions.
+  # `entries.usage`. For any caller. An FFS token needs the scope `read`.
+  forget @20 (request :EntriesForgetRequest) -> ForgottenPaths;
+  # Remove a file or folder for good, with all its versions. It removes nothing if a version is locked, and otherwise 500 at a time. After an error, repeat the request.
+  # `entries.forget`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface EventsApi @0x8562e0fb0b2cd8ba {
@@ -1283,6 +1289,7 @@ struct Backup @0xff6147362a610cf6 {
   missingFiles @31 :UInt64; # For a paused backup that continues, the stored files that its next run deletes.
   expectEvery @32 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @33 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
+  droppedExcludes @34 :List(Text); # The patterns that were saved before, and that `exclude` lacks.
 }
 
 struct BlocksGetRequest @0xbef136e812d0d9a0 {
@@ -3191,6 +3198,13 @@ struct EntriesFindResult @0xb1aac8b4e5a9aed0 {
   revision @2 :UInt64;
 }
 
+struct EntriesForgetRequest @0xc877793a9e57a220 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # Required. The file or folder.
+  content @2 :Text; # Remove only the versions of this one file that have this content.
+  dryRun @3 :Bool; # Only count what would be removed.
+}
+
 struct EntriesGetRequest @0xe39f9b2640b09697 {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Required. The path in the collection.
@@ -3354,6 +3368,12 @@ struct EntriesSummaryRequest @0xdc28d59f7e347620 {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # The folder. The default is the whole collection.
   asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
+}
+
+struct EntriesUsageRequest @0xf7d086a66d471665 {
+  id @0 :Text; # The id or the name of the collection.
+  path @1 :Text; # The folder or file. The default is the whole collection.
+  limit @2 :UInt64 = 10; # The number of folders and of files to list. The default is 10.
 }
 
 struct EntriesVersionsRequest @0xbe70678a79e8f0b3 {
@@ -4086,6 +4106,19 @@ struct FolderSummary @0xf6f4dcb589119f27 {
   keptUntil @7 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
 }
 
+struct FolderUsage @0xb8f59933568e8ccd {
+  total @0 :PathUsage;
+  folders @1 :List(PathUsage); # The largest direct subfolders, by their files and old versions together.
+  files @2 :List(PathUsage); # The largest files at any depth, likewise.
+}
+
+struct ForgottenPaths @0xdef9a0ea0d801cf7 {
+  files @0 :UInt64; # The number of current files.
+  oldVersions @1 :UInt64; # The number of old versions, without delete markers.
+  size @2 :UInt64; # Of both together.
+  otherPaths @3 :List(Text); # Up to ten other paths, as COLLECTION/PATH, that keep some of the same bytes.
+}
+
 struct FoundEntry @0x985b7a485c3c789d {
   path @0 :Text;
   name @1 :Text;
@@ -4810,6 +4843,14 @@ struct Part @0xa8b77379faa12cf1 {
   modified @3 :Int64;
 }
 
+struct PathUsage @0xbe723999eed2e249 {
+  path @0 :Text; # That of a subfolder ends with a slash.
+  files @1 :UInt64; # The number of current files.
+  size @2 :UInt64;
+  oldVersions @3 :UInt64; # The number of old versions, also of deleted files.
+  oldVersionsSize @4 :UInt64;
+}
+
 struct PeerRoute @0xd8c7c37606a06a90 {
   id @0 :Text;
   addresses @1 :List(Text);
@@ -5397,11 +5438,14 @@ struct QueueBackupRequest @0xc5a6809ba162ebfb {
   source @0 :Text; # Required. The folder of the node's machine: an absolute path, or one that starts with ~.
   name @1 :Text; # The collection. The default is the folder's name, or `home` for a home folder.
   at @2 :Text; # The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.
-  exclude @3 :List(Text); # The patterns of paths to leave out, as for `weir sync`.
+  exclude @3 :List(Text); # The patterns of paths to leave out, as for `weir sync`. They replace the saved ones. `#ignore-file:PATH` stands for the lines of that file, which each run reads.
   deleteExcluded @4 :OptionalBool; # Delete the stored files that are excluded, so that their versions expire.
   allowDeletions @5 :Bool; # Start although the collection has files that the folder lacks.
   callerFolder @6 :Text; # Sent by `weir backup` to identify its folder. It is refused if the node's is another.
   expectEvery @7 :Text; # How often data is expected, such as 7d. A longer silence is serious. `never` expects none, and `auto` goes by the last days.
+  addExclude @8 :List(Text); # Patterns to append to the saved ones.
+  removeExclude @9 :List(Text); # Saved patterns or ignore files to remove.
+  dryRun @10 :Bool; # Return the job as it would be, and change nothing.
 }
 
 struct QueueCancelRequest @0xda61b978ed85ee99 {
@@ -5952,8 +5996,9 @@ struct ResolvedName @0x81b24b958e7c60e8 {
   contents @9 :List(Text); # For the kind `content`: the ids of those that match. They have the same CID.
   others @10 :List(NameCandidate); # Objects of other kinds that have the same name. Their ids select them.
   summary @11 :NameSummary;
-  run @12 :OptionalUInt64; # For NAME@whole: the number of the run, whose end is `time`.
+  run @12 :OptionalUInt64; # For NAME@whole and NAME@previous: the number of the run, whose end is `time`.
   warning @13 :Text; # The files are a mix of several runs, or there are later changes than the run.
+  selector @14 :Text; # If TIME is no instant: `whole`, `previous`, `yesterday`, or a date as 2026-11-21.
 }
 
 struct Retrieval @0xe0376f8fb36b9f9f {

@@ -6,7 +6,6 @@ A named network gets the devnet's URL in place of its own, and the test has no w
 import pathlib
 import random
 import re
-import shutil
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -90,7 +89,7 @@ def the_backup_example_shows_real_output(folder: pathlib.Path) -> None:
 
 def the_guide_goes_from_the_set_up_to_leaving(folder: pathlib.Path) -> None:
     first, second = folder / "first", folder / "second"
-    write_tree(first, {**FILES, ".cache/x": b"x"})
+    write_tree(first, {**FILES, ".cache/x": b"x", ".ssh/id": b"key"})
     tomorrow = {"WEIR_DEVNET_CLOCK_OFFSET": f"{36 - time.gmtime().tm_hour}h"}  # at noon, whenever the test runs
     with Cluster(folder, 0) as network:
         blocks: Iterator[str] = (on_devnet(block, network) for block in blocks_of(page_text(GUIDE)))
@@ -109,13 +108,14 @@ def the_guide_goes_from_the_set_up_to_leaving(folder: pathlib.Path) -> None:
         with Terminal(second, **tomorrow) as terminal:
             terminal.paste(next(blocks), {r"Enter the seed phrase.*: ": words, r"\[none\]\n> ": "none"})
             terminal.paste(next(blocks))
-            for name in ("Documents", "Pictures"):
-                check(same_trees(first / name, second / "restored" / name), f"{name} came back changed")
-                (second / "restored" / name).rename(second / name)
-            check(not (second / "restored/.cache").exists(), "the cache was stored")
-            shutil.rmtree(second / "restored")
+            for name in ("Documents", "Pictures", ".ssh"):
+                check(same_trees(first / name, second / name), f"{name} came back changed")
+            check(not (second / ".cache").exists(), "the cache was stored")
+            for name in (".config/weir/config.toml", ".config/systemd/user/weir.service"):
+                check(str(second) in (second / name).read_text(), f"{name} is that of the first machine")
             terminal.paste(next(blocks))
             check("last complete at" in terminal.paste("weir status home --wait"), terminal.screen)
+            check("key" in terminal.paste("weir cat home/.ssh/id").splitlines()[-1], "the next run has deleted a dot file")
             net = WarmDevnet(network.control, "")
             with ThreadPoolExecutor() as pool:
                 leaving = pool.submit(terminal.paste, next(blocks))

@@ -9,7 +9,7 @@ status check_new_target(const std::string& name,
   for (auto end = name.find_first_of("/@", 1); end != std::string::npos; end = name.find_first_of("/@", end + 1)) {
     const auto parent = name.substr(0, end), rest = name.substr(end + 1);
     const bool is_time = name[end] == '@';
-    if (is_time && !parse_time(rest.substr(0, rest.find('/')), 0))
+    if (const auto time = rest.substr(0, rest.find('/')); is_time && time != "previous" && !parse_time(time, 0))
       continue;
     WEIR_TRY(const bool exists, has_collection(parent));
     if (!exists)

@@ -222,6 +222,14 @@ public:
   template <class Fill = no_parameters>
   auto entries_summary(Fill fill = {}) { return call(api().getEntries().summaryRequest(), fill); }
 
+  /// List the largest subfolders and files of a folder, with their old versions.
+  template <class Fill = no_parameters>
+  auto entries_usage(Fill fill = {}) { return call(api().getEntries().usageRequest(), fill); }
+
+  /// Remove a file or folder for good, with all its versions.
+  template <class Fill = no_parameters>
+  auto entries_forget(Fill fill = {}) { return call(api().getEntries().forgetRequest(), fill); }
+
   /// Change the tags or the lock of a version.
   template <class Fill = no_parameters>
   auto entries_change(Fill fill = {}) { return call(api().getEntries().changeRequest(), fill); }

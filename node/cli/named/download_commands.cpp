@@ -2,14 +2,16 @@
 #include "adapters/json/writer.hpp"
 #include "adapters/routing/paths.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/mistakes.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/datasets/dataset_tree.hpp"
 #include "node/cli/named/commands.hpp"
+#include "node/cli/named/download_scope.hpp"
 #include "node/cli/named/named_tree.hpp"
+#include "node/cli/trees/filtered_tree.hpp"
 #include "node/cli/trees/tree_download.hpp"
 #include "storage/datasets/name_escape.hpp"
-#include "storage/unixfs/tree_reader.hpp"
 
 #include <ostream>
 
@@ -18,14 +20,6 @@ namespace weir::cli {
 namespace download_command {
 
 namespace fs = std::filesystem;
-
-/// Where the top of a tree goes in a folder that exists.
-result<fs::path> path_in(const fs::path& folder, const tree_entry& top) {
-  if (!unixfs::is_safe_name(top.name))
-    return fail(errc::invalid_path, "The stored name is not a valid file name. Pass a new name with -o.",
-                printable(top.name));
-  return folder / top.name;
-}
 
 /// `summary` has the first members of the object that --json prints.
 int report(context& c, progress& bar, const tree_download& download, json::writer& summary, const std::string& out) {
@@ -46,7 +40,7 @@ status write_top(tree_download& download, const resolved_name& name, const tree_
     return fail(errc::usage, "A folder cannot be written to standard output. Name a file in it, or pass -o DIR.");
   if (top.type == entry_type::folder) // with a slash at its end, a link to a folder is that folder
     return download.write_folder(top, is_folder ? fs::path{out} / "" : fs::path{out});
-  WEIR_TRY(const auto to, is_folder ? path_in(out, top) : fs::path{out});
+  WEIR_TRY(const auto to, is_folder ? download.path_in(out, top) : fs::path{out});
   if (top.type == entry_type::link && !name.is_dag() && out != "-") // a link that is named in a DAG gives its target
     return download.write_link(top, to);
   return is_folder ? download.write_file(top, to) : download.write_named_file(top, out);
@@ -63,7 +57,10 @@ std::uint64_t total_size(context& c, const resolved_name& name, const tree_entry
 }
 
 result<int> get(context& c) {
-  if (c.given().get("output").empty()) {
+  const bool is_for_home = c.given().has(home_option.name);
+  if (is_for_home && c.given().has("output"))
+    return fail(errc::usage, "Give only one of --home and -o.");
+  if (!is_for_home && c.given().get("output").empty()) {
     const auto named = check_is_no_local_path(c, c.argument(0));
     return fail(errc::usage, "The output path is required. Pass -o OUT, or use `weir cat`."
                                  + (named ? "" : " " + named.error().message));
@@ -72,12 +69,19 @@ result<int> get(context& c) {
   WEIR_TRY(const auto tree, open_named_tree(c, name));
   WEIR_TRY(const auto top, tree->top(c.node()));
   progress bar{c.err(), error_is_terminal() && !c.json()};
+  WEIR_TRY(auto scope, download_scope::of(c, name));
+  filtered_tree wanted{*tree, std::bind_front(&download_scope::leaves_out, &scope)};
   bar.start("getting", total_size(c, name, top));
   output_sync disks;
-  tree_download download{c, *tree, bar, disks};
+  tree_download download{c, wanted, bar, disks};
   download.ask_node_for_room();
-  const auto out = output_name(c.given());
-  WEIR_CHECK(disks.finish(write_top(download, name, top, out)));
+  const auto& out = scope.output();
+  const bool is_file_of_home = is_for_home && !name.path.empty() && top.type == entry_type::file;
+  const auto written =
+      disks.finish(is_file_of_home ? download.write_file(top, out) : write_top(download, name, top, out));
+  if (written || download.files() > 0)
+    scope.report(c);
+  WEIR_CHECK(written);
   json::writer w;
   w.begin_object().member("cid", name.cid).member("bytes", download.bytes()).member("files", download.files());
   return report(c, bar, download, w, out);
@@ -125,12 +129,12 @@ result<int> retrieve(context& c) {
                 std::to_string(size));
   std::error_code missing;
   const bool into_folder = named != "-" && fs::is_directory(named, missing);
-  WEIR_TRY(const auto out, into_folder ? path_in(named, top) : fs::path{named});
 
   progress bar{c.err(), error_is_terminal() && !c.json()};
   bar.start("retrieving", std::min(size - range.offset, range.max_length));
   output_sync disks;
   tree_download download{c, *tree, bar, disks};
+  WEIR_TRY(const auto out, into_folder ? download.path_in(named, top) : fs::path{named});
   if (!reads_without_node(c))
     download.ask_node_for_room();
   status written;
@@ -175,15 +179,20 @@ std::vector<command> download_commands() {
        {"length", "SIZE", "write at most this many bytes of the file"},
        force_option,
        continue_option,
+       rename_option,
        all_attributes_option});
   return {
       {"get NAME[@TIME][/PATH]",
        "Download a file or folder with its recorded modes, times and links, verifying every block.",
        "photos@2026-03-01/2024/a.jpg -o a.jpg",
        download_command::get,
-       {{"output", "OUT", "file or folder to write, or - for standard output; required"},
+       {{"output", "OUT", "file or folder to write, or - for standard output; required without --home"},
+        home_option,
         force_option,
         continue_option,
+        rename_option,
+        exclude_option,
+        ignore_file_option,
         all_attributes_option,
         from_option}},
       {"cat NAME[@TIME][/PATH]…",

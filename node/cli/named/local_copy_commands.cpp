@@ -2,10 +2,12 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/contents.hpp"
+#include "node/cli/commands/mistakes.hpp"
 #include "node/cli/commands/resolved_name.hpp"
 #include "node/cli/crew.hpp"
 #include "node/cli/named/commands.hpp"
 
+#include <filesystem>
 #include <set>
 
 namespace weir::cli {
@@ -173,6 +175,12 @@ result<int> change_one(context& c, const std::string& argument, bool offloads) {
   if (name.kind == "dataset" && !name.time.empty())
     return fail(errc::invalid_argument, "A data set is offloaded and restored as a whole. Leave out the time.",
                 argument);
+  if (!offloads && !c.json()) {
+    const auto out = std::filesystem::path{name.label()}.filename().string();
+    c.note("This brings the data back to the node, and writes no file. `weir get " + shell_word(argument) + " -o "
+           + shell_word(out) + (c.given().has("owner") ? " --owner " + shell_word(c.given().get("owner")) : "")
+           + "` writes it.");
+  }
   if (!name.is_dag())
     return group_change{c, offloads}.run(name);
   return offloads ? offload_contents(c, name.id) : restore_contents(c, name.id);
@@ -199,7 +207,7 @@ std::vector<command> local_copy_commands() {
         {"force", "", "skip the retrieval check, at the risk of losing the data"},
         dry_run_option}},
       {"restore NAME[@TIME][/PATH]…",
-       "Retrieve the local copy of data from providers.",
+       "Retrieve the node's local copy of data from providers. To write files, use `weir get`.",
        "photos",
        [](context& c) { return local_copy_command::change_all(c, false); },
        {content_owner_option}},

@@ -2,16 +2,16 @@
 
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/datasets/dataset_tree.hpp"
+#include "node/cli/named/chosen_run.hpp"
 #include "node/cli/trees/node_trees.hpp"
 
 namespace weir::cli {
 
 result<std::unique_ptr<stored_tree>> open_named_tree(context& c, const resolved_name& name) {
-  const bool is_run = name.answer.has("run");
-  if (is_run)
-    c.note(fill("note: the newest whole run ended at {time:minute}.", name.answer));
+  const bool is_whole = name.answer.has("run") && name.answer["selector"].text != "previous";
+  note_chosen_run(c, name);
   if (name.answer.has("warning"))
-    c.note((is_run ? "note: " : "warning: ") + printable(name.answer["warning"].text));
+    c.note((is_whole ? "note: " : "warning: ") + printable(name.answer["warning"].text));
   return open_named_tree(c, name, c.given().get("from"));
 }
 

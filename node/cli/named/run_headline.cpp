@@ -7,16 +7,12 @@
 
 namespace weir::cli {
 
-namespace {
-
 std::string local_time_text(std::time_t time, const char* format) {
   std::tm parts{};
   ::localtime_r(&time, &parts);
-  std::array<char, 32> text{};
+  std::array<char, 64> text{};
   return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
 }
-
-} // namespace
 
 std::string run_time_text(std::int64_t time, std::int64_t now) {
   const auto date = local_time_text(time, "%F"), clock = local_time_text(time, "%H:%M");

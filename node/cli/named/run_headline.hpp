@@ -2,8 +2,12 @@
 // The sentences about a collection's newest safe run and its running backup.
 #include "node/cli/commands/resolved_name.hpp"
 
+#include <ctime>
+
 namespace weir::cli {
 
+/// Formats a time in the user's time zone as strftime does.
+std::string local_time_text(std::time_t time, const char* format);
 /// "last night, 02:00", "today, 14:30" or "2026-03-01 02:00", in the local time zone. Both are seconds since 1970.
 std::string run_time_text(std::int64_t time, std::int64_t now);
 

@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/times.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/mistakes.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/named/run_headline.hpp"
 
@@ -54,8 +55,13 @@ result<int> list_runs(context& c) {
   std::ranges::reverse(runs);
   add_added_sizes(c, name, runs);
   const auto safety = read_run_safety(c, name);
-  for (auto& run : runs)
+  for (auto& run : runs) {
     member_at(run, "newestSafe") = {json::value::kind::boolean, run["number"].u64() == safety["safe"]["number"].u64()};
+    auto selecting = run["time"].is_null()
+                         ? json::value{}
+                         : json_string((name.is_by_id ? name.id : name.name) + "@" + run["time"].text);
+    member_at(run, "name") = std::move(selecting);
+  }
   if (c.json()) {
     for (const auto& run : runs)
       c.object(run);
@@ -79,7 +85,8 @@ result<int> list_runs(context& c) {
                {"DELETED", "{deleted}"},
                {"FAILED", "{failed}"},
                {"ADDED", added},
-               {"SOURCE", source_text}},
+               {"SOURCE", source_text},
+               {"NAME", [](const json::value& run) { return shell_word(run["name"].text); }}},
               runs);
   if (const auto headline = run_headline(safety); !headline.empty())
     c.line(headline);
@@ -208,8 +215,8 @@ void print_last_runs(context& c, const json::value& runs) {
 
 std::vector<command> snapshot_commands() {
   return {{"snapshots COLLECTION",
-           "List the runs of `weir sync` and of folder jobs, each with the TIME that selects it.", "photos",
-           snapshot_command::list_runs},
+           "List the runs of `weir sync` and of folder jobs, each with the NAME that `weir get` takes for it.",
+           "photos", snapshot_command::list_runs},
           {"diff OLD NEW", "List the files that differ between two states of a collection. Each is NAME[@TIME][/PATH].",
            "photos@2026-11-01 photos", snapshot_command::diff}};
 }

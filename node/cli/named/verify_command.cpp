@@ -4,6 +4,7 @@
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
+#include "node/cli/named/backup_excludes.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/named_tree.hpp"
 #include "node/cli/named/s3_source.hpp"
@@ -27,16 +28,17 @@ struct difference {
   std::string path;
   std::string kind; ///< not-stored, only-stored, differs, unsafe, unreadable or unnamed
   std::string detail{};
+  std::string excluded_by{}; ///< the path at or above it that the backup leaves out
 };
 
 /// Keeps the list of the local files in memory, and streams that of the stored ones.
 class folder_comparison {
 public:
   /// `verdict` applies to the entries that have none of their own.
-  folder_comparison(context& c, stored_tree& tree, std::string verdict, const ignore_rules& excluded)
-      : c_{c}, tree_{tree}, reader_{tree}, verdict_{std::move(verdict)}, excluded_{excluded}, bar_{c.err(),
-                                                                                                   error_is_terminal()
-                                                                                                       && !c.json()} {}
+  folder_comparison(context& c, stored_tree& tree, std::string verdict, const ignore_rules& excluded,
+                    backup_excludes& left_out)
+      : c_{c}, tree_{tree}, reader_{tree}, verdict_{std::move(verdict)}, excluded_{excluded}, left_out_{left_out},
+        accepts_left_out_{c.given().has("accept-excluded")}, bar_{c.err(), error_is_terminal() && !c.json()} {}
 
   status run(const std::string& local) {
     WEIR_TRY(auto top, tree_.top(c_.node()));
@@ -45,7 +47,9 @@ public:
       return fail(errc::invalid_path, "Only one of the two is a folder. Name two folders, or two files.", local);
     crew workers{c_.node(), parallel_comparisons};
     const auto visit = [&](const tree_entry& entry) -> result<bool> {
-      if (excluded_.excludes_path(entry.path, entry.type == entry_type::folder))
+      const bool is_folder = entry.type == entry_type::folder;
+      if (excluded_.excludes_path(entry.path, is_folder)
+          || (accepts_left_out_ && !left_out_.excluded_top(entry.path, is_folder).empty()))
         return false;
       match(entry, workers);
       const std::lock_guard lock{mutex_};
@@ -59,6 +63,14 @@ public:
     for (const auto& [path, file] : local_)
       add({path + (file.type == found_file::kind::empty_folder ? "/" : ""), "not-stored"});
     bar_.finish();
+    for (auto& found : differences_) {
+      // A local path that cannot be read is named in full.
+      const auto path = found.kind == "unreadable" && found.path.starts_with(local + "/")
+                            ? found.path.substr(local.size() + 1)
+                            : found.path;
+      if (found.kind != "unsafe")
+        found.excluded_by = left_out_.excluded_top(path, found.kind == "unreadable");
+    }
     std::ranges::stable_sort(differences_, {}, &difference::path);
     return fatal_;
   }
@@ -187,7 +199,7 @@ private:
     const auto skip = [&](const std::string& path, bool is_folder) {
       const bool is_excluded = excluded_.excludes(path, is_folder);
       skipped += is_excluded ? 1 : 0;
-      return is_excluded;
+      return is_excluded || (left_out_.visit(path, is_folder) && accepts_left_out_);
     };
     const auto flaw = [this](const error& e) { add({e.value, "unreadable", e.message}); };
     const auto note = [this](const std::string& path) { c_.note(data_folder_note(printable(path))); };
@@ -256,6 +268,8 @@ private:
   entry_reader reader_;
   std::string verdict_;
   const ignore_rules& excluded_;
+  backup_excludes& left_out_;
+  const bool accepts_left_out_;
   std::map<std::string, found_file> local_; ///< those that no stored entry has matched yet
   bool is_local_folder_ = true, is_s3_ = false;
 
@@ -269,17 +283,36 @@ private:
   status fatal_;
 };
 
-int report(context& c, const folder_comparison& compared) {
-  std::map<std::string, std::uint64_t> counts;
+/// One line for each path that the backup leaves out, however many files it has.
+void report_excluded(context& c, const std::map<std::string, std::uint64_t>& differing,
+                     const backup_excludes& left_out) {
+  if (c.given().has("accept-excluded"))
+    for (const auto& path : left_out.visited())
+      c.print(json::object({{"path", datasets::escape_name(path)}, {"difference", "excluded"}, {"detail", ""}}),
+              "excluded     " + path);
+  if (!c.json())
+    for (const auto& [path, count] : differing)
+      c.line("excluded     " + path + "  (" + counted(count, "path") + ")");
+}
+
+int report(context& c, const folder_comparison& compared, const backup_excludes& left_out) {
+  std::map<std::string, std::uint64_t> counts, excluded;
   for (const auto& found : compared.differences()) {
-    ++counts[found.kind];
+    auto object = json::object(
+        {{"path", datasets::escape_name(found.path)}, {"difference", found.kind}, {"detail", found.detail}});
+    ++counts[found.excluded_by.empty() ? found.kind : "excluded"];
+    if (!found.excluded_by.empty()) {
+      ++excluded[found.excluded_by];
+      object.members.emplace_back("excludedBy", json::scalar(datasets::escape_name(found.excluded_by)));
+      if (!c.json())
+        continue;
+    }
     auto label = found.kind;
     label.resize(std::string_view{"only-stored  "}.size(), ' ');
-    c.print(json::object(
-                {{"path", datasets::escape_name(found.path)}, {"difference", found.kind}, {"detail", found.detail}}),
-            label + (found.path.empty() ? c.argument(1) : found.path)
-                + (found.detail.empty() ? "" : "  (" + found.detail + ")"));
+    c.print(object, label + (found.path.empty() ? c.argument(1) : found.path)
+                        + (found.detail.empty() ? "" : "  (" + found.detail + ")"));
   }
+  report_excluded(c, excluded, left_out);
   auto text = counted(compared.good_files(), "file") + " equal and safe";
   for (const auto& [kind, count] : counts)
     text += kind == "unnamed" ? "; names not recoverable yet" : "; " + std::to_string(count) + " " + kind;
@@ -287,6 +320,8 @@ int report(context& c, const folder_comparison& compared) {
                         {"files", compared.good_files()},
                         {"differences", compared.differences().size()}}),
           text);
+  if (!excluded.empty())
+    c.note("The backup leaves the excluded paths out. If you do not need them, pass --accept-excluded.");
   if (counts.contains("unsafe"))
     c.note("Keep the source until the data is safe. `weir explain` shows what it is waiting for.");
   if (counts.empty() && c.node().get("/node").value_or({})["network"].text.starts_with("weir-devnet"))
@@ -304,7 +339,8 @@ result<int> run(context& c) {
     name.is_by_id = true;
   }
   WEIR_TRY(const auto tree, open_named_tree(c, name));
-  folder_comparison compared{c, *tree, name.answer["summary"]["verdict"].text, excluded};
+  backup_excludes left_out{c, name, c.argument(1)};
+  folder_comparison compared{c, *tree, name.answer["summary"]["verdict"].text, excluded, left_out};
   WEIR_CHECK(compared.run(c.argument(1)));
   if (compared.good_files() == 0 && compared.differences().empty())
     return fail(errc::precondition, "The folder has no file to compare. Check that its disk is mounted.",
@@ -312,7 +348,7 @@ result<int> run(context& c) {
   if (c.given().get("from") != "provider")
     WEIR_CHECK(compared.probe_providers(name));
   WEIR_CHECK(compared.check_names(name));
-  return report(c, compared);
+  return report(c, compared, left_out);
 }
 
 } // namespace verify_command
@@ -328,6 +364,8 @@ std::vector<command> verify_commands() {
            {{"from", "SOURCE", "read every stored byte from this source, even if the CIDs are equal", false,
              from_option.choices},
             {"one-way", "", "allow stored files that the folder does not have"},
+            {"accept-excluded", "",
+             "list the paths that the backup leaves out, and neither compare them nor fail for them"},
             exclude_option,
             ignore_file_option}}};
 }

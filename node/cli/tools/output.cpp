@@ -3,6 +3,7 @@
 #include "messages/types/ids.hpp"
 
 #include <cerrno>
+#include <mutex>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -23,6 +24,24 @@ fs::path followed(fs::path path) {
   for (int links = 0; links < most_links && fs::is_symlink(path, none); ++links)
     path = path.parent_path() / fs::read_symlink(path, none);
   return path;
+}
+
+/// Each way but the last is atomic, and each is missing on some file system. exFAT through FUSE has only the last.
+/// Returns 0 or the error number.
+int rename_without_replacing(int folder, const char* part, const char* name) {
+  if (::renameat2(folder, part, folder, name, RENAME_NOREPLACE) == 0)
+    return 0;
+  if (errno != EEXIST && ::linkat(folder, part, folder, name, 0) == 0) {
+    ::unlinkat(folder, part, 0);
+    return 0;
+  }
+  if (errno == EEXIST)
+    return EEXIST;
+  static std::mutex one_at_a_time;
+  const std::lock_guard lock{one_at_a_time};
+  if (struct stat there{}; ::fstatat(folder, name, &there, AT_SYMLINK_NOFOLLOW) == 0)
+    return EEXIST;
+  return errno == ENOENT && ::renameat(folder, part, folder, name) == 0 ? 0 : errno;
 }
 
 } // namespace
@@ -156,17 +175,15 @@ bool is_temporary_name(std::string_view name, std::string_view suffix) {
 }
 
 status give_name(int folder, const std::string& part, const std::string& name, bool force) {
-  int done = force ? ::renameat(folder, part.c_str(), folder, name.c_str())
-                   : ::renameat2(folder, part.c_str(), folder, name.c_str(), RENAME_NOREPLACE);
-  if (done != 0 && !force && (errno == EINVAL || errno == ENOSYS)) { // not every file system can
-    done = ::linkat(folder, part.c_str(), folder, name.c_str(), 0);
-    if (done == 0)
-      ::unlinkat(folder, part.c_str(), 0);
-  }
-  if (done == 0)
+  int code = 0;
+  if (!force)
+    code = rename_without_replacing(folder, part.c_str(), name.c_str());
+  else if (::renameat(folder, part.c_str(), folder, name.c_str()) != 0)
+    code = errno;
+  if (code == 0)
     return {};
-  return errno == EEXIST ? status{already_taken(name)}
-                         : status{os_error(errno, "The finished file cannot be renamed.", name)};
+  return code == EEXIST ? status{already_taken(name)}
+                        : status{os_error(code, "The finished file cannot be renamed.", name)};
 }
 
 } // namespace weir::cli

@@ -18,9 +18,9 @@ namespace {
 
 constexpr std::uint64_t stat_block = 512;
 
-/// Nothing is there, and a folder for it may be missing, too.
+/// Nothing is there, and a folder for it may be missing, too. Nor is anything under a name that the disk refuses.
 bool nothing_there(int number) {
-  return number == ENOENT;
+  return number == ENOENT || number == EILSEQ || number == EINVAL || number == ENAMETOOLONG;
 }
 
 status check_name(const fs::path& at) {
@@ -64,6 +64,7 @@ status target_check::file(const fs::path& at, std::uint64_t size) {
   // Permissions of a file keep nobody from replacing it, a lock of the file system does (chattr +i).
   if (::faccessat(AT_FDCWD, at.c_str(), W_OK, AT_EACCESS | AT_SYMLINK_NOFOLLOW) != 0 && errno == EPERM)
     return os_error(EPERM, "The file is immutable; unlock it, or choose another output path", at);
+  replaces_ = true;
   if (there.st_nlink == 1)
     less_ += static_cast<std::uint64_t>(there.st_blocks) * stat_block;
   return {};

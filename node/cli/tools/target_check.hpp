@@ -24,12 +24,14 @@ public:
   status room(const std::filesystem::path& out) const;
   /// Whether `file` has refused a path that --force would replace.
   bool needs_force() const { return needs_force_; }
+  /// Whether `file` has accepted a path that has a file already.
+  bool replaces() const { return replaces_; }
 
 private:
   status may_change(const std::filesystem::path& folder);
 
   bool force_;
-  bool needs_force_ = false;
+  bool needs_force_ = false, replaces_ = false;
   std::filesystem::path last_; ///< folder that was found fit
   bool only_own_ = false;      ///< in it, as in /tmp, others' files stay theirs
   std::uint64_t more_ = 0, less_ = 0;

@@ -24,6 +24,7 @@ struct tree_entry {
   std::optional<bytes> prefetched{};   ///< the whole file, for which `read` is then not called
   std::string extra{};                 ///< the text of `extra_attributes`
   std::string chunker{};               ///< that has given `cid`; empty for the default
+  std::string local_path{};            ///< below the output folder, once a download has chosen it
 };
 
 /// Passes bytes to a sink.

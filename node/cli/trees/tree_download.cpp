@@ -2,11 +2,14 @@
 
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
+#include "node/cli/trees/disk_probe.hpp"
 #include "node/cli/trees/file_batch.hpp"
 #include "node/cli/trees/partial_download.hpp"
+#include "storage/unixfs/tree_reader.hpp"
 
 #include <algorithm>
 #include <climits>
+#include <ostream>
 #include <set>
 
 #include <sys/stat.h>
@@ -43,6 +46,10 @@ bool has_recorded_time(const tree_entry& file, const struct stat& local) {
   return mtime && mtime->seconds == local.st_mtim.tv_sec && mtime->nanoseconds == local.st_mtim.tv_nsec;
 }
 
+bool may_be_local(errc code) {
+  return code == errc::io || code == errc::not_found || code == errc::disk_full;
+}
+
 /// After a power cut, a file can have its size and time, and holes in place of the bytes that were not on the disk.
 bool has_holes(const fs::path& at, const struct stat& local) {
   const auto file = open_descriptor(at, O_RDONLY | O_NONBLOCK);
@@ -53,8 +60,19 @@ bool has_holes(const fs::path& at, const struct stat& local) {
 } // namespace
 
 tree_download::tree_download(context& c, stored_tree& tree, progress& bar, output_sync& disks)
-    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")},
-      continues_{c.given().has("continue")}, writer_{c, write_style::download, disks}, bar_{bar} {}
+    : c_{c}, tree_{tree}, reader_{tree}, force_{c.given().has("force")}, continues_{c.given().has("continue")},
+      renames_{c.given().has(rename_option.name)}, writer_{c, write_style::download, disks}, bar_{bar} {}
+
+result<fs::path> tree_download::path_in(const fs::path& folder, const tree_entry& top) {
+  if (!unixfs::is_safe_name(top.name))
+    return fail(errc::invalid_path, "The stored name is not a valid file name. Pass a new name with -o.",
+                printable(top.name));
+  local_names names{folder, renames_, std::bind_front(&tree_download::note_other_name, this)};
+  const auto name = names.choose({}, top.name, top.type == entry_type::folder);
+  if (!name)
+    return fail(name.error().code, name.error().message + " Pass a new name with -o, or --rename-refused.");
+  return folder / *name;
+}
 
 status tree_download::write_named_file(const tree_entry& file, const std::string& out, byte_range range) {
   if (out != "-")
@@ -195,15 +213,43 @@ status tree_download::write_further_name(const tree_entry& entry, const fs::path
   return entry.type == entry_type::link ? write_link(entry, out) : save(c_.node(), entry, out, false, {});
 }
 
-status tree_download::make_folders(const fs::path& out, const std::string& path) {
-  if (path.empty() || path == last_folder_)
-    return {};
-  for (std::size_t end = 0; end != std::string::npos;) {
-    end = path.find('/', end + 1);
-    WEIR_CHECK(writer_.make_folder({out / path.substr(0, end)}));
+result<std::string> tree_download::make_folders(const std::string& stored) {
+  while (!open_folders_.empty() && !(stored + "/").starts_with(open_folders_.back().stored + "/"))
+    open_folders_.pop_back();
+  for (;;) {
+    const auto last = open_folders_.empty() ? made_folder{{}, std::string{}} : open_folders_.back();
+    if (!last.local || last.stored == stored)
+      return last.local;
+    auto next = stored.substr(0, stored.find('/', last.stored.size() + 1));
+    auto local = names_->choose(*last.local, next, true);
+    if (const auto made = local ? writer_.make_folder({out_ / *local}) : status{}; !made)
+      local = made.error();
+    open_folders_.push_back({std::move(next), std::move(local)});
   }
-  last_folder_ = path;
+}
+
+status tree_download::place(tree_entry& entry) {
+  WEIR_CHECK(check_relative_path(entry.path));
+  const bool is_folder = entry.type == entry_type::folder;
+  const auto slash = entry.path.rfind('/');
+  WEIR_TRY(entry.local_path,
+           make_folders(is_folder ? entry.path : entry.path.substr(0, slash == std::string::npos ? 0 : slash)));
+  if (!is_folder) {
+    WEIR_TRY(entry.local_path, names_->choose(entry.local_path, entry.path, false));
+  }
   return {};
+}
+
+void tree_download::note_other_name(const std::string& stored, const std::string& local) {
+  const std::lock_guard lock{mutex_};
+  print_line(renames_ ? "renamed: " + stored + " -> " + local
+                      : "warning: the disk takes the folder " + stored + " for " + local + ", so that has its files.");
+}
+
+void tree_download::print_line(const std::string& text) {
+  if (error_is_terminal() && !c_.json())
+    c_.err() << "\r\x1b[K"; // erases the progress bar
+  c_.note(text);
 }
 
 /// Runs before anything is written into the folder, so that a private folder is private from the start.
@@ -216,28 +262,39 @@ void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder)
 void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
   workers.add([this, files = std::move(files), out](client& node) {
     for (const auto& file : files)
-      if (record(node, file, {}) && !save_prefetched(node, file, out / file.path))
-        (void)record(node, file, save(node, file, out / file.path, false, {}));
+      if (record(node, file, {}) && !save_prefetched(node, file, out / file.local_path))
+        (void)record(node, file, save(node, file, out / file.local_path, false, {}));
   });
+}
+
+/// Takes from `top` the attributes that a folder with other files must not get.
+status tree_download::open_top(tree_entry& top, const fs::path& out) {
+  if (std::error_code missing; fs::exists(out, missing)) {
+    WEIR_CHECK(writer_.check_folder(out, [&](const auto& visit) { return tree_.walk(c_.node(), visit); }));
+    if (!force_ && !continues_ && ::faccessat(AT_FDCWD, out.c_str(), W_OK | X_OK, AT_EACCESS) != 0)
+      return os_error(errno, "The folder is not writable; change its permissions, or choose another output path", out);
+    if (!fs::is_empty(out, missing)) { // it has other files too, as the home folder does
+      if (top.attributes.mode && *top.attributes.mode != static_cast<unsigned>(fs::status(out, missing).permissions()))
+        writer_.attributes().note_dropped("the mode, because the folder already had files", top);
+      else if (!extra_of(top).xattrs.empty())
+        writer_.attributes().note_dropped("attributes, because the folder already had files", top);
+      top.attributes.mode.reset();
+      top.extra.clear();
+    }
+  }
+  WEIR_CHECK(writer_.make_folder({.path = out, .is_named = true}));
+  prepare_folder(out, top);
+  struct stat about {};
+  device_ = ::stat(out.c_str(), &about) == 0 ? about.st_dev : 0;
+  out_ = out;
+  names_.emplace(out, renames_, std::bind_front(&tree_download::note_other_name, this));
+  return {};
 }
 
 status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
   std::vector<tree_entry> links, folders{top};
   std::set<std::string> linked;
-  if (std::error_code missing; fs::exists(out, missing)) {
-    WEIR_CHECK(writer_.check_folder(out, [&](const auto& visit) { return tree_.walk(c_.node(), visit); }));
-    if (!fs::is_empty(out, missing)) { // it has other files too, as the home folder does
-      auto& own = folders.front();
-      if (own.attributes.mode && *own.attributes.mode != static_cast<unsigned>(fs::status(out, missing).permissions()))
-        writer_.attributes().note_dropped("the mode, because the folder already had files", top);
-      else if (!extra_of(own).xattrs.empty())
-        writer_.attributes().note_dropped("attributes, because the folder already had files", top);
-      own.attributes.mode.reset();
-      own.extra.clear();
-    }
-  }
-  WEIR_CHECK(writer_.make_folder({out}));
-  prepare_folder(out, folders.front());
+  WEIR_CHECK(open_top(folders.front(), out));
   crew workers{c_.node(), parallel_downloads};
   file_batch batch{tree_.batch_dataset()};
   const auto receive = [&](std::vector<tree_entry> files) {
@@ -253,23 +310,22 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     batch.add(entry);
   };
   const auto take_file = [&](const tree_entry& file) {
-    if (std::error_code missing; !batch.accepts(file) || (continues_ && fs::exists(out / file.path, missing)))
+    if (std::error_code missing; !batch.accepts(file) || (continues_ && fs::exists(out / file.local_path, missing)))
       return queue_files(workers, {file}, out);
     add_to_batch(file);
   };
   const auto is_first_name = [&](const tree_entry& file) {
     const auto key = hard_link_key(file);
     std::error_code missing; // --continue prefers a name that is there
-    return key.empty() || ((!continues_ || fs::exists(out / file.path, missing)) && linked.insert(key).second);
+    return key.empty() || ((!continues_ || fs::exists(out / file.local_path, missing)) && linked.insert(key).second);
   };
-  const auto take = [&](const tree_entry& entry) -> status {
+  const auto take = [&](tree_entry entry) -> status {
     if (!entry.problem)
       return entry.problem;
-    WEIR_CHECK(check_relative_path(entry.path));
+    WEIR_CHECK(place(entry));
     const bool is_folder = entry.type == entry_type::folder;
-    WEIR_CHECK(make_folders(out, is_folder ? entry.path : fs::path{entry.path}.parent_path().string()));
     if (is_folder)
-      prepare_folder(out / entry.path, entry);
+      prepare_folder(out / entry.local_path, entry);
     if (entry.type == entry_type::file && is_first_name(entry))
       take_file(entry);
     else if (is_link(entry) && !entry.target && entry.size < PATH_MAX && batch.accepts(entry))
@@ -289,43 +345,59 @@ status tree_download::write_folder(const tree_entry& top, const fs::path& out) {
     return listed ? fatal_ : listed;
   std::ranges::stable_sort(links, {}, &tree_entry::type); // symbolic links come after all files
   for (const auto& link : links)
-    WEIR_CHECK(record(c_.node(), link, write_further_name(link, out / link.path)));
+    WEIR_CHECK(record(c_.node(), link, write_further_name(link, out / link.local_path)));
   if (failures_ == 0)
     writer_.remove_unused_partial_files();
   // Last and from the inside, because writing into a folder changes its time, and its mode can forbid entering it.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
-    if (const auto opened = tree_writer::open_folder({out / folder->path}))
+    if (const auto opened = tree_writer::open_folder({out / folder->local_path}))
       writer_.attributes().apply(opened->get(), *folder);
   return outcome();
 }
 
-status tree_download::record(client& node, const tree_entry& entry, const status& outcome) {
-  status fatal;
-  if (!outcome) {
-    const auto code = outcome.error().code;
-    const bool is_odd_entry = !entry.problem || (entry.type == entry_type::link && code == errc::invalid_path);
-    if (concerns_one_path(outcome.error()))
-      fatal = tree_.check_reachable(node);
-    else if (!is_odd_entry && !(continues_ && code == errc::already_exists && entry.type != entry_type::folder))
-      fatal = outcome;
+status tree_download::check_goes_on(client& node, const tree_entry& entry, const error& why) {
+  if (entry.problem && may_be_local(why.code)) {
+    // A disk that has room for the file has refused only its size, as FAT does from 4 GiB on.
+    if (std::error_code unknown;
+        why.code == errc::disk_full && fs::space(out_, unknown).available < entry.size.value_or(0))
+      return why;
+    if (auto usable = check_disk_takes_files(out_, device_); !usable)
+      return why.code == errc::disk_full ? why : usable;
   }
+  if (concerns_one_path(why))
+    return tree_.check_reachable(node);
+  const bool is_of_path = !entry.problem || may_be_local(why.code) || why.code == errc::invalid_path
+                          || why.code == errc::already_exists || why.code == errc::too_large
+                          || why.code == errc::changed;
+  return is_of_path ? status{} : why;
+}
+
+status tree_download::record(client& node, const tree_entry& entry, const status& outcome) {
+  const auto goes_on = outcome ? status{} : check_goes_on(node, entry, outcome.error());
   const std::lock_guard lock{mutex_};
   if (fatal_)
-    fatal_ = fatal;
-  if (!outcome && ++failures_ == 1)
+    fatal_ = goes_on;
+  if (outcome || !goes_on)
+    return fatal_;
+  if (++failures_ == 1)
     first_failure_ = outcome.error();
-  if (!outcome && failures_ <= max_named_failures)
-    failed_paths_ += " " + entry.path + ": " + outcome.error().message;
+  const auto text = entry.path + ": " + outcome.error().message;
+  if (c_.json() && failures_ <= max_named_failures)
+    failed_paths_ += " " + text;
+  else
+    print_line("not written: " + text);
   return fatal_;
 }
 
 status tree_download::outcome() const {
   if (failures_ == 0)
     return {};
+  const bool can_rename = names_->has_refused() && !renames_ && c_.which().find_option(rename_option.name) != nullptr;
   return fail(first_failure_.code,
-              counted(failures_, "path") + " could not be retrieved; the others were written."
-                  + (writer_.can_continue() ? " --continue retries only what is missing." : "") + failed_paths_
-                  + (failures_ > max_named_failures ? " …" : ""),
+              counted(failures_, "path") + " could not be retrieved or written. All others were written."
+                  + (writer_.can_continue() ? " --continue retries only what is missing." : "")
+                  + (can_rename ? " --rename-refused writes names in a spelling that the disk takes." : "")
+                  + failed_paths_ + (c_.json() && failures_ > max_named_failures ? " …" : ""),
               first_failure_.value);
 }
 

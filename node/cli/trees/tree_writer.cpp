@@ -6,7 +6,7 @@
 #include "node/cli/trees/tree_reads.hpp"
 
 #include <cerrno>
-#include <set>
+#include <cstdio>
 
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -23,7 +23,7 @@ namespace {
 void remove_unless_locked(const fs::path& path) {
   const auto file = open_descriptor(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   if (file && ::flock(file->get(), LOCK_SH | LOCK_NB) == 0)
-    ::unlink(path.c_str());
+    (void)std::remove(path.c_str()); // a probe of the disk is a folder
 }
 
 /// A few blocks can make a file of any size.
@@ -60,7 +60,7 @@ status tree_writer::check_folder(const fs::path& out, const std::function<status
   target_check places{force_};
   std::set<std::string> linked;
   WEIR_CHECK(places.folder(out));
-  const auto listed = walk([&](const tree_entry& entry) -> result<bool> {
+  const auto check = [&](const tree_entry& entry) -> result<bool> {
     if (!entry.problem)
       return false;
     WEIR_CHECK(check_relative_path(entry.path));
@@ -78,7 +78,20 @@ status tree_writer::check_folder(const fs::path& out, const std::function<status
     if (std::error_code missing; !continues_ || !fs::exists(fs::symlink_status(to, missing)))
       WEIR_CHECK(places.file(to, room));
     return false;
+  };
+  status obstacle;
+  const auto listed = walk([&](const tree_entry& entry) -> result<bool> {
+    auto checked = check(entry);
+    if (checked || !is_download_ || places.needs_force())
+      return checked;
+    if (const auto code = checked.error().code; obstacle && code != errc::invalid_path && code != errc::too_large)
+      obstacle = checked.error();
+    return false;
   });
+  if (listed && !obstacle && places.replaces() && !continues_)
+    return fail(obstacle.error().code,
+                obstacle.error().message + (can_continue() ? " --continue writes the other paths." : ""),
+                obstacle.error().value);
   if (!listed && places.needs_force() && can_continue())
     return fail(errc::already_exists, listed.error().message + " --continue writes only what is missing.",
                 listed.error().value);
@@ -88,7 +101,9 @@ status tree_writer::check_folder(const fs::path& out, const std::function<status
 status tree_writer::make_folder(const output_path& at) const {
   if (is_download_) {
     WEIR_CHECK(target_check{false}.folder(at.path)); // refuses a link to a folder
-    if (std::error_code code; !fs::create_directories(at.path, code) && code)
+    // Missing parents of any other folder would be made in the place of a disk that is gone.
+    if (std::error_code code;
+        !(at.is_named ? fs::create_directories(at.path, code) : fs::create_directory(at.path, code)) && code)
       return fail(errc::io, "The folder cannot be created: " + code.message() + ".", at.path.string());
   } else if (::mkdirat(at.folder, at.name().c_str(), 0755) != 0 && (errno != EEXIST || at.is_named)) {
     return os_error(errno, "The folder cannot be created.", at.path);
@@ -136,6 +151,9 @@ result<tree_writer::open_output> tree_writer::open_file(const tree_entry& file, 
   const bool replaces = ::fstatat(out.folder, out.name().c_str(), &existing, AT_SYMLINK_NOFOLLOW) == 0;
   if (replaces && !force_ && !out.is_named)
     return already_taken(out.path);
+  if (replaces && has_written(existing))
+    return fail(errc::invalid_path, "The disk takes this name for that of a file which was just written.",
+                out.path.string());
   WEIR_TRY(auto output, out.is_named ? whole_output::open(out.path, force_) : whole_output::begin(out, force_));
   const bool is_regular = !output->part().empty();
   if (is_regular)
@@ -159,10 +177,20 @@ status tree_writer::fill_file(const tree_entry& file, const open_output& to, con
   }));
   if (keeps_attributes)
     attributes_.apply(output.descriptor(), file);
+  if (struct stat about{}; is_download_ && force_ && ::fstat(output.descriptor(), &about) == 0) {
+    const std::lock_guard lock{mutex_};
+    written_.emplace(about.st_dev, about.st_ino, about.st_size);
+  }
   // A power loss must not cost the old file.
   WEIR_CHECK(to.replaces && is_download_ ? output.finish() : output.finish_soon());
   ++files_;
   return {};
+}
+
+/// This catches the collisions that `local_names` cannot foresee, such as those with FAT's short names.
+bool tree_writer::has_written(const struct stat& file) {
+  const std::lock_guard lock{mutex_};
+  return written_.contains({file.st_dev, file.st_ino, file.st_size});
 }
 
 status tree_writer::write_file(const tree_entry& file, const output_path& out, const byte_feed& read, bool is_whole) {
@@ -227,7 +255,7 @@ status tree_writer::write_link(const tree_entry& link, const output_path& out, c
   disks_.add({out.path.parent_path() / ".", folder});
   const auto part = unfinished_name();
   if (::symlinkat(target.c_str(), folder, part.c_str()) != 0)
-    return os_error(errno, "The link cannot be created.", out.path.filename());
+    return os_error(errno, "The symbolic link cannot be created.", out.path.filename());
   WEIR_CHECK(name_link(folder, part, out.path.filename()));
   if (is_download_)
     attributes_.apply_to_link(out.path, link);

@@ -10,6 +10,9 @@
 #include "node/cli/trees/output_sync.hpp"
 
 #include <atomic>
+#include <set>
+
+#include <sys/stat.h>
 
 namespace weir::cli {
 
@@ -32,6 +35,7 @@ public:
   ~tree_writer();
 
   /// Checks that all entries can be written into a folder that exists, so that none is replaced while another is not.
+  /// A download that replaces nothing, or has --continue, passes although some of its paths will fail.
   status check_folder(const std::filesystem::path& out, const std::function<status(const stored_tree::visitor&)>& walk);
 
   status make_folder(const output_path& at) const;
@@ -72,6 +76,7 @@ private:
   status fill_file(const tree_entry& file, const open_output& to, const byte_feed& read, bool is_whole,
                    const std::uint64_t& offset);
   status name_link(int folder, const std::string& part, const std::string& name);
+  bool has_written(const struct stat& file);
 
   context& c_;
   output_sync& disks_;
@@ -79,6 +84,9 @@ private:
   attribute_restorer attributes_;
   std::atomic<std::uint64_t> files_{0};
   std::vector<std::filesystem::path> partial_files_; ///< of the thread that walks the tree
+  std::mutex mutex_;                                 ///< of `written_`
+  /// The device, inode and size of the files that a download with --force has written.
+  std::set<std::tuple<dev_t, ino_t, off_t>> written_;
 };
 
 } // namespace weir::cli

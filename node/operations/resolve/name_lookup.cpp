@@ -180,15 +180,17 @@ private:
 
   /// `found` is in the order of precedence.
   result<resolved_name> choose(name_candidates found, const name_reading& reading) const {
-    if (is_whole_run_time(reading.time.value_or("")))
-      return choose_whole_run(std::move(found), reading);
+    if (is_whole_run_time(reading.time.value_or("")) || is_previous_run_time(reading.time.value_or("")))
+      return choose_run(std::move(found), reading);
     std::optional<unix_ms> time;
     if (reading.time) {
       WEIR_TRY(time, parse_name_time(*reading.time, c_.node->world.wall())); // the clock that dates the versions
       const auto all = found;
       std::erase_if(found, [&](const name_candidate& each) { return *time < each.created; });
       if (found.empty())
-        return fail(errc::not_found, "Nothing had this name at that time. It is newer: " + candidates_text(all),
+        return fail(errc::not_found,
+                    std::string{day_of_name_time(*reading.time).empty() ? "" : "The date is read in UTC. "}
+                        + "Nothing had this name at that time. It is newer: " + candidates_text(all),
                     parts_.head);
     }
     const bool is_preferred = std::ranges::count(found, q_.prefer, &name_candidate::kind) > 0;
@@ -205,6 +207,7 @@ private:
     resolved.others = std::move(others);
     if (kind != "collection" || !is_latest_time(reading.time.value_or(""))) // that is its present state
       resolved.time = time;
+    resolved.selector = day_of_name_time(reading.time.value_or(""));
     if (time && kind == "dataset")
       WEIR_CHECK(select_index(resolved));
     if (kind == "collection" && !resolved.time) {
@@ -213,13 +216,41 @@ private:
     return resolved;
   }
 
-  result<resolved_name> choose_whole_run(name_candidates found, const name_reading& reading) const {
+  result<resolved_name> choose_run(name_candidates found, const name_reading& reading) const {
+    const std::string selector = is_whole_run_time(reading.time.value_or("")) ? "whole" : "previous";
     std::erase_if(found, [](const name_candidate& each) { return each.kind != "collection"; });
     if (found.empty())
-      return fail(errc::invalid_argument, "Only a collection has runs. Leave out @whole.", q_.name);
+      return fail(errc::invalid_argument, "Only a collection has runs. Leave out @" + selector + ".", q_.name);
     if (found.size() > 1)
       return ambiguous("collection", found, reading.name, false);
     auto resolved = merged(found, reading.path);
+    resolved.selector = selector;
+    return selector == "whole" ? choose_whole_run(std::move(resolved), reading)
+                               : choose_previous_run(std::move(resolved), reading);
+  }
+
+  /// The newest run that has reached its end, among those before the latest. That one may be running or have failed.
+  result<resolved_name> choose_previous_run(resolved_name resolved, const name_reading& reading) const {
+    WEIR_TRY(auto runs, collections::runs_of(state_, collection_id{resolved.id}));
+    std::erase_if(runs, [&](const sync_run& run) { return !collections::writes_to(run, resolved.path); });
+    const auto run =
+        std::ranges::find_if(runs.begin() + (runs.empty() ? 0 : 1), runs.end(), collections::has_reached_end);
+    if (run == runs.end())
+      return fail(errc::not_found,
+                  "No run before the latest has reached its end. `weir snapshots " + reading.name + "` lists the runs.",
+                  q_.name);
+    resolved.time = run->ended;
+    resolved.run = run->number;
+    WEIR_TRY(const auto policy, collections::policy_of(state_, run->collection));
+    if (policy.versioning != versioning_state::on)
+      resolved.warning =
+          "The collection does not keep versions, so files that were changed or deleted since are missing.";
+    else if (!recovery::may_be_whole(*run))
+      resolved.warning = "Some files of this run are no longer kept.";
+    return resolved;
+  }
+
+  result<resolved_name> choose_whole_run(resolved_name resolved, const name_reading& reading) const {
     const collection_id id{resolved.id};
     WEIR_TRY(const auto whole, recovery::find_whole_run(state_, id, resolved.path));
     if (!whole.run)

@@ -30,9 +30,18 @@ result<unix_ms> parse_name_time(std::string_view text, unix_ms now) {
   const auto time = parse_time(text, now.value);
   if (!time)
     return fail(errc::invalid_argument, time.error().message, time.error().value);
-  const auto midnight = parse_time(std::string{text} + "T00:00Z", now.value);
-  const bool is_date = (midnight && *midnight == *time) || ascii_lower(trim_spaces(text)) == "yesterday";
-  return unix_ms{is_date ? *time + day_ms - 1 : *time};
+  return unix_ms{day_of_name_time(text).empty() ? *time : *time + day_ms - 1};
+}
+
+std::string day_of_name_time(std::string_view text) {
+  if (ascii_lower(trim_spaces(text)) == "yesterday")
+    return "yesterday";
+  const auto time = parse_time(text, 0), midnight = parse_time(std::string{text} + "T00:00Z", 0);
+  return time && midnight && *midnight == *time ? format_utc(*time / 1000, "%Y-%m-%d") : "";
+}
+
+bool is_previous_run_time(std::string_view text) {
+  return ascii_lower(trim_spaces(text)) == "previous";
 }
 
 bool is_whole_run_time(std::string_view text) {

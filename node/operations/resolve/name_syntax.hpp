@@ -23,6 +23,10 @@ name_parts split_name(std::string_view text);
 /// UTC. errc::invalid_argument.
 result<unix_ms> parse_name_time(std::string_view text, unix_ms now);
 
+/// The date that TIME is, as 2026-11-21, or "yesterday". Empty if it is no whole day.
+std::string day_of_name_time(std::string_view text);
+
+bool is_previous_run_time(std::string_view text);
 bool is_latest_time(std::string_view text);
 bool is_whole_run_time(std::string_view text);
 

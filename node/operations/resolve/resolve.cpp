@@ -54,8 +54,10 @@ void resolved_name::describe(schema::builder& f) {
   f("contents", contents, "For the kind `content`: the ids of those that match. They have the same CID.");
   f("others", others, "Objects of other kinds that have the same name. Their ids select them.");
   f("summary", summary).omit_empty();
-  f("run", run, "For NAME@whole: the number of the run, whose end is `time`.").omit_empty();
+  f("run", run, "For NAME@whole and NAME@previous: the number of the run, whose end is `time`.").omit_empty();
   f("warning", warning, "The files are a mix of several runs, or there are later changes than the run.").omit_empty();
+  f("selector", selector, "If TIME is no instant: `whole`, `previous`, `yesterday`, or a date as 2026-11-21.")
+      .omit_empty();
 }
 
 void resolve_name_request::describe(schema::builder& f) {

@@ -42,7 +42,7 @@ struct resolved_name : name_candidate {
   std::vector<name_candidate> others{};
   std::optional<name_summary> summary{};
   std::optional<std::uint64_t> run{};
-  std::string warning{};
+  std::string warning{}, selector{};
   void describe(schema::builder& f);
 };
 

@@ -86,6 +86,7 @@ export type Backup = {
   member?: string // The id of the member whose configuration or folder it is.
   leftOut: string[] // The file systems that are mounted below the folder now, and are not stored.
   missingFiles: number // For a paused backup that continues, the stored files that its next run deletes.
+  droppedExcludes: string[] // The patterns that were saved before, and that `exclude` lacks.
 }
 
 export type Bucket = {
@@ -1093,6 +1094,19 @@ export type FolderSummary = {
   problem: Problem // Why the data cannot become safe.
 }
 
+export type FolderUsage = {
+  total: PathUsage
+  folders: PathUsage[] // The largest direct subfolders, by their files and old versions together.
+  files: PathUsage[] // The largest files at any depth, likewise.
+}
+
+export type ForgottenPaths = {
+  files: number // The number of current files.
+  oldVersions: number // The number of old versions, without delete markers.
+  size: number // Of both together.
+  otherPaths: string[] // Up to ten other paths, as COLLECTION/PATH, that keep some of the same bytes.
+}
+
 export type FoundEntry = {
   path: string
   name: string
@@ -1581,6 +1595,14 @@ export type Part = {
   size: number
   etag: string // The MD5 of the part's bytes.
   modified: number
+}
+
+export type PathUsage = {
+  path: string // That of a subfolder ends with a slash.
+  files: number // The number of current files.
+  size: number
+  oldVersions: number // The number of old versions, also of deleted files.
+  oldVersionsSize: number
 }
 
 export type PeerRoute = {
@@ -2080,8 +2102,9 @@ export type ResolvedName = {
   contents: string[] // For the kind `content`: the ids of those that match. They have the same CID.
   others: NameCandidate[] // Objects of other kinds that have the same name. Their ids select them.
   summary?: NameSummary
-  run?: number // For NAME@whole: the number of the run, whose end is `time`.
+  run?: number // For NAME@whole and NAME@previous: the number of the run, whose end is `time`.
   warning?: string // The files are a mix of several runs, or there are later changes than the run.
+  selector?: string // If TIME is no instant: `whole`, `previous`, `yesterday`, or a date as 2026-11-21.
 }
 
 export type Retrieval = {
