@@ -97,7 +97,8 @@ class Run:
     def du(self, figures: Figures) -> None:
         runs = [run_measured([WEIR, "du", NAME, "--json"], WEIR_API=self.home.api.base) for _ in range(3)]
         total, seconds = json.loads(runs[0][1])["total"], [usage.wall for usage, _ in runs]
-        figures |= {"wall s": statistics.median(seconds), "slowest s": max(seconds), "files": total["files"], "old versions": total["oldVersions"]}
+        figures |= {"wall s": statistics.median(seconds), "slowest s": max(seconds), "files": total["files"],
+                    "old versions": total["oldVersions"]}
 
     def recovery(self, figures: Figures) -> None:
         home, words = self.home, seed_words(self.home.api)

@@ -10,8 +10,8 @@ from support.node.jobs import back_up, ended
 from support.warm.site import Site
 
 
-def stored(api: Api, name: str = "ann") -> list[str]:
-    return [entry["path"] for entry in api.everything(f"/api/v1/collections/{name}/entries", recursive=1) if not entry["path"].endswith("/")]
+def stored(api: Api) -> list[str]:
+    return [entry["path"] for entry in api.everything("/api/v1/collections/ann/entries", recursive=1) if not entry["path"].endswith("/")]
 
 
 def absolute_and_borg_patterns_match(folder: pathlib.Path) -> None:
@@ -24,12 +24,13 @@ def absolute_and_borg_patterns_match(folder: pathlib.Path) -> None:
              f"- {folder}/home/*/Downloads": [0], f"{folder}/home/*/code/*\n!{folder}/home/*/code/z.pyc": [2],
              f"{folder}/home/bob*/Downloads": [], "/*" * len(home.parts[1:]) + "/Downloads": [], "/*/Downloads": [2],
              f"sh:{folder}/home/*/Downloads": [0], f"sh:{bare}/home/*/Downloads/": [0], "sh:**/*.pyc": [3], "sh:~/code/**/y": [2],
-             "- sh:**/ann/Downloads": [0], "sh:Downloads": [0], "sh:*.pyc": [], f"pp:{home}/Downloads": [0], f"pp:{bare}/home/ann/a[1]/": [1],
-             f"pp:{home}/Down": [], f"pp:{home}/D*": [], "pp:/etc": [], "pp:code": [2, 3]}
+             "- sh:**/ann/Downloads": [0], "sh:Downloads": [0], "sh:*.pyc": [], f"pp:{home}/Downloads": [0],
+             f"pp:{str(home)[1:]}/a[1]/": [1], f"pp:{home}/Down": [], f"pp:{home}/D*": [], "pp:/etc": [], "pp:code": [2, 3]}
     with devnet_node(folder) as (_, api, _):
         for source, lines in [*((home, lines) for lines in cases), (folder / "linked/ann", f"{folder}/home/*/Downloads")]:
             (folder / "ignore").write_text(lines + "\n")
-            done = run_weir("sync", source, "ann", "-n", "--ignore-file", folder / "ignore", "--api", api.base, env={**os.environ, "HOME": str(home)})
+            done = run_weir("sync", source, "ann", "-n", "--ignore-file", folder / "ignore", "--api", api.base,
+                            env={**os.environ, "HOME": str(home)})
             left_out = [number for number, path in enumerate(paths) if path not in done.stdout.splitlines()]
             same((lines, done.returncode, left_out, "matched nothing" in done.stderr), (lines, 0, cases[lines], not left_out))
 
@@ -90,18 +91,18 @@ def an_ignore_file_is_read_for_each_run(folder: pathlib.Path) -> None:
 
 def verify_lists_excluded_paths_apart(folder: pathlib.Path) -> None:
     home = folder / "ann"
-    write_tree(home, {"work/letter": b"l", "work/a.iso": b"i", "Downloads/1": b"1", "Downloads/2": b"2", ".cache/x": b"x"})
+    write_tree(home, {"code/letter": b"l", "code/a.iso": b"i", "Downloads/1": b"1", "Downloads/2": b"2", ".cache/x": b"x"})
     with devnet_node(folder, "--storage", "warm") as (_, api, _):
         Site(api).deposit()
-        back_up(api, home, "--exclude", home / "Downloads", "--exclude", "/work/*.iso")
+        back_up(api, home, "--exclude", home / "Downloads", "--exclude", "/code/*.iso")
         weir(api, "status", "ann", "--wait")
         same(weir(api, "verify", "ann", home, expect=1, json_lines=False).splitlines(),
-             ["excluded     .cache/  (1 path)", "excluded     Downloads/  (2 paths)", "excluded     work/a.iso  (1 path)",
+             ["excluded     .cache/  (1 path)", "excluded     Downloads/  (2 paths)", "excluded     code/a.iso  (1 path)",
               "1 file equal and safe; 4 excluded"])
-        same(weir(api, "verify", "ann/work", home / "work", expect=1)[0],
+        same(weir(api, "verify", "ann/code", home / "code", expect=1)[0],
              {"path": "a.iso", "difference": "not-stored", "detail": "", "excludedBy": "a.iso"})
         *listed, total = weir(api, "verify", "ann", home, "--accept-excluded")
-        same(([each["path"] for each in listed], total["verified"]), ([".cache/", "Downloads/", "work/a.iso"], True))
+        same(([each["path"] for each in listed], total["verified"]), ([".cache/", "Downloads/", "code/a.iso"], True))
         (home / "new").write_text("n")
         same(weir(api, "verify", "ann", home, "--accept-excluded", expect=1)[0]["path"], "new")
 

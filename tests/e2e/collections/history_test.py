@@ -22,7 +22,8 @@ def a_run_has_a_name_that_get_takes(folder: pathlib.Path) -> None:
                 refused(api, "not-found", "cat", "home@previous/a", words=["weir snapshots home"])
         names = re.findall(r"home@\S+", weir(api, "snapshots", "home", json_lines=False))
         same([run["name"] for run in weir(api, "snapshots", "home")], names)
-        same([weir(api, "cat", f"{name}/a", json_lines=False) for name in (*names, "home@previous")], ["first", "second", "third", "second"])
+        same([weir(api, "cat", f"{name}/a", json_lines=False) for name in (*names, "home@previous")],
+             ["first", "second", "third", "second"])
         weir(api, "sync", folder / "missing", "home", expect=1)
         same(weir(api, "cat", "home@Previous/a", json_lines=False), "third")
         refused(api, "invalid-argument", "sync", folder / "source", "home@previous")
@@ -66,7 +67,8 @@ def rows(usage: list[dict]) -> list[tuple]:
 def du_lists_the_largest_with_their_old_versions(folder: pathlib.Path) -> None:
     with devnet_node(folder) as (_, api, _):
         files = Files(api, versions=True)
-        for path, size in (("db", 500), ("db", 400), ("db", 1), ("a/deep/film", 700), ("a/b", 3), ("a.txt", 2), ("ab/gone", 800), ("z/y", 5)):
+        for path, size in (("db", 500), ("db", 400), ("db", 1), ("a/deep/film", 700), ("a/b", 3), ("a.txt", 2),
+                           ("ab/gone", 800), ("z/y", 5)):
             files.put(path, bytes(size))
         files.delete("ab/gone")
         [usage] = weir(api, "du", "files", "--limit", 2)
@@ -149,7 +151,8 @@ def an_s3_write_drops_what_weir_derived_from_other_bytes(folder: pathlib.Path) -
     write_tree(folder / "source", dict.fromkeys(("put", "parts", "copied"), b"price: 100"))
     with node_with_bucket(folder) as (_, api, _, s3):
         def metadata(key: str) -> dict[str, str]:
-            return {name.lower(): value for name, value in s3("HEAD", f"/bucket/{key}").headers.items() if name.lower().startswith("x-amz-meta-")}
+            fields = s3("HEAD", f"/bucket/{key}").headers.items()
+            return {name.lower(): value for name, value in fields if name.lower().startswith("x-amz-meta-")}
 
         weir(api, "sync", folder / "source", "bucket")
         before = metadata("put")

@@ -104,7 +104,8 @@ def get_leaves_out_what_is_excluded(folder: pathlib.Path) -> None:
             done = run_weir("get", name, "-o", folder / str(number), "--exclude", "*.iso", "--exclude", pattern, "--exclude", "typo",
                             "--api", api.base)
             check(done.returncode == 0 and "matched nothing: typo" in done.stderr, done)
-            same((sorted(os.listdir(folder / str(number))), sorted(contents(folder / str(number)))), (["Work", "a.txt"], ["Work/Videos", "a.txt"]))
+            same(sorted(os.listdir(folder / str(number))), ["Work", "a.txt"])
+            same(sorted(contents(folder / str(number))), ["Work/Videos", "a.txt"])
 
 
 def a_home_folder_keeps_its_node_and_names_what_differs(folder: pathlib.Path) -> None:
