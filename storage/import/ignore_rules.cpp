@@ -191,7 +191,8 @@ void ignore_rules::add_spelling(const std::string& mark, const std::string& patt
     paths = patterns_below(expanded, root, true);
   for (const auto& path : paths) {
     std::error_code ignored; // brackets are plain characters in a name that the shell has completed
-    add(negation + (std::filesystem::exists(root + path, ignored) ? with_escaped(path, "[\\") : path));
+    const bool exists = std::filesystem::exists(root + path, ignored);
+    add(negation + (exists ? with_escaped(path, "[\\") : path));
   }
 }
 

@@ -81,7 +81,8 @@ result<int> get(context& c) {
       disks.finish(is_file_of_home ? download.write_file(top, out) : write_top(download, name, top, out));
   if (written || download.files() > 0)
     scope.report(c);
-  WEIR_CHECK(written);
+  if (!written)
+    return written.error();
   json::writer w;
   w.begin_object().member("cid", name.cid).member("bytes", download.bytes()).member("files", download.files());
   return report(c, bar, download, w, out);

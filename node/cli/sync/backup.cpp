@@ -28,7 +28,8 @@ void add_pattern(json::value& patterns, std::string_view line, const context& c,
   auto pattern = expand_pattern(is_utf8(line) ? std::string{line} : latin1_to_utf8(line));
   const std::size_t start = pattern.starts_with("- ") ? 0 : pattern_mark_size(pattern);
   std::error_code ignored;
-  if (typed.is_relative() && pattern.substr(start).starts_with(typed.native()) && !fs::exists(typed / typed, ignored))
+  if (typed.is_relative() && pattern.substr(start).starts_with(typed.native())
+      && !fs::exists(fs::path{source} / typed, ignored))
     pattern.replace(start, typed.native().size(), (fs::path{source} / "").string());
   if (!trim_spaces(pattern).empty() && (!pattern.starts_with('#') || pattern.starts_with(ignore_file_mark)))
     patterns.items.push_back(json_string(std::move(pattern)));
