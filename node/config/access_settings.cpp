@@ -16,6 +16,13 @@ status into_proxy(node_options& o, const std::string& text) {
   return {};
 }
 
+status into_estuary_public(node_options& o, const std::string& text) {
+  if (text != "open" && text != "token")
+    return fail(errc::invalid_argument, "The value must be open or token.", text);
+  o.estuary_public = text == "open";
+  return {};
+}
+
 constexpr auto access_table = std::to_array<setting>({
     {"proxy", "URL|env",
      "send outgoing HTTP through this proxy, or that of https_proxy and http_proxy; none says that there is no proxy",
@@ -24,6 +31,8 @@ constexpr auto access_table = std::to_array<setting>({
      [](node_options& o, const std::string& text) { return into_path(o.ca_file, text); }},
     {"require-token", "", "require a token on loopback too; the commands of the data folder's owner find it", "off",
      [](node_options& o, const std::string& text) { return into_switch(o.require_token, text); }},
+    {"estuary-public", "open|token", "whether Estuary's routes for totals, addresses and public CIDs need a token",
+     "open", into_estuary_public},
 });
 
 } // namespace
@@ -38,7 +47,8 @@ std::vector<setting> with_access_settings(std::span<const setting> others) {
 std::map<std::string, std::string> access_settings_in_force(const node_options& options) {
   return {{"proxy", options.proxy.find('@') == std::string::npos ? options.proxy : "(hidden)"},
           {"ca-file", options.ca_file},
-          {"require-token", options.require_token ? "true" : "false"}};
+          {"require-token", options.require_token ? "true" : "false"},
+          {"estuary-public", options.estuary_public ? "open" : "token"}};
 }
 
 } // namespace weir

@@ -25,7 +25,7 @@ constexpr std::string_view stored_names = "encrypt no-encrypt versions no-versio
 constexpr std::string_view member_names =
     // The folder, the listeners and their URLs
     "data api api-url gateway gateway-url auth-url s3 s3-domain s3-url pieces rpc rpc-cert rpc-key public-url "
-    "kubo-api kubo-origins cluster-api ipfs-proxy tls-in-front "
+    "kubo-api kubo-origins cluster-api ipfs-proxy tls-in-front estuary-public "
     // The IPFS network and the gateway
     "swarm swarm-announce swarm-append-announce swarm-no-announce swarm-reachability port-mapping swarm-security "
     "swarm-connections bootstrap share allow-peers fetch-gateways fetch-timeout max-fetch-size private-origins dht "

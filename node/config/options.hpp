@@ -44,6 +44,7 @@ struct node_options {
   node_role role = node_role::both;
   bool tls_in_front = false;  ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
   bool require_token = false; ///< also on loopback
+  bool estuary_public = true; ///< Estuary's routes for totals, addresses and public CIDs need no token
   std::string ca_file;        ///< PEM file with the authorities that outgoing HTTPS trusts; empty: the system's
   std::string proxy;          ///< of outgoing HTTP: a URL, which may hold a password, or "env"; empty: none
   std::string log_level = "info";

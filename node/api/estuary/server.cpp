@@ -43,7 +43,8 @@ bool admit_request(request& r, access needed) {
   if (needed.needs == access::role::anyone) {
     const bool shows_data = sent.path.starts_with("/public/") || sent.path.starts_with("/retrieval-candidates/")
                             || sent.path.starts_with("/net/");
-    return !shows_data || http::check_guard({.any_host = true}, sent) || authenticate(r, level::any_key);
+    const bool is_open = r.node->options.estuary_public && http::check_guard({.any_host = true}, sent);
+    return !shows_data || is_open || authenticate(r, level::any_key);
   }
   const auto who = authenticate(r, needed);
   r.who = who.value_or(caller{});

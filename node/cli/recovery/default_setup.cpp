@@ -15,7 +15,7 @@ namespace {
 result<setting_list> settings_of_recovery(context& c) {
   const auto& given = c.given();
   WEIR_TRY(const auto data, default_data_folder());
-  setting_list chosen{{"data", data.string()}, {"chain", given.get("chain")}};
+  setting_list chosen{{"data", data.string()}, {"chain", given.get("chain")}, {"estuary-public", "token"}};
   for (const char* name : {"chain-token-file", "wallet-key-file"})
     if (std::error_code ignored; given.has(name))
       chosen.emplace_back(name, std::filesystem::absolute(given.get(name), ignored).string());

@@ -231,6 +231,7 @@ result<init_choices> choose_settings(context& c, const std::filesystem::path& da
   WEIR_CHECK(all.invitation.empty() ? add_payment(c, network, all) : add_membership(c, chosen));
   WEIR_CHECK(add_heartbeat(c, chosen));
   WEIR_CHECK(add_keep_free(c, network, chosen));
+  chosen.emplace_back("estuary-public", "token");
   if (all.invitation.empty())
     chosen.insert(chosen.end(), {{"encrypt", "true"},
                                  {"catalog", "true"},

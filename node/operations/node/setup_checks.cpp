@@ -247,6 +247,15 @@ setup_check check_access(const setup_facts& f) {
                        "Start the node with --require-token, or behind a proxy with --tls-in-front.");
 }
 
+setup_check check_public_routes(const setup_facts& f) {
+  if (!f.options.estuary_public)
+    return check_passed("Estuary's public routes need a token.");
+  return check_warning(
+      "Estuary's public routes show the node's totals, its wallet address and its providers to "
+      "anyone who reaches the API.",
+      "Set `estuary-public = \"token\"` in the configuration, unless a program needs them without one.");
+}
+
 } // namespace
 
 std::string_view to_string(check_status status) {
@@ -275,6 +284,8 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("services", check_services);
   if (is_on_real_network(facts))
     add("access", check_access);
+  if (needs_token(facts.options, facts.options.api))
+    add("public-routes", check_public_routes);
   if (const auto note = http::unused_proxy_note(facts.options.chain); !note.empty())
     checks.push_back({"proxy", check_status::warning, note,
                       "Set `proxy` in the configuration to env or to the proxy's URL, or to none if none is needed."});
