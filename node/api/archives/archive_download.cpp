@@ -13,7 +13,7 @@ constexpr std::size_t max_selected = 1000;
 
 struct archive_request {
   std::vector<std::string> content_ids, collection_ids, dataset_ids, names;
-  std::string path;
+  std::string path, format;
   std::optional<unix_ms> as_of;
   void describe(schema::builder& f) {
     f("content", content_ids, "The ids of contents, or CIDs that the caller keeps.").at_most(max_selected);
@@ -22,6 +22,7 @@ struct archive_request {
     f("path", path, "Only this folder or file. Needs exactly one content, collection or data set.");
     f("name", names, "Only these files and folders, relative to `path`.").at_most(max_selected);
     f("asOf", as_of, "Read the collections as they were at this time.").in(schema::unit::time_ms);
+    f("format", format, "The default is `tar`. A zip archive is not compressed.").one_of("tar zip");
   }
 };
 
@@ -64,7 +65,7 @@ result<std::vector<archive_part>> parts_of(const archive_request& q) {
 }
 
 /// Checks every part before the first byte is sent, so that a wrong name gets an error response.
-task<nothing> send(http_call c, std::vector<archive_part> parts) {
+task<nothing> send(http_call c, std::vector<archive_part> parts, archive_format format) {
   std::set<std::string> taken;
   for (auto& part : parts) {
     WEIR_AWAIT(const auto source_name, check_part(c, part));
@@ -75,11 +76,11 @@ task<nothing> send(http_call c, std::vector<archive_part> parts) {
   }
   const auto name = parts.size() == 1 ? safe_tar_name(parts.front().shown) : std::string{"files"};
   if (c.x->request().verb == http::method::head) {
-    c.x->begin(tar_output::head_for(name));
+    c.x->begin(tar_output::head_for(name, format));
     c.x->end();
     co_return nothing{};
   }
-  tar_output out{c, name};
+  tar_output out{c, name, format};
   result<nothing> outcome = nothing{};
   for (std::size_t i = 0; i < parts.size() && outcome; ++i) {
     WEIR_AWAIT_RESULT(outcome, write_part(out, parts[i]));
@@ -90,10 +91,11 @@ task<nothing> send(http_call c, std::vector<archive_part> parts) {
 
 status download(const http_call& c, const archive_request& q) {
   WEIR_TRY(auto parts, parts_of(q));
-  send(c, std::move(parts)).then([c](const result<nothing>& sent) {
-    if (!sent)
-      c.fail(sent.error());
-  });
+  send(c, std::move(parts), q.format == "zip" ? archive_format::zip : archive_format::tar)
+      .then([c](const result<nothing>& sent) {
+        if (!sent)
+          c.fail(sent.error());
+      });
   return {};
 }
 
@@ -101,7 +103,8 @@ status download(const http_call& c, const archive_request& q) {
 
 operations archive_operations() {
   return {define<archive_ops::download>(
-      "files.archive", "GET /archive", allow::reader, "Download folders or a selection of files as a tar archive.",
+      "files.archive", "GET /archive", allow::reader,
+      "Download folders or a selection of files as a tar or zip archive.",
       {.description = "It keeps modes, times and symbolic links. If a file cannot be read after the response has "
                       "begun, the archive ends as an invalid one, and the connection is cut.",
        .produces = "application/x-tar"})};

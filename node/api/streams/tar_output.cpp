@@ -7,19 +7,32 @@
 
 namespace weir::api {
 
-http::head tar_output::head_for(const std::string& name) {
+namespace {
+
+error zip_too_large() {
+  return fail(errc::too_large, "A zip archive cannot have so many files or such a long path. Download a tar archive.");
+}
+
+} // namespace
+
+http::head tar_output::head_for(const std::string& name, archive_format format) {
+  const bool is_zip = format == archive_format::zip;
   http::head head;
   head.fields = {{"X-Content-Type-Options", "nosniff"},
-                 {"Content-Type", "application/x-tar"},
-                 {"Content-Disposition", "attachment; filename*=UTF-8''" + http::percent_encode(name + ".tar")}};
+                 {"Content-Type", is_zip ? "application/zip" : "application/x-tar"},
+                 {"Content-Disposition",
+                  "attachment; filename*=UTF-8''" + http::percent_encode(name + (is_zip ? ".zip" : ".tar"))}};
   return head;
 }
 
-tar_output::tar_output(http_call c, const std::string& name) : now_{c.now()}, call_{std::move(c)} {
+tar_output::tar_output(http_call c, const std::string& name, archive_format format)
+    : now_{c.now()}, call_{std::move(c)} {
+  if (format == archive_format::zip)
+    zip_.emplace();
   auto slot = std::make_shared<part_callback_slot>([this](http::part_callback first) { deliver_ = std::move(first); });
   on_request_ = slot;
   http::send_download(call_.x, {[slot](http::part_callback next) { std::exchange(*slot, nullptr)(std::move(next)); },
-                                [name] { return head_for(name); }, errors_to(call_)});
+                                [name, format] { return head_for(name, format); }, errors_to(call_)});
 }
 
 bytes& tar_output::buffer() {
@@ -29,15 +42,22 @@ bytes& tar_output::buffer() {
 }
 
 void tar_output::add_bytes(bytes_view data) {
+  if (zip_)
+    zip_->count(data);
   auto& out = buffer();
   out.insert(out.end(), data.begin(), data.end());
 }
 
 void tar_output::add_shared(http::owned_bytes data) {
   if (is_full() || data.view.size() < part_size / 4)
-    add_bytes(data.view);
-  else
-    part_.tail = std::move(data);
+    return add_bytes(data.view);
+  if (zip_)
+    zip_->count(data.view);
+  part_.tail = std::move(data);
+}
+
+void tar_output::end_file(std::uint64_t size) {
+  zip_ ? zip_->end_file(buffer()) : add_tar_padding(buffer(), size);
 }
 
 std::string tar_output::path_inside(std::string_view path) const {
@@ -62,7 +82,7 @@ void tar_output::add_header(tar_entry entry, const file_attributes& attributes) 
   entry.mode = attributes.mode.value_or(entry.type == tar_entry::kind::folder ? 0755 : 0644) & 0777;
   entry.modified = time.seconds;
   entry.nanoseconds = time.nanoseconds;
-  add_tar_header(buffer(), entry);
+  zip_ ? zip_->begin(buffer(), std::move(entry)) : add_tar_header(buffer(), entry);
 }
 
 task<nothing> tar_output::make_room() {
@@ -70,6 +90,8 @@ task<nothing> tar_output::make_room() {
     return fail(errc::cancelled);
   if (symlinks_.size() > max_symlinks)
     return fail(errc::too_large, "The archive has too many symbolic links.", {}, std::to_string(max_symlinks));
+  if (zip_ && zip_->is_too_large())
+    return zip_too_large();
   if (!is_full())
     return nothing{};
   const task_promise<nothing> requested;
@@ -87,7 +109,9 @@ void tar_output::finish(const result<nothing>& outcome) {
     return;
   if (!outcome)
     return deliver(outcome.error());
-  add_bytes(bytes(tar_end));
+  if (zip_ && zip_->is_too_large())
+    return deliver(zip_too_large());
+  zip_ ? zip_->finish(buffer()) : add_bytes(bytes(tar_end));
   part_.last = true;
   deliver(std::exchange(part_, {}));
 }

@@ -1,21 +1,25 @@
 #pragma once
-// A tar archive that is sent while it is written. Memory holds about two parts of it. HTTP thread only.
+// A tar or zip archive that is sent while it is written. Memory holds about two parts of it, and the directory of a
+// zip archive. HTTP thread only.
 #include "messages/actors/attributes.hpp"
 #include "node/api/streams/file_read.hpp"
+#include "node/api/streams/zip_writer.hpp"
 #include "storage/export/tar.hpp"
 
 #include <unordered_set>
 
 namespace weir::api {
 
+enum class archive_format : std::uint8_t { tar, zip };
+
 class tar_output {
 public:
   static constexpr std::size_t part_size = 512 * 1024, max_symlinks = 4'000'000;
 
-  /// The head of the response, for a file called `name`.tar.
-  static http::head head_for(const std::string& name);
+  /// The head of the response, for a file called `name`.tar or `name`.zip.
+  static http::head head_for(const std::string& name, archive_format format = archive_format::tar);
 
-  tar_output(http_call c, const std::string& name);
+  tar_output(http_call c, const std::string& name, archive_format format = archive_format::tar);
 
   const http_call& call() const { return call_; }
   bool is_full() const { return part_.buffer.size() >= part_size || !part_.tail.view.empty(); }
@@ -26,7 +30,7 @@ public:
   void add_bytes(bytes_view data);
   /// Sends a large buffer without a copy, if `make_room` is called next.
   void add_shared(http::owned_bytes data);
-  void end_file(std::uint64_t size) { add_tar_padding(buffer(), size); }
+  void end_file(std::uint64_t size);
 
   /// Sends the buffer if it is full, and ends when there is room for more. errc::cancelled once the client has gone.
   task<nothing> make_room();
@@ -41,6 +45,7 @@ private:
   bytes& buffer();
 
   std::unordered_set<std::size_t> symlinks_; ///< hashes of their paths
+  std::optional<zip_writer> zip_;
   unix_ms now_;
   http_call call_;
   http::body_part part_;
