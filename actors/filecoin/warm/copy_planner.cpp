@@ -2,6 +2,7 @@
 
 #include "actors/filecoin/warm/ending_rent.hpp"
 #include "actors/filecoin/warm/set_chooser.hpp"
+#include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/catalog/part_chain.hpp"
@@ -193,7 +194,10 @@ private:
       const auto number = request_.lasting + check.allowed + 1;
       const auto cost =
           cost_of(intent, usage, std::ranges::all_of(divide_among_owners(shares, {}, number), is_limited));
-      auto rents = shares.divide(cost.owner_rent, number), fees = divide_among_owners(shares, cost.owner_fees, number);
+      const auto paid =
+          is_paid_in_advance_ && number <= default_warm_copies ? owner_fees_per_copy(facts_.prices) : token_amount{};
+      auto rents = shares.divide(cost.owner_rent, number),
+           fees = divide_among_owners(shares, cost.owner_fees - paid, number);
       rents[{}] = cost.of_node;
       fees[{}] = {};
       for (const auto& [owner, rent] : rents) {
@@ -239,6 +243,7 @@ private:
     WEIR_TRY(const auto limits, limits_of(shares));
     if (limits.empty())
       return {};
+    WEIR_TRY(is_paid_in_advance_, is_paid_in_advance(state_, request_.what, shares));
     WEIR_TRY(const auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));
     auto check = check_budgets(shares, limits, usage, {});
     if (is_catalog_ && !amount_of(limits, {}).zero()) {
@@ -319,6 +324,7 @@ private:
   set_chooser sets_;
   bool wants_indexing_ = false;
   bool is_catalog_ = false; ///< the piece holds only a part of the catalog
+  bool is_paid_in_advance_ = false;
   std::uint32_t repairs_ = 0;
   std::map<owner_id, std::uint32_t> replaced_;
   copy_plan plan_;

@@ -1,5 +1,6 @@
 #include "actors/model/budgets/budget_usage.hpp"
 
+#include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -99,7 +100,7 @@ private:
     WEIR_TRY(const auto charges, state_.list<fee_charge>());
     for (const auto& row : charges) {
       WEIR_TRY(const auto copy, state_.find<deal>(row.value.deal));
-      if (now_ - row.value.at < fee_window && copy && may_have_cost_fees(copy->value))
+      if (now_ - row.value.at < fee_window && (is_ordered(row.value) || (copy && may_have_cost_fees(copy->value))))
         charge(row.value.owner, row.value.amount);
     }
     return {};

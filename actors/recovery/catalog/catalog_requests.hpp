@@ -3,6 +3,8 @@
 #include "actors/support/schema/records.hpp"
 #include "actors/support/service/service_id.hpp"
 
+#include <set>
+
 namespace weir::service_ids {
 inline constexpr service_id catalog{"catalog", actor_placement::leader_only};
 inline constexpr service_id catalog_monitor{"catalog_monitor", actor_placement::leader_only};
@@ -27,11 +29,13 @@ struct write_catalog_request {
   void describe(schema::builder& /* f */) {}
 };
 
-/// Gives the catalog a piece of its own now, unless a part has this revision. It overrules no other history.
+/// Gives the catalog a piece of its own now, unless a part has this revision or no payer's budget has room for its
+/// fees. It overrules no other history.
 struct carry_revision_request {
   static constexpr service_id service = service_ids::catalog;
   using response = nothing;
   revision through;
+  std::set<owner_id> payers;
 };
 
 struct catalog_reading {

@@ -1,5 +1,6 @@
 #include "actors/recovery/catalog/catalog_service.hpp"
 
+#include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/recovery/catalog/catalog_marker.hpp"
@@ -124,6 +125,7 @@ private:
   task<nothing> carry(const request_context&, const carry_revision_request& q) {
     if (q.through > marked_through_) {
       wanted_through_ = std::max(wanted_through_, q.through);
+      payers_.insert(q.payers.begin(), q.payers.end());
       mark(catalog_item);
     }
     return nothing{};
@@ -180,7 +182,19 @@ private:
       co_return nothing{};
     }
     const bool is_renewal = renewal != no_epoch && renewal <= current_epoch();
-    WEIR_AWAIT_RESULT(const auto added, add_marker(review.survey.wanted_copies(), is_renewal));
+    const bucket_id place{env().world.uuid()};
+    std::vector<warm::fee_charge> charges;
+    if (!is_renewal && requested_through_ == revision{} && wanted_through_ > marked_through_) {
+      WEIR_AWAIT(charges, charge_payers(place));
+      if (charges.empty()) { // the runs then travel with the next piece, or after the catalog's interval
+        wanted_through_ = {};
+        payers_.clear();
+        mark(catalog_item);
+        co_return nothing{};
+      }
+    }
+    WEIR_AWAIT_RESULT(const auto added,
+                      add_marker(review.survey.wanted_copies(), is_renewal, place, std::move(charges)));
     if (!added) {
       const problem why{added.error().code, "The catalog cannot be stored. " + added.error().message};
       WEIR_AWAIT_CHECK(report(why));
@@ -250,8 +264,10 @@ private:
     if (!has_pending_changes_ || complete_at_ == no_epoch || through > carried_through_)
       complete_at_ = began;
     carried_through_ = through;
-    if (wanted_through_ <= through)
+    if (wanted_through_ <= through) {
       wanted_through_ = {};
+      payers_.clear();
+    }
     reviewed_at_ = review.at;
     const bool lacks_nothing = !review.current.empty() && find_rival(review.survey, review.current) == nullptr
                                && review.unchanged_until >= requested_through_;
@@ -296,9 +312,20 @@ private:
     });
   }
 
-  task<nothing> commit_marker(const content& marker) const {
-    return commit([this, marker, id = bucket_id{env().world.uuid()}](const records::reader& state) {
-      return record_marker(env(), state, marker, id);
+  task<std::vector<warm::fee_charge>> charge_payers(const bucket_id& place) const {
+    return run_blocking(pool_lane::read, [state = newest(), payers = payers_, place, at = current_epoch()] {
+      return warm::charges_for_piece(*state, payers, place, at);
+    });
+  }
+
+  task<nothing> commit_marker(const content& marker, const bucket_id& place,
+                              const std::vector<warm::fee_charge>& charges) const {
+    return commit([this, marker, place, charges](const records::reader& state) {
+      auto t = record_marker(env(), state, marker, place);
+      for (const auto& charge : charges)
+        if (t && !t->empty() && !charge.amount.zero())
+          t->put(charge);
+      return t;
     });
   }
 
@@ -307,13 +334,16 @@ private:
   }
 
   /// After an error the block stays an unfinished upload, which the next start releases.
-  task<nothing> add_marker(std::uint32_t copies, bool is_renewal) {
+  task<nothing> add_marker(std::uint32_t copies, bool is_renewal, bucket_id place,
+                           std::vector<warm::fee_charge> charges) {
     const content_id id{env().world.uuid()};
     WEIR_AWAIT(auto marker, store_block(id, copies));
     if (is_renewal)
       marker.bucket_name = base_marker_bucket;
-    WEIR_AWAIT_CHECK(commit_marker(marker));
+    WEIR_AWAIT_CHECK(commit_marker(marker, place, charges));
     marked_through_ = reviewed_at_;
+    if (wanted_through_ <= marked_through_)
+      payers_.clear();
     if (requested_through_ <= reviewed_at_)
       requested_through_ = {};
     WEIR_AWAIT_CHECK(finish_upload(id));
@@ -340,6 +370,7 @@ private:
   bool has_read_renewals_ = false;
   revision requested_through_; ///< 0, or the head at a request to write that has no marker yet
   revision wanted_through_;    ///< 0, or a revision that a run needs in a part
+  std::set<owner_id> payers_;  ///< of the piece for `wanted_through_`
   revision marked_through_;    ///< the part of the newest marker has at least this one
   bool is_on_ = false, has_pending_changes_ = false;
   revision reviewed_at_, carried_through_;

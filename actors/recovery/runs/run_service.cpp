@@ -1,9 +1,12 @@
 #include "actors/recovery/runs/run_service.hpp"
 
 #include "actors/buckets/requests.hpp"
+#include "actors/model/budgets/ordered_pieces.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/runs/safe_runs.hpp"
 #include "actors/support/subscription.hpp"
+#include "storage/records/content_groups.hpp"
 
 #include <algorithm>
 
@@ -19,6 +22,38 @@ struct waiting_buckets {
   std::vector<bucket> open_warm;
   bool is_packing = false;
 };
+
+bool is_warm(const domain& env, const records::reader& state, const bucket& b) {
+  return warm::resolves_to_warm(state, env.archive.get(), b.providers.storage).value_or(false);
+}
+
+/// Whether a warm piece is about to be built, which takes the catalog along. A bucket's age counts, so that one that is
+/// stuck holds no run back.
+result<bool> is_packing_warm_piece(const domain& env, const records::reader& state, epoch now) {
+  bool found = false;
+  WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& row) {
+    const auto& b = row.value;
+    found = b.state == bucket_state::init && b.ready != bucket_ready::open && !b.problem.any()
+            && now - b.ready_at < epochs_per_day && is_warm(env, state, b);
+    return !found;
+  }));
+  return found;
+}
+
+/// The newest run of a backup, if it has changed something and was not sent yet.
+result<std::optional<sync_run>> unsent_run(const records::reader& state, const collection_id& id) {
+  WEIR_TRY(const auto marks, collections::marks_of(state, id));
+  std::optional<sync_run> found;
+  const auto take = [&](stored<sync_run> row) {
+    if (!collections::has_reached_end(row.value))
+      return true;
+    if (row.value.is_backup && collections::first_equal_run(row.value) > marks.sent_run)
+      found = std::move(row.value);
+    return false;
+  };
+  WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(id), {}}));
+  return found;
+}
 
 result<waiting_buckets> find_waiting_buckets(const records::reader& state, const collection_id& id) {
   waiting_buckets found;
@@ -50,9 +85,29 @@ result<run_review> review_runs(const domain& env, const records::reader& state, 
   WEIR_TRY(const bool needs_part, sent&& may_be_whole(sent->value) ? judge.needs_part(*sent) : result<bool>{false});
   if (needs_part) {
     WEIR_TRY(const auto waiting, find_waiting_buckets(state, id));
-    review.uncarried = waiting.is_packing ? revision{} : sent->rev;
+    WEIR_TRY(const bool is_shared, is_packing_warm_piece(env, state, env.clock->now()));
+    review.uncarried = waiting.is_packing || is_shared ? revision{} : sent->rev;
   }
   return review;
+}
+
+/// A collection that has no payer in `known` counts with its owner.
+result<std::set<owner_id>> payers_of_uncarried_runs(const domain& env, const records::reader& state,
+                                                    const std::map<collection_id, std::optional<owner_id>>& known) {
+  assessor assess{state, evidence_of(env.world)};
+  run_judge judge{env.records(), state, *env.archive, assess, *env.stopping};
+  std::set<owner_id> payers;
+  for (const auto& [id, payer] : known) {
+    WEIR_TRY(const auto parent, state.find<collection>(id));
+    WEIR_TRY(const auto marks, collections::marks_of(state, id));
+    WEIR_TRY(const auto sent, state.find<sync_run>({id, ~marks.sent_run}));
+    if (!parent || !sent || !may_be_whole(sent->value))
+      continue;
+    WEIR_TRY(const bool needs_part, judge.needs_part(*sent));
+    if (needs_part)
+      payers.insert(payer.value_or(parent->value.owner));
+  }
+  return payers;
 }
 
 result<std::vector<sync_run>> newly_altered_runs(const records::reader& state, const collection_id& id) {
@@ -97,14 +152,18 @@ result<transaction_builder> change_run_marks(const records::reader& state, const
 /// An item is a collection that has runs.
 class run_service final : public service {
 public:
-  run_service() : service{{.events = kinds(), .contents = content_events::per_set}} { serve(&run_service::send_all); }
+  run_service() : service{{.events = kinds(), .contents = content_events::per_set}} {
+    serve(&run_service::send_all);
+    serve(&run_service::pay_for_bucket);
+  }
 
 private:
   struct tracked_collection {
     /// These grow with the duration of the work, so that events cannot keep it running.
     unix_ms next_review{}, next_count{};
-    bool is_waiting = true; ///< its last run may not be safe yet
-    bool is_requested = false;
+    bool is_waiting = true;                          ///< its last run may not be safe yet
+    bool is_deferred = false;                        ///< that run waits for the next daily piece
+    std::optional<owner_id> requested_by{}, payer{}; ///< of its sending, unless that is the daily one
   };
 
   static std::vector<event_kind> kinds() {
@@ -128,21 +187,79 @@ private:
       if (const auto known = tracked_.find(e.subject); known != tracked_.end())
         mark_at(e.subject, std::max(known->second.next_review, known->second.next_count));
     } else {
+      if (e.kind == event_kind::bucket_complete)
+        note_aged_bucket(bucket_id{e.subject});
       for (const auto& [key, each] : tracked_)
         if (each.is_waiting || e.kind == event_kind::archive_changed)
           mark_at(key, each.next_review);
     }
   }
 
-  task<nothing> send_all(const request_context& c, const send_runs_request& q) {
+  /// A bucket that has closed by its age takes the waiting runs along, so it is the day's piece of the other backups.
+  void note_aged_bucket(const bucket_id& id) {
+    const auto b = newest()->get<bucket>(id).value_or({}).value;
+    if (b.ready != bucket_ready::age || !is_warm(env(), *newest(), b)
+        || b.ready_at - b.created_at < epochs_per_day - run_end_tolerance)
+      return;
+    std::set<std::string> carried;
+    for (const auto& [key, each] : tracked_)
+      if (each.is_deferred)
+        carried.insert(key);
+    if (!carried.empty())
+      aged_piece_ = {b.ready_at, std::move(carried)};
+  }
+
+  task<std::vector<warm::fee_charge>> charges_for(const owner_id& owner, const bucket_id& place) const {
+    return run_blocking(pool_lane::read, [state = newest(), owner, place, at = current_epoch()] {
+      return warm::charges_for_piece(*state, {owner}, place, at);
+    });
+  }
+
+  task<bool> send_all(const request_context& c, const send_runs_request& q) {
+    const auto payer = q.owner.value.empty() ? operator_owner : q.owner;
+    bool has_run = false;
     for (auto& [key, each] : tracked_) {
       WEIR_TRY(const auto parent, c.newest()->find<collection>(collection_id{key}));
-      if (parent && (q.owner.value.empty() || parent->value.owner == q.owner)) {
-        each.is_requested = true;
-        mark(key);
-      }
+      if (!parent || (!q.owner.value.empty() && parent->value.owner != q.owner))
+        continue;
+      WEIR_TRY(const auto run, unsent_run(*c.newest(), parent->value.id));
+      has_run = has_run || run;
+      each.requested_by = payer;
+      mark(key);
     }
-    return nothing{};
+    return has_run ? charges_for(payer, {}).map([](const auto& charges) { return !charges.empty(); })
+                   : task<bool>{true};
+  }
+
+  task<bool> pay_for_bucket(const request_context& /* c */, const pay_for_bucket_request& q) {
+    return charge_for_bucket(q.owner, q.bucket);
+  }
+
+  /// An owner who has the bucket to herself is charged for its copies when they are planned.
+  task<bool> charge_for_bucket(owner_id owner, bucket_id id) {
+    const auto find = [state = newest(), owner, id]() -> result<bool> {
+      bool found = false;
+      WEIR_CHECK(records::each_set_of_bucket(*state, id, [&](const records::content_set& set) -> result<bool> {
+        found =
+            set.sample.state == content_state::in_bucket && set.sample.providers.is_warm() && set.sample.owner != owner;
+        return !found;
+      }));
+      return found;
+    };
+    WEIR_AWAIT(const bool is_shared, run_blocking(pool_lane::read, find));
+    if (!is_shared || owner == operator_owner)
+      co_return true;
+    WEIR_AWAIT(const auto charges, charges_for(owner, id));
+    if (charges.empty())
+      co_return false;
+    const auto build = [&charges](const records::reader&) -> result<transaction_builder> {
+      transaction_builder t;
+      if (!charges.front().amount.zero())
+        t.put(charges.front());
+      return t;
+    };
+    WEIR_AWAIT_CHECK(commit(build));
+    co_return true;
   }
 
   unix_ms pause_after(unix_ms began, std::int64_t factor) const {
@@ -203,42 +320,95 @@ private:
     return env().records().local_write({&row, 1}, records::durability::lazy);
   }
 
-  /// A run that ends too soon after the last sent one waits for the next run, but at most two days. Sending it as soon
-  /// as a day has passed would delay every later night by the same hours.
+  /// When the last daily piece was sent; `no_epoch` before the first.
+  result<epoch> last_sent_at(const collection_id& id) const {
+    const auto& [aged_at, carried] = aged_piece_;
+    auto last = carried.size() > carried.count(id.value) ? aged_at : no_epoch;
+    WEIR_CHECK(
+        newest()->each<run_marks>([&last](const stored<run_marks>& row) { last = std::max(last, row.value.sent_at); }));
+    return last;
+  }
+
+  /// A run that ends too soon after the last daily piece waits for the next run of any backup, but at most two days.
+  /// Sending it as soon as a day has passed would delay every later night by the same hours.
   task<nothing> send_if_due(collection_id id) {
-    WEIR_CO_TRY(const auto runs, collections::runs_of(*newest(), id));
-    WEIR_CO_TRY(const auto marks, collections::marks_of(*newest(), id));
-    const bool is_requested = std::exchange(tracked_[id.value].is_requested, false);
-    const auto run = std::ranges::find_if(runs, collections::has_reached_end);
-    if (run == runs.end() || !run->is_backup || collections::first_equal_run(*run) <= marks.sent_run)
+    const auto requested_by = std::exchange(tracked_[id.value].requested_by, {});
+    WEIR_CO_TRY(const auto run, unsent_run(*newest(), id));
+    tracked_[id.value].is_deferred = run.has_value();
+    if (!run)
       co_return nothing{};
+    WEIR_CO_TRY(const auto sent_at, last_sent_at(id));
     const auto at = current_epoch();
     const auto ended_at = at - std::max<std::int64_t>(now().value - run->ended.value, 0) / (1000 * epoch_seconds);
-    const auto next_at = marks.sent_at == no_epoch ? ended_at : marks.sent_at + epochs_per_day;
-    const bool is_due = ended_at + run_end_tolerance >= next_at || at >= next_at + epochs_per_day;
-    if (!is_due && !is_requested) {
-      mark_at(id.value, next_at + epochs_per_day);
+    const auto next_at = sent_at == no_epoch ? ended_at : sent_at + epochs_per_day;
+    if (ended_at + run_end_tolerance >= next_at || at >= next_at + epochs_per_day) {
+      WEIR_AWAIT_CHECK(send_daily_piece(std::max(at, next_at)));
       co_return nothing{};
     }
-    WEIR_AWAIT_CHECK(close_buckets(id));
-    const auto note_sent = [&](run_marks& changed) {
-      changed.sent_run = collections::first_equal_run(*run);
-      changed.sent_at = is_due ? std::max(at, next_at) : marks.sent_at;
-    };
-    WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return change_run_marks(state, id, note_sent); }));
+    mark_at(id.value, next_at + epochs_per_day);
+    if (requested_by) {
+      WEIR_AWAIT(const bool is_closed, close_buckets(id, requested_by));
+      if (is_closed)
+        WEIR_AWAIT_CHECK(note_sent(*run, no_epoch, requested_by));
+    }
     co_return nothing{};
   }
 
-  task<nothing> close_buckets(collection_id id) {
+  /// All buckets close before any run is marked as sent, so that no run gets a piece of its own for the catalog.
+  task<nothing> send_daily_piece(epoch sent_at) {
+    std::vector<sync_run> runs;
+    for (const auto& [key, each] : tracked_) {
+      WEIR_CO_TRY(auto run, unsent_run(*newest(), collection_id{key}));
+      if (run)
+        runs.push_back(*std::move(run));
+    }
+    for (const auto& run : runs)
+      WEIR_AWAIT_CHECK(close_buckets(run.collection, {}));
+    for (const auto& run : runs)
+      WEIR_AWAIT_CHECK(note_sent(run, sent_at, {}));
+    co_return nothing{};
+  }
+
+  /// `sent_at` is `no_epoch` for a piece besides the daily one.
+  task<nothing> note_sent(const sync_run& run, epoch sent_at, const std::optional<owner_id>& payer) {
+    auto& tracked = tracked_[run.collection.value];
+    tracked.is_deferred = false;
+    tracked.payer = payer;
+    mark(run.collection.value);
+    const auto change = [number = collections::first_equal_run(run), sent_at](run_marks& marks) {
+      marks.sent_run = number;
+      marks.sent_at = std::max(marks.sent_at, sent_at);
+    };
+    return commit(
+        [id = run.collection, change](const records::reader& state) { return change_run_marks(state, id, change); });
+  }
+
+  /// Returns false if the payer's budget has no room for that.
+  task<bool> close_buckets(collection_id id, std::optional<owner_id> payer) {
     WEIR_AWAIT_CHECK(ask(await_assignments{}));
     const auto find = [state = newest(), id] { return find_waiting_buckets(*state, id); };
     WEIR_AWAIT(const auto waiting, run_blocking(pool_lane::read, find));
     for (const auto& b : waiting.open_warm) {
+      WEIR_AWAIT(const bool is_paid, payer ? charge_for_bucket(*payer, b.id) : task<bool>{true});
+      if (!is_paid)
+        co_return false;
       const close_bucket_request request{{b.owner, b.id, {}, false}};
       WEIR_AWAIT_RESULT(const auto closed, ask(request));
       if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
         co_return closed.error();
     }
+    co_return true;
+  }
+
+  /// The payers of all sent runs that no part has yet share the piece for the catalog.
+  task<nothing> request_part(revision through) {
+    std::map<collection_id, std::optional<owner_id>> payers;
+    for (const auto& [key, each] : tracked_)
+      payers[collection_id{key}] = each.payer;
+    const auto find = [d = env(), state = newest(), payers] { return payers_of_uncarried_runs(d, *state, payers); };
+    WEIR_AWAIT(auto found, run_blocking(pool_lane::read, find));
+    const carry_revision_request request{through, std::move(found)};
+    WEIR_AWAIT_CHECK(ask(request));
     co_return nothing{};
   }
 
@@ -252,7 +422,7 @@ private:
     if (found.safety.has_later_changes) // a retrieval check that passes has no event
       mark_at(id.value, current_epoch() + epochs_per_day / 24);
     if (found.uncarried != revision{})
-      WEIR_AWAIT_CHECK(ask(carry_revision_request{found.uncarried}));
+      WEIR_AWAIT_CHECK(request_part(found.uncarried));
     const auto note_safe = [&found](run_marks& marks) {
       if (found.safety.safe)
         marks.safe_run = std::max(marks.safe_run, collections::first_equal_run(*found.safety.safe));
@@ -262,6 +432,7 @@ private:
   }
 
   std::map<std::string, tracked_collection> tracked_;
+  std::pair<epoch, std::set<std::string>> aged_piece_{no_epoch, {}}; ///< when it closed, and whose runs waited then
 };
 
 } // namespace

@@ -49,6 +49,13 @@ api_output for_open_bucket(const api_output& output) {
   };
 }
 
+result<int> flush_buckets(context& c, const api_request& request) {
+  WEIR_TRY(const auto answer, request.send(c));
+  if (answer.has("warning"))
+    c.note("warning: " + answer["warning"].text);
+  return c.print(answer, fill("Buckets closed: {closed}", answer));
+}
+
 result<int> remove_bucket(context& c, const api_request& request) {
   WEIR_TRY(const auto found, c.given().has("dry-run") ? c.node().get(request.path) : request.send(c));
   if (found["name"].text.empty())
@@ -72,7 +79,7 @@ std::vector<command> bucket_commands() {
                   {providers_option, exclude_providers_option, storage_option, encrypt_option, no_encrypt_option}),
       api_command("bucket close BUCKET", "buckets.close", "global",
                   for_open_bucket(as_line("{id}  is closed and will be packed")), {of_owner}),
-      api_command("bucket flush", "buckets.flush", "", as_line("Buckets closed: {closed}")),
+      api_command("bucket flush", "buckets.flush", "", flush_buckets),
       api_command("bucket rm BUCKET", "buckets.remove", "photos", for_open_bucket(remove_bucket),
                   {of_owner, dry_run_option}),
       api_command("bucket ls", "buckets.list", "",

@@ -139,6 +139,8 @@ result<bool> flush_warm_buckets(context& c, const std::string& content) {
   const auto answer = c.node().send("POST", "/buckets/flush", one_member("content", content));
   if (!answer && answer.error().code == errc::precondition)
     return answer.error();
+  if (answer && answer->has("warning"))
+    c.note("warning: " + (*answer)["warning"].text);
   return answer && (*answer)["closed"].u64().value_or(0) > 0;
 }
 

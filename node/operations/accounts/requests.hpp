@@ -16,7 +16,7 @@ struct present_page_request : page_request {
 struct user_with_usage : accounts::user_view {
   accounts::usage used;
   std::uint64_t old_versions = 0, old_versions_size = 0, settings_bytes = 0, collections = 0;
-  token_amount cost{}, rent{};
+  token_amount cost{}, rent{}, fees{};
   unix_ms last_write{};
   assessment safety{};
   void describe(schema::builder& f) {
@@ -32,6 +32,7 @@ struct user_with_usage : accounts::user_view {
     f("collections", collections);
     f("cost", cost, "The user's share of the price of the current market deals, in attoFIL.");
     f("rent", rent, "The user's share of the rent of warm copies, in attoUSDFC per month.");
+    f("fees", fees, "The fees of warm pieces that the user has caused in the last 30 days, in attoUSDFC.");
     f("lastWrite", last_write, "When the user last stored a file or completed a run; 0 if never.");
     schema::describe_assessment(f, safety);
   }

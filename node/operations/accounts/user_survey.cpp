@@ -2,6 +2,7 @@
 
 #include "actors/collections/entries.hpp"
 #include "actors/collections/sync_runs.hpp"
+#include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "messages/types/text.hpp"
@@ -39,6 +40,10 @@ result<user_with_usage> user_survey::read(const accounts::user& account) {
   WEIR_CHECK(add_collections(shown));
   WEIR_CHECK(add_contents(shown));
   WEIR_CHECK(add_recent_write(shown));
+  if (!fees_) {
+    WEIR_TRY(fees_, warm::recent_fees_by_owner(state_, c_.current_epoch()));
+  }
+  shown.fees = (*fees_)[account.name];
   return shown;
 }
 

@@ -32,7 +32,7 @@ private:
   const records::reader& state_;
   assessor judge_;
   std::optional<std::map<owner_id, content_id>> recent_contents_; ///< each owner's newest
-  std::optional<budgets::owner_amounts> rent_used_;
+  std::optional<budgets::owner_amounts> rent_used_, fees_;
   token_amount fees_per_copy_; ///< read with `rent_used_`
 };
 

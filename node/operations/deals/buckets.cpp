@@ -116,9 +116,13 @@ struct flush_request {
 
 struct flush_response {
   std::uint64_t closed = 0;
+  std::string warning;
   void describe(schema::builder& f) {
     f.named("FlushedBuckets");
     f("closed", closed, "The number of buckets that were closed.");
+    f("warning", warning, "Your budget has no room for the fees of a piece, so something still waits.")
+        .omit_empty()
+        .since(9);
   }
 };
 
@@ -139,20 +143,44 @@ result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::r
   return waits ? std::vector{b->value} : std::vector<bucket>{};
 }
 
+/// Returns whether the budget had room. A node that has no service for runs charges nothing.
+template <class Request>
+task<bool> ask_to_pay(const context& c, Request request) {
+  WEIR_AWAIT_RESULT(auto is_paid, c.ask(std::move(request)));
+  if (!is_paid && is_paid.error().code == errc::unsupported)
+    co_return true;
+  co_return is_paid;
+}
+
 task<flush_response> flush(const context& c, const flush_request& q) {
   WEIR_AWAIT_CHECK(ask_creator(c, await_assignments{}));
   const auto find = [who = c.who, r = c.newest(), id = q.content] { return buckets_to_flush(who, *r, id); };
   WEIR_AWAIT(const auto waiting, c.run_blocking(pool_lane::read, find));
   flush_response response;
+  bool has_room = true;
   for (const auto& b : waiting) {
+    if (!c.who.admin) {
+      const recovery::pay_for_bucket_request payment{c.who.owner, b.id};
+      WEIR_AWAIT(const bool is_paid, ask_to_pay(c, payment));
+      has_room = has_room && is_paid;
+      if (!is_paid)
+        continue;
+    }
     const close_bucket_request request{{b.owner, b.id, {}, false}};
     WEIR_AWAIT_RESULT(const auto closed, ask_creator(c, request));
     if (!closed && closed.error().code != errc::precondition) // it was closed or emptied meanwhile
       co_return closed.error();
     response.closed += closed ? 1 : 0;
   }
-  if (q.content.empty())
-    c.node->actors.directory->notify(recovery::send_runs_request{c.who.admin ? owner_id{} : c.who.owner});
+  if (q.content.empty()) {
+    const recovery::send_runs_request runs{c.who.admin ? owner_id{} : c.who.owner};
+    WEIR_AWAIT(const bool is_sent, ask_to_pay(c, runs));
+    has_room = has_room && is_sent;
+  }
+  if (!has_room)
+    response.warning = "Your budget has no room for the fees of another piece, so your changes wait for one that is "
+                       "sent anyway. The operator can raise it with `weir user set "
+                       + c.who.owner.value + " --budget AMOUNT/30d`.";
   co_return response;
 }
 
