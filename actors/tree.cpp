@@ -164,7 +164,7 @@ private:
     for (std::size_t i = 0; i < c.informers.size(); ++i)
       add(std::string{"informer "} + metrics::informed.at(i), everywhere, c.informers.at(i),
           [this, i] { return spawn_informer(system, env(), metrics::informed.at(i)); });
-    add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env()); });
+    add("peer_monitor", everywhere, c.monitor, [this] { return spawn_peer_monitor(system, env(), parts.chain); });
     add("pin_allocator", everywhere, c.allocator, [this] { return spawn_pin_allocator(system); });
     add_data_replication(*replication);
     add("pin_tracker", everywhere, c.tracker, [this] { return spawn_pin_tracker(system, env()); });

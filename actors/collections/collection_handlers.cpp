@@ -3,6 +3,7 @@
 #include "actors/collections/objects.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/store/holdings/pins.hpp"
@@ -43,6 +44,8 @@ result<policy_change> initial_policy(const caller& who, const create_request& q)
 
 task<collection_view> on_create(const request_context& c, const create_request& q) {
   WEIR_CHECK(check_bucket_limit(c.who, *c.newest(), q.name));
+  if (credentials::grant_use_of(c.who)) // an S3 client creates its bucket before it uploads
+    return fail(errc::already_exists, "The granted collection exists already.", q.name);
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
   made.encryption = q.encryption;
   WEIR_CHECK(check_collection_choice(c, made.encryption));

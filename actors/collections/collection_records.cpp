@@ -5,6 +5,7 @@
 #include "actors/model/accounts/limits.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/store/content/upload.hpp"
 
 namespace weir::collections {
@@ -58,9 +59,12 @@ status check_bucket_limit(const caller& who, const records::reader& state, const
   WEIR_TRY(const auto only, bucket_limit_of(who, state));
   if (only.empty() || only == id)
     return {};
-  WEIR_TRY(const auto allowed, find_by_name(state, who.owner, only));
-  if (allowed && allowed->id.value == id)
+  const bool is_grant = credentials::grant_use_of(who).has_value(); // its limit is an id
+  WEIR_TRY(const auto named, find_by_name(state, who.owner, is_grant ? id : only));
+  if (named && named->id.value == (is_grant ? only : id))
     return {};
+  if (is_grant)
+    return fail(errc::forbidden, "A grant reaches only its own collection.", id);
   return fail(errc::forbidden, "The access key is limited to the bucket `" + only + "`.", id);
 }
 
@@ -73,7 +77,8 @@ result<collection> find_collection(const caller& who, const records::reader& sta
       return std::move(by_id->value);
   }
   WEIR_TRY(auto by_name, find_by_name(state, who.owner, id));
-  if (!by_name)
+  const auto grant = credentials::grant_use_of(who);
+  if (!by_name || (grant && grant->collection != by_name->id))
     return no_such("collection", id);
   return *std::move(by_name);
 }
@@ -120,6 +125,9 @@ result<transaction_builder> remove_collection(const records::reader& state, cons
                 before.value.name);
   WEIR_CHECK(remove_policy(state, id, t));
   WEIR_CHECK(remove_runs(state, id, t));
+  WEIR_TRY(const auto grants, credentials::grants_of(state, id));
+  for (const auto& grant : grants)
+    WEIR_CHECK(credentials::revoke_grant(state, grant, t));
   WEIR_CHECK(release_name(state, before.value, t));
   t.remove(before).say(event_kind::collection_removed, id.value, before.value.owner, {fact("name", before.value.name)});
   return t;

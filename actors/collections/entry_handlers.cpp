@@ -1,9 +1,12 @@
 // The requests that link, move, copy, remove and restore entries.
+#include "actors/collections/backup_writes.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "actors/model/collections/append_only.hpp"
+#include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/credentials/shared_entries.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "storage/import/extra_attributes.hpp"
@@ -62,8 +65,17 @@ entry_change removal(bool keep_contents) {
   };
 }
 
+/// A caller who is limited to one collection must not reach the owner's other contents by linking them.
+status check_may_link(const request_context& c, const collection_id& id, const content_id& content) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto only, bucket_limit_of(c.who, *state));
+  WEIR_TRY(const bool is_allowed, only.empty() ? result<bool>{true} : credentials::has_content(*state, id, content));
+  return is_allowed ? status{} : no_such("content", content.value);
+}
+
 task<collection_entry_view> link_one(const request_context& c, const link_request& q, bool overwrite, bool owned) {
   WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CHECK(check_may_link(c, parent.id, q.content));
   auto build = [id = parent.id, &q, overwrite, owned](const records::reader& r, const change_time& when,
                                                       collection_entry& entry) {
     entry = {id, q.path, q.content};
@@ -71,7 +83,8 @@ task<collection_entry_view> link_one(const request_context& c, const link_reques
     entry.owns_content = owned;
     return put_entry(r, entry, {!overwrite}, when);
   };
-  return edit<collection_entry>(c, build).map(collection_entry_view::of);
+  return edit<collection_entry>(c, build).map(
+      [&c](const collection_entry& entry) { return written_entry_view(*c.newest(), entry); });
 }
 
 task<collection_entry_view> on_link(const request_context& c, const link_request& q) {
@@ -85,6 +98,8 @@ task<collection_entry_view> on_link_upload(const request_context& c, const link_
 
 task<changed_entries> on_link_many(const request_context& c, const link_many_request& q) {
   WEIR_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  for (const auto& item : q.entries)
+    WEIR_CHECK(check_may_link(c, parent.id, item.content));
   auto build = [id = parent.id, &q](const records::reader& r, const change_time& when,
                                     changed_entries& out) -> result<transaction_builder> {
     records::transaction_batch batch{r};
@@ -208,7 +223,8 @@ task<collection_entry_view> on_copy_one(const request_context& c, const copy_one
     return put_entry(state, copy, q.condition, when,
                      restores ? max_references_for_restore(c.who) : max_entries_per_content);
   };
-  return edit<collection_entry>(c, build).map(collection_entry_view::of);
+  return edit<collection_entry>(c, build).map(
+      [&c](const collection_entry& entry) { return written_entry_view(*c.newest(), entry); });
 }
 
 task<changed_entries> on_remove_entries(const request_context& c, const remove_entries_request& q) {
@@ -263,13 +279,20 @@ task<removal_outcomes> on_remove_many(const request_context& c, const remove_man
   auto build = [id = parent.id, &q, &c](const records::reader& r, const change_time& when, removal_outcomes& out) {
     out.items.clear();
     records::transaction_batch batch{r};
+    std::vector<std::string> deleted;
     for (const auto& item : q.entries) {
       auto& outcome = out.items.emplace_back(removal_outcomes::item{item.path});
       if (const auto removed = batch.add(remove_item(batch, id, c, q, item, when, outcome)); !removed) {
         outcome.code = removed.error().code;
         outcome.message = removed.error().message;
+      } else if (item.version.empty()) {
+        deleted.push_back(item.path);
       }
     }
+    // A deletion is never refused for its note.
+    if (auto noted = note_deleted_additions(r, id, deleted);
+        noted && accounts::charge(batch, c.env().records(), *noted))
+      batch.add(*std::move(noted));
     return std::move(batch).take();
   };
   return edit<removal_outcomes>(c, build);

@@ -1,5 +1,6 @@
 #include "actors/collections/objects.hpp"
 
+#include "actors/collections/backup_writes.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/content_settings.hpp"
 #include "actors/collections/policy_changes.hpp"
@@ -167,7 +168,7 @@ task<collection_entry_view> on_complete_multipart(const request_context& c, cons
   WEIR_AWAIT(const auto writer,
              open_object_writer(c.owner().self(), collection_service::of(c).parts.objects, join.object.owner));
   WEIR_AWAIT(const auto entry, c.ask(service_timeout, writer->actor(), std::move(join)));
-  co_return collection_entry_view::of(entry);
+  co_return written_entry_view(*c.newest(), entry);
 }
 
 task<nothing> on_abort_multipart(const request_context& c, const abort_multipart_request& q) {

@@ -1,5 +1,6 @@
 #include "actors/collections/requests.hpp"
 
+#include "actors/collections/backup_writes.hpp"
 #include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/version_reads.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
@@ -26,7 +27,15 @@ result<collection_view> collection_view::of(const records::reader& state, collec
   WEIR_TRY(view.old, totals_of(state, view.id));
   view.applied_within_s = longest_within(view.policy);
   view.warning = within_warning(view.policy.keep.within_s, view.applied_within_s);
+  WEIR_TRY(view.backup, backup_source_of(state, view.id));
   return view;
+}
+
+void backup_source::describe(schema::builder& f) {
+  f.named("BackupSource");
+  f("host", host);
+  f("source", source, "The folder on that machine.");
+  f("folder", folder, "The folder of the collection that it mirrors. Empty is all of it.");
 }
 
 void collection_view::describe(schema::builder& f) {
@@ -38,6 +47,8 @@ void collection_view::describe(schema::builder& f) {
   f("keepWithinApplied", applied_within_s, "In seconds. It exceeds `keepWithin` while that can also mean months.");
   f("warning", warning, "Set while the retention rule is ambiguous, or versions are dated in the future.").omit_empty();
   f("wouldRemove", would_remove, "After a change with `dryRun`: what its rules would remove at once.").omit_empty();
+  f("backup", backup, "Set if it is a backup, whose next run undoes other changes.").omit_empty();
+  f("access", access, "`read` or `write` if another owner has granted it to the caller.").omit_empty();
 }
 
 collection_entry_view collection_entry_view::of(const collection_entry& entry) {
@@ -49,6 +60,7 @@ collection_entry_view collection_entry_view::of(const collection_entry& entry) {
   view.lock = lock_of(entry.headers);
   view.tags = tags_of(entry.headers);
   view.chunker = chunker_of(entry);
+  view.writer = writer_of(entry);
   return view;
 }
 
@@ -94,6 +106,8 @@ void collection_entry_view::describe(schema::builder& f) {
   f("needsSource", needs_source, "With `verdict`: the file can get its copies only if it is stored again.")
       .omit_empty();
   f("chunker", chunker, "The `--chunker` with which `weir cid` gives `cid`, unless that is the default.").omit_empty();
+  f("writer", writer, "The user who has written this version with a grant.").omit_empty();
+  f("warning", warning, "After a write: the next run of a backup will undo it.").omit_empty();
 }
 
 multipart_view multipart_view::of(const multipart_upload& upload) {

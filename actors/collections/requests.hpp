@@ -14,12 +14,20 @@ namespace weir::collections {
 
 // Views
 
+/// The folder that a backup mirrors into a collection.
+struct backup_source {
+  std::string host, source, folder;
+  void describe(schema::builder& f);
+};
+
 struct collection_view : collection {
   collection_policy policy{};
   version_totals old{};
   std::uint64_t applied_within_s = 0;
   std::string warning{};
   std::optional<prune_outcome> would_remove{}; ///< set by a dry run of a change
+  std::optional<backup_source> backup{};
+  std::string access{}; ///< of the caller's grant
 
   static result<collection_view> of(const records::reader& state, collection record);
   void describe(schema::builder& f);
@@ -41,7 +49,7 @@ struct collection_entry_view : collection_entry {
   std::vector<entry_tag> tags{};
   std::optional<unix_ms> as_of{}, kept_until{}; ///< set together with `verdict`
   bool needs_source = false;                    ///< set together with `verdict`
-  std::string chunker{};
+  std::string chunker{}, writer{}, warning{};
 
   /// The view of a current entry.
   static collection_entry_view of(const collection_entry& entry);

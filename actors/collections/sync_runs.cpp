@@ -3,6 +3,7 @@
 #include "actors/collections/collection_service.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/queue/job_progress.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "messages/types/text.hpp"
@@ -186,9 +187,11 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         WEIR_TRY(const auto totals, totals_of(state, parent.id));
         const auto now = c.now(), written = latest_time_of(totals);
         run.ended = written.value <= now.value + clock_reading::tolerance_ms ? std::max(now, written) : now;
-        run.outcome = stored_outcome(q.outcome);
+        auto outcome = q.outcome; // the node has noted the additions that the run deleted
+        outcome.notes.insert(outcome.notes.begin(), run.outcome.notes.begin(), run.outcome.notes.end());
+        run.outcome = stored_outcome(std::move(outcome));
         run.outcome.reached_end = run.outcome.problem.empty() && q.reached_end.value_or(run.outcome.failed == 0);
-        run.is_backup = q.is_backup;
+        run.is_backup = q.is_backup && !credentials::grant_use_of(c.who); // only the owner makes it a backup
         run.has_all_mount_points = q.mount_points.has_value();
         run.mount_points = stored_mount_points(q.mount_points.value_or(run.mount_points));
         WEIR_TRY(const auto runs, runs_of(state, parent.id));

@@ -14,7 +14,7 @@ namespace weir::hot {
 
 struct cluster_options {
   std::string url; ///< "http://host:9094"
-  credentials who;
+  clients::credentials who;
   loop::milliseconds connect_timeout{5'000};
   loop::milliseconds answer_timeout{30'000}; ///< a cluster asks unreachable peers for 15 s
   loop::milliseconds quiet_add{600'000};     ///< it answers once every block is where it belongs

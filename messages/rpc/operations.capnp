@@ -160,7 +160,7 @@ interface ClusterApi @0xd7523751a13e703d {
   # Move a member's data to the other members.
   # `cluster.drain`. For the operator.
   remove @3 (request :ClusterRemoveRequest);
-  # Remove a member from the cluster. The removed node still has the wallet keys. Drain a member that is up first.
+  # Remove a member from the cluster. Its own admin token ends, and it stops. It still has the wallet keys. Drain a member that is up first.
   # `cluster.remove`. For the operator.
   transfer @4 (request :ClusterTransferRequest) -> ClusterTransferResult;
   # Make another member the leader.
@@ -223,7 +223,7 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   # Create a collection.
   # `collections.create`. For any caller. An FFS token needs the scope `store`. An append-only key is enough.
   list @1 (request :CollectionsListRequest) -> CollectionsListResult;
-  # List your collections.
+  # List your collections, and then those that were granted to you.
   # `collections.list`. For any caller. An FFS token needs the scope `read`.
   get @2 (request :CollectionsGetRequest) -> CollectionWithVerdict;
   # Show a collection.
@@ -279,6 +279,15 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   runAdditions @19 (request :CollectionsRunAdditionsRequest) -> RunAdditions;
   # Show how many bytes each run has added to the pieces. It reads a record for each file, and refuses a collection with over 100,000 files and versions.
   # `collections.runAdditions`. For any caller. An FFS token needs the scope `read`.
+  grants @20 (request :CollectionsGrantsRequest) -> CollectionsGrantsResult;
+  # List the users who have access to a collection.
+  # `collections.grants`. For a user and the operator.
+  grant @21 (request :CollectionsGrantRequest) -> Grant;
+  # Let another user read a collection, or also write to it. The user names the collection by its id. What she writes belongs to its owner.
+  # `collections.grant`. For a user and the operator.
+  revoke @22 (request :CollectionsRevokeRequest);
+  # End a user's access, and the S3 keys that she has made for it.
+  # `collections.revoke`. For a user and the operator.
 }
 
 interface ConditionsApi @0xdbe95220501e1705 {
@@ -700,7 +709,7 @@ interface FilesApi @0xf985f6f531a8f8e6 {
   # Export a DAG as a CAR.
   # `files.export`. For any caller. An FFS token needs the scope `read`.
   archive @5 (request :FilesArchiveRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
-  # Download folders or a selection of files as a tar archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the archive ends as an invalid one, and the connection is cut.
+  # Download folders or a selection of files as a tar or zip archive. It keeps modes, times and symbolic links. If a file cannot be read after the response has begun, the archive ends as an invalid one, and the connection is cut.
   # `files.archive`. For any caller. An FFS token needs the scope `read`.
   batch @6 (request :FilesBatchRequest, sink :Base.ByteSink, offset :UInt64, length :UInt64) -> Downloaded;
   # Download many small files at once. The response has a record for each file, in any order: its zero-based position in the request and its size as unsigned LEB128 varints, then its bytes. It leaves out what is not a readable file of at most 64 KiB, and the remaining files after 1 MiB or after eight failed reads. Request those with `files.download`, which gives the reason for a failure.
@@ -1077,6 +1086,9 @@ interface TokensApi @0x93313f98e9f37996 {
   revoke @2 (request :TokensRevokeRequest);
   # Revoke a token and end its open requests. The S3 keys and share links that it created end with it. Other tokens and API keys of its owner keep working.
   # `tokens.revoke`. For the operator.
+  operators @3 (request :TokensOperatorsRequest) -> TokensOperatorsResult;
+  # List all that gives the operator's rights, each with the command that ends it.
+  # `tokens.operators`. For the operator.
 }
 
 interface UploadsApi @0xfde894ce5ce2f309 {
@@ -1232,6 +1244,7 @@ struct ApiKey @0xec1e93a4157f3e74 {
   created @4 :Int64;
   expires @5 :Int64; # 0 is never.
   lastUse @6 :Int64; # To the minute; 0 is never.
+  maker @7 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 struct Attention @0x8304cab33d25d73d {
@@ -1290,6 +1303,12 @@ struct Backup @0xff6147362a610cf6 {
   expectEvery @32 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @33 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
   droppedExcludes @34 :List(Text); # The patterns that were saved before, and that `exclude` lacks.
+}
+
+struct BackupSource @0xe3fbf7b2aa4f9255 {
+  host @0 :Text;
+  source @1 :Text; # The folder on that machine.
+  folder @2 :Text; # The folder of the collection that it mirrors. Empty is all of it.
 }
 
 struct BlocksGetRequest @0xbef136e812d0d9a0 {
@@ -1640,7 +1659,7 @@ struct ClusterMember @0x8e2e8869e05eba42 {
   urls @10 :List(ClusterMemberUrls); # Of its listeners, named as in addresses.json.
   version @11 :Text;
   joined @12 :Int64;
-  lacks @13 :List(Text); # What it reports as unusable now: chain, disk or both.
+  lacks @13 :List(Text); # What it reports as unusable now: chain, contracts or disk.
   missingSources @14 :List(Text); # The data sets whose source this core member does not see.
 }
 
@@ -1764,6 +1783,7 @@ struct ClusterRecoverRequest @0xb320d2e0b0605bcf {
 struct ClusterRemoveRequest @0xd027a767cfabd44c {
   member @0 :Text; # The id or the name of the member.
   force @1 :Bool; # Remove it although it has the only verified copy of some data.
+  dryRun @2 :Bool; # Check the member's copies, and remove nothing.
 }
 
 struct ClusterSetPolicyRequest @0xd60c6b19d8f66274 {
@@ -1861,6 +1881,8 @@ struct Collection @0xe25f17b529caac13 {
   warning @31 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
   wouldRemove @32 :CollectionWouldRemove; # After a change with `dryRun`: what its rules would remove at once.
   expectEvery @33 :Text; # How often data is expected: a duration, `never` or `auto`.
+  backup @34 :BackupSource; # Set if it is a backup, whose next run undoes other changes.
+  access @35 :Text; # `read` or `write` if another owner has granted it to the caller.
 }
 
 struct CollectionEntriesRecord @0x83c2825cb3d48880 {
@@ -1909,6 +1931,8 @@ struct CollectionEntry @0xf7a740a421375b9a {
   replacedEpoch @25 :OptionalInt64; # The chain's epoch at `replaced`, if the node knew it.
   needsSource @26 :Bool; # With `verdict`: the file can get its copies only if it is stored again.
   chunker @27 :Text; # The `--chunker` with which `weir cid` gives `cid`, unless that is the default.
+  writer @28 :Text; # The user who has written this version with a grant.
+  warning @29 :Text; # After a write: the next run of a backup will undo it.
 }
 
 struct CollectionEntryMetadata @0x8c5921844260066c {
@@ -1970,6 +1994,8 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   files @38 :UInt64; # The entries that are not folders.
   runs @39 :RunSafety;
   expectEvery @40 :Text; # How often data is expected: a duration, `never` or `auto`.
+  backup @41 :BackupSource; # Set if it is a backup, whose next run undoes other changes.
+  access @42 :Text; # `read` or `write` if another owner has granted it to the caller.
 }
 
 struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
@@ -2079,6 +2105,22 @@ struct CollectionsGetRequest @0xaac9f335c75eace3 {
   id @0 :Text; # The id or the name of the collection.
 }
 
+struct CollectionsGrantRequest @0xea7d45d720fcce1b {
+  id @0 :Text; # The id or the name of the collection.
+  user @1 :Text; # The name of the user who has the access.
+  access @2 :Text; # Required. `write` has the rights of an append-only key, and needs versions. One of: read, write.
+}
+
+struct CollectionsGrantsRequest @0xbb8edd2e788b2e0e {
+  id @0 :Text; # The id or the name of the collection.
+}
+
+struct CollectionsGrantsResult @0xcc20598524e4622d {
+  items @0 :List(Grant);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
 struct CollectionsLastRunsRequest @0x9ea2a29e2b8d67ab {
   id @0 :Text; # The id or the name of the collection.
   path @1 :Text; # Only runs that wrote to this path or below it.
@@ -2093,7 +2135,7 @@ struct CollectionsLastRunsResult @0xc478452bba604dab {
 struct CollectionsListRequest @0xe9468d848d95bc0f {
   limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @1 :Text; # The value of `next` from the previous page.
-  owner @2 :Text; # List this owner's collections. Operator only.
+  owner @2 :Text; # List this owner's collections. A user gets those that were granted to her.
   allOwners @3 :Bool; # List the collections of all owners, by id. Operator only.
 }
 
@@ -2165,6 +2207,11 @@ struct CollectionsRestoreRequest @0x8321d30541e50c83 {
   path @1 :Text; # A folder or a file. The default is the whole collection.
   asOf @2 :OptionalInt64; # Read the collection as it was at this time. In milliseconds since 1970.
   after @3 :Text; # The `next` of the previous response.
+}
+
+struct CollectionsRevokeRequest @0xb454f0b0f95850b5 {
+  id @0 :Text; # The id or the name of the collection.
+  user @1 :Text; # The name of the user who has the access.
 }
 
 struct CollectionsRunAdditionsRequest @0xdc0e5ec9762dd6f2 {
@@ -2466,6 +2513,7 @@ struct CreatedApiKey @0xe156139a76dbf3d4 {
   lastUse @6 :Int64; # To the minute; 0 is never.
   user @7 :Text;
   token @8 :Text;
+  maker @9 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 struct CreatedShare @0xa2f706dbf24b7482 {
@@ -2476,6 +2524,7 @@ struct CreatedShare @0xa2f706dbf24b7482 {
   created @4 :Int64;
   expires @5 :Int64;
   url @6 :Text; # The path of the link on this listener.
+  maker @7 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 struct CreatedUser @0xe7500abf0eed87d7 {
@@ -2497,6 +2546,7 @@ struct CreatedUser @0xe7500abf0eed87d7 {
   warmBudget @15 :CreatedUserWarmBudget; # The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning @16 :Text; # The budgets leave nothing for the storage in use, or do not limit it.
   tokenExpires @17 :Int64; # When that key expires; 0 is never.
+  operatorCredentials @18 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
 }
 
 struct CreatedUserBudget @0xa69588e583d3e542 {
@@ -4013,6 +4063,7 @@ struct FilesArchiveRequest @0xb958f44a79039761 {
   path @3 :Text; # Only this folder or file. Needs exactly one content, collection or data set.
   name @4 :List(Text); # Only these files and folders, relative to `path`.
   asOf @5 :OptionalInt64; # Read the collections as they were at this time. In milliseconds since 1970.
+  format @6 :Text; # The default is `tar`. A zip archive is not compressed. One of: tar, zip.
 }
 
 struct FilesBatchRequest @0xdfdb9bfc846a9d9b {
@@ -4093,6 +4144,7 @@ struct FlowSeries @0x98a46e6701cda411 {
 
 struct FlushedBuckets @0xa792350f74093350 {
   closed @0 :UInt64; # The number of buckets that were closed.
+  warning @1 :Text; # Your budget has no room for the fees of a piece, so something still waits.
 }
 
 struct FolderSummary @0xf6f4dcb589119f27 {
@@ -4163,6 +4215,8 @@ struct FoundPath @0xb0ccfebd67cfd94b {
   renamedTo @29 :Text; # The present path of a renamed file.
   removed @30 :Int64; # When the path was renamed or deleted; 0 if that is not recorded.
   chunker @31 :Text; # The `--chunker` with which `weir cid` gives `cid`, unless that is the default.
+  writer @32 :Text; # The user who has written this version with a grant.
+  warning @33 :Text; # After a write: the next run of a backup will undo it.
 }
 
 struct FoundPathMetadata @0xace27b6a939dd80c {
@@ -4196,6 +4250,14 @@ struct GenerationsRecord @0xe065ddc145472031 {
   piece @7 :Text;
   pieceSize @8 :UInt64;
   carSize @9 :UInt64;
+}
+
+struct Grant @0xa3c8665d460faa79 {
+  collection @0 :Text;
+  user @1 :Text;
+  access @2 :Text; # One of: read, write.
+  created @3 :Int64;
+  maker @4 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 struct HeldRelease @0xa842dc3223845bc8 {
@@ -4475,6 +4537,7 @@ struct MadeToken @0x9f726eed42c23f7f {
   instance @6 :Text;
   scopes @7 :UInt64;
   token @8 :Text;
+  maker @9 :Text;
 }
 
 struct MadeWebhook @0xb231d1366b89dd4f {
@@ -4772,6 +4835,8 @@ struct NewS3Key @0xb8e31640ad2cc43a {
   bypassGovernance @8 :Bool;
   appendOnly @9 :Bool;
   allowLocks @10 :Bool;
+  maker @11 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
+  granted @12 :Text; # The id of the granted collection that it was made for.
 }
 
 struct NextStep @0x86334ce6b2bb41c6 {
@@ -4834,6 +4899,16 @@ struct OldVersionPath @0xf368e336a53d4164 {
   name @1 :Text; # The name of the collection.
   path @2 :Text;
   version @3 :Text; # The id of the version.
+}
+
+struct OperatorCredential @0xf5db2871f1238c80 {
+  kind @0 :Text; # `join` is an unused invitation to the cluster. One of: token, sign-in, key, password, join.
+  name @1 :Text; # For a password, the user's name.
+  owner @2 :Text;
+  maker @3 :Text; # user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.
+  expires @4 :Int64; # 0 is never.
+  command @5 :Text; # The command that ends it.
+  ends @6 :Bool; # It ends with the user or the member.
 }
 
 struct Part @0xa8b77379faa12cf1 {
@@ -5974,7 +6049,7 @@ struct ResolveRequest @0xcbed9ab859b34fc3 {
   name @0 :Text; # Required. NAME[@TIME][/PATH]. NAME is a name, an id, a CID, or a prefix of a CID or of a content's id.
   prefer @1 :Text; # The kind that wins when several have the name. The default is `content`. One of: content, collection, dataset.
   wholeName @2 :Bool; # A name that contains a slash wins over a name with a path.
-  owner @3 :Text; # Look only among this owner's names. Only the operator may name another owner.
+  owner @3 :Text; # Look only among this owner's names. A user finds only the collections that were granted to her.
   own @4 :Bool; # Do not fall back on other owners' names, which the operator otherwise does.
   exact @5 :Bool; # Accept no prefix, and no name that several contents have.
   summary @6 :Bool; # Add the size and the verdict. For a collection they cover only PATH at TIME.
@@ -6084,11 +6159,13 @@ struct S3Key @0xdf2fdc0d0853a3eb {
   bypassGovernance @7 :Bool;
   appendOnly @8 :Bool;
   allowLocks @9 :Bool;
+  maker @10 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
+  granted @11 :Text; # The id of the granted collection that it was made for.
 }
 
 struct S3KeysCreateRequest @0xf5a0286a89e075b7 {
   name @0 :Text; # A label for the key.
-  owner @1 :Text; # Create the key for this owner. Operator only.
+  owner @1 :Text; # The owner of `bucket`, if that was granted to you. The operator can name any owner.
   readOnly @2 :Bool; # Allow only listing and reading.
   expires @3 :OptionalInt64; # When the key stops working. The default is never, or with the token that creates it. In milliseconds since 1970.
   bucket @4 :Text; # Limit the key to the bucket with this name, which need not exist yet.
@@ -6207,6 +6284,7 @@ struct Share @0x8393df4243e21889 {
   path @3 :Text;
   created @4 :Int64;
   expires @5 :Int64;
+  maker @6 :Text; # user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 struct ShareLinksRecord @0xf72f7977220e254a {
@@ -6484,6 +6562,7 @@ struct Token @0xe9022eeadba11511 {
   scopes @7 :UInt64;
   lastUse @8 :Int64; # To the minute; 0 is never.
   session @9 :Bool; # The token was made by a login, or for a sign-in link.
+  maker @10 :Text;
 }
 
 struct TokensCreateRequest @0xd2ab1dd2d1dccd57 {
@@ -6502,6 +6581,18 @@ struct TokensListResult @0xef5eb773f162f328 {
   revision @2 :UInt64;
 }
 
+struct TokensOperatorsRequest @0xefafac9aac391c2c {
+  user @0 :Text; # Mark those that end if this user is deleted or is no admin any more.
+  keep @1 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
+  member @2 :Text; # Mark those that end if the member with this id or name is removed.
+}
+
+struct TokensOperatorsResult @0xba7f68beccaec7da {
+  items @0 :List(OperatorCredential);
+  next @1 :Text; # Pass this as `after` to get the next page. Null on the last page.
+  revision @2 :UInt64;
+}
+
 struct TokensRecord @0x8d850366f4f6f4ed {
   name @0 :Text;
   owner @1 :Text;
@@ -6511,6 +6602,7 @@ struct TokensRecord @0x8d850366f4f6f4ed {
   revoked @5 :Bool;
   instance @6 :Text;
   scopes @7 :UInt64;
+  maker @8 :Text;
 }
 
 struct TokensRevokeRequest @0xf4376666a77ab247 {
@@ -6700,6 +6792,7 @@ struct User @0xfd8269de38d68d70 {
   endedKeys @13 :List(IssuedKey); # After a change: the S3 keys and share links of others that it ends.
   warmBudget @14 :UserWarmBudget; # The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning @15 :Text; # The budgets leave nothing for the storage in use, or do not limit it.
+  operatorCredentials @16 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
 }
 
 struct UserBudget @0x8e3f5b3a170d77b5 {
@@ -6753,6 +6846,8 @@ struct UserWithUsage @0xff4e923b537ce608 {
   asOf @27 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @28 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @29 :Problem; # Why the data cannot become safe.
+  operatorCredentials @30 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
+  fees @31 :Text; # The fees of warm pieces that the user has caused in the last 30 days, in attoUSDFC.
 }
 
 struct UserWithUsageBudget @0xba047615a7f066a4 {
@@ -6783,6 +6878,7 @@ struct UsersChangeRequest @0xbc8d003e3f276cfd {
   storageKinds @10 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
   keepIssuedKeys @11 :Bool; # Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. Operator only.
   dryRun @12 :Bool; # Return the user as the change would leave it, and change nothing.
+  keep @13 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
 }
 
 struct UsersCheckResult @0xe746f04bedf1de8d {
@@ -6816,10 +6912,12 @@ struct UsersCreateRequest @0xcf6e97f8ebcaeb55 {
 struct UsersDeleteRequest @0xebfbd120ff13c297 {
   name @0 :Text; # The user's name, or `me`.
   keepIssuedKeys @1 :Bool; # Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. Operator only.
+  keep @2 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
 }
 
 struct UsersDeleteResult @0xfafa486b2b4e2236 {
   endedKeys @0 :List(IssuedKey); # The S3 keys and share links of others that have ended with the user's tokens.
+  operatorCredentials @1 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
 }
 
 struct UsersExportRequest @0xed86566dbd27d927 {
@@ -6842,6 +6940,7 @@ struct UsersGetRequest @0x8fd7113003db60fc {
 
 struct UsersIssuedRequest @0xcf283a8ea68277bd {
   name @0 :Text; # The user's name, or `me`.
+  keep @1 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
 }
 
 struct UsersIssuedResult @0xed397227bff7b229 {

@@ -5,6 +5,7 @@
 #include "messages/types/storage_kind.hpp"
 
 #include <string>
+#include <vector>
 
 namespace weir::accounts {
 
@@ -30,7 +31,7 @@ struct user_limits {
 
 /// Key: name. The record of a deleted user stays, so that a later user cannot inherit the name's history.
 struct user {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   owner_id name;
   bool admin = false;
   std::string password_hash; ///< Argon2id in the PHC format; empty for a user who has only API keys
@@ -41,6 +42,8 @@ struct user {
   bool deleted = false;
   weir::address address; ///< the user's own Filecoin address, for information
   user_limits limits{};
+  std::string maker{};                    ///< of the password, as in `access_token`
+  std::vector<std::string> maker_users{}; ///< empty for a password that the user has chosen
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -54,6 +57,8 @@ struct user {
     v("deleted", s.deleted);
     v("address", s.address);
     v("limits", s.limits, 2);
+    v("maker", s.maker, 3);
+    v("makerUsers", s.maker_users, 3);
   }
 };
 

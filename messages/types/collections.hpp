@@ -103,7 +103,7 @@ struct collection_entry {
 
 /// Credentials for the S3 API. SigV4 needs the secret itself, so it cannot be stored as a hash.
 struct s3_key {
-  static constexpr std::uint32_t version = 4;
+  static constexpr std::uint32_t version = 5;
   std::string access_key;
   std::string secret;
   owner_id owner;
@@ -115,6 +115,8 @@ struct s3_key {
   bool bypass_governance = false; ///< it may weaken an object lock, as its owner may
   bool append_only = false;
   bool allow_locks = false; ///< although it is append-only, it may set locks beyond a bucket's default retention
+  std::string maker{};      ///< as in `access_token`
+  collection_id granted{};  ///< another owner's collection, which is then the only one that it reaches
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -129,6 +131,8 @@ struct s3_key {
     v("bypassGovernance", s.bypass_governance, 2);
     v("appendOnly", s.append_only, 3);
     v("allowLocks", s.allow_locks, 4);
+    v("maker", s.maker, 5);
+    v("granted", s.granted, 5);
   }
 };
 

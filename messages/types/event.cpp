@@ -183,6 +183,8 @@ constexpr std::array kinds{
     event_info{risk_cleared, "risk.cleared", "The cause of a `risk.raised` has ended."},
     event_info{deletion_released, "deletion.released",
                "Deletions in a collection no longer keep the copies of a piece at its providers."},
+    event_info{grant_changed, "grant.changed", "A user was given access to a collection, or another kind of access."},
+    event_info{grant_revoked, "grant.revoked", "A user's access to a collection has ended."},
 };
 
 } // namespace listed
@@ -195,7 +197,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::deletion_released, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::grant_revoked, "a kind without an entry");
 
 } // namespace
 

@@ -168,6 +168,8 @@ enum class event_kind : std::uint16_t {
   risk_raised,
   risk_cleared,
   deletion_released,
+  grant_changed,
+  grant_revoked,
 };
 
 struct event_info {

@@ -664,7 +664,7 @@ struct chain_message {
 
 /// An API token, kept only as its SHA-256. Key: the hash in hex.
 struct access_token {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   std::string hash;
   std::string name;
   owner_id owner;
@@ -674,6 +674,8 @@ struct access_token {
   bool revoked = false;
   instance_id instance;     ///< that it opens (FFS); empty: a user's or the operator's
   std::uint32_t scopes = 0; ///< of a token of an instance: ffs::scope bits
+  std::string maker{};      ///< "user:NAME", "token:NAME" or "member:ID"; empty if an earlier release made it
+  std::vector<std::string> maker_users{}; ///< who made it, directly or through other credentials
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -686,6 +688,8 @@ struct access_token {
     v("revoked", s.revoked);
     v("instance", s.instance, 2);
     v("scopes", s.scopes, 2);
+    v("maker", s.maker, 3);
+    v("makerUsers", s.maker_users, 3);
   }
 };
 

@@ -130,6 +130,7 @@ enum class table_id : std::uint8_t {
   piece_lists = 236,
   run_marks = 245,
   cluster_policies = 246,
+  collection_grants = 250,
 };
 
 /// Puts `value`, or deletes when there is none.

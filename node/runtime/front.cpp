@@ -2,6 +2,7 @@
 
 #include "actors/health/summary/views.hpp"
 #include "actors/health/support/options.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/contents/options.hpp"
 #include "actors/records/watch_hub.hpp"
 #include "adapters/http/client.hpp"
@@ -11,6 +12,7 @@
 #include "node/api/accounts/auth_server.hpp"
 #include "node/api/cluster/server.hpp"
 #include "node/api/cluster/sync.hpp"
+#include "node/api/cluster/upload_relay.hpp"
 #include "node/api/core/body_budget.hpp"
 #include "node/api/core/idempotency.hpp"
 #include "node/api/gateway/doors.hpp"
@@ -58,6 +60,10 @@ cluster::api_actor::behavior_type api_component(cluster::api_actor::pointer self
         return nothing{};
       },
   };
+}
+
+std::string session_cookie_name(const std::string& place) {
+  return "weir_session_" + weir::token_hash(place).substr(0, 16);
 }
 
 struct http_listener {
@@ -173,8 +179,7 @@ void front::impl::furnish(const node_options& options) {
     node.options.gateway_url = doors["gateway"].url();
   if (options.s3_url.empty() && doors.contains("s3"))
     node.options.s3_url = doors["s3"].url();
-  node.rules = {needs_token(options, options.api),
-                "weir_session_" + weir::token_hash(parts.data.string()).substr(0, 16)};
+  node.rules = {needs_token(options, options.api), session_cookie_name(parts.data.string())};
   node.self = static_cast<caf::event_based_actor*>(caf::actor_cast<caf::abstract_actor*>(gate_handle));
   node.commits.store = parts.store;
   node.commits.records = parts.records;
@@ -229,8 +234,14 @@ void front::impl::meet(const tree& all, const chain_actor& chain, const std::str
   if (chain)
     listen_to_chain(*host, ear, chain);
   api::forget_old_answers(node);
-  if (node.cluster)
+  if (node.cluster) {
+    // All members have the same name for the cookie, so that a session outlasts a failover.
+    if (const auto identity = node.newest()->get<cluster::cluster_identity>(cluster::cluster_identity::key))
+      node.rules.cookie = session_cookie_name(identity->value.id);
     api::serve_forwarded_operations(*host, node);
+    api::serve_relayed_uploads(*host, node, api::with_token_check(node, api::api_routes(node).handler()),
+                               api::s3_handler(node));
+  }
   for (const auto& listener : http_listeners)
     if (const auto bound = doors.find(listener.name); bound != doors.end())
       bound->second.let_in(loop, api::with_proxy_sync(node, listener.takes_tokens

@@ -245,7 +245,8 @@ status runtime::impl::make_first_token() {
   if (!needs_token(in_force, options.api) && (options.auth_server || !needs_token(in_force, options.gateway)))
     return {};
   const bool needs_file = in_force.require_token || (membership && read_admin_token(folder.root()).empty());
-  WEIR_TRY(const auto file, make_admin_token(*system, store, *records, folder.root(), needs_file));
+  WEIR_TRY(const auto file,
+           make_admin_token(*system, store, *records, folder.root(), needs_file, membership ? membership->self : ""));
   if (!file.empty())
     admin_token = file;
   return {};

@@ -8,6 +8,7 @@
 #include "node/runtime/cluster/joining.hpp"
 #include "node/runtime/cluster/member_repair.hpp"
 #include "node/runtime/runtime_parts.hpp"
+#include "node/runtime/startup/first_start.hpp"
 
 namespace weir {
 
@@ -105,6 +106,9 @@ status runtime::impl::prepare_policy() {
   WEIR_TRY(auto rules, policy_rules_of(options));
   WEIR_TRY(rules.known_from, cluster::read_copy_target(folder.records()));
   rules.ensure_admin_token = [this] { return make_first_token(); };
+  rules.claim_admin_token = [this] {
+    return claim_admin_token(*system, store, *records, folder.root(), membership->self);
+  };
   policy = std::make_shared<const cluster::policy_rules>(std::move(rules));
   return {};
 }

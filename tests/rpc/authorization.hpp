@@ -13,6 +13,9 @@
 //   x y       an S3 key, and a read-only one
 //   z         an append-only S3 key. `y` implies it.
 //   *         everybody, also without a credential
+//
+// In a collection that was granted to her, a reader counts as `k` or `y`, and a writer as `n` or `z`, in the rows that
+// admit an FFS token or an S3 key. The other rows are the owner's.
 #include <array>
 #include <string_view>
 
@@ -93,6 +96,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/cluster/rebalance", "o"},
     {"GET /api/v1/cluster/health", "o"},
     {"GET /api/v1/cluster/audit/{cid}", "uo"},
+    {"GET /api/v1/operator-credentials", "o"},
     {"GET /api/v1/tokens", "o"},
     {"POST /api/v1/tokens", "o"},
     {"DELETE /api/v1/tokens/{name}", "o"},
@@ -117,6 +121,9 @@ inline constexpr access_row http_rows[] = {
     {"GET /api/v1/queue/jobs/{name}/runs", "uo"},
     {"GET /api/v1/offload-candidates", "uo"},
     {"POST /api/v1/collections/{id}/shares", "uo"},
+    {"GET /api/v1/collections/{id}/grants", "uo"},
+    {"PUT /api/v1/collections/{id}/grants/{user}", "uo"},
+    {"DELETE /api/v1/collections/{id}/grants/{user}", "uo"},
     {"GET /api/v1/shares", "uo"},
     {"DELETE /api/v1/shares/{id}", "uo"},
     {"GET /api/v1/shared/{token}", "*"},

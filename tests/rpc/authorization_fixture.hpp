@@ -51,11 +51,14 @@ struct authorization : testing::Test {
   std::string own, token_of_all; ///< the FFS instance that requests name, and its token with every scope
   std::string admin, foreign;    ///< the operator's token, and that of another instance
   std::vector<credential> credentials;
+  std::string granted;              ///< the id of the collection "team"
+  std::vector<credential> grantees; ///< with the letters that they have there
 
   void SetUp() override {
     add_tenants();
     add_users();
     add_s3_keys();
+    add_grantees();
     add_invalid_tokens();
     node->node.reset();
     auto& o = node->options;
@@ -135,6 +138,24 @@ struct authorization : testing::Test {
     must("PATCH", "/users/bob", R"({"disabled":true})");
     credentials.push_back({"a revoked token", credential::invalid, revoked});
     credentials.push_back({"a key of a disabled user", credential::invalid, disabled});
+  }
+
+  void add_grantees() {
+    const auto owner = token_from("/users", R"({"name":"olga"})");
+    granted = must("POST", "/collections", R"({"name":"team","versions":true})", owner)["id"].text;
+    auto add = [&](const std::string& name, const char* access, char letter, char s3_letter) {
+      const auto token = token_from("/users", json::object({{"name", name}}).dump());
+      must("PUT", "/collections/team/grants/" + name, json::object({{"access", access}}).dump(), owner);
+      const auto key = must("POST", "/s3/keys", json::object({{"bucket", granted}}).dump(), token);
+      credentials.push_back({"the grantee " + name, 'u', token});
+      grantees.push_back({"the grantee " + name, letter, token});
+      grantees.push_back({"the S3 key of " + name, s3_letter, key["secretKey"].text, credential::form::s3_signature,
+                          key["accessKey"].text});
+    };
+    add("reader", "read", 'k', 'y');
+    add("writer", "write", 'n', 'z');
+    add("former", "write", credential::invalid, credential::invalid);
+    must("DELETE", "/collections/team/grants/former", "", owner);
   }
 
   void add_invalid_tokens() {

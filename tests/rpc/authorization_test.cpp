@@ -6,6 +6,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/estuary/server.hpp"
 #include "node/api/gateway/doors.hpp"
+#include "node/api/reference/reference.hpp"
 #include "node/api/s3/server.hpp"
 #include "node/api/s3/signature.hpp"
 #include "node/api/server/server.hpp"
@@ -241,6 +242,74 @@ TEST_F(authorization, every_operation_of_every_front_end_admits_whom_its_row_nam
   }
   for (const auto& [listener, url] : node->node->addresses())
     EXPECT_TRUE(covered.contains(listener)) << "No front end covers the listener " << listener;
+}
+
+/// The target and the body of a request for the collection `id` that has a value for each required field.
+std::pair<std::string, std::string> valid_request(const api::operation& op, const std::string& id) {
+  auto target = std::string{op.prefix} + std::string{op.path};
+  http::query parameters;
+  auto body = json::object();
+  for (const auto& f : op.request->fields) {
+    const std::string name{f.name};
+    const auto& type = f.of->value_type();
+    const auto& allowed = api::allowed_values(f, type);
+    const std::string text = name == "id" ? id : allowed.empty() ? "1" : std::string{allowed.front()};
+    if (op.place_of(f) == api::field_place::path)
+      target.replace(target.find("{" + name + "}"), name.size() + 2, text);
+    else if (f.is_required && op.place_of(f) == api::field_place::query)
+      parameters.add(name, text);
+    else if (f.is_required)
+      body.members.emplace_back(name, type.is == schema::type::kind::list      ? json::array()
+                                      : type.is == schema::type::kind::integer ? json::scalar(std::uint64_t{1})
+                                                                               : json::scalar(text));
+  }
+  return {target + "?" + parameters.text(), op.verb == "GET" ? "" : body.dump()};
+}
+
+TEST_F(authorization, every_route_of_a_granted_collection_admits_a_grantee_as_its_row_says) {
+  const std::string unknown = "00000000-0000-4000-8000-000000000000";
+  std::size_t calls = 0;
+  for (const auto& op : api::all_operations())
+    for (const auto& who : grantees) {
+      if (!op.path.starts_with("/collections/{id}") || who.sent_as != credential::form::bearer)
+        continue;
+      const std::string verb{op.verb}, what = verb + " /api/v1" + std::string{op.path};
+      const auto call = [&](const std::string& id) {
+        const auto [target, body] = valid_request(op, id);
+        return node->call(verb, target, body, fields_for(who, verb, target));
+      };
+      const auto got = call(granted);
+      SCOPED_TRACE(what + " with " + who.name + ": " + got.body.substr(0, 300));
+      const auto& row = *test::find_row(test::http_rows, what);
+      if (who.letter == credential::invalid) {
+        EXPECT_GE(got.status, 400);
+        EXPECT_EQ(got.json["detail"].text, call(unknown).json["detail"].text);
+      } else {
+        const bool is_owners = row.who == "uo";
+        EXPECT_EQ(got.status == 403, is_owners || !test::row_admits(row, who.letter));
+        EXPECT_EQ(got.body.find("no such collection"), std::string::npos);
+      }
+      ++calls;
+    }
+  EXPECT_GT(calls, 100U);
+}
+
+TEST_F(authorization, every_s3_action_admits_the_key_of_a_grantee_as_its_row_says) {
+  for (const auto& row : test::s3_rows)
+    for (const auto& who : grantees) {
+      if (who.sent_as != credential::form::s3_signature)
+        continue;
+      const auto verb = std::string{row.what.substr(0, row.what.find(' '))};
+      auto target = std::string{row.what.substr(verb.size() + 1)};
+      for (const auto& [name, value] : {std::pair<std::string, std::string>{"{bucket}", "team"}, {"{key}", "file"}})
+        if (const auto at = target.find(name); at != std::string::npos)
+          target.replace(at, name.size(), value);
+      target += target.find('?') == std::string::npos ? "" : "=x";
+      const auto got = node->call(verb, target, "", fields_for(who, verb, target), "s3");
+      SCOPED_TRACE(std::string{row.what} + " with " + who.name + ": " + got.body.substr(0, 300));
+      EXPECT_EQ(got.status != 403, test::row_admits(row, who.letter));
+      EXPECT_EQ(got.body.find("NoSuchBucket<"), std::string::npos);
+    }
 }
 
 /// The proxy is on the same machine, so every request comes from loopback. The IPFS proxy has a daemon behind it.

@@ -1,6 +1,9 @@
 // The tokens of the node and of FFS instances. A token is shown once and stored as a hash.
 #include "actors/accounts/credentials/credential_service.hpp"
 #include "actors/accounts/credentials/lookup.hpp"
+#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/credentials/makers.hpp"
+#include "actors/model/credentials/operator_credentials.hpp"
 #include "actors/model/ffs/instances.hpp"
 
 namespace weir::schema {
@@ -71,10 +74,14 @@ task<created_token> create_node_token(const request_context& c, const create_tok
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, lifetime)));
   access_token made{token_hash(text), q.name, owner, q.admin, now, expires};
   made.scopes = q.metrics ? metrics_scope : q.append_only ? append_scopes : 0;
+  WEIR_TRY(const auto by, maker_of(c.who, *c.newest()));
+  by.mark(made);
   auto add = [made, sign_in = q.sign_in](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(const auto taken, token_named(newest, {}, made.name));
     if (taken)
       return token_name_taken(made.name);
+    if (made.admin)
+      WEIR_CHECK(touch_makers(newest, made.maker_users, {}, t));
     if (sign_in) // its mark is a listing among the operator's sessions
       return accounts::add_key(newest, {{made.owner, made.hash, "sign-in link", true}, made}, t);
     t.create(made).say(event_kind::token_created, made.name, {}, {records::fact("admin", made.admin)});
@@ -83,8 +90,25 @@ task<created_token> create_node_token(const request_context& c, const create_tok
   return store_named_token(c, made, created_token{made, text}, add);
 }
 
+/// Returns whether there is an unused one of this name.
+task<bool> revoke_join_token(const request_context& c, std::string name) {
+  WEIR_CO_TRY(const auto all, c.newest()->list<cluster::member_invitation>());
+  const auto found = std::ranges::find(all, name, [](const auto& row) { return join_token_name(row.value.key); });
+  if (found == all.end() || !found->value.used_by.empty())
+    co_return false;
+  const auto erase = [&](const records::reader&, transaction_builder& t) {
+    t.erase(found->value).say(event_kind::token_revoked, name);
+    return status{};
+  };
+  WEIR_AWAIT_CHECK(revoke_credential(c, found->value, erase));
+  co_return true;
+}
+
 task<nothing> revoke_node_token(const request_context& c, const revoke_token& q) {
   WEIR_AWAIT(const auto found, find_token(c, {}, q.name));
+  WEIR_AWAIT(const bool was_join_token, found ? task<bool>{false} : revoke_join_token(c, q.name));
+  if (was_join_token)
+    co_return nothing{};
   if (!found && accounts::find_user(*c.newest(), owner_id{q.name}))
     co_return fail(
         errc::not_found,
@@ -121,7 +145,9 @@ task<created_instance_token> create_ffs_token(const request_context& c, const cr
   const auto now = c.now();
   const auto requested = q.lifetime || q.expires_at.value == 0 ? time_after(now, q.lifetime) : q.expires_at;
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
-  const auto made = new_instance_token(c.instance, {q.name, granted, expires}, now);
+  auto made = new_instance_token(c.instance, {q.name, granted, expires}, now);
+  WEIR_TRY(const auto by, maker_of(c.who, *c.newest()));
+  by.mark(made.record);
   auto add = [record = made.record](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(t, ffs::add_token(newest, record));
     return {};

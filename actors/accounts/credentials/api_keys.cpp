@@ -1,6 +1,7 @@
 #include "actors/accounts/credentials/api_keys.hpp"
 
 #include "actors/accounts/credentials/credential_service.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
@@ -19,6 +20,8 @@ task<created_key> store_key(const request_context& c, const new_key& key,
     WEIR_TRY(const auto owner, accounts::find_user(newest, key.token.owner));
     WEIR_CHECK(check(newest, owner.value));
     t.update(owner, owner.value); // so that a concurrent change or deletion of the user sees the key
+    if (key.token.admin)
+      WEIR_CHECK(touch_makers(newest, key.token.maker_users, key.token.owner, t));
     return accounts::add_key(newest, key, t);
   };
   return store_credential(c, key.token, key.view(), add);
@@ -32,7 +35,9 @@ task<created_key> create_user_key(const request_context& c, const create_api_key
   const auto now = c.now();
   const auto requested = time_after(now, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), requested));
-  const auto key = new_key::make(account.value.name, q.level, q.label, now, expires);
+  auto key = new_key::make(account.value.name, q.level, q.label, now, expires);
+  WEIR_TRY(const auto by, maker_of(c.who, *c.newest()));
+  by.mark(key.token);
   auto check = [admin = key.token.admin, by_admin = c.who.admin](auto&, const accounts::user& owner) -> status {
     if (owner.deleting)
       return fail(errc::precondition, "The user is being deleted.", owner.name.value);
@@ -87,8 +92,8 @@ error wrong_name_or_password() {
 
 key_view key_view::of(const accounts::api_key& key, unix_ms last_use) {
   const auto& [listing, t] = key;
-  return {key.id(), listing.label, level_of(t.admin, t.scopes), listing.session, t.created, t.expires,
-          last_use, t.hash};
+  return {key.id(), listing.label, level_of(t.admin, t.scopes), listing.session, t.created, t.expires, last_use,
+          t.hash,   t.maker};
 }
 
 new_key new_key::make(const owner_id& owner, std::string_view level, const std::string& label, unix_ms now,
@@ -105,6 +110,7 @@ new_key new_key::make(const owner_id& owner, std::string_view level, const std::
 new_key new_key::make_session(const accounts::user& of, unix_ms now) {
   auto key = make(of.name, of.admin ? "admin" : "user", "login", now, unix_ms{now.value + session_lifetime_ms});
   key.listing.session = true;
+  maker{"user:" + of.name.value, of.maker_users}.mark(key.token);
   return key;
 }
 

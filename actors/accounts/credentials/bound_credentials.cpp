@@ -3,6 +3,8 @@
 // The token of a link is the owner's name in hexadecimal, a dot and a random secret. Only its SHA-256 is stored.
 #include "actors/accounts/credentials/credential_service.hpp"
 #include "actors/accounts/credentials/lookup.hpp"
+#include "actors/collections/entries.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "messages/types/multibase.hpp"
 #include "storage/hash/digest.hpp"
 
@@ -23,6 +25,39 @@ std::string credential_id(const share_link& link) {
   return share_link_credential(link.hash);
 }
 
+/// Writes the key's grant, so that a concurrent revocation sees the key.
+status touch_grant(const records::reader& state, const s3_key& key, transaction_builder& t) {
+  if (key.granted.value.empty())
+    return {};
+  WEIR_TRY(const auto grant, state.find<collection_grant>({key.granted, key.owner}));
+  if (!grant)
+    return no_such("collection", key.bucket);
+  t.update(*grant, grant->value);
+  return {};
+}
+
+/// Binds the key to the granted collection that the request names by its id, or by its owner and name.
+status bind_to_grant(const caller& who, const records::reader& state, const create_s3_key& q, s3_key& key) {
+  const bool is_foreign = !q.owner.value.empty() && !who.sees(q.owner);
+  WEIR_TRY(const auto named,
+           is_foreign ? collections::find_by_name(state, q.owner, q.bucket) : std::optional<collection>{});
+  WEIR_TRY(const auto grant, state.find<collection_grant>({named ? named->id : collection_id{q.bucket}, key.owner}));
+  if (!grant && is_foreign)
+    return fail(errc::forbidden, "Only the operator may create a key for another owner. For a collection that was "
+                                 "granted to you, also give its name as `bucket`.");
+  if (!grant)
+    return {};
+  if (q.bypass_governance || q.allow_locks)
+    return fail(errc::invalid_argument,
+                "A key for a granted collection cannot have `bypassGovernance` or `allowLocks`.");
+  WEIR_TRY(const auto target, collections::get_collection(state, grant->value.collection));
+  key.granted = target.value.id;
+  key.bucket = target.value.name;
+  key.read_only = key.read_only || !grant->value.can_write;
+  key.append_only = !key.read_only;
+  return {};
+}
+
 /// Also removes those of the owner's credentials that have ended. `list` finds them, and `kind` names them in errors.
 template <class Record, class View, class List>
 task<View> store_bound(const request_context& c, const Record& made, View shown, const event& created, List list,
@@ -30,6 +65,8 @@ task<View> store_bound(const request_context& c, const Record& made, View shown,
   auto add = [who = c.who, made, created, list, max, kind](const records::reader& newest,
                                                            transaction_builder& t) -> status {
     WEIR_CHECK(accounts::check_enabled(newest, made.owner));
+    if constexpr (std::is_same_v<Record, s3_key>)
+      WEIR_CHECK(touch_grant(newest, made, t));
     WEIR_TRY(const auto own, list(newest, caller{made.owner}));
     std::size_t valid = 0;
     for (const auto& each : own) {
@@ -58,9 +95,7 @@ std::string random_key_text(std::size_t size) {
 }
 
 task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q) {
-  const auto owner = q.owner.value.empty() ? c.who.owner : q.owner;
-  if (!c.who.sees(owner))
-    return fail(errc::forbidden, "Only the operator may create a key for another owner.");
+  const auto owner = q.owner.value.empty() || !c.who.admin ? c.who.owner : q.owner;
   if (std::max({q.name.size(), owner.value.size(), q.bucket.size()}) > max_s3_label)
     return fail(errc::too_large, "The key's name, owner or bucket is too long.", {},
                 std::to_string(max_s3_label) + " bytes");
@@ -83,8 +118,11 @@ task<created_s3_key> add_s3_key(const request_context& c, const create_s3_key& q
   WEIR_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), q.expires));
   auto access_key = "WEIR" + random_key_text(16);
   std::ranges::transform(access_key, access_key.begin(), [](char x) { return static_cast<char>(std::toupper(x)); });
-  const s3_key key{access_key, random_key_text(40), owner,         q.name,       now, expires, q.read_only,
-                   q.bucket,   q.bypass_governance, q.append_only, q.allow_locks};
+  s3_key key{access_key, random_key_text(40), owner,         q.name,       now, expires, q.read_only,
+             q.bucket,   q.bypass_governance, q.append_only, q.allow_locks};
+  WEIR_CHECK(bind_to_grant(c.who, *c.newest(), q, key));
+  WEIR_TRY(const auto by, maker_of(c.who, *c.newest()));
+  by.mark(key);
   const event created{event_kind::s3_key_created, access_key, owner, {records::fact("name", q.name)}};
   return store_bound(c, key, created_s3_key{{key}}, created, s3_keys_of, max_s3_keys, "S3 keys");
 }
@@ -102,7 +140,9 @@ task<created_share> add_share_link(const request_context& c, const create_share_
   const auto requested = time_after(now, q.seconds ? std::optional{*q.seconds * 1000} : std::nullopt);
   WEIR_TRY(const auto expires,
            expiry_of_new_credential(c.who, *c.newest(), requested, unix_ms{now.value + default_link_lifetime_ms}));
-  const share_link link{q.owner, token_hash(token), q.entry.collection, q.entry.path, q.entry.content, now, expires};
+  share_link link{q.owner, token_hash(token), q.entry.collection, q.entry.path, q.entry.content, now, expires};
+  WEIR_TRY(const auto by, maker_of(c.who, *c.newest()));
+  by.mark(link);
   const created_share shown{share_view::of(link), "/api/v1/shared/" + token};
   const event created{event_kind::share_created, shown.id, q.owner, {records::fact("path", link.path)}};
   return store_bound(c, link, shown, created, share_links_of, max_share_links, "share links");

@@ -1,6 +1,7 @@
 #include "actors/accounts/credentials/credential_service.hpp"
 
 #include "actors/accounts/credentials/lookup.hpp"
+#include "actors/model/credentials/grants.hpp"
 
 namespace weir::credentials {
 
@@ -8,6 +9,7 @@ credential_service::credential_service(accounts::account_options given) : option
   serve_tokens();
   serve_api_keys();
   serve_bound_credentials();
+  serve_grants();
 }
 
 /// The transaction that marked the owner for deletion has revoked its tokens. The limits on S3 keys and share links
@@ -21,6 +23,9 @@ task<nothing> credential_service::remove_owned(const owner_id& owner) {
     WEIR_TRY(const auto links, share_links_of(newest, caller{owner}));
     for (const auto& link : links)
       t.erase(link);
+    WEIR_TRY(const auto grants, grants_to(newest, owner));
+    for (const auto& grant : grants)
+      WEIR_CHECK(revoke_grant(newest, grant, t));
     WEIR_CHECK(unbind_all_of(newest, owner, t));
     return t;
   };

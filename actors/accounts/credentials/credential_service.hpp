@@ -1,5 +1,5 @@
 #pragma once
-// The credentials service. It creates and revokes tokens, API keys, sessions, S3 keys and share links.
+// The credentials service. It creates and revokes tokens, API keys, sessions, S3 keys, share links and grants.
 #include "actors/model/accounts/options.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/credentials/requests.hpp"
@@ -25,6 +25,7 @@ private:
   void serve_tokens();
   void serve_api_keys();
   void serve_bound_credentials();
+  void serve_grants();
 
   task<nothing> remove_owned(const owner_id& owner) override;
 };

@@ -28,24 +28,22 @@ result<std::vector<issued_key>> working_keys(const records::reader& state, const
 
 } // namespace
 
-result<std::vector<issued_key>> keys_issued_by(const records::reader& state, const owner_id& user, unix_ms now) {
-  WEIR_TRY(const auto bound, bound_for_others(state, user));
+result<std::vector<issued_key>> keys_issued_by(const records::reader& state, const withdrawal& of, unix_ms now) {
+  WEIR_TRY(const auto bound, bound_for_others(state, of.user, of.keep));
   return working_keys(state, bound, now);
 }
 
-result<std::vector<issued_key>> keys_ended_by_demotion(const records::reader& state, const owner_id& user,
+result<std::vector<issued_key>> keys_ended_by_demotion(const records::reader& state, const withdrawal& of,
                                                        unix_ms now) {
-  WEIR_TRY(auto bound, bound_for_others(state, user));
-  WEIR_TRY(const auto keys, accounts::keys_of(state, user));
-  std::erase_if(bound, [&keys](const bound_credential& each) {
-    return std::ranges::none_of(keys,
-                                [&](const auto& key) { return key.token.admin && key.token.hash == each.token_hash; });
+  WEIR_TRY(auto bound, bound_for_others(state, of.user, of.keep));
+  std::erase_if(bound, [&state](const bound_credential& each) {
+    return !state.get<access_token>(each.token_hash).value_or({}).value.admin;
   });
   return working_keys(state, bound, now);
 }
 
-status keep_issued_keys(const records::reader& state, const owner_id& user, records::transaction_builder& t) {
-  WEIR_TRY(const auto bound, bound_for_others(state, user));
+status keep_issued_keys(const records::reader& state, const withdrawal& of, records::transaction_builder& t) {
+  WEIR_TRY(const auto bound, bound_for_others(state, of.user, of.keep));
   for (const auto& each : bound)
     unbind_from_creator(each.owner, each.id, t);
   return {};

@@ -68,6 +68,7 @@ task<credentials::created_key> add_invited_user(const request_context& c, const 
 
   WEIR_AWAIT(const auto hash, hash_password(c, q.password));
   user made{name, false, hash, c.now()};
+  made.maker = "user:" + name.value;
   const auto key = credentials::new_key::make_session(made, made.created);
   auto add = [&](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_TRY(const auto invited, find_unused_invitation(newest, q.code, made.created));

@@ -2,6 +2,7 @@
 // The requests of the accounts service about users, logins and invitations, and their responses.
 #include "actors/accounts/users/budgets.hpp"
 #include "actors/accounts/users/limit_fields.hpp"
+#include "actors/model/credentials/operator_credentials.hpp"
 #include "actors/model/credentials/requests.hpp"
 #include "actors/support/service/service_id.hpp"
 
@@ -18,6 +19,10 @@ using credentials::user_request;
 inline constexpr const char* keep_issued_keys_help =
     "Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. "
     "Operator only.";
+inline constexpr const char* keep_help =
+    "Keep this credential with the operator's rights, although the user has made it. Operator only.";
+inline constexpr const char* operator_credentials_help =
+    "If an admin loses rights: all credentials with the operator's rights, and whether each has ended.";
 
 struct user_view {
   user record;
@@ -28,6 +33,7 @@ struct user_view {
   // The operations add these two, because they take a reading of all deals.
   std::optional<budget_view> warm_budget{};
   std::string budget_warning{};
+  credentials::operator_credentials of_operator{};
 
   static user_view of(const user& u) { return {u, !u.password_hash.empty(), {}, limits_view::of(u.limits)}; }
   void describe(schema::builder& f) {
@@ -46,6 +52,7 @@ struct user_view {
     f("warmBudget", warm_budget, "The same for the rent and fees of warm storage, in attoUSDFC for 30 days.");
     f("budgetWarning", budget_warning, "The budgets leave nothing for the storage in use, or do not limit it.")
         .omit_empty();
+    f("operatorCredentials", of_operator, operator_credentials_help).omit_empty();
   }
 };
 
@@ -85,6 +92,7 @@ struct update_user : user_request {
   std::optional<std::uint64_t> quota;
   limits_change limits{};
   bool keep_issued_keys = false, dry_run = false;
+  std::vector<std::string> keep{};
   void describe(schema::builder& f) {
     user_request::describe(f);
     f("password", password, "A new password. It ends the user's other sessions.");
@@ -98,13 +106,16 @@ struct update_user : user_request {
     limits.describe(f);
     f("keepIssuedKeys", keep_issued_keys, keep_issued_keys_help);
     f("dryRun", dry_run, "Return the user as the change would leave it, and change nothing.");
+    f("keep", keep, keep_help);
   }
 };
 
 struct deletion_started {
   std::vector<credentials::issued_key> ended_keys{};
+  credentials::operator_credentials of_operator{};
   void describe(schema::builder& f) {
     f("endedKeys", ended_keys, "The S3 keys and share links of others that have ended with the user's tokens.");
+    f("operatorCredentials", of_operator, operator_credentials_help).omit_empty();
   }
 };
 
@@ -112,9 +123,11 @@ struct delete_user : user_request {
   static constexpr auto service = service_ids::accounts;
   using response = deletion_started;
   bool keep_issued_keys = false;
+  std::vector<std::string> keep{};
   void describe(schema::builder& f) {
     user_request::describe(f);
     f("keepIssuedKeys", keep_issued_keys, keep_issued_keys_help).in_query();
+    f("keep", keep, keep_help).in_query();
   }
 };
 

@@ -6,6 +6,7 @@
 #include "actors/accounts/users/passwords.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::accounts {
@@ -27,9 +28,15 @@ task<created_user> create_account(const request_context& c, const create_user& q
   WEIR_AWAIT(const auto hash, hash_if_given(c, q.password));
   user made{name, q.admin, hash, c.now(), q.quota};
   WEIR_CO_TRY(made.limits, q.limits.applied_to({}));
-  const auto key = credentials::new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
+  auto key = credentials::new_key::make(name, q.admin ? "admin" : "user", "first key", made.created, expires);
+  WEIR_CO_TRY(const auto by, credentials::maker_of(c.who, *c.newest()));
+  by.mark(key.token);
+  if (q.password)
+    by.mark(made);
   auto add = [made, key](const records::reader& newest, transaction_builder& t) -> status {
     WEIR_CHECK(add_user(newest, made, t));
+    if (made.admin)
+      WEIR_CHECK(credentials::touch_makers(newest, key.token.maker_users, {}, t));
     return add_key(newest, key, t);
   };
   WEIR_AWAIT_CHECK(credentials::commit_credential(c, key.token, false, add));
@@ -45,10 +52,30 @@ result<stored<user>> find_to_change(const caller& who, const records::reader& st
   return found;
 }
 
-status keep_issued_keys(const caller& who, const records::reader& state, const owner_id& name, transaction_builder& t) {
+status keep_issued_keys(const caller& who, const records::reader& state, const credentials::withdrawal& of,
+                        transaction_builder& t) {
   if (!who.admin)
     return fail(errc::forbidden, "Only the operator may use `keepIssuedKeys`.");
-  return credentials::keep_issued_keys(state, name, t);
+  return credentials::keep_issued_keys(state, of, t);
+}
+
+/// Only the operator may keep a credential, or learn of any.
+result<credentials::operator_credentials> end_made_credentials(const request_context& c, const records::reader& state,
+                                                               const credentials::withdrawal& of,
+                                                               transaction_builder& t) {
+  if (!c.who.admin && !of.keep.empty())
+    return fail(errc::forbidden, "Only the operator may use `keep`.");
+  WEIR_TRY(auto all, credentials::end_credentials_of_user(state, c.now(), of, t));
+  return c.who.admin ? all : credentials::operator_credentials{};
+}
+
+/// A password that the user has chosen herself does not end with whoever made her key.
+status mark_password(const caller& who, const records::reader& state, user& changed, transaction_builder& t) {
+  WEIR_TRY(auto by, credentials::maker_of(who, state));
+  if (who.owner == changed.name)
+    by.users.clear();
+  by.mark(changed);
+  return changed.admin ? credentials::touch_makers(state, by.users, changed.name, t) : status{};
 }
 
 status check_may_update(const request_context& c, const update_user& q) {
@@ -84,11 +111,18 @@ task<user_view> update_account(const request_context& c, const update_user& q) {
     WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
     view = user_view::of(after);
     transaction_builder t;
+    if (q.password)
+      WEIR_CHECK(mark_password(c.who, newest, after, t));
     WEIR_CHECK(change_user(newest, before, after, c.who.token_hash, t));
+    const bool demotes = before.value.admin && !after.admin;
+    const credentials::withdrawal of{after.name, q.keep, !demotes};
+    if (demotes || q.disabled.value_or(false)) {
+      WEIR_TRY(view.of_operator, end_made_credentials(c, newest, of, t));
+    }
     if (q.keep_issued_keys) {
-      WEIR_CHECK(keep_issued_keys(c.who, newest, after.name, t));
-    } else if (before.value.admin && !after.admin) {
-      WEIR_TRY(view.ended_keys, credentials::keys_ended_by_demotion(newest, after.name, c.now()));
+      WEIR_CHECK(keep_issued_keys(c.who, newest, of, t));
+    } else if (demotes) {
+      WEIR_TRY(view.ended_keys, credentials::keys_ended_by_demotion(newest, of, c.now()));
     }
     WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, c.current_epoch(), t));
     return t;
@@ -119,10 +153,14 @@ task<deletion_started> mark_for_deletion(const request_context& c, const delete_
     transaction_builder t;
     WEIR_CHECK(collections::check_no_locks(newest, before.value.name, clock_reading{c.env()}));
     WEIR_CHECK(check_may_delete_collections(c.who, newest, before.value.name));
+    const credentials::withdrawal of{before.value.name, q.keep};
+    if (!before.value.deleting) {
+      WEIR_TRY(started.of_operator, end_made_credentials(c, newest, of, t));
+    }
     if (q.keep_issued_keys) {
-      WEIR_CHECK(keep_issued_keys(c.who, newest, before.value.name, t));
+      WEIR_CHECK(keep_issued_keys(c.who, newest, of, t));
     } else if (c.who.admin && !before.value.deleting) { // else an attempt with an unknown outcome has listed them
-      WEIR_TRY(started.ended_keys, credentials::keys_issued_by(newest, before.value.name, c.now()));
+      WEIR_TRY(started.ended_keys, credentials::keys_issued_by(newest, of, c.now()));
     }
     WEIR_CHECK(begin_deletion(newest, before, t));
     WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
@@ -147,6 +185,8 @@ task<nothing> mirror_account(const request_context& c, const mirror_user& q) {
       after.quota = q.quota;
       WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
       WEIR_CHECK(change_user(newest, *before, after, {}, t));
+      if (before->value.admin && !after.admin)
+        WEIR_CHECK(credentials::end_credentials_of_user(newest, now, {q.name}, t));
     }
     return t;
   };

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/peer_rules.hpp"
+#include "actors/model/credentials/operator_credentials.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
@@ -163,13 +164,16 @@ public:
   }
 
   caf::result<nothing> remove(const member_id& id) {
-    const auto stored = parts.records->snapshot()->get<member>(id);
+    const auto state = parts.records->snapshot();
+    const auto stored = state->get<member>(id);
     if (!stored)
       return to_caf(fail(errc::not_found, "The cluster has no such member.", id));
     records::transaction_builder t;
     if (const auto kept = require_majority_without(core->peers(), id, t); !kept)
       return to_caf(kept.error());
     t.remove(*stored).say(event_kind::member_removed, id, {}, {records::fact("name", stored->value.name)});
+    if (const auto ended = credentials::end_token_of_member(*state, id, t); !ended)
+      return to_caf(ended.error());
     return change_members(t.take(), id, false);
   }
 
@@ -197,8 +201,11 @@ public:
 
   caf::result<peer_reply> answer_member_check(const peer_request& request) {
     const auto& members = core->members();
-    if (std::ranges::find(members, request.from, &member::id) == members.end())
-      return peer_reply{std::string{std::ranges::count(parts.retired, request.from) > 0 ? member_check::retired : ""}};
+    if (std::ranges::count(parts.retired, request.from) > 0
+        && std::ranges::count(members, request.from, &member::id) == 0)
+      return peer_reply{std::string{member_check::retired}};
+    if (std::ranges::count(members, request.from, &member::id) == 0)
+      return confirm_removal(request.from);
     if (!core->is_connected(request.from))
       return peer_reply{};
     auto answer = self_->make_response_promise<peer_reply>();
@@ -249,6 +256,20 @@ public:
   std::optional<raft_replica> core;
 
 private:
+  /// This member may only lag behind the other's joining, so it first applies all that is committed.
+  caf::result<peer_reply> confirm_removal(const member_id& id) {
+    constexpr std::size_t max_waiting = 64; // any peer may ask
+    if (!started_ || core->is_removed() || core->waiting() >= max_waiting)
+      return peer_reply{};
+    auto answer = self_->make_response_promise<peer_reply>();
+    core->sync([answer, id, records = parts.records](const result<committed_ptr>& synced) mutable {
+      const auto found = records->snapshot()->find<member>(id);
+      answer.deliver(peer_reply{std::string{synced && found && !*found ? member_check::removed : ""}});
+    });
+    schedule_advance();
+    return answer;
+  }
+
   /// Answers when the record is committed and the log's configuration has followed it.
   done_promise change_members(transaction t, const member_id& id, bool present) {
     auto answer = self_->make_response_promise<nothing>();
@@ -327,6 +348,8 @@ private:
     if (now - checked_at_ < member_check_interval_ms)
       return;
     checked_at_ = now;
+    if (core->is_removed() && core->state().caught_up && parts.on_removed)
+      parts.on_removed();
     for (const auto& peer : reachable_)
       if (!core->is_alive(peer.id) && !core->is_removed())
         parts.check_membership(peer.id);

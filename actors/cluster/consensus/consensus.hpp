@@ -10,10 +10,10 @@
 namespace weir::cluster {
 
 /// A member asks the others whether it may run: before it starts, and whenever one of them is silent. The request is
-/// its session in decimal digits. The answer is empty, or one of the two reasons to stop.
+/// its session in decimal digits. The answer is empty, or one of the reasons to stop.
 namespace member_check {
 inline constexpr const char* method = "member.check";
-inline constexpr std::string_view retired = "retired", duplicate = "duplicate";
+inline constexpr std::string_view retired = "retired", duplicate = "duplicate", removed = "removed";
 } // namespace member_check
 
 struct consensus_parts {
@@ -35,6 +35,7 @@ struct consensus_parts {
 
   std::vector<member_id> retired; ///< the members that a recovery of this one has removed
   std::function<void(const member_id& silent)> check_membership;
+  std::function<void()> on_removed; ///< is called with each check while this member is none any more
   std::function<void(const divergence&)> on_divergence;
   /// This member's records differ from the cluster's, and must be replaced with those of `source`.
   std::function<void(const member_id& source)> on_diverged;

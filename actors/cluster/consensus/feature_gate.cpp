@@ -141,6 +141,15 @@ void drop_fields_of_level_7([[maybe_unused]] R& record) {
     record = records::decode<R>(records::encode_as_version(record, 2)).value_or(record);
 }
 
+/// The credential then counts as one of an earlier release.
+template <class R>
+void drop_fields_of_level_9([[maybe_unused]] R& record) {
+  if constexpr (requires { record.maker; })
+    record.maker.clear();
+  if constexpr (requires { record.maker_users; })
+    record.maker_users.clear();
+}
+
 /// Returns false if the level's version cannot hold the record.
 template <class R, std::uint32_t Level1, std::uint32_t Level2, std::uint32_t Level3, std::uint32_t Level4,
           std::uint32_t Level5, std::uint32_t Level6, std::uint32_t Level7, std::uint32_t Level8>
@@ -182,6 +191,7 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, queue::queue_run>)
     if (level < 8)
       record = records::decode<R>(records::encode_as_version(*record, 1)).value_or(*record);
+  drop_fields_of_level_9(*record);
   if (level < 7)
     drop_fields_of_level_7(*record);
   if (level < 6)

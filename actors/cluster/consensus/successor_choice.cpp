@@ -14,9 +14,10 @@ int rank_as_leader(const member& m, const ability_reports& reports) {
     return 0;
   const auto found = reports.find(m.id);
   if (found == reports.end())
-    return m.api ? 9 : 8;
+    return m.api ? 17 : 16;
   const auto& can = found->second;
-  return 8 + (can.has_chain ? 4 : 0) + (can.can_write ? 2 : 0) + (m.api || can.is_reported ? 1 : 0);
+  return 16 + (can.has_chain ? 8 : 0) + (can.can_write ? 4 : 0) + (can.reads_contracts ? 2 : 0)
+         + (m.api || can.is_reported ? 1 : 0);
 }
 
 /// A member of an earlier release that has only the role core hands over to any member with both roles.

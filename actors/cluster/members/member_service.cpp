@@ -3,6 +3,7 @@
 #include "actors/cluster/consensus/admission.hpp"
 #include "actors/cluster/members/removal_check.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
@@ -15,20 +16,6 @@ namespace membership {
 
 constexpr std::size_t max_open_invitations = 1000, max_token_members = 3, max_token_addresses = 8;
 constexpr std::chrono::minutes component_timeout{1};
-
-/// By its id, or by its name if only one member has that.
-result<stored<member>> find_member(const records::reader& r, const std::string& text) {
-  WEIR_TRY(auto members, r.list<member>());
-  if (const auto exact = std::ranges::find(members, text, [](const auto& m) { return m.value.id; });
-      exact != members.end())
-    return *exact;
-  std::erase_if(members, [&](const auto& m) { return m.value.name != text; });
-  if (members.size() > 1)
-    return fail(errc::invalid_argument, "Several members have this name. Use the id.", text);
-  if (members.empty())
-    return no_such("member", text);
-  return members.front();
-}
 
 /// This member's addresses come first.
 result<join_token> new_join_token(const request_context& c) {
@@ -47,7 +34,9 @@ task<invitation_view> invite(const request_context& c, const invite_request& q) 
   WEIR_CO_CHECK(require_membership(c.env().cluster.get()));
   WEIR_CO_TRY(const auto token, new_join_token(c));
   const auto now = c.now();
-  const member_invitation made{invitation_key(token.secret), unix_ms{now.value + q.lifetime_s * 1000}, {}};
+  member_invitation made{invitation_key(token.secret), unix_ms{now.value + q.lifetime_s * 1000}, {}};
+  WEIR_CO_TRY(const auto by, credentials::maker_of(c.who, *c.newest()));
+  by.mark(made);
   auto build = [&](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto all, newest.list<member_invitation>());
     transaction_builder t;
@@ -60,6 +49,7 @@ task<invitation_view> invite(const request_context& c, const invite_request& q) 
     if (open >= max_open_invitations)
       return fail(errc::too_large, "Too many invitations have not expired yet.", {},
                   std::to_string(max_open_invitations));
+    WEIR_CHECK(credentials::touch_makers(newest, made.maker_users, {}, t));
     t.create(made).say(event_kind::member_invited, c.env().cluster->self, operator_owner);
     return t;
   };
@@ -73,6 +63,8 @@ task<nothing> remove_member(const request_context& c, const remove_member_reques
   WEIR_CO_TRY(const auto found, find_member(*c.newest(), q.member));
   if (!q.force)
     WEIR_AWAIT_CHECK(check_removal(c, found.value.id));
+  if (q.dry_run)
+    co_return nothing{};
   if (!c.who.token_hash.empty()) // the check can take long
     WEIR_CO_CHECK(check_credential(c.who, *c.newest(), c.now()));
   const remove_peer request{found.value.id};
@@ -208,6 +200,19 @@ private:
 };
 
 } // namespace membership
+
+result<stored<member>> find_member(const records::reader& r, const std::string& text) {
+  WEIR_TRY(auto members, r.list<member>());
+  if (const auto exact = std::ranges::find(members, text, [](const auto& m) { return m.value.id; });
+      exact != members.end())
+    return *exact;
+  std::erase_if(members, [&](const auto& m) { return m.value.name != text; });
+  if (members.size() > 1)
+    return fail(errc::invalid_argument, "Several members have this name. Use the id.", text);
+  if (members.empty())
+    return no_such("member", text);
+  return members.front();
+}
 
 status require_membership(const cluster_context* cluster) {
   if (cluster != nullptr)

@@ -40,10 +40,11 @@ struct member_request {
 struct remove_member_request : member_request {
   static constexpr auto service = service_ids::members;
   using response = nothing;
-  bool force = false;
+  bool force = false, dry_run = false;
   void describe(schema::builder& f) {
     member_request::describe(f);
     f("force", force, "Remove it although it has the only verified copy of some data.").in_query();
+    f("dryRun", dry_run, "Check the member's copies, and remove nothing.").in_query();
   }
 };
 
@@ -97,6 +98,9 @@ struct rebalance_request {
   using response = nothing;
   static void describe(schema::builder& /*f*/) {}
 };
+
+/// By its id, or by its name if only one member has that.
+result<stored<member>> find_member(const records::reader& r, const std::string& text);
 
 /// errc::precondition if `cluster` is null, because the node is alone.
 status require_membership(const cluster_context* cluster);

@@ -17,6 +17,7 @@ namespace weir::cluster {
 namespace policy_changes {
 
 constexpr std::uint64_t first_level = 8;
+constexpr const char* claim_item = "token-maker";
 constexpr const char* event_subject = "policy";
 constexpr const char* records_item = "records";
 constexpr const char* token_item = "admin-token";
@@ -183,6 +184,7 @@ private:
       when_caught_up(self(), env(), [this] {
         mark(records_item);
         mark(token_item);
+        mark(claim_item);
       });
     return {};
   }
@@ -190,17 +192,18 @@ private:
   void on_event(const event& e) override {
     if (!rules() || !env().cluster->caught_up)
       return;
-    if (e.kind != event_kind::archive_changed)
+    if (e.kind != event_kind::archive_changed) {
       mark(records_item);
-    else if (e.subject == event_subject)
+      mark(claim_item); // the feature level may have risen
+    } else if (e.subject == event_subject) {
       mark(token_item);
+    }
   }
 
   task<nothing> reconcile(const std::string& key) override {
-    if (key == token_item)
-      return run_blocking(pool_lane::file, [given = rules()]() -> result<nothing> {
-        WEIR_CHECK(given->ensure_admin_token());
-        return nothing{};
+    if (key != records_item)
+      return run_blocking(pool_lane::file, [given = rules(), key] {
+        return to_result(key == token_item ? given->ensure_admin_token() : given->claim_admin_token());
       });
     return commit([given = rules(), id = env().cluster->self](const records::reader& state) {
       return update_records(state, *given, id);

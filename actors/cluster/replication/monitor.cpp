@@ -3,10 +3,13 @@
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/cluster/replication/phi_detector.hpp"
 #include "actors/model/deals/requests.hpp"
+#include "actors/model/warm/storage_rules.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/request.hpp"
 #include "actors/support/self.hpp"
+#include "actors/support/service/ask_warm.hpp"
 #include "actors/support/service/chain_notifier.hpp"
 #include "messages/support/log.hpp"
 
@@ -75,6 +78,7 @@ struct monitor_state {
       for (auto& [id, p] : peers)
         p.heard = std::min(now, p.heard + late);
     measure_abilities();
+    probe_contracts();
     for (const auto& [id, p] : peers)
       send_heartbeat(id, true);
     notifier.observe(d);
@@ -107,6 +111,28 @@ struct monitor_state {
     if (std::exchange(last_revision, head) != head || std::ranges::none_of(peers, is_ahead))
       applied_at = now;
     return now - applied_at < max_standstill;
+  }
+
+  /// Only the leader reads the contracts for its work, so each member that could lead tries one call now and then.
+  void probe_contracts() {
+    constexpr int ticks_after_success = 20, ticks_after_failure = 5;
+    if (!endpoint || !own.has_chain || is_probing || --ticks_until_probe > 0)
+      return;
+    ticks_until_probe = ticks_after_failure;
+    const auto state = d.look();
+    const bool uses_warm = state->get<warm::account_record>(warm::account_record::key).ok()
+                           || warm::resolves_to_warm(*state, d.archive.get(), storage_choice::inherit).value_or(false);
+    if (!uses_warm || !state->get<member>(d.cluster->self).value_or({}).value.core)
+      return;
+    is_probing = true;
+    ask_warm(self, endpoint, warm::get_prices{}).then([this](const result<warm::price_list>& read) {
+      is_probing = false;
+      ticks_until_probe = read ? ticks_after_success : ticks_after_failure;
+      const bool is_throttled =
+          !read && (read.error().code == errc::rate_limited || read.error().code == errc::overloaded);
+      if (!is_throttled)
+        own.reads_contracts = !std::exchange(has_probe_failed, !read) || read.ok();
+    });
   }
 
   void measure_abilities() {
@@ -255,15 +281,19 @@ struct monitor_state {
   time_point ticked, caught_up_at, applied_at;
   std::uint64_t last_head = 0, last_revision = 0;
   member_abilities own;
+  chain_actor endpoint;
+  int ticks_until_probe = 0;
+  bool is_probing = false, has_probe_failed = false;
   chain_notifier notifier;
   std::map<member_id, peer> peers; ///< including this member
   std::deque<metric> alerts;
 };
 
-monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, domain d) {
+monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, domain d, chain_actor chain) {
   prepare(self);
   auto& state = self->state;
   state.d = std::move(d);
+  state.endpoint = std::move(chain);
   state.incarnation = state.d.world.uuid();
   state.ticked = state.caught_up_at = state.applied_at = self->clock().now();
   caf::anon_send(state.d.cluster->peers, register_method{heartbeat_method, call_policy::members, peer_handler{self}});
@@ -289,8 +319,8 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
 
 } // namespace monitoring
 
-peer_monitor_actor spawn_peer_monitor(caf::actor_system& system, domain d) {
-  return system.spawn(monitoring::monitor, std::move(d));
+peer_monitor_actor spawn_peer_monitor(caf::actor_system& system, domain d, chain_actor chain) {
+  return system.spawn(monitoring::monitor, std::move(d), std::move(chain));
 }
 
 } // namespace weir::cluster

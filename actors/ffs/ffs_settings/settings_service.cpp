@@ -5,6 +5,7 @@
 #include "actors/ffs/instances/instance_removal.hpp"
 #include "actors/filecoin/wallet/outbox.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
@@ -114,7 +115,9 @@ private:
         funds = order_first_funds(made.id, made.wallet, amount, current_epoch());
     }
     WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *newest(), {}));
-    const auto first = new_instance_token(made.id, {"first", scope::all, expires}, made.created);
+    auto first = new_instance_token(made.id, {"first", scope::all, expires}, made.created);
+    WEIR_CO_TRY(const auto by, credentials::maker_of(c.who, *newest()));
+    by.mark(first.record);
     WEIR_AWAIT_CHECK(c.commit([made, first, funds](const records::reader& state) {
       auto t = create(state, made, first.record);
       if (t && !t->empty() && funds)

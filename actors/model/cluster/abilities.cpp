@@ -13,6 +13,8 @@ constexpr std::size_t short_id_size = 8;
 
 std::string member_abilities::text() const {
   auto words = std::string{has_chain ? "chain" : "-chain"} + (can_write ? ",disk" : ",-disk");
+  if (!reads_contracts)
+    words += ",-contracts";
   for (const auto& [key, is_readable] : sources)
     words.append(is_readable ? "," : ",-").append(key);
   return words;
@@ -29,6 +31,8 @@ member_abilities member_abilities::parse(std::string_view text) {
       found.has_chain = has;
     else if (word == "disk")
       found.can_write = has;
+    else if (word == "contracts")
+      found.reads_contracts = has;
     else if (word.size() == short_id_size && found.sources.size() < max_reported_sources)
       found.sources.emplace(word, has);
   }

@@ -20,6 +20,7 @@ struct member_abilities {
   bool can_write = true;    ///< its disk accepts writes and has room
   /// Whether it sees the source of a data set, by `short_dataset_id`. Lacks the data sets that it has not checked.
   std::map<std::string, bool> sources{};
+  bool reads_contracts = true; ///< false once its endpoint has failed twice to read those of warm storage
 
   /// The value of the heartbeat's metric, such as "chain,-disk,1f3a9c02,-77b0e4d1".
   std::string text() const;

@@ -93,16 +93,20 @@ struct cluster_identity {
 };
 
 struct member_invitation {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string key; ///< SHA-256 of the secret, in hexadecimal
   unix_ms expires;
-  member_id used_by; ///< only this peer may present it again, to finish an interrupted join
+  member_id used_by;   ///< only this peer may present it again, to finish an interrupted join
+  std::string maker{}; ///< these two are as in `access_token`
+  std::vector<std::string> maker_users{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("hash", s.key);
     v("expires", s.expires);
     v("usedBy", s.used_by);
+    v("maker", s.maker, 2);
+    v("makerUsers", s.maker_users, 2);
   }
 };
 

@@ -17,6 +17,9 @@ struct replication_context;
 /// The local table whose key "self" holds the id of this member, for tools that have only the record store.
 inline constexpr const char* member_table = "cluster";
 
+inline constexpr const char* removed_member_text =
+    "This node was removed from its cluster, and serves no more requests. Use a member, or join with a new folder.";
+
 struct cluster_context {
   member_id self;
   cluster_settings settings;
@@ -31,6 +34,8 @@ struct cluster_context {
   std::atomic<bool> caught_up{false};
   /// This member runs the leader-only actors. It is a hint: only the fence is safe.
   std::atomic<bool> leading{false};
+  /// It was removed from its cluster, and is about to stop.
+  std::atomic<bool> is_removed{false};
   /// No member or health record was written after this revision. The maximum means that this is unknown.
   std::atomic<std::uint64_t> members_changed{UINT64_MAX};
   /// The peer monitor replaces it. Null until the actor tree has started.

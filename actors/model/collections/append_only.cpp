@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 
 #include <set>
 
@@ -13,6 +14,9 @@ status check_may_write(const caller& who, const records::reader& state, const co
   WEIR_TRY(const auto policy, policy_of(state, id));
   if (policy.versioning == versioning_state::on)
     return {};
+  if (credentials::grant_use_of(who))
+    return fail(errc::forbidden,
+                "A grant can write only to a collection that keeps versions. Ask its owner to turn them on.");
   return fail(errc::forbidden, "An append-only key can write only to a collection that keeps versions. Turn them on "
                                "with a key that has full access.");
 }
@@ -40,6 +44,7 @@ status check_may_lock(const caller& who, const records::reader& state, const col
 status enforce_append_only(const caller& who, const records::reader& state, transaction_builder& t) {
   if (!is_append_only(who))
     return {};
+  const auto grant = credentials::grant_use_of(who);
   auto edit = t.take();
   std::set<collection_id> written;
   std::set<records::table_of<collection_entry>::key_type> with_history;
@@ -52,6 +57,8 @@ status enforce_append_only(const caller& who, const records::reader& state, tran
     written.insert(old.entry.collection);
     with_history.emplace(old.entry.collection, old.entry.path);
     old.delete_marker ? set_protects_previous(old.entry) : protect_from_rules(old);
+    if (grant && old.delete_marker && old.replaced.value == 0) // else it is an older marker
+      set_writer(old.entry, grant->user);
     m.value = records::encode(old);
   }
   for (auto& m : edit.mutations) {
@@ -63,10 +70,11 @@ status enforce_append_only(const caller& who, const records::reader& state, tran
       continue;
     WEIR_TRY(auto entry, records::decode<collection_entry>(*m.value));
     WEIR_CHECK(check_may_lock(who, state, entry.collection, lock_of(entry.headers), entry.modified));
-    if (with_history.contains(*key)) {
+    if (with_history.contains(*key))
       set_protects_previous(entry);
-      m.value = records::encode(entry);
-    }
+    if (grant)
+      set_writer(entry, grant->user);
+    m.value = records::encode(entry);
   }
   for (const auto& id : written)
     WEIR_CHECK(check_may_write(who, state, id));

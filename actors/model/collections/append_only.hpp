@@ -15,7 +15,7 @@ status check_may_lock(const caller& who, const records::reader& state, const col
                       const version_lock& lock, unix_ms written);
 
 /// Checks a complete edit that was built on `state`, whichever request has built it, and protects the versions that it
-/// replaces from retention and lifecycle rules.
+/// replaces from retention and lifecycle rules. It records the writer if the caller has a grant.
 status enforce_append_only(const caller& who, const records::reader& state, transaction_builder& t);
 
 } // namespace weir::collections

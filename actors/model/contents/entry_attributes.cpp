@@ -17,7 +17,7 @@ constexpr std::string_view tag_header = "x-weir-tag"; ///< one for each tag: its
 constexpr std::string_view lead_header = "x-weir-chain-lead";
 constexpr std::string_view replaced_header = "x-weir-replaced"; ///< the epoch, a space and the lead
 constexpr std::string_view protected_header = "x-weir-protected", locked_copies_header = "x-weir-locked-copies";
-constexpr std::string_view appended_header = "x-weir-appended";
+constexpr std::string_view appended_header = "x-weir-appended", writer_header = "x-weir-writer";
 constexpr std::string_view mode_header = "x-amz-meta-mode";
 constexpr std::size_t version_id_digits = 16;
 constexpr std::uint32_t permission_bits = 07777, file_type_bits = 0170000;
@@ -112,6 +112,7 @@ void record_writing(collection_entry& entry, const clock_reading& when) {
   replace_header(entry.headers, replaced_header, {}); // a copy of an old version has these
   replace_header(entry.headers, protected_header, {});
   replace_header(entry.headers, appended_header, {});
+  replace_header(entry.headers, writer_header, {});
 }
 
 replacement_head head_when_replaced(const entry_version& old) {
@@ -150,6 +151,14 @@ bool protects_previous(const collection_entry& entry) {
 
 void set_protects_previous(collection_entry& entry) {
   replace_header(entry.headers, appended_header, "1");
+}
+
+std::string_view writer_of(const collection_entry& entry) {
+  return header_of(entry.headers, writer_header);
+}
+
+void set_writer(collection_entry& entry, const owner_id& user) {
+  replace_header(entry.headers, writer_header, user.value);
 }
 
 version_lock lock_of(const std::vector<entry_header>& headers) {

@@ -49,6 +49,9 @@ void protect_from_rules(entry_version& old);
 /// the list of the other version was written while that was current.
 bool protects_previous(const collection_entry& entry);
 void set_protects_previous(collection_entry& entry);
+/// The user who has written this version with a grant; empty if it was written with the owner's rights.
+std::string_view writer_of(const collection_entry& entry);
+void set_writer(collection_entry& entry, const owner_id& user);
 
 struct version_lock {
   lock_mode mode = lock_mode::none;

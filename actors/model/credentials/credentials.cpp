@@ -1,8 +1,9 @@
 #include "actors/model/credentials/credentials.hpp"
 
 #include "actors/model/accounts/users.hpp"
-#include "actors/model/credentials/tables.hpp"
+#include "actors/model/credentials/grants.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir {
@@ -49,7 +50,14 @@ status verify_credential(const caller& who, const records::reader& state, unix_m
     return {};
   if (who.expires.value != 0 && who.expires < now)
     return fail(errc::unauthenticated, "The token, key or link of this request has expired.");
-  if (id.starts_with(s3_key_prefix)) {
+  if (const auto use = credentials::grant_use_of(who)) {
+    WEIR_CHECK(verify_credential({use->user, false, {}, who.scopes, use->own_credential, {}}, state, now, t));
+    WEIR_TRY(const auto grant, state.find<collection_grant>({use->collection, use->user}));
+    if (!grant || (is_append_only(who) && !grant->value.can_write))
+      return fail(errc::unauthenticated, "The grant of this request was revoked.");
+    if (t != nullptr)
+      t->must_be_unchanged(*grant);
+  } else if (id.starts_with(s3_key_prefix)) {
     WEIR_CHECK(require_record<s3_key>(state, id.substr(s3_key_prefix.size()), t));
     WEIR_CHECK(require_creator(state, who.owner, id, t));
   } else if (id.starts_with(share_link_prefix)) {
@@ -73,6 +81,8 @@ caller caller_of_s3_key(const s3_key& key) {
 }
 
 result<std::string> bucket_limit_of(const caller& who, const records::reader& state) {
+  if (auto use = credentials::grant_use_of(who))
+    return std::move(use->collection.value);
   if (!who.token_hash.starts_with(s3_key_prefix))
     return std::string{};
   WEIR_TRY(auto key, state.find<s3_key>(who.token_hash.substr(s3_key_prefix.size())));
@@ -161,11 +171,15 @@ result<bool> is_creator_revoked(const records::reader& state, const owner_id& ow
   return !valid;
 }
 
-result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator) {
+result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator,
+                                                       const std::vector<std::string>& kept) {
   std::set<std::string> tokens;
-  WEIR_CHECK(state.each<access_token>([&](const stored<access_token>& token) {
-    if (token.value.owner == creator && !token.value.revoked)
-      tokens.insert(token.value.hash);
+  WEIR_CHECK(state.each<access_token>([&](const stored<access_token>& row) {
+    const auto& token = row.value;
+    const bool is_made = token.admin && std::ranges::count(token.maker_users, creator.value) > 0
+                         && std::ranges::count(kept, token.name) == 0;
+    if ((token.owner == creator || is_made) && !token.revoked)
+      tokens.insert(token.hash);
   }));
   std::vector<bound_credential> found;
   WEIR_CHECK(state.each<accounts::user_key>([&](const stored<accounts::user_key>& row) {
@@ -180,6 +194,13 @@ result<std::vector<bound_credential>> bound_for_others(const records::reader& st
 
 void unbind_from_creator(const owner_id& owner, const std::string& id, transaction_builder& t) {
   t.erase(accounts::user_key{binding_owner(owner), id, {}});
+}
+
+status unbind_from_token(const records::reader& state, const std::string& hash, transaction_builder& t) {
+  return state.each<accounts::user_key>([&](const stored<accounts::user_key>& row) {
+    if (row.value.owner.value.starts_with(binding_prefix) && row.value.label == hash)
+      t.erase(row.value);
+  });
 }
 
 status unbind_all_of(const records::reader& state, const owner_id& owner, transaction_builder& t) {

@@ -20,7 +20,8 @@ bool has_remote_credential(const caller& who);
 /// The caller that an S3 key stands for. It has the admin scope, which weakening an object lock requires, only if the
 /// key was created with that right.
 caller caller_of_s3_key(const s3_key& key);
-/// The name of the only collection that the caller's credential reaches; empty if it has no such limit.
+/// The name of the only collection that the caller's credential reaches, or its id for a grant; empty if it has no such
+/// limit.
 result<std::string> bucket_limit_of(const caller& who, const records::reader& state);
 /// Whether the caller has an S3 key with `allow_locks`.
 result<bool> is_allowed_locks(const caller& who, const records::reader& state);
@@ -59,8 +60,12 @@ struct bound_credential {
   bool is_s3_key = false;
 };
 
-/// The credentials of other owners that end with a token of `creator`. It reads the tables of tokens and their keys.
-result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator);
+/// The credentials of other owners that end with a token of `creator`, or with an admin token that she has made and
+/// whose name is not in `kept`. It reads the tables of tokens and their keys.
+result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator,
+                                                       const std::vector<std::string>& kept);
+/// Lets all that the token has created outlive it.
+status unbind_from_token(const records::reader& state, const std::string& hash, records::transaction_builder& t);
 /// For the transaction that removes the credential, or lets it outlive its creator.
 void unbind_from_creator(const owner_id& owner, const std::string& id, records::transaction_builder& t);
 /// For the transaction that disables the owner for good.

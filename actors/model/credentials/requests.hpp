@@ -24,6 +24,7 @@ namespace weir::credentials {
 
 inline constexpr const char* token_lifetime_help =
     "How long the token is valid. The default is forever, or as long as the token that creates it.";
+inline constexpr const char* maker_help = "user:NAME or token:NAME. Empty if an earlier release made it.";
 inline constexpr const char* append_only_help =
     "Allow only reading, and adding files and delete markers to collections that keep versions.";
 
@@ -125,6 +126,7 @@ struct key_view {
   bool session = false;
   unix_ms created, expires, last_use;
   std::string hash; ///< the SHA-256 of the key, which is not a field of the API
+  std::string maker;
 
   static key_view of(const accounts::api_key& key, unix_ms last_use = {});
   void describe(schema::builder& f) {
@@ -136,6 +138,7 @@ struct key_view {
     f("created", created);
     f("expires", expires, "0 is never.");
     f("lastUse", last_use, "To the minute; 0 is never.");
+    f("maker", maker, maker_help);
   }
 };
 
@@ -197,6 +200,8 @@ struct s3_key_view : s3_key {
     f("bypassGovernance", bypass_governance);
     f("appendOnly", append_only);
     f("allowLocks", allow_locks);
+    f("maker", maker, maker_help);
+    f("granted", granted, "The id of the granted collection that it was made for.").omit_empty();
   }
 };
 
@@ -221,7 +226,7 @@ struct create_s3_key {
   bool allow_locks = false;
   void describe(schema::builder& f) {
     f("name", name, "A label for the key.");
-    f("owner", owner, "Create the key for this owner. Operator only.");
+    f("owner", owner, "The owner of `bucket`, if that was granted to you. The operator can name any owner.");
     f("readOnly", read_only, "Allow only listing and reading.");
     f("expires", expires, "When the key stops working. The default is never, or with the token that creates it.")
         .in(schema::unit::time_ms);
@@ -256,6 +261,7 @@ struct share_view : share_link {
     f("path", path);
     f("created", created);
     f("expires", expires);
+    f("maker", maker, maker_help);
   }
 };
 

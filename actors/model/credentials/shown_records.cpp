@@ -9,7 +9,7 @@ shown_records shown_credential_records() {
   // An API key is in the table of tokens. The table user-keys is an index, and has their hashes.
   return {
       show_fields<access_token>(
-          {.names = "name owner admin created expires revoked instance scopes", .has_secret_key = true}),
+          {.names = "name owner admin created expires revoked instance scopes maker", .has_secret_key = true}),
       show_fields<s3_key>(
           {"accessKey owner name created expires readOnly bucket bypassGovernance appendOnly allowLocks"},
           allow::account_reader, owns_s3_key),

@@ -31,6 +31,8 @@ struct policy_rules {
   std::function<spending_settings(const records::reader&)> spending;
   /// Gives this member an admin token if it needs one. It blocks.
   std::function<status()> ensure_admin_token;
+  /// Records an older token in this member's file as its own. It blocks.
+  std::function<status()> claim_admin_token;
 };
 
 /// Null if the list does not have the setting.

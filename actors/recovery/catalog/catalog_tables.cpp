@@ -105,6 +105,7 @@ public:
     case collections:
     case collection_entries:
     case s3_keys:
+    case collection_grants:
     case share_links:
     case service_pins:
     case public_roots:
@@ -171,6 +172,7 @@ public:
     case user_keys:
     case user_budgets:
     case s3_keys:
+    case collection_grants:
     case ipns_keys:
       return counts(m);
     case share_links:

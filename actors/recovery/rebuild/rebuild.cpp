@@ -75,6 +75,7 @@ public:
     WEIR_CHECK(settle_runs(c));
     WEIR_CHECK(start_generation(c, history_.is_overridden()));
     warn_of_unreadable_pieces();
+    WEIR_TRY(found_.of_operator, credentials::list_operator_credentials(*store_->snapshot(), from_.time));
     WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
     store_.reset();
     WEIR_CHECK(records::mark_usage_stale(folder_ / "records")); // rows came in any order

@@ -1,5 +1,6 @@
 #pragma once
 // What a recovery has found, and what it could not bring back.
+#include "actors/model/credentials/operator_credentials.hpp"
 #include "messages/types/records.hpp"
 #include "storage/encrypted/name_list.hpp"
 
@@ -68,6 +69,7 @@ struct report {
   std::vector<recovered_run> runs;
   std::set<cid> unreadable_pieces;
   std::vector<warning> warnings;
+  credentials::operator_credentials of_operator; ///< they work on the recovered node too
 
   std::vector<history_summary> histories;
   epoch kept_until = no_epoch; ///< when the first piece loses its last copy, unless the node pays again

@@ -16,9 +16,10 @@ std::shared_ptr<void> share(void* object, void (*destroy)(void*)) {
 namespace {
 
 /// Record fields that no interface shows: secrets, message bytes, and what other records show better.
-constexpr std::array<std::string_view, 13> hidden_fields{
-    "transferToken", "hash",     "params",       "signedMessage", "secret",       "terms",           "cipher",
-    "catalogPart",   "nameList", "segmentBytes", "shortTransfer", "failedRanges", "uncompressedSize"};
+constexpr std::array<std::string_view, 14> hidden_fields{
+    "transferToken", "hash",         "params",           "signedMessage", "secret",
+    "terms",         "cipher",       "catalogPart",      "nameList",      "segmentBytes",
+    "shortTransfer", "failedRanges", "uncompressedSize", "makerUsers"};
 
 std::vector<std::string_view> split_names(std::string_view names) {
   std::vector<std::string_view> all;

@@ -150,7 +150,7 @@ public:
   template <class Fill = no_parameters>
   auto collections_create(Fill fill = {}) { return call(api().getCollections().createRequest(), fill); }
 
-  /// List your collections.
+  /// List your collections, and then those that were granted to you.
   template <class Fill = no_parameters>
   auto collections_list(Fill fill = {}) { return call(api().getCollections().listRequest(), fill); }
 
@@ -173,6 +173,18 @@ public:
   /// Build and pin a UnixFS folder of the collection's entries.
   template <class Fill = no_parameters>
   auto collections_commit(Fill fill = {}) { return call(api().getCollections().commitRequest(), fill); }
+
+  /// List the users who have access to a collection.
+  template <class Fill = no_parameters>
+  auto collections_grants(Fill fill = {}) { return call(api().getCollections().grantsRequest(), fill); }
+
+  /// Let another user read a collection, or also write to it.
+  template <class Fill = no_parameters>
+  auto collections_grant(Fill fill = {}) { return call(api().getCollections().grantRequest(), fill); }
+
+  /// End a user's access, and the S3 keys that she has made for it.
+  template <class Fill = no_parameters>
+  auto collections_revoke(Fill fill = {}) { return call(api().getCollections().revokeRequest(), fill); }
 
   /// List a folder of a collection.
   template <class Fill = no_parameters>
@@ -926,6 +938,10 @@ public:
   template <class Fill = no_parameters>
   auto wallets_export(Fill fill = {}) { return call(api().getWallets().exportRequest(), fill); }
 
+  /// List all that gives the operator's rights, each with the command that ends it.
+  template <class Fill = no_parameters>
+  auto tokens_operators(Fill fill = {}) { return call(api().getTokens().operatorsRequest(), fill); }
+
   /// List access tokens, without their text.
   template <class Fill = no_parameters>
   auto tokens_list(Fill fill = {}) { return call(api().getTokens().listRequest(), fill); }
@@ -1318,7 +1334,7 @@ public:
   template <class Fill = no_parameters>
   auto shares_download(Fill fill = {}) { return call(api().getShares().downloadRequest(), fill); }
 
-  /// Download folders or a selection of files as a tar archive.
+  /// Download folders or a selection of files as a tar or zip archive.
   template <class Fill = no_parameters>
   auto files_archive(Fill fill = {}) { return call(api().getFiles().archiveRequest(), fill); }
 

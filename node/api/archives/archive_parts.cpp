@@ -1,6 +1,7 @@
 #include "node/api/archives/archive_parts.hpp"
 
 #include "actors/collections/version_reads.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/store/retrieval/readable_content.hpp"
 #include "messages/actors/datasets.hpp"
 #include "node/api/streams/downloads.hpp"
@@ -31,6 +32,12 @@ task<nothing> write_content(tar_output& out, archive_part part) {
 }
 
 // Collections
+
+result<collection> find_parent(const http_call& c, const archive_part& part) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto who, credentials::caller_for_collection(c.who, *state, part.id));
+  return collections::find_collection(who, *state, part.id);
+}
 
 /// The recorded time of the file, which is SECONDS[.FRACTION], or else the time of its upload.
 file_time time_of(const collection_entry& entry) {
@@ -97,7 +104,7 @@ task<path_page> list_paths(const context& c, const collection& parent, const arc
 }
 
 task<std::string> check_collection(const http_call& c, archive_part part) {
-  WEIR_CO_TRY(const auto parent, collections::find_collection(c.who, *c.newest(), part.id));
+  WEIR_CO_TRY(const auto parent, find_parent(c, part));
   WEIR_CO_TRY(const auto file, named_file(c, parent, part));
   if (file || part.path.empty())
     co_return parent.name;
@@ -130,7 +137,7 @@ task<nothing> write_entry(tar_output& out, std::shared_ptr<tar_sources> sources,
 /// Each entry is looked up again when its turn comes, because the collection can change during a long download.
 task<nothing> write_collection(tar_output& out, archive_part part) {
   const auto& c = out.call();
-  WEIR_CO_TRY(const auto parent, collections::find_collection(c.who, *c.newest(), part.id));
+  WEIR_CO_TRY(const auto parent, find_parent(c, part));
   WEIR_CO_TRY(const auto file, named_file(c, parent, part));
   const auto sources = std::make_shared<tar_sources>();
   sources->blocks = std::make_shared<step_reader>(*c.node, c.node->self, c.who.owner, read_from::local_or_provider);
@@ -147,6 +154,8 @@ task<nothing> write_collection(tar_output& out, archive_part part) {
       if (&path != page.paths.data() && !sources->upcoming.empty())
         sources->upcoming.pop_front();
       WEIR_AWAIT_CHECK(out.make_room());
+      if (!c.who.sees(parent.owner)) // her grant may have ended
+        WEIR_CO_CHECK(find_parent(c, part));
       WEIR_CO_TRY(const auto entry, find_file(c, parent, part, path));
       if (!entry)
         continue;

@@ -14,7 +14,7 @@ struct session_view {
   bool signed_in = false;
   std::string token_name, instance_name;
   unix_ms max_expires;
-  bool has_account = false;
+  bool has_account = false, append_only = false;
   void describe(schema::builder& f) {
     f.named("Session");
     f("owner", who.owner);
@@ -27,6 +27,7 @@ struct session_view {
     f("maxExpires", max_expires,
       "The latest expiry of a key, link or invitation that the caller creates; 0 is no limit.");
     f("hasAccount", has_account, "The caller is a user, whom the name `me` stands for.");
+    f("appendOnly", append_only, "The caller's token cannot destroy data.").omit_empty();
   }
 };
 
@@ -39,7 +40,8 @@ result<session_view> session_of(const caller& who, const records::reader& r) {
                       token ? token->value.name : "",
                       instance ? instance->value.name : "",
                       max_expires,
-                      accounts::find_user(r, who.owner).ok()};
+                      accounts::find_user(r, who.owner).ok(),
+                      is_append_only(who)};
 }
 
 void respond_with_cookie(const http_call& c, http::response response, const std::string& token, const char* seconds) {

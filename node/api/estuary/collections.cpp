@@ -25,7 +25,9 @@ result<collection> named_collection(const request& r) {
 }
 
 task<json::value> list(const request& r) {
-  return render_each(r, list_items(r, collection_ops::list_request{}), collection_json);
+  collection_ops::list_request own; // the other routes reach no granted collection
+  own.owner = r.who.owner;
+  return render_each(r, list_items(r, own), collection_json);
 }
 
 task<json::value> create(const request& r) {

@@ -34,7 +34,7 @@ task<schema::boxed> local_call::start(const api::context& c, const api::operatio
   exchange_ = call.x.get();
   call.cancelled = [self = shared_from_this()] { return !self->outcome_; };
   auto response = response_.get_task();
-  const auto kept = std::make_shared<const api::http_call>(std::move(call));
+  const auto kept = std::make_shared<api::http_call>(std::move(call));
   api::call_operation(kept, op, std::move(request))
       .then([self = shared_from_this(), kept, &op](const result<schema::boxed>& outcome) {
         if (!outcome) {

@@ -2,6 +2,7 @@
 
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "messages/types/text.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/api/core/routes.hpp"
@@ -40,7 +41,7 @@ result<s3_key> find_access_key(const s3_call& c, const std::string& access_key) 
 
 status admit_key(s3_call& c, const s3_key& key) {
   WEIR_CHECK(accounts::check_enabled(*c.newest(), key.owner));
-  c.who = caller_of_s3_key(key);
+  WEIR_TRY(c.who, credentials::caller_with_grant(key, *c.newest()));
   requests_of(*c.node).add(c.x);
   requests_of(*c.node).set_caller(c.x->request(), c.who);
   return {};

@@ -1,6 +1,7 @@
 // Buckets and their listings.
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/s3/settings.hpp"
@@ -99,12 +100,14 @@ task<nothing> list_buckets(const s3_call& c) {
   const auto r = c.newest();
   const auto prefix = c.parameter("prefix");
   WEIR_TRY(const auto only, bucket_limit_of(c.who, *r));
+  const bool is_grant = credentials::grant_use_of(c.who).has_value();
   auto last = c.parameter("continuation-token");
   xml_writer out{"ListAllMyBucketsResult"};
   out.owner("Owner", c.who.owner.value).open("Buckets");
   bool truncated = false;
   auto write = [&](const stored<collection_name>& row) {
-    if (row.value.name <= last || !is_bucket_name(row.value.name) || (!only.empty() && row.value.name != only))
+    if (row.value.name <= last || !is_bucket_name(row.value.name)
+        || (!only.empty() && (is_grant ? row.value.id.value : row.value.name) != only))
       return true;
     truncated = left-- == 0;
     if (const auto found = r->get<collection>(row.value.id); found && !truncated) {

@@ -5,6 +5,7 @@
 #include "node/api/s3/multipart_checksum.hpp"
 #include "node/api/s3/object_reader.hpp"
 #include "node/api/s3/receive.hpp"
+#include "node/operations/collections/upload_homes.hpp"
 
 #include <pugixml.hpp>
 
@@ -211,8 +212,8 @@ task<nothing> list_parts(const s3_call& c) {
 }
 
 task<nothing> list_uploads(const s3_call& c) {
-  WEIR_TRY(const auto into, c.find_bucket());
-  WEIR_TRY(const auto limit, c.count("max-uploads", 1000, 1000));
+  WEIR_CO_TRY(const auto into, c.find_bucket());
+  WEIR_CO_TRY(const auto limit, c.count("max-uploads", 1000, 1000));
   const auto prefix = c.parameter("prefix"), delimiter = c.parameter("delimiter"), marker = c.parameter("key-marker");
   xml_writer out{"ListMultipartUploadsResult"};
   out.text("Bucket", c.bucket)
@@ -244,12 +245,13 @@ task<nothing> list_uploads(const s3_call& c) {
     }
     return true;
   };
-  WEIR_CHECK(collections::each_upload(*c.node->commits.records, into.id, prefix, marker,
-                                      c.parameter("upload-id-marker"), write));
+  const upload_key key{{}, into.id, prefix};
+  WEIR_AWAIT(const auto all, list_multipart_uploads(c, key, marker, c.parameter("upload-id-marker")));
+  std::ignore = std::ranges::find_if_not(all, write);
   out.flag("IsTruncated", listed > limit)
       .text("NextKeyMarker", c.encoded(last_key))
       .text("NextUploadIdMarker", last_id);
-  return c.respond(out);
+  co_return c.respond(out);
 }
 
 } // namespace weir::api::s3

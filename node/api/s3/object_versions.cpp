@@ -1,4 +1,5 @@
 // Finds the version that a request names, and describes new versions.
+#include "actors/collections/backup_writes.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "adapters/http/ranges.hpp"
 #include "node/api/s3/multipart_checksum.hpp"
@@ -69,6 +70,8 @@ http::headers stored_object_headers(const s3_call& c, const collection_entry& en
   fields.add("ETag", http::entity_tag(entry.etag));
   fields.add("x-amz-meta-cid", entry.cid.text());
   add_checksum_headers(entry, 0, fields);
+  if (!collections::backup_warning(*c.newest(), entry.collection, entry.path).empty())
+    fields.add("x-weir-warning", "This bucket is a backup. Its next run deletes or replaces what its source lacks.");
   if (const auto policy = collections::policy_of(*c.newest(), entry.collection))
     add_expiration_header(*policy, entry, fields);
   return fields;

@@ -3,6 +3,7 @@
 
 #include "actors/collections/upload_outcomes.hpp"
 #include "messages/types/text.hpp"
+#include "node/api/cluster/upload_relay.hpp"
 #include "node/api/s3/admission.hpp"
 #include "node/api/s3/restore_tracker.hpp"
 #include "node/api/s3/settings.hpp"
@@ -134,6 +135,15 @@ bool is_form_upload(const s3_call& c) {
   return c.request().verb == http::method::post && !c.bucket.empty() && c.key.empty() && c.request().raw_query.empty();
 }
 
+task<nothing> continue_upload(s3_call& c, const action& found) {
+  WEIR_CO_TRY(const auto into, c.find_bucket());
+  const upload_key key{c.parameter("uploadId"), into.id, c.key};
+  WEIR_AWAIT(const bool is_relayed, relay_upload(c, c.x, relayed_listener::s3, key));
+  if (!is_relayed)
+    WEIR_AWAIT_CHECK(found.handler(c));
+  co_return nothing{};
+}
+
 task<nothing> serve_s3(s3_call& c) {
   const auto host_bucket = bucket_in_host(c.request().host, c.node->options.s3_domain);
   const auto path = host_bucket.empty() ? c.request().path.substr(1) : host_bucket + c.request().path;
@@ -150,7 +160,7 @@ task<nothing> serve_s3(s3_call& c) {
   WEIR_TRY(const auto* found, find_action(c));
   c.is_upload = found->handler == put_object || found->handler == upload_part || found->handler == complete_upload;
   WEIR_CHECK(authorize_action(c, found->request()));
-  return found->handler(c);
+  return c.node->cluster && found->subresource == "uploadId" ? continue_upload(c, *found) : found->handler(c);
 }
 
 } // namespace

@@ -1,4 +1,6 @@
 #include "node/api/core/routes.hpp"
+#include "actors/model/credentials/grants.hpp"
+#include "node/api/cluster/upload_relay.hpp"
 #include "node/api/core/body_budget.hpp"
 
 #include "actors/model/credentials/credentials.hpp"
@@ -14,6 +16,7 @@
 #include "node/api/streams/s3_sources.hpp"
 #include "node/api/streams/shared_files.hpp"
 #include "node/api/streams/swarm_watch.hpp"
+#include "node/operations/collections/collections.hpp"
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/schema/json.hpp"
@@ -95,8 +98,13 @@ void run_operation(const operation& op, http_call c, std::shared_ptr<void> reque
     requests_of(*c.node).remove(c.x->request()); // a commit checks the credential, and a watch ends in order
   if (const auto valid = op.has_json_body() ? c.check_caller() : status{}; !valid)
     return c.fail(valid.error());
-  const auto kept = std::make_shared<const http_call>(std::move(c));
-  call_operation(kept, op, {op.request, std::move(request)}).then([&op, kept](const result<schema::boxed>& response) {
+  const bool is_remote = has_remote_credential(c.who);
+  const auto called = std::make_shared<http_call>(std::move(c));
+  const auto kept = called->once ? std::make_shared<http_call>(*called) : called; // the key stays the caller's own
+  auto running = call_operation(called, op, {op.request, std::move(request)});
+  if (!is_remote && credentials::grant_use_of(called->who))
+    requests_of(*called->node).set_caller(called->x->request(), called->who);
+  std::move(running).then([&op, kept](const result<schema::boxed>& response) {
     if (!response)
       return kept->fail(response.error());
     if (op.response == nullptr)
@@ -107,13 +115,8 @@ void run_operation(const operation& op, http_call c, std::shared_ptr<void> reque
   });
 }
 
-status start_operation(const operation& op, http_call c) {
+status read_and_run(const operation& op, http_call c) {
   const auto& r = c.x->request();
-  WEIR_TRY(c.who, admit(r, *c.node, c.node->rules, op.allowed));
-  if (op.allowed.needs == access::role::tenant) {
-    WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
-  }
-  c.balanced = is_balanced(r);
   schema::request_input input{*op.request};
   WEIR_CHECK(read_url(op, r, input));
   if (op.produces == event_stream && r.verb == http::method::head) { // its body would never end
@@ -134,6 +137,38 @@ status start_operation(const operation& op, http_call c) {
     WEIR_TRY(const auto request, input.finish());
     run_operation(op, std::move(c), request);
   }
+  return {};
+}
+
+/// The unfinished upload that the request continues, if it does.
+std::optional<upload_key> continued_upload(const operation& op, const http_call& c) {
+  const auto& r = c.x->request();
+  if (op.path.starts_with("/uploads/{id}"))
+    return upload_key{std::string{r.capture("id")}};
+  if (!op.path.starts_with("/collections/{id}/uploads/{upload}"))
+    return std::nullopt;
+  const std::string id{r.capture("id")};
+  const auto state = c.newest();
+  const auto into = find_collection(credentials::caller_for_collection(c.who, *state, id).value_or(c.who), *state, id);
+  if (!into)
+    return std::nullopt;
+  return upload_key{std::string{r.capture("upload")}, into->id, std::string{r.params.get("path").value_or("")}};
+}
+
+status start_operation(const operation& op, http_call c) {
+  const auto& r = c.x->request();
+  WEIR_TRY(c.who, admit(r, *c.node, c.node->rules, op.allowed));
+  if (op.allowed.needs == access::role::tenant) {
+    WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
+  }
+  c.balanced = is_balanced(r);
+  const auto upload = c.node->cluster ? continued_upload(op, c) : std::nullopt;
+  if (!upload)
+    return read_and_run(op, std::move(c));
+  relay_upload(c, c.x, relayed_listener::api, *upload).then([&op, c](const result<bool>& is_relayed) {
+    if (const auto started = !is_relayed ? is_relayed.error() : *is_relayed ? status{} : read_and_run(op, c); !started)
+      c.fail(started.error());
+  });
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "node/api/streams/object_upload.hpp"
 
+#include "actors/collections/backup_writes.hpp"
 #include "actors/collections/object_room.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/collections/version_requests.hpp"
@@ -128,7 +129,7 @@ task<collection_entry_view> put(const http_call& c, const put_entry_request& q) 
       WEIR_AWAIT_CHECK(c.ask(collections::displace_request{{{into.id.value}, q.path}}));
   }
   WEIR_AWAIT(const auto entry, upload.finish(std::move(object)));
-  co_return collection_entry_view::of(entry);
+  co_return collections::written_entry_view(*c.newest(), entry);
 }
 
 struct put_batch_request : collections::collection_request {

@@ -121,7 +121,9 @@ log_listener::behavior_type revocation_follower(log_listener::pointer self, cons
                                                 const std::weak_ptr<watch_service>& service) {
   using enum event_kind;
   const open_log_watch request{
-      after, {{token_revoked, user_changed, s3_key_revoked, share_revoked}, {}, {}}, content_events::per_set};
+      after,
+      {{token_revoked, user_changed, s3_key_revoked, share_revoked, grant_changed, grant_revoked}, {}, {}},
+      content_events::per_set};
   self->request(hub, hub_time, atom::watch_v, request, log_listener{self})
       .then([](nothing) {},
             [](const caf::error& e) {

@@ -1,11 +1,13 @@
 // cluster: members, leadership, and the recovery of a stopped member.
 #include "node/cli/commands/cluster.hpp"
 
+#include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/support/retry.hpp"
 #include "messages/types/text.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/await_event.hpp"
+#include "node/cli/commands/operator_credentials.hpp"
 #include "node/cli/commands/resume.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/startup/first_start.hpp"
@@ -95,6 +97,18 @@ result<int> drain_member(context& c, const api_request& request) {
   }
 }
 
+result<int> remove_member(context& c, const api_request& request) {
+  const bool dry_run = c.given().has("dry-run");
+  WEIR_TRY(const auto of_operator, read_operator_credentials(c, {{"member", c.argument(0)}}));
+  WEIR_TRY(const auto answer, request.send(c));
+  c.print(dry_run ? json::object({{"dryRun", true}, {"operatorCredentials", of_operator}}) : answer,
+          c.argument(0) + (dry_run ? "  would be removed" : "  removed"));
+  print_operator_credentials(c, of_operator, !dry_run);
+  if (!dry_run && !c.json())
+    c.note("The node stops serving, but still has the wallet keys. Delete its folder, or move the funds.");
+  return 0;
+}
+
 result<data_folder> open_stopped_member(const parsed& given, bool must_exist) {
   const std::filesystem::path data = given.get("data");
   if (data.empty())
@@ -113,11 +127,12 @@ int report_founding(context& c, const cluster::founding_report& report) {
     w.begin_object().member("id", report.self).member("revision", report.head.value).key("removed").begin_array();
     for (const auto& m : report.removed)
       w.value(m.id);
-    w.end_array().end_object();
-    c.object(w.take());
+    w.end_array().key("operatorCredentials").raw(to_json(report.of_operator).dump());
+    c.object(w.end_object().take());
   } else {
     c.line(report.self + " is the only member now, at revision " + std::to_string(report.head.value) + "; "
            + counted(report.removed.size(), "member") + " removed");
+    print_operator_credentials(c, to_json(report.of_operator), true);
   }
   if (report.lost_until.value != 0)
     c.note("The records were older than the Raft log. The later writes, at least up to revision "
@@ -163,8 +178,7 @@ std::vector<command> membership_commands() {
                   as_line("{token}", "The token admits one node, which receives the wallet keys. Keep it secret.")),
       api_command("cluster drain MEMBER", "cluster.drain", "b", drain_member,
                   {{"wait", "", "wait until the member has no copies", false, {}, not_sent}}),
-      api_command("cluster remove MEMBER", "cluster.remove", "b",
-                  as_line("{0}  removed", "The node still has the wallet keys. Delete its folder, or move the funds.")),
+      api_command("cluster remove MEMBER", "cluster.remove", "b", remove_member),
       api_command("cluster transfer [MEMBER]", "cluster.transfer", "b", as_line("{name} is the leader")),
       api_command("cluster policy", "cluster.policy", "", with_printer(print_policy)),
       api_command("cluster policy set NAME VALUE", "cluster.setPolicy", "budget 10FIL/30d",

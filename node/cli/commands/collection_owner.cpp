@@ -6,14 +6,14 @@ namespace weir::cli {
 
 namespace {
 
-constexpr const char* collection_owner_help = "look for the name among this user's data (operator only)";
+constexpr const char* collection_owner_help =
+    "look for the name among this user's data; needs a grant, or the operator's rights";
 
 } // namespace
 
 void add_owner_option(command& c) {
   const auto has = [&c](const char* placeholder) { return c.arguments.find(placeholder) != std::string::npos; };
-  const bool may_create = c.name == "sync";
-  if ((has("COLLECTION") || has("NAME[@TIME]") || c.name == "diff") && !may_create && c.find_option("owner") == nullptr)
+  if ((has("COLLECTION") || has("NAME[@TIME]") || c.name == "diff") && c.find_option("owner") == nullptr)
     c.options.push_back({"owner", "OWNER", collection_owner_help, false, {}, not_sent});
 }
 

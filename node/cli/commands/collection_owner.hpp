@@ -1,6 +1,6 @@
 #pragma once
-// --owner, with which the operator reaches a user's collection by its name. The node's operation `resolve` decides what
-// the name means and who may see it.
+// --owner, with which the operator or a grantee reaches a user's collection by its name. The node's operation `resolve`
+// decides what the name means and who may see it.
 #include "node/cli/context.hpp"
 
 namespace weir::cli {

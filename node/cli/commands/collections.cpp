@@ -104,7 +104,18 @@ result<int> print_collection_list(context& c, const api_request& request) {
                               {"COMMITTED", "{cid}"}};
   if (c.given().has("all-owners"))
     columns.insert(columns.begin() + 1, column{"OWNER", "{owner}"});
+  else
+    columns.emplace_back("GRANTED BY", [](const json::value& each) {
+      return each.has("access") ? fill("{owner} ({access})", each) : "";
+    });
   return as_table(std::move(columns))(c, request);
+}
+
+result<int> grant_access(context& c, api_request request) {
+  if (c.given().has("read") == c.given().has("write"))
+    return fail(errc::usage, "Give one of --read and --write.");
+  member_at(request.body, "access") = json_string(c.given().has("read") ? "read" : "write");
+  return as_line("{user}  may {access}")(c, request);
 }
 
 std::string size_unless_folder(const json::value& entry) {
@@ -130,6 +141,14 @@ std::vector<command> collection_commands() {
       api_command("collection shares", "shares.list", "",
                   as_table({{"ID", "{id}"}, {"EXPIRES", "{expires:time}"}, {"PATH", "{path}"}})),
       api_command("collection unshare ID", "shares.revoke", "9b2e41c07a55d3f8", as_line("{0}  revoked the link")),
+      api_command(
+          "collection grant COLLECTION USER", "collections.grant access", "plans bob --write", grant_access,
+          {{"read", "", "let the user list and download its files and their versions", false, {}, not_sent},
+           {"write", "", "also let the user add, replace and delete files; versions stay", false, {}, not_sent}}),
+      api_command("collection grants COLLECTION", "collections.grants", "plans",
+                  as_table({{"USER", "{user}"}, {"ACCESS", "{access}"}, {"SINCE", "{created:time}"}})),
+      api_command("collection revoke COLLECTION USER", "collections.revoke", "plans bob",
+                  as_line("{1}  has no access any more")),
       api_command("collection cat COLLECTION PATH", "entries.download", "photos 2026/beach.jpg"),
       api_command("collection mv COLLECTION FROM TO", "entries.move", "photos 2026 archive/2026 --recursive",
                   as_line("entries moved: {entries}")),

@@ -153,7 +153,8 @@ std::vector<command> pin_and_token_commands() {
                             {"ADMIN", "{admin:yes}"},
                             scope_column("APPEND-ONLY", append_scopes),
                             scope_column("METRICS", metrics_scope),
-                            expiry_column()})),
+                            expiry_column(),
+                            {"MAKER", "{maker}"}})),
       api_command("token new NAME", "tokens.create", "laptop", as_new_credential("{token}"))
           .with_summary("Create an access token. It is shown only once."),
       api_command("token rm NAME", "tokens.revoke", "laptop", remove_token, {dry_run_option})

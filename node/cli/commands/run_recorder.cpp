@@ -121,7 +121,11 @@ status run_recorder::end(const sync_outcome& outcome, const std::optional<path_l
   auto ended = node_.send("POST", route_ + "/end-run", body.dump());
   if (!ended && ended.error().code == errc::invalid_argument)
     ended = node_.send("POST", route_ + "/end-run", for_earlier_release);
-  return ended ? status{} : ended.error();
+  WEIR_TRY(const auto run, std::move(ended));
+  for (const auto& note : run["notes"].items)
+    if (note.text.starts_with("Deleted "))
+      notes_of_node_.push_back(note.text);
+  return {};
 }
 
 } // namespace weir::cli

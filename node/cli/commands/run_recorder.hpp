@@ -25,10 +25,13 @@ public:
   /// Does nothing without `begin`.
   status end(const sync_outcome& outcome, const std::optional<path_list>& mount_points = {}, bool is_backup = false);
   bool is_recorded() const { return number_ != 0; }
+  /// After `end`: what the node has noted about the run.
+  const std::vector<std::string>& notes_of_node() const { return notes_of_node_; }
 
 private:
   client& node_;
   std::string route_, host_, source_, folder_, key_;
+  std::vector<std::string> notes_of_node_;
   std::uint64_t number_ = 0;
   bool takes_mount_points_ = false;
   std::jthread heartbeat_;

@@ -2,6 +2,9 @@
 
 #include "adapters/json/build.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/operator_credentials.hpp"
+
+#include <algorithm>
 
 namespace weir::cli {
 
@@ -11,9 +14,38 @@ option keep_issued_option() {
   return {"keep-issued-keys", "", "keep the S3 keys and share links that the user issued for others"};
 }
 
+option keep_option() {
+  return {"keep", "NAME", "keep this token, link or password with the operator's rights that the user has made", true};
+}
+
+query kept_names(context& c) {
+  query names;
+  for (const auto& name : c.given().all("keep"))
+    names.emplace_back("keep", name);
+  return names;
+}
+
+/// Empty for a user who is no admin and has made none.
+result<json::value> preview_operator_credentials(context& c, const json::value& user) {
+  auto of = kept_names(c);
+  of.emplace_back("user", user["name"].text);
+  WEIR_TRY(auto all, read_operator_credentials(c, of));
+  const auto ends = [](const json::value& each) { return each["ends"].boolean(); };
+  return user["admin"].boolean() || std::ranges::any_of(all.items, ends) ? all : json::array();
+}
+
+void name_operator_credentials(context& c, const json::value& all, const std::string& user, bool is_done) {
+  print_operator_credentials(c, all, is_done);
+  const auto can_be_kept = [&](const json::value& each) {
+    return each["ends"].boolean() && each["owner"].text != user;
+  };
+  if (!is_done && std::ranges::any_of(all.items, can_be_kept))
+    c.note("Pass --keep NAME for each one that the user has made and that should stay.");
+}
+
 /// A user without admin rights, and a node of an earlier release, list none.
 result<json::value> read_issued_keys(context& c, const std::string& user_path) {
-  const auto listed = c.node().get(user_path + "/issued-keys");
+  const auto listed = c.node().get(user_path + "/issued-keys" + query_text(kept_names(c)));
   if (listed)
     return (*listed)["items"];
   if (listed.error().code == errc::forbidden || listed.error().code == errc::not_found)
@@ -43,23 +75,28 @@ result<int> delete_user(context& c, const api_request& request) {
   const auto& name = user["name"].text;
   const auto removed = fill("the user with {contents} contents and {pins} pins ({usedBytes:size})", user);
   auto ended = keeps ? json::array() : issued;
+  WEIR_TRY(auto of_operator, preview_operator_credentials(c, user));
   if (!dry_run && !c.given().has("yes")) {
     name_ended_keys(c, ended, false);
+    name_operator_credentials(c, of_operator, name, false);
     return fail(errc::usage, "This deletes " + removed + ". Pass --yes to confirm it.", name);
   }
   if (!dry_run) {
     WEIR_TRY(const auto answer, request.send(c));
     ended = answer["endedKeys"];
+    of_operator = answer["operatorCredentials"];
   }
   if (dry_run && c.json()) {
     c.note(name + "  would remove " + removed);
-    c.object(json::object({{"id", name}, {"dryRun", true}, {"endedKeys", ended}}));
+    c.object(
+        json::object({{"id", name}, {"dryRun", true}, {"endedKeys", ended}, {"operatorCredentials", of_operator}}));
   } else {
     report_removal(c, name, removed, {});
   }
   name_ended_keys(c, ended, !dry_run);
   if (keeps)
     name_issued_keys(c, issued, dry_run ? "would keep" : "kept");
+  name_operator_credentials(c, of_operator, name, !dry_run);
   return 0;
 }
 
@@ -73,6 +110,7 @@ result<int> withdraw_access(context& c, const char* field, bool value) {
   name_ended_keys(c, user["endedKeys"], !dry_run);
   if (user["endedKeys"].items.empty())
     name_issued_keys(c, issued, dry_run ? "would keep" : "kept");
+  name_operator_credentials(c, user["operatorCredentials"], user["name"].text, !dry_run);
   return 0;
 }
 
@@ -81,14 +119,17 @@ command withdrawal_command(const char* usage, const char* summary, const char* f
           summary,
           "alice",
           [field, value](context& c) { return withdraw_access(c, field, value); },
-          {keep_issued_option(), {"dry-run", "", "name the keys of others that this affects, and change nothing"}}};
+          {keep_issued_option(),
+           keep_option(),
+           {"dry-run", "", "name the credentials that this affects, and change nothing"}}};
 }
 
 } // namespace
 
 command remove_user_command() {
-  return api_command("user rm NAME", "users.delete", "alice --yes", delete_user,
-                     {keep_issued_option(), {"yes", "", "confirm the deletion", false, {}, not_sent}, dry_run_option});
+  return api_command(
+      "user rm NAME", "users.delete", "alice --yes", delete_user,
+      {keep_issued_option(), keep_option(), {"yes", "", "confirm the deletion", false, {}, not_sent}, dry_run_option});
 }
 
 command disable_user_command() {

@@ -90,6 +90,10 @@ std::string user_rent_cell(const json::value& user) {
   return parts.empty() ? "none" : join_with(parts, ", ");
 }
 
+std::string user_fees_cell(const json::value& user) {
+  return user.has("fees") && user["fees"].text != "0" ? usdfc_of(user["fees"]) : "none";
+}
+
 std::string last_write_cell(const json::value& user) {
   return user["lastWrite"].i64().value_or(0) == 0 ? "never" : fill("{lastWrite:minute}", user);
 }
@@ -126,6 +130,7 @@ void print_user(context& c, json::value user) {
     member_at(user, "verdict") = json_string(user["contents"].u64() == 0U ? "empty" : verdict_text(user));
     member_at(user, "problem") = json_string(user["problem"]["message"].text);
     member_at(user, "rent") = json_string(usdfc_of(user["rent"]) + " a month");
+    member_at(user, "fees") = json_string(user_fees_cell(user) + " in the last 30 days");
     member_at(user, "cost") = json_string(fil_of(user["cost"]));
   }
   std::erase_if(user.members, [](const auto& member) {
@@ -170,9 +175,10 @@ std::vector<command> user_commands() {
                             {"QUOTA", quota_cell},
                             {"VERDICT", user_verdict_cell},
                             {"LAST WRITE", last_write_cell},
-                            {"RENT", user_rent_cell}})),
+                            {"RENT", user_rent_cell},
+                            {"FEES (30 DAYS)", user_fees_cell}})),
       api_command("user show NAME", "users.get", "me", show_user),
-      api_command("user set NAME", "users.change admin disabled keepIssuedKeys dryRun", "alice --quota 1TiB",
+      api_command("user set NAME", "users.change admin disabled keepIssuedKeys dryRun keep", "alice --quota 1TiB",
                   with_password(show_user), {password_file_option})
           .with_summary("Change a user's password, address, quota, limits or budget."),
       disable_user_command(),

@@ -3,6 +3,7 @@
 #include "adapters/json/writer.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/commands/operator_credentials.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -92,6 +93,7 @@ std::string recovery_json(const recovery::report& found) {
     w.member("mixed", run.is_mixed).end_object();
   }
   w.end_array();
+  w.key("operatorCredentials").raw(to_json(found.of_operator).dump());
   w.key("limits").begin_object();
   for (const auto& [name, value] : found.limits)
     w.member(name, value);
@@ -146,6 +148,11 @@ void print_recovery(context& c, const recovery::report& found) {
                  });
   print_findings(c, "Addresses whose keys do not derive from the words. Import them with `weir wallet import`:",
                  found.missing_keys, [](const address& key) { return filecoin::to_text(key); });
+  if (!found.of_operator.empty()) {
+    c.line("");
+    c.line("These have the operator's rights on the recovered node too:");
+    print_operator_credentials(c, to_json(found.of_operator), true);
+  }
   for (const auto& warning : found.warnings)
     c.note("warning: " + warning.message);
 }

@@ -117,7 +117,7 @@ status check_new_name(context& c, const std::string& source) {
     return {};
   bool exists = false;
   WEIR_CHECK(c.node().each("/collections", {}, [&](const json::value& each) {
-    exists = each["name"].text == c.argument(1);
+    exists = each["name"].text == c.argument(1) && !each.has("access");
     return !exists;
   }));
   if (exists)

@@ -41,6 +41,7 @@ struct settings {
   std::string at;
   std::vector<std::string> exclude;
   bool delete_excluded = false;
+  std::string api, key; ///< an append-only key, and the node that it is for; empty if the timer uses the login
 };
 
 /// Those of a new backup if the folder has none.
@@ -57,6 +58,8 @@ result<settings> load(const std::string& folder) {
   const auto saved = json::parse(text).value_or({});
   s.collection = saved["collection"].text;
   s.at = saved["at"].text;
+  s.api = saved["api"].text;
+  s.key = saved["key"].text;
   s.delete_excluded = saved["deleteExcluded"].boolean();
   for (const auto& pattern : saved["exclude"].items)
     s.exclude.push_back(pattern.text);
@@ -166,20 +169,53 @@ result<json::value> prepare_collection(context& c, settings& s, const json::valu
     member_at(change, "expectEvery") = json_string(rhythm);
   if (change.members.empty())
     return collection;
-  return c.node().send("PATCH", "/collections/" + s.collection, change.dump());
+  auto changed = c.node().send("PATCH", "/collections/" + s.collection, change.dump());
+  if (changed || changed.error().code != errc::forbidden)
+    return changed;
+  if (change.has("versions"))
+    return fail(errc::forbidden,
+                "The collection keeps no versions, which this key cannot change. Give another name, "
+                "or run `weir collection change NAME --versions` with a full key.",
+                name);
+  c.note("warning: this key cannot change how often the node expects a run. With a full key, run `weir collection "
+         "change "
+         + name + " --expect-every " + rhythm + "`.");
+  return collection;
 }
 
-/// The timer has neither this command's options nor its environment, and its unit gets no secret.
-result<std::vector<std::string>> timer_arguments(context& c, const settings& s) {
+/// Unless the command names a token or another node. Call it before the first request.
+void use_saved_key(context& c, const settings& s) {
+  const auto given_or = [&c](const char* option, const char* variable) {
+    const char* value = std::getenv(variable);
+    return c.given().get(option, value != nullptr ? value : "");
+  };
+  const auto api = given_or("api", "WEIR_API");
+  if (s.key.empty() || !given_or("token", "WEIR_TOKEN").empty() || (!api.empty() && base_of(api) != s.api))
+    return;
+  c.given().options["api"] = {s.api};
+  c.given().options["token"] = {s.key};
+}
+
+/// The timer has neither this command's options nor its environment, and its unit gets no secret. An append-only key
+/// goes into the settings.
+result<std::vector<std::string>> timer_arguments(context& c, settings& s) {
   const auto api = c.node().base();
   const auto login = read_saved_login().value_or({});
   const bool is_saved = login && login->api == api;
   const char* variable = std::getenv("WEIR_TOKEN");
   const auto token = c.given().get("token", variable != nullptr ? variable : "");
-  if (!token.empty() && token != (is_saved ? login->token : default_token(api)))
-    return fail(errc::usage, "The timer cannot use --token or WEIR_TOKEN. Save a login with `weir user login NAME "
-                             "--save`, and repeat the command without the token.");
   std::vector<std::string> words{"backup", s.source, "--from-here", "--once"};
+  s.api = s.key = {};
+  if (!token.empty() && token != (is_saved ? login->token : default_token(api))) {
+    WEIR_TRY(const auto session, c.node().get("/session"));
+    if (!session["appendOnly"].boolean())
+      return fail(errc::usage, "The timer cannot use --token or WEIR_TOKEN, unless that is an append-only key. Get one "
+                               "with `weir user key new me --level append`, or save a login with `weir user login NAME "
+                               "--save` and repeat the command without the token.");
+    s.api = api;
+    s.key = token;
+    return words;
+  }
   if (!is_saved && (login || api != base_of(default_api_address().value_or(""))))
     words.insert(words.end(), {"--api", api});
   return words;
@@ -251,6 +287,7 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   WEIR_CHECK(check_outside_data_folders(s.source));
   auto dropped = wanted.has("exclude") ? s.exclude : std::vector<std::string>{};
   WEIR_CHECK(remote_backup::apply_request(s, wanted));
+  remote_backup::use_saved_key(c, s);
   std::erase_if(dropped, [&s](const std::string& pattern) { return std::ranges::count(s.exclude, pattern) > 0; });
   warn_of_dropped_excludes(c, json::array_of(dropped));
   if (c.given().has("dry-run"))
@@ -258,7 +295,13 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   WEIR_TRY(const auto arguments, remote_backup::timer_arguments(c, s));
   WEIR_TRY(const auto collection, remote_backup::prepare_collection(c, s, wanted));
   auto shown = remote_backup::to_json(s);
-  WEIR_CHECK(write_private_file(s.file, shown.dump() + "\n"));
+  auto saved = shown;
+  if (!s.key.empty()) {
+    member_at(saved, "api") = json_string(s.api);
+    member_at(saved, "key") = json_string(s.key);
+    c.note("The append-only key is kept in " + s.file.string() + ", which only you can read.");
+  }
+  WEIR_CHECK(write_private_file(s.file, saved.dump() + "\n"));
   const auto timer = has_user_manager() ? start_user_timer(c, {s.unit, s.at, arguments})
                                         : status{fail(errc::precondition, "This user has no systemd.")};
   member_at(shown, "target") = collection["name"];
@@ -287,6 +330,7 @@ result<int> run_remote_backup(context& c, const std::string& source) {
   WEIR_TRY(const auto s, remote_backup::load(source));
   if (s.collection.empty())
     return fail(errc::not_found, "This folder has no backup. Set one up with `weir backup DIR --from-here`.", s.source);
+  remote_backup::use_saved_key(c, s);
   if (c.given().has("dry-run"))
     return remote_backup::preview(c, s, {});
   auto outcome = remote_backup::run_once(c, s);

@@ -31,6 +31,7 @@ public:
   task<std::vector<status>> remove(std::span<const std::string> paths) override { return sender_.remove(paths); }
   task<nothing> close(const weir::folder_sync::run_report& report, const status& done) override;
   std::uint64_t sent_bytes() const override { return sender_.sent_bytes(); }
+  const std::vector<std::string>& notes_of_node() const { return recorder_.notes_of_node(); }
 
 private:
   result<bool> begin_run(const weir::folder_sync::plan_options& options);

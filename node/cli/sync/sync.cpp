@@ -7,6 +7,7 @@
 #include "messages/types/arrival_rhythm.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/add_tree.hpp"
+#include "node/cli/commands/collection_owner.hpp"
 #include "node/cli/commands/collections.hpp"
 #include "node/cli/commands/copies_warning.hpp"
 #include "node/cli/commands/encryption.hpp"
@@ -28,9 +29,14 @@ using weir::folder_sync::remark;
 using weir::folder_sync::run_notes;
 using weir::folder_sync::sync_executor;
 
+bool names_other_owner(context& c) {
+  return c.given().has("owner") && c.given().get("owner") != owner_of_caller(c.node()).value_or({});
+}
+
 /// Avoids the cost of the collection's verdict, unless the node is of an earlier release and lacks the route.
 result<json::value> read_settings(context& c, const std::string& name) {
-  const auto route = "/collections/" + coded(name);
+  WEIR_TRY(const auto id, names_other_owner(c) ? find_collection_id(c, name) : name);
+  const auto route = "/collections/" + coded(id);
   auto found = c.node().get(route + "/settings");
   return !found && found.error().code == errc::not_found ? c.node().get(route) : found;
 }
@@ -78,6 +84,8 @@ result<sync_target> prepare_target(context& c) {
   if (!target.folder.empty() && !is_safe_path(target.folder.substr(0, target.folder.size() - 1)))
     c.note("warning: '" + target.folder + "' is not a plain relative path, so `weir get " + name + "` leaves it out.");
   target.keeps_versions = given.has("versions");
+  if (is_missing() && names_other_owner(c)) // only its owner creates a collection
+    return found.error();
   if (is_missing())
     WEIR_CHECK(check_new_collection(c, name));
   if (is_missing() && name.find('/') != std::string::npos)
@@ -100,6 +108,8 @@ result<sync_target> prepare_target(context& c) {
   WEIR_TRY(const auto collection, std::move(found));
   target.route = "/collections/" + collection["id"].text;
   target.has_modes = collection.has("versioning");
+  if (const auto& backup = collection["backup"]; backup.is_object() && target.folder.starts_with(backup["folder"].text))
+    target.backup = backup;
   if (collection["versioning"].text == "on")
     target.keeps_versions = true;
   else if (target.keeps_versions && !dry_run)
@@ -264,6 +274,10 @@ result<int> run(context& c, bool is_backup) {
   target.retry_for = std::chrono::seconds{std::min<std::uint64_t>(retry_for, UINT32_MAX)};
   auto options = options_of(c, excluded);
   options.is_backup = is_backup;
+  if (std::error_code ignored; !is_backup && target.backup.is_object()
+                               && !std::filesystem::equivalent(c.argument(0), target.backup["source"].text, ignored))
+    c.note(fill("warning: this collection is a backup of {host}:{source}. Its next run deletes what that folder lacks.",
+                target.backup));
   if (!options.dry_run && !read_top_attributes(c.argument(0)).dropped.empty())
     c.note("warning: some extended attributes of " + printable(c.argument(0)) + " are not stored.");
   if (options.plan.stores_busy && !target.keeps_versions)
@@ -279,6 +293,8 @@ result<int> run(context& c, bool is_backup) {
   for (const auto& [what, text] : executor.notes().list())
     if (what == remark::grown || what == remark::busy)
       c.note("warning: " + text);
+  for (const auto& text : sink.notes_of_node())
+    c.note("warning: " + text);
   return report(c, executor);
 }
 

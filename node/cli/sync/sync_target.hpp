@@ -14,6 +14,7 @@ struct sync_target {
   bool has_modes = true; ///< false for a node of an earlier release, which stores neither modes nor links
   bool keeps_versions = false, is_encrypted = false;
   std::chrono::seconds retry_for{};
+  json::value backup{}; ///< the source of the backup that mirrors `folder`, if there is one
 
   /// Repeats a step while the node restarts or its cluster fails over, until the pauses add up to `retry_for`.
   status with_retries(const std::function<status()>& attempt) const;

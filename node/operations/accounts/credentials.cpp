@@ -1,6 +1,7 @@
 // The operations on tokens, API keys, S3 keys and share links.
 #include "actors/accounts/credentials/issued_keys.hpp"
 #include "actors/accounts/credentials/lookup.hpp"
+#include "actors/cluster/members/member_service.hpp"
 #include "actors/collections/version_reads.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "node/operations/accounts/requests.hpp"
@@ -48,8 +49,36 @@ task<page<token_view>> list(const context& c, const no_request&) {
   return list_credentials<token_view>(c, credentials::node_tokens, show);
 }
 
+struct operator_request {
+  std::string user, member;
+  std::vector<std::string> keep;
+  void describe(schema::builder& f) {
+    f("user", user, "Mark those that end if this user is deleted or is no admin any more.");
+    f("keep", keep, accounts::keep_help);
+    f("member", member, "Mark those that end if the member with this id or name is removed.");
+  }
+};
+
+task<page<credentials::operator_credential>> list_of_operator(const context& c, const operator_request& q) {
+  credentials::withdrawal of{{}, q.keep};
+  if (!q.user.empty()) {
+    WEIR_TRY(const auto account, accounts::find_account(c.who, *c.newest(), q.user));
+    of.user = account.value.name;
+  }
+  if (!q.member.empty()) {
+    WEIR_TRY(const auto leaving, cluster::find_member(*c.newest(), q.member));
+    of.member = leaving.value.id;
+  }
+  auto find = [of, now = c.now()](const records::reader& r) {
+    return credentials::list_operator_credentials(r, now, of);
+  };
+  return list_credentials<credentials::operator_credential>(c, find, [](auto&, const auto& each) { return each; });
+}
+
 operations table() {
   return {
+      define<list_of_operator>("tokens.operators", "GET /operator-credentials", allow::admin,
+                               "List all that gives the operator's rights, each with the command that ends it."),
       define<list>("tokens.list", "GET /tokens", allow::admin, "List access tokens, without their text."),
       define<credentials::create_token>(
           "tokens.create", "POST /tokens", allow::admin, "Create an access token.",
@@ -103,10 +132,18 @@ task<page<key_view>> list(const context& c, const list_api_keys& q) {
       });
 }
 
-task<page<credentials::issued_key>> list_issued(const context& c, const accounts::user_request& q) {
+struct issued_request : accounts::user_request {
+  std::vector<std::string> keep;
+  void describe(schema::builder& f) {
+    user_request::describe(f);
+    f("keep", keep, accounts::keep_help);
+  }
+};
+
+task<page<credentials::issued_key>> list_issued(const context& c, const issued_request& q) {
   WEIR_TRY(const auto account, accounts::find_account(c.who, *c.newest(), q.name));
-  auto find = [name = account.value.name, now = c.now()](const records::reader& r) {
-    return credentials::keys_issued_by(r, name, now);
+  auto find = [of = credentials::withdrawal{account.value.name, q.keep}, now = c.now()](const records::reader& r) {
+    return credentials::keys_issued_by(r, of, now);
   };
   return list_credentials<credentials::issued_key>(c, find, [](auto&, const auto& key) { return key; });
 }
@@ -188,7 +225,8 @@ status check_is_no_folder(const records::reader& state, const collection& parent
     return {};
   return fail(errc::not_found,
               "This is a folder, and a link shares one file. Pass one of its files to `weir collection share`. To let "
-              "a colleague read the whole collection, create a key with `weir s3 key new --read-only --bucket "
+              "a colleague read the whole collection, run `weir collection grant "
+                  + parent.name + " USER --read`, or create a key with `weir s3 key new --read-only --bucket "
                   + parent.name + "`.",
               path);
 }

@@ -31,6 +31,8 @@ struct member_view {
   void add_abilities(const context& c, const cluster::member_abilities& can) {
     if (!can.has_chain && c.node->has_network())
       lacks.emplace_back("chain");
+    if (can.has_chain && !can.reads_contracts)
+      lacks.emplace_back("contracts");
     if (!can.can_write)
       lacks.emplace_back("disk");
     if (std::ranges::all_of(can.sources, [](const auto& source) { return source.second; }))
@@ -55,7 +57,7 @@ struct member_view {
     f("urls", urls, "Of its listeners, named as in addresses.json.");
     f("version", state.member.software);
     f("joined", state.member.joined);
-    f("lacks", lacks, "What it reports as unusable now: chain, disk or both.");
+    f("lacks", lacks, "What it reports as unusable now: chain, contracts or disk.");
     f("missingSources", missing_sources, "The data sets whose source this core member does not see.");
   }
 };
@@ -98,9 +100,10 @@ operations table() {
                                       {.status = 201, .secret = true}),
       define<cluster::drain_request>("cluster.drain", "POST /cluster/peers/{member}/drain", allow::admin,
                                      "Move a member's data to the other members."),
-      define<cluster::remove_member_request>(
-          "cluster.remove", "DELETE /cluster/peers/{member}", allow::admin, "Remove a member from the cluster.",
-          {.description = "The removed node still has the wallet keys. Drain a member that is up first."}),
+      define<cluster::remove_member_request>("cluster.remove", "DELETE /cluster/peers/{member}", allow::admin,
+                                             "Remove a member from the cluster.",
+                                             {.description = "Its own admin token ends, and it stops. It still has the "
+                                                             "wallet keys. Drain a member that is up first."}),
       define<cluster::transfer_request>("cluster.transfer", "POST /cluster/leader", allow::admin,
                                         "Make another member the leader."),
       define<cluster::get_policy_request>("cluster.policy", "GET /cluster/policy", allow::admin,

@@ -2,6 +2,7 @@
 
 #include "actors/disk/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "node/operations/collections/safe_runs.hpp"
 #include "storage/records/set_counts.hpp"
@@ -35,6 +36,36 @@ result<assessed_collection> assess_collection(const records::reader& state, asse
   return found;
 }
 
+/// Adds the collections that were granted to the caller, which follow her own. Their cursor is granted:ID.
+result<page<collection_view>> list_with_grants(const context& c, const collection_ops::list_request& q) {
+  constexpr std::string_view mark = "granted:";
+  if (c.who.admin)
+    return collection_ops::list(c, q);
+  const auto state = c.newest();
+  const bool is_past_own = q.after.starts_with(mark) && q.after.find('/') == std::string::npos;
+  page<collection_view> found{{}, {}, state->at()};
+  if (!is_past_own && (q.owner.value.empty() || q.owner == c.who.owner)) {
+    WEIR_TRY(found, collection_ops::list(c, q));
+  }
+  if (!found.next.empty())
+    return found;
+  WEIR_TRY(const auto grants, credentials::grants_to(*state, c.who.owner));
+  auto after = is_past_own ? q.after.substr(mark.size()) : std::string{};
+  for (const auto& grant : grants) {
+    const auto through = credentials::caller_for_collection(c.who, *state, grant.collection.value).value_or(c.who);
+    if (grant.collection.value <= after || through.owner == c.who.owner
+        || (!q.owner.value.empty() && through.owner != q.owner))
+      continue;
+    if (found.items.size() >= q.limit) {
+      found.next = std::string{mark} + after;
+      break;
+    }
+    after = grant.collection.value;
+    WEIR_TRY(found.items.emplace_back(), collection_ops::view_for(through, *state, after));
+  }
+  return found;
+}
+
 /// Files that arrive one by one are one set each, until they are merged or packed.
 void merge_if_scattered(const context& c, const assessor& judge) {
   constexpr std::size_t max_sets = 64;
@@ -47,8 +78,7 @@ void merge_if_scattered(const context& c, const assessor& judge) {
 task<assessed_collection> get_assessed_collection(const context& c, const collection_request& q) {
   return c.run_blocking(pool_lane::read, [c, q]() -> result<assessed_collection> {
     const auto state = c.newest();
-    WEIR_TRY(const auto found, find_collection(c.who, *state, q.id));
-    WEIR_TRY(auto view, collection_view::of(*state, found));
+    WEIR_TRY(auto view, collection_ops::view_for(c.who, *state, q.id));
     if (collections::latest_time_of(view.old).value > c.node->world.wall().value + clock_reading::tolerance_ms)
       view.warning += std::string{view.warning.empty() ? "" : " "}
                       + "Files were written while the clock was ahead. A read of a time may get the version before "
@@ -63,7 +93,7 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
 
 task<page<assessed_collection>> list_assessed_collections(const context& c, const collection_ops::list_request& q) {
   return c.run_blocking(pool_lane::read, [c, q]() -> result<page<assessed_collection>> {
-    WEIR_TRY(const auto listed, collection_ops::list(c, q));
+    WEIR_TRY(const auto listed, list_with_grants(c, q));
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
     assessor judge{*state, evidence_for(c)};

@@ -1,13 +1,15 @@
 // Collections: create, list, change, remove and commit.
 #include "node/operations/collections/collections.hpp"
 
+#include "actors/accounts/credentials/grant_requests.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
 
 namespace weir::api::collection_ops {
 
 void list_request::describe(schema::builder& f) {
   page_request::describe(f, false);
-  f("owner", owner, "List this owner's collections. Operator only.");
+  f("owner", owner, "List this owner's collections. A user gets those that were granted to her.");
   f("allOwners", all_owners, "List the collections of all owners, by id. Operator only.");
 }
 
@@ -40,10 +42,26 @@ result<page<collection_view>> list(const context& c, const list_request& q) {
   return found;
 }
 
+result<collection_view> view_for(const caller& who, const records::reader& state, const std::string& id) {
+  WEIR_TRY(auto found, find_collection(who, state, id));
+  WEIR_TRY(auto view, collection_view::of(state, std::move(found)));
+  if (credentials::grant_use_of(who))
+    view.access = is_append_only(who) ? "write" : "read";
+  return view;
+}
+
 result<collection_view> settings(const context& c, const collection_request& q) {
+  return view_for(c.who, *c.newest(), q.id);
+}
+
+result<page<credentials::grant_view>> list_grants(const context& c, const collection_request& q) {
   const auto r = c.newest();
-  WEIR_TRY(auto found, find_collection(c.who, *r, q.id));
-  return collection_view::of(*r, std::move(found));
+  WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
+  WEIR_TRY(const auto grants, credentials::grants_of(*r, parent.id));
+  page<credentials::grant_view> found{{}, {}, r->at()};
+  for (const auto& grant : grants)
+    found.items.push_back(credentials::grant_view::of(grant));
+  return found;
 }
 
 operations table() {
@@ -51,7 +69,7 @@ operations table() {
       define<collections::create_request>("collections.create", "POST /collections", allow::appender,
                                           "Create a collection.", {.status = 201}),
       define<list_assessed_collections>("collections.list", "GET /collections", allow::reader,
-                                        "List your collections."),
+                                        "List your collections, and then those that were granted to you."),
       define<get_assessed_collection>("collections.get", "GET /collections/{id}", allow::reader, "Show a collection."),
       define<settings>("collections.settings", "GET /collections/{id}/settings", allow::reader,
                        "Show a collection without its verdict."),
@@ -63,6 +81,15 @@ operations table() {
           "collections.commit", "POST /collections/{id}/commit", allow::writer,
           "Build and pin a UnixFS folder of the collection's entries.",
           {.description = "The new root replaces the pin of the previous commit. Every entry must be local."}),
+      define<list_grants>("collections.grants", "GET /collections/{id}/grants", allow::account_reader,
+                          "List the users who have access to a collection."),
+      define<credentials::set_grant_request>(
+          "collections.grant", "PUT /collections/{id}/grants/{user}", allow::account_admin,
+          "Let another user read a collection, or also write to it.",
+          {.description = "The user names the collection by its id. What she writes belongs to its owner."}),
+      define<credentials::revoke_grant_request>("collections.revoke", "DELETE /collections/{id}/grants/{user}",
+                                                allow::account_admin,
+                                                "End a user's access, and the S3 keys that she has made for it."),
   };
 }
 

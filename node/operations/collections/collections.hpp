@@ -25,6 +25,8 @@ struct list_request : page_request {
 };
 /// One owner's collections by name, or those of all owners by id.
 result<page<collection_view>> list(const context& c, const list_request& q);
+/// With the access that the caller has, if that is through a grant.
+result<collection_view> view_for(const caller& who, const records::reader& state, const std::string& id);
 
 } // namespace collection_ops
 

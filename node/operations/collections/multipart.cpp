@@ -1,6 +1,7 @@
 // Multipart uploads: a large file is sent in parts, which survive an interruption and a restart of the node.
 #include "actors/collections/objects.hpp"
 #include "node/operations/collections/collections.hpp"
+#include "node/operations/collections/upload_homes.hpp"
 
 namespace weir::api {
 
@@ -32,22 +33,19 @@ struct list_request : collection_request, page_request {
 };
 
 /// The cursor is ID/PATH.
-result<page<multipart_view>> list(const context& c, const list_request& q) {
-  WEIR_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
+task<page<multipart_view>> list(const context& c, const list_request& q) {
+  WEIR_CO_TRY(const auto into, find_collection(c.who, *c.newest(), q.id));
   const auto slash = q.after.find('/');
   if (!q.after.empty() && slash == std::string::npos)
-    return invalid_cursor(q.after);
+    co_return invalid_cursor(q.after);
+  const upload_key key{{}, into.id, q.prefix};
+  WEIR_AWAIT(const auto all, list_multipart_uploads(c, key, q.after.substr(slash + 1), q.after.substr(0, slash)));
   page<multipart_view> found{{}, {}, c.node->commits.records->head()};
-  auto take = [&](const multipart_upload& upload) {
-    if (found.items.size() == q.limit)
-      found.next = found.items.back().id + "/" + found.items.back().path;
-    else
-      found.items.push_back(multipart_view::of(upload));
-    return found.next.empty();
-  };
-  WEIR_CHECK(collections::each_upload(*c.node->commits.records, into.id, q.prefix, q.after.substr(slash + 1),
-                                      q.after.substr(0, slash), take));
-  return found;
+  for (std::size_t i = 0; i < std::min<std::size_t>(all.size(), q.limit); ++i)
+    found.items.push_back(multipart_view::of(all[i]));
+  if (all.size() > q.limit)
+    found.next = found.items.back().id + "/" + found.items.back().path;
+  co_return found;
 }
 
 result<multipart_with_parts> get(const context& c, const get_multipart_request& q) {

@@ -1,6 +1,7 @@
 // What is inside a content: folder listings and the size of a DAG.
 #include "node/operations/contents/files.hpp"
 
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/store/retrieval/readable_content.hpp"
 #include "adapters/http/url.hpp"
@@ -28,6 +29,13 @@ open_ticket::~open_ticket() {
 
 namespace {
 
+result<content> find_own_or_granted_content(const caller& who, const records::reader& state, const std::string& id) {
+  auto found = find_content(who, state, id);
+  if (found || !credentials::is_content_granted(who, state, content_id{id}).value_or(false))
+    return found;
+  return find_content(local_operator, state, id);
+}
+
 status check_not_dataset_car(const records::reader& state, const content_id& id) {
   if (const auto mark = datasets::managed_content(state, id).value_or({}); mark && !mark->is_index)
     return fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset);
@@ -38,7 +46,7 @@ status check_not_dataset_car(const records::reader& state, const content_id& id)
 
 result<content> find_downloadable_content(const caller& who, const records::reader& state, const std::string& id) {
   WEIR_TRY(auto found, find_readable_content(state, {{}, content_id{id}, {}, read_from::local_or_provider, {}}));
-  if (!who.sees(found.owner))
+  if (!who.sees(found.owner) && !credentials::is_content_granted(who, state, found.id).value_or(false))
     return no_such("content", id);
   if (found.cid.codec() != codec::raw) // the root of such a CAR is a folder
     WEIR_CHECK(check_not_dataset_car(state, found.id));
@@ -65,7 +73,7 @@ task<kept_dag> find_dag(context c, file_request q) {
   if (const auto root = cid::parse(q.id)) {
     WEIR_AWAIT(dag, find_kept(c, *root));
   } else {
-    WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+    WEIR_CO_TRY(const auto found, find_own_or_granted_content(c.who, *c.newest(), q.id));
     dag = kept_dag{{found.owner, found.id, {}, {}, {}}, found.name};
   }
   WEIR_CO_CHECK(check_not_dataset_car(*c.newest(), dag.read.content));

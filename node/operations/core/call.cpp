@@ -1,6 +1,7 @@
 #include "node/operations/core/call.hpp"
 
 #include "actors/collections/upload_outcomes.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/schema/input.hpp"
 
@@ -28,14 +29,31 @@ void note_upload_step(const context& c, const operation& op, const schema::boxed
   c.node->actors.directory->notify(std::move(note));
 }
 
+/// From here on, a user who names a collection that was granted to her calls with the rights of that grant.
+status use_grant(context& c, const operation& op, const schema::boxed& request) {
+  if (c.who.admin || !op.path.starts_with("/collections/{id}"))
+    return {};
+  WEIR_TRY(auto through, credentials::caller_for_collection(c.who, *c.newest(), text_of_field(request, "id")));
+  if (through.owner == c.who.owner)
+    return {};
+  if (op.allowed.needs == access::role::account || !authorize(through, op.allowed))
+    return fail(errc::forbidden, is_append_only(through)
+                                     ? "Only the owner of this collection may do that. Your grant lets you read, add, "
+                                       "replace and delete its files."
+                                     : "Your grant lets you only read this collection.");
+  c.who = std::move(through);
+  return {};
+}
+
 } // namespace
 
-task<schema::boxed> call_operation(std::shared_ptr<const context> c, const operation& op, schema::boxed request) {
+task<schema::boxed> call_operation(std::shared_ptr<context> c, const operation& op, schema::boxed request) {
   WEIR_CO_CHECK(authorize(c->who, op.allowed));
   if (op.allowed.needs == access::role::tenant)
     WEIR_CO_CHECK(authorize_instance(c->who, c->instance.value, *c->node->commits.records));
   if (c->node->cluster && !c->has_waited_for_log)
     WEIR_AWAIT_CHECK(before_write(op, *c));
+  WEIR_CO_CHECK(use_grant(*c, op, request));
   WEIR_AWAIT_RESULT(auto response,
                     op.runs_on == actor_placement::leader_only ? run_on_leader(op, *c, request) : op.run(*c, request));
   if (op.uploads != upload_step::none)

@@ -1,5 +1,6 @@
 #include "node/operations/events/transactions.hpp"
 
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
 #include "actors/shown_records.hpp"
 #include "node/operations/schema/input.hpp"
@@ -42,6 +43,14 @@ void transaction_view::describe(schema::builder& f) {
   f("time", time);
   f("events", events);
   f("changes", changes, "In a stream with `records`.").omit_empty();
+}
+
+bool event_filter::is_granted(const event& e) const {
+  const auto kind = to_string(e.kind);
+  if (kind.starts_with("grant."))
+    return std::ranges::count(e.fields, records::fact("user", who.owner)) > 0;
+  return newest && (kind.starts_with("entry.") || kind.starts_with("collection."))
+         && credentials::caller_for_collection(who, *newest(), e.subject).value_or(who).sees(e.owner);
 }
 
 std::vector<record_change> event_filter::changes_of(const committed& t) const {

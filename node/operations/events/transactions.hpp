@@ -27,7 +27,12 @@ struct event_filter {
   std::function<bool(const event&)> also{}; ///< a further condition; may be null
   std::function<snapshot()> newest{};       ///< needed with records, to find whose a deal is
 
-  bool shows(const event& e) const { return who.sees(e.owner) && wants(wanted, e) && (!also || also(e)); }
+  bool shows(const event& e) const {
+    return wants(wanted, e) && (who.sees(e.owner) || is_granted(e)) && (!also || also(e));
+  }
+  /// Whether the event is about the caller's grant, or in a stream about the files of a collection that she has one
+  /// for.
+  bool is_granted(const event& e) const;
   open_log_watch watch_after(revision after) const {
     return {after, wanted, with_records ? content_events::with_records : content_events::per_content};
   }

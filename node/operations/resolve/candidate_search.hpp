@@ -21,6 +21,8 @@ public:
   result<name_candidates> by_name(const std::string& name) const;
   /// Contents by their id or CID, or else pins and FFS CIDs. It stops at 1,000 matches.
   result<name_candidates> by_prefix(const std::string& prefix) const;
+  /// Whether the caller may see the collection, also through a grant.
+  bool reaches(const collection& target) const;
 
 private:
   bool in_scope(const owner_id& owner) const { return c_.who.sees(owner) && (owner != owner_) == foreign_; }

@@ -2,6 +2,7 @@
 
 #include "actors/collections/version_reads.hpp"
 #include "actors/datasets/dataset_requests.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/recovery/runs/whole_runs.hpp"
 #include "messages/types/text.hpp"
@@ -75,6 +76,8 @@ public:
   }
 
 private:
+  bool reaches(const collection& target) const { return candidate_search{c_, state_, owner_, false}.reaches(target); }
+
   std::vector<name_reading> readings() const {
     std::vector<name_reading> all{{parts_.head, parts_.path}};
     if (!parts_.dated_name.empty())
@@ -92,7 +95,8 @@ private:
   void add_longer_names(std::vector<name_reading>& all) const {
     const auto& text = parts_.whole;
     const auto add_if_collection = [&](name_reading reading) {
-      if (c_.who.sees(owner_) && collections::find_by_name(state_, owner_, reading.name).value_or({}))
+      const auto named = collections::find_by_name(state_, owner_, reading.name).value_or({});
+      if (named && reaches(*named))
         all.insert(all.begin(), std::move(reading));
     };
     for (auto end = parts_.head.size(); end < std::min(text.size(), collections::max_name);) {
@@ -306,7 +310,7 @@ private:
                 name);
   }
 
-  /// The other owners who have a collection of this name. Only the operator may know them.
+  /// The other owners who have a collection of this name that the caller reaches.
   std::set<std::string> other_collection_owners() const {
     std::set<std::string> owners;
     const auto all = readings();
@@ -315,7 +319,12 @@ private:
         owners.insert(row.value.owner.value);
       return owners.size() < max_shown_candidates;
     };
-    return c_.who.admin && state_.each<collection_name>(add) ? owners : std::set<std::string>{};
+    if (c_.who.admin)
+      return state_.each<collection_name>(add) ? owners : std::set<std::string>{};
+    for (const auto& grant : credentials::grants_to(state_, c_.who.owner).value_or({}))
+      if (const auto granted = state_.get<collection>(grant.collection))
+        add({{granted->value.owner, granted->value.name, {}, grant.collection}, {}});
+    return owners;
   }
 
   error unknown() const {
@@ -325,7 +334,9 @@ private:
                       + *owners.begin() + "` to select it.",
                   q_.name);
     if (!c_.who.sees(owner_))
-      return fail(errc::not_found, "Only the operator can reach the data of another owner. Leave out --owner.",
+      return fail(errc::not_found,
+                  "Only the operator can reach the data of another owner, except for a collection that was granted to "
+                  "you. Leave out --owner.",
                   q_.name);
     if (parts_.is_collection)
       return fail(errc::not_found, "No collection has this name or id. See `weir collection ls`.", q_.name);

@@ -66,7 +66,7 @@ void resolve_name_request::describe(schema::builder& f) {
   f("prefer", prefer, "The kind that wins when several have the name. The default is `content`.")
       .one_of("content collection dataset");
   f("wholeName", whole_name, "A name that contains a slash wins over a name with a path.");
-  f("owner", owner, "Look only among this owner's names. Only the operator may name another owner.");
+  f("owner", owner, "Look only among this owner's names. A user finds only the collections that were granted to her.");
   f("own", own, "Do not fall back on other owners' names, which the operator otherwise does.");
   f("exact", exact, "Accept no prefix, and no name that several contents have.");
   f("summary", summary, "Add the size and the verdict. For a collection they cover only PATH at TIME.");
@@ -83,6 +83,8 @@ result<resolved_name> read_name(const context& c, const resolve_name_request& q)
   found.encoded_path = encoded_unless_utf8(found.path);
   if (q.summary || q.cost || q.parts || q.names) {
     WEIR_TRY(found.summary, summarize_name(c, *state, found, q));
+    if (found.kind == "collection" && !c.who.sees(found.owner)) // a grant does not reach the records of contents
+      found.summary->example = {};
   }
   return found;
 }

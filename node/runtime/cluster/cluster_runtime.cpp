@@ -71,9 +71,12 @@ struct cluster_runtime::state {
 
   void on_applied(const committed& c) {
     keys->install(c, context->leading);
-    for (const auto& m : c.mutations)
+    for (const auto& m : c.mutations) {
       if (m.table == table_id::cluster_members || m.table == table_id::member_health)
         context->members_changed = c.rev.value;
+      if (m.table == table_id::cluster_members && m.key == records::encode_key(context->self))
+        context->is_removed = !m.value;
+    }
   }
 
   /// `reason` makes the change that `stop_reason` reads.
@@ -82,9 +85,18 @@ struct cluster_runtime::state {
       return;
     change_file([&](member_file& file) {
       reason(file);
+      context->is_removed = file.is_removed;
       spdlog::warn("cluster: stopping: {}", to_string(stop_reason(file).error()));
     });
     ::kill(::getpid(), SIGTERM);
+  }
+
+  /// The member refuses requests at once. It stops a moment later, so that it can answer its own removal and hand the
+  /// leadership over. Only closed listeners make every proxy choose another member.
+  void on_removed() {
+    constexpr int checks_until_stop = 3;
+    if (++checks_since_removal >= checks_until_stop)
+      stop_node([](member_file& file) { file.is_removed = true; });
   }
 
   void restart_for_copy() {
@@ -99,6 +111,8 @@ struct cluster_runtime::state {
   /// Runs before this member sends or accepts a frame, so one that must not run neither votes nor pays.
   status check_membership(std::uint64_t session) {
     const auto members = given.file.members;
+    if (std::ranges::count(members, context->self, &member::id) == 0 && !members.empty())
+      return fail(errc::precondition, removed_member_text, context->self);
     transport->set_members(members);
     const auto answered = std::make_shared<std::latch>(std::ssize(members));
     for (const auto& m : members)
@@ -145,6 +159,7 @@ struct cluster_runtime::state {
     made.check_membership = [this, session](const member_id& peer) {
       ask_member_check(*transport, peer, session, [this](const auto& reason) { stop_node(reason); });
     };
+    made.on_removed = [this] { on_removed(); };
     made.on_divergence = [this](const divergence& now) { publish(now); };
     made.on_diverged = [this](const member_id& source) {
       stop_node([&](member_file& file) { file.differs_from = source; });
@@ -175,7 +190,8 @@ struct cluster_runtime::state {
   parts given;
   std::mutex file_mutex;
   std::atomic<bool> stopping = false;
-  bool is_copy = false; ///< the folder was a copy at the start
+  int checks_since_removal = 0; ///< only the consensus actor uses it
+  bool is_copy = false;         ///< the folder was a copy at the start
   std::shared_ptr<cluster_context> context = std::make_shared<cluster_context>();
   std::optional<shared_keys> keys;
   std::shared_ptr<startup_waiter> waiter = std::make_shared<startup_waiter>();
@@ -339,7 +355,7 @@ status finish_run(const std::filesystem::path& data) {
   const auto file = read_member_file(data).value_or({});
   if (file && !file->differs_from.empty())
     restart_process();
-  return file ? stop_reason(*file) : status{};
+  return file && !file->is_removed ? stop_reason(*file) : status{}; // a service manager must not start it again
 }
 
 } // namespace weir::cluster

@@ -109,6 +109,7 @@ result<founding_report> become_only_member(const data_folder& folder, records::r
   for (const auto& m : members)
     if (m.value.id != own.id) {
       t.erase(m.value).say(event_kind::member_removed, m.value.id, {}, {records::fact("name", m.value.name)});
+      WEIR_CHECK(credentials::end_token_of_member(*newest, m.value.id, t));
       report.removed.push_back(m.value);
     }
   WEIR_CHECK(newest->each<member_invitation>([&](const records::stored<member_invitation>& i) { t.erase(i.value); }));
@@ -123,6 +124,7 @@ result<founding_report> become_only_member(const data_folder& folder, records::r
   WEIR_TRY(const auto last, store.read_log(revision{std::max(store.head(), store.oldest()).value - 1}, {1, 1}));
   WEIR_TRY(const auto done, store.commit(t.take(), std::max(wall_clock(), last.empty() ? unix_ms{} : last[0]->time)));
   report.head = done->rev;
+  WEIR_TRY(report.of_operator, credentials::list_operator_credentials(*store.snapshot(), wall_clock()));
   WEIR_CHECK(make_folder(folder.root() / "cluster", 0700));
   WEIR_CHECK(reset_raft_log(*records::make_synced_map(raft_folder(folder.root())), own.id,
                             {(position ? position->value.index : 0) + 1, report.head}));
@@ -135,6 +137,7 @@ result<founding_report> become_only_member(const data_folder& folder, records::r
       if (m.id != own.id && std::ranges::count(file.retired, m.id) == 0)
         file.retired.push_back(m.id);
   file.retired_by.clear();
+  file.is_removed = false;
   file.differs_from.clear();
   file.self = own.id;
   file.members = {std::move(own)};

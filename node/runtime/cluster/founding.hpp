@@ -1,6 +1,7 @@
 #pragma once
 // Makes a data folder the only member of a cluster: a new one, a recovered one or an imported one. No node may be
 // running on the folder. Each function can be repeated after a crash.
+#include "actors/model/credentials/operator_credentials.hpp"
 #include "actors/model/policy/tables.hpp"
 #include "node/support/folder/member_file.hpp"
 #include "storage/filecoin/keystore.hpp"
@@ -18,6 +19,7 @@ struct founding_report {
   revision head;
   std::vector<member> removed;
   revision lost_until; ///< the log was at least here, and the records were too old to follow it; else 0
+  credentials::operator_credentials of_operator{}; ///< those that stay
 };
 
 /// Applies this member's whole log, removes all other members and pauses payments.

@@ -1,6 +1,7 @@
 #include "node/runtime/cluster/member_repair.hpp"
 
 #include "actors/cluster/consensus/consensus.hpp"
+#include "actors/model/cluster/context.hpp"
 #include "adapters/raft/raft_log.hpp"
 #include "messages/support/log.hpp"
 #include "node/runtime/cluster/folder_origin.hpp"
@@ -41,7 +42,7 @@ std::vector<char*> as_argument_list(std::vector<std::string>& words) {
 
 result<bool> repair_records(const data_folder& folder, member_file& file) {
   file.is_duplicate = false;
-  if (!file.retired_by.empty())
+  if (!file.retired_by.empty() || file.is_removed)
     return stop_reason(file).error();
   std::error_code ignored;
   const auto mark = records::salvage_mark(folder.records());
@@ -98,6 +99,8 @@ void ask_member_check(peer_transport& transport, const member_id& peer, std::uin
       on_refusal([&](member_file& file) { file.retired_by = peer; });
     else if (answer && *answer == member_check::duplicate)
       on_refusal([](member_file& file) { file.is_duplicate = true; });
+    else if (answer && *answer == member_check::removed)
+      on_refusal([](member_file& file) { file.is_removed = true; });
     if (done)
       done();
   };
@@ -109,6 +112,8 @@ status stop_reason(const member_file& file) {
     return fail(errc::precondition,
                 "The cluster was recovered without this member, which must not run again. Join with a new folder.",
                 file.retired_by);
+  if (file.is_removed)
+    return fail(errc::precondition, removed_member_text, file.self);
   if (file.is_duplicate)
     return fail(errc::data_in_use,
                 "Another process is running as this member, from a copy of its folder. Stop one of them. To add a "

@@ -1,5 +1,7 @@
 #include "node/runtime/startup/first_start.hpp"
 
+#include "actors/cluster/consensus/feature_gate.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "actors/model/credentials/tokens.hpp"
 #include "actors/model/wallet/requests.hpp"
 #include "actors/support/service/directory.hpp"
@@ -29,6 +31,10 @@ result<bool> has_admin(const records::record_store& records) {
   return found;
 }
 
+std::string further_token_name(const std::string& hash) {
+  return "admin-" + hash.substr(0, 8);
+}
+
 bool has_valid_token_file(const records::record_store& records, const std::filesystem::path& data) {
   const auto who = caller_of(read_admin_token(data), *records.snapshot(), wall_clock());
   return who && who->admin;
@@ -38,20 +44,43 @@ bool has_valid_token_file(const records::record_store& records, const std::files
 
 result<std::string> make_admin_token(caf::actor_system& system, const record_store_actor& store,
                                      const records::record_store& records, const std::filesystem::path& data,
-                                     bool needs_file) {
+                                     bool needs_file, const std::string& member) {
   const auto file = data / admin_token_name;
   WEIR_TRY(auto there, has_admin(records));
   if (needs_file ? has_valid_token_file(records, data) : there)
     return std::string{};
   auto token = weir::make_token();
-  const auto name = there ? "admin-" + weir::token_hash(token).substr(0, 8) : std::string{"admin"};
+  const auto name = there ? further_token_name(weir::token_hash(token)) : std::string{"admin"};
   // The file first: a token that nobody was told of would lock everybody out.
   WEIR_CHECK(write_file_durably(file, as_bytes(token + "\n"), 0600));
   records::transaction_builder t;
-  t.create(access_token{weir::token_hash(token), name, weir::operator_owner, true, wall_clock(), unix_ms{0}, false});
+  access_token made{weir::token_hash(token), name, weir::operator_owner, true, wall_clock(), unix_ms{0}, false};
+  made.maker = credentials::member_maker(member);
+  t.create(made);
   t.say(event_kind::token_created, name, {}, {records::fact("admin", true)});
   WEIR_TRY(auto done, ask_and_wait<committed_ptr>(system, answer_time, store, atom::commit_v, std::move(t).take()));
   return file.string();
+}
+
+status claim_admin_token(caf::actor_system& system, const record_store_actor& store,
+                         const records::record_store& records, const std::filesystem::path& data,
+                         const std::string& member) {
+  constexpr std::uint64_t first_level = 9;
+  const auto state = records.snapshot();
+  WEIR_TRY(const auto level, cluster::feature_level_in(*state));
+  WEIR_TRY(const auto found, state->find<access_token>(weir::token_hash(read_admin_token(data))));
+  if (level < first_level || !found)
+    return {};
+  auto token = found->value;
+  const bool is_of_earlier_release =
+      token.maker.empty() && (token.name == "admin" || token.name == further_token_name(token.hash));
+  if (!is_of_earlier_release && token.maker != credentials::member_maker({}))
+    return {};
+  token.maker = credentials::member_maker(member);
+  records::transaction_builder t;
+  t.update(*found, token);
+  WEIR_CHECK(ask_and_wait<committed_ptr>(system, answer_time, store, atom::commit_v, t.take()));
+  return {};
 }
 
 result<address> default_wallet(caf::actor_system& system, const service_directory& services) {

@@ -21,7 +21,12 @@ class service_directory;
 /// With `needs_file`, only the token in that file counts, which a recovery does not bring back.
 result<std::string> make_admin_token(caf::actor_system& system, const record_store_actor& store,
                                      const records::record_store& records, const std::filesystem::path& data,
-                                     bool needs_file);
+                                     bool needs_file, const std::string& member);
+/// Records the member as the maker of the token in its file, if the node made that before it was a member, or with an
+/// earlier release.
+status claim_admin_token(caf::actor_system& system, const record_store_actor& store,
+                         const records::record_store& records, const std::filesystem::path& data,
+                         const std::string& member);
 
 /// The default address; the first one is made.
 result<address> default_wallet(caf::actor_system& system, const service_directory& services);

@@ -13,7 +13,7 @@
 namespace weir::cluster {
 
 struct member_file {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   member_id self;
   std::string sealed_secret;   ///< the cluster's secret, encrypted like this node's wallet keys
   std::vector<member> members; ///< as last known; without `self` after its removal
@@ -25,6 +25,7 @@ struct member_file {
   member_id retired_by;           ///< the member that has recovered the cluster without this one
   member_id differs_from;         ///< the member whose records must replace these
   bool is_duplicate = false;      ///< the last run ended because another process had this member's id
+  bool is_removed = false;        ///< from its cluster, so it must not serve again
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -38,6 +39,7 @@ struct member_file {
     v("retiredBy", s.retired_by, 2);
     v("differsFrom", s.differs_from, 2);
     v("isDuplicate", s.is_duplicate, 2);
+    v("isRemoved", s.is_removed, 3);
   }
 };
 

@@ -77,7 +77,7 @@ TEST_F(catalog_part_format, a_changed_or_truncated_part_and_another_key_are_refu
 }
 
 TEST_F(catalog_part_format, an_unknown_table_is_too_new) {
-  rows.push_back({static_cast<table_id>(250), "key", "value"});
+  rows.push_back({static_cast<table_id>(255), "key", "value"});
   EXPECT_EQ(error_of(written()), errc::data_too_new);
 }
 

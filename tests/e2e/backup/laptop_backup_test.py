@@ -8,10 +8,11 @@ import shlex
 import shutil
 import subprocess
 
-from support.accounts.users import PASSWORD, As, create
+from support.accounts.users import PASSWORD, As, create, key_of
 from support.checks import same
 from support.harness import Api, check, devnet_node, run_tests, write_tree
 from support.node.faults import run_weir
+from support.node.s3 import S3_LISTENER, s3_client
 from support.node.set_up import with_fake_systemd
 from support.polling import eventually
 
@@ -125,6 +126,39 @@ def a_backup_takes_over_no_files_that_it_would_delete(folder: pathlib.Path) -> N
         same(paths(ann, made["id"]), ["b", "c.tmp"])
 
 
+def an_append_only_key_is_enough(folder: pathlib.Path) -> None:
+    laptop = Laptop(folder / "laptop")
+    with devnet_node(folder) as (_, api, _w):
+        ann = create(api, "ann")
+        key = key_of(ann, level="append").token
+        printed = laptop.run("backup", laptop.source, "desk", "--from-here", "--json", "--api", api.base, "--token", key)
+        (settings,) = laptop.login.parent.glob("backups/*.json")
+        check(settings.stat().st_mode & 0o777 == 0o600 and key not in laptop.unit("service") + printed.stdout + printed.stderr, "it shows")
+        (laptop.source / "a").unlink()
+        laptop.fire_timer()
+        same(paths(ann, "desk"), ["b", "c.tmp"])
+        check("cannot change how often" in laptop.back_up("--expect-every", "2d"), "the rhythm is dropped silently")
+
+
+def a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named(folder: pathlib.Path) -> None:
+    laptop = Laptop(folder / "laptop")
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _w):
+        create(api, "ann", password=PASSWORD)
+        ann = laptop.log_in(api, "ann")
+        write_tree(laptop.source, {f"kept/{n}": b"k" for n in range(5)})
+        laptop.back_up("desk")
+        same(ann.get("/api/v1/collections/desk")["backup"]["source"], str(laptop.source))
+        check("next run deletes" in ann.request("PUT", "/api/v1/collections/desk/data?path=added", b"x")["warning"], "no warning")
+        check("x-weir-warning" in s3_client(node, ann.post("/api/v1/s3/keys", {}))("PUT", "/desk/object", b"y").expect(200).headers, "S3")
+        write_tree(laptop.home, {"other/synced": b"z"})
+        check("is a backup of" in laptop.run("sync", "other", "desk").stderr, "a sync gets no warning")
+        (laptop.source / "a").unlink()
+        printed = laptop.fire_timer()
+        notes = str(ann.get("/api/v1/collections/desk/runs")["items"][0]["notes"])
+        same([sorted(re.findall(r"Deleted (\w+),", text)) for text in (printed, notes)], [["added", "object", "synced"]] * 2)
+
+
 if __name__ == "__main__":
     run_tests([a_saved_login_serves_only_its_address, a_laptop_backs_up_and_is_reported_when_it_stops,
-               a_backup_takes_over_no_files_that_it_would_delete])
+               a_backup_takes_over_no_files_that_it_would_delete, an_append_only_key_is_enough,
+               a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named])

@@ -10,6 +10,7 @@ from support.cluster.fixture import Cluster, Member
 from support.harness import check, run_tests, weir, write_tree
 from support.node.signals import refusing_writes
 from support.polling import eventually
+from support.warm.contract_proxy import ContractProxy
 
 QUICK = ("--metric-interval", "200ms")
 
@@ -39,6 +40,21 @@ def a_leader_that_loses_its_chain_hands_over(folder: pathlib.Path) -> None:
         links[1].cut()
         eventually(lambda: unassigned(a) == unassigned(b) == ["chain"], "the condition")
         check(cluster.leader() is b, "the leadership moved to a member with the same trouble")
+
+
+def a_leader_that_cannot_read_the_contracts_hands_over(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *QUICK, "--storage", "warm") as cluster:
+        rpc, proxy = cluster.options[-1], ContractProxy(cluster)
+        a = cluster.add()
+        cluster.options[-1] = rpc
+        b = cluster.add()
+        eventually(lambda: proxy.getters["getPriceList"] > 0 and not reported(a, "lacks"), "both members to read the contracts")
+        check(cluster.leader() is a, "the leadership has moved without a reason")
+        proxy.broken = "getPriceList"
+        eventually(lambda: cluster.leader() is b, "the handover")
+        check(reported(b, "lacks") == {"a": ["contracts"]}, f"{b.peers()}")
+        proxy.broken = ""
+        eventually(lambda: not reported(b, "lacks"), "the recovery")
 
 
 def a_full_leader_hands_over_and_takes_no_lease(folder: pathlib.Path) -> None:
@@ -149,7 +165,8 @@ def a_rescan_of_an_emptied_source_waits_for_an_entry(folder: pathlib.Path) -> No
 
 
 if __name__ == "__main__":
-    run_tests([a_leader_that_loses_its_chain_hands_over, a_full_leader_hands_over_and_takes_no_lease,
+    run_tests([a_leader_that_loses_its_chain_hands_over, a_leader_that_cannot_read_the_contracts_hands_over,
+               a_full_leader_hands_over_and_takes_no_lease,
                a_member_that_cannot_write_is_no_successor,
                an_empty_mount_point_is_left_to_the_others, a_mount_point_with_a_stray_file_is_left_to_the_others,
                a_missing_mount_inside_the_source_is_left_to_the_others, a_worker_skips_no_file_that_another_member_can_read,

@@ -73,9 +73,8 @@ def a_copy_survives_a_crash_at_each_step_of_its_move(folder):
 
         crash_at(b, "member_removed", "DELETE", "/api/v1/cluster/peers/a")
         check({m["name"] for m in b.peers()["items"]} == {"b", "c"}, f"the members are {b.peers()}")
-        eventually(lambda: a.id not in {m["id"] for m in a.peers()["items"]}, "the removal on a")
-        check(a.stop() == 0 and not (a.folder / "cluster" / "raft").exists(), f"a has kept its Raft log: {a.tail()}")
-        check(a.restart().api.get(PIN)["cid"] == CID, "a removed node does not serve its records")
+        check(a.wait_exit() == 0 and not (a.folder / "cluster" / "raft").exists(), f"a has kept its Raft log: {a.tail()}")
+        check(not a.try_start() and "was removed" in a.tail(), f"a removed node serves again: {a.tail()}")
 
 
 def a_request_that_was_committed_before_a_crash_has_taken_effect(folder):

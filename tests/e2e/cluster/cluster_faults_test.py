@@ -3,7 +3,6 @@
 import contextlib
 import os
 
-from support.checks import problem_of
 from support.cluster.fixture import Cluster
 from support.cluster.records import written
 from support.harness import check, run_tests, weir
@@ -56,9 +55,8 @@ def a_removed_member_is_a_stranger(folder):
         c.kill()
         weir(a.api, "cluster", "remove", "c")
         write(b, "secret")
-        c.restart()
-        check(problem_of(lambda: write(c, "intruder"))["code"] == "no-quorum", "a stranger writes")
-        check("secret" not in written(c) and written(a) == {"secret"}, "a stranger takes part")
+        c.start().wait_exit()
+        check("was removed from its cluster" in c.tail() and written(a) == {"secret"}, f"a stranger takes part: {c.tail()}")
         check([peer["name"] for peer in a.peers()["items"]] == ["a", "b"], "it is a member again")
 
 

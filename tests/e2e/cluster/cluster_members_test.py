@@ -85,8 +85,8 @@ def members_are_transferred_removed_and_replaced(folder):
         weir(a.api, "cluster", "remove", "b")
         cluster.leader([a, c])
         write(c, "without-b")
-        eventually(lambda: "was removed" in problem_of(lambda: write(b, "by-b"))["detail"], "the refusal by b")
-        b.kill()
+        check(b.wait_exit() == 0 and "was removed from its cluster" in b.tail(), f"b does not say why it stops: {b.tail()}")
+        check_refused(b, "was removed from its cluster")
 
         c.stop()
         shutil.rmtree(c.folder / "records")

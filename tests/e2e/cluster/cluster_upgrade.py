@@ -6,6 +6,7 @@ import threading
 import urllib.error
 
 from support import harness
+from support.accounts.users import create
 from support.checks import problem_of
 from support.cluster.contents import await_six_deals, upload
 from support.cluster.fixture import Cluster
@@ -95,6 +96,9 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
                 weir(upgraded.api, "cluster", "transfer", leader.id)
                 load.wait_for_progress()
             check(level(upgraded) == old_level, "the level has risen with an old member")
+        create(a.api, "ann", admin=True, password="correct horse").post("/api/v1/s3/keys", {})
+        grant = f"/api/v1/collections/{a.api.post('/api/v1/collections', {'name': 'common'})['id']}/grants/ann"
+        check(problem_of(lambda: a.api.request("PUT", grant, {"access": "read"}))["code"] == "no-quorum", "an old member got a grant")
 
         # An old member joins a new leader, and a new one an old leader.
         cluster.members.append(old_node(cluster, "d", "--join", cluster.invite()).restart())
@@ -108,6 +112,7 @@ def a_cluster_is_upgraded_one_member_at_a_time(folder):
         eventually(lambda: all(level(member) == LEVEL for member in cluster.members), "the new level")
         load.wait_for_progress()
         load.stop()
+        b.api.request("PUT", grant, {"access": "read"})
 
         check_refused(old_node(cluster, "late", "--join", cluster.invite()), "Upgrade this node")
         write(a, "end")
@@ -263,6 +268,8 @@ def an_upgrade_stores_the_strictest_limits(folder):
             node.arguments += options
             cluster.members.append(node.restart())
         a, b, c = cluster.members
+        if level(a) >= 8:
+            raise harness.Skipped("the old version has a policy already")
         for member in (a, c):
             upgrade(member)
         check(not a.api.get("/api/v1/cluster/policy")["stored"], "the policy is stored without the values of an old member")

@@ -33,7 +33,10 @@ TEST(cluster_formats, stored_records_keep_their_encoding) {
   expect_format<cluster_level>("013e");
   expect_format<payment_pause>("0106746578742032a9f882ad16");
   expect_format<cluster_identity>("0106746578742032a9f882ad16");
-  expect_format<member_invitation>("0106746578742032a9f882ad1606746578742034");
+  expect_format<member_invitation>(
+      "0206746578742032a9f882ad160674657874203406746578742035020674657874203706746578742038");
+  EXPECT_EQ(records::decode<member_invitation>(as_text(*from_hex("0106746578742032a9f882ad1606746578742034")))->used_by,
+            "text 4");
   expect_format<shared_key>("010674657874203206746578742033");
   expect_format<policy_record>("0106746578742032021506746578742035067465787420360674657874203717067465"
                                "7874203907746578742031300774657874203131");

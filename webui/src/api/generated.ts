@@ -29,6 +29,7 @@ export type ApiKey = {
   created: number
   expires: number // 0 is never.
   lastUse: number // To the minute; 0 is never.
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 export type Attention = {
@@ -87,6 +88,12 @@ export type Backup = {
   leftOut: string[] // The file systems that are mounted below the folder now, and are not stored.
   missingFiles: number // For a paused backup that continues, the stored files that its next run deletes.
   droppedExcludes: string[] // The patterns that were saved before, and that `exclude` lacks.
+}
+
+export type BackupSource = {
+  host: string
+  source: string // The folder on that machine.
+  folder: string // The folder of the collection that it mirrors. Empty is all of it.
 }
 
 export type Bucket = {
@@ -258,7 +265,7 @@ export type ClusterMember = {
   urls: Record<string, string> // Of its listeners, named as in addresses.json.
   version: string
   joined: number
-  lacks: string[] // What it reports as unusable now: chain, disk or both.
+  lacks: string[] // What it reports as unusable now: chain, contracts or disk.
   missingSources: string[] // The data sets whose source this core member does not see.
 }
 
@@ -355,6 +362,8 @@ export type Collection = {
     held: number // The number of versions that are due and held back. They go when the reason has ended.
     heldBecause?: string // The path of the first of them, and the reason.
   } // After a change with `dryRun`: what its rules would remove at once.
+  backup?: BackupSource // Set if it is a backup, whose next run undoes other changes.
+  access?: string // `read` or `write` if another owner has granted it to the caller.
 }
 
 export type CollectionEntry = {
@@ -386,6 +395,8 @@ export type CollectionEntry = {
   replacedEpoch?: number // The chain's epoch at `replaced`, if the node knew it.
   needsSource?: boolean // With `verdict`: the file can get its copies only if it is stored again.
   chunker?: string // The `--chunker` with which `weir cid` gives `cid`, unless that is the default.
+  writer?: string // The user who has written this version with a grant.
+  warning?: string // After a write: the next run of a backup will undo it.
 }
 
 export type CollectionPath = {
@@ -434,6 +445,8 @@ export type CollectionWithVerdict = {
   oldVersionsSize: number // The sum of their sizes.
   keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
   warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
+  backup?: BackupSource // Set if it is a backup, whose next run undoes other changes.
+  access?: string // `read` or `write` if another owner has granted it to the caller.
   verdict: Verdict // Whether the data is safe with providers.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
@@ -601,6 +614,7 @@ export type CreatedApiKey = {
   created: number
   expires: number // 0 is never.
   lastUse: number // To the minute; 0 is never.
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
   user: string
   token: string
 }
@@ -612,6 +626,7 @@ export type CreatedShare = {
   path: string
   created: number
   expires: number
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
   url: string // The path of the link on this listener.
 }
 
@@ -642,6 +657,7 @@ export type CreatedUser = {
     remaining: string
   } | null // The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning?: string // The budgets leave nothing for the storage in use, or do not limit it.
+  operatorCredentials?: OperatorCredential[] // If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
   token: string // The user's first API key.
   tokenExpires: number // When that key expires; 0 is never.
 }
@@ -1081,6 +1097,7 @@ export type Flow = {
 
 export type FlushedBuckets = {
   closed: number // The number of buckets that were closed.
+  warning?: string // Your budget has no room for the fees of a piece, so something still waits.
 }
 
 export type FolderSummary = {
@@ -1147,6 +1164,8 @@ export type FoundPath = {
   replacedEpoch?: number // The chain's epoch at `replaced`, if the node knew it.
   needsSource?: boolean // With `verdict`: the file can get its copies only if it is stored again.
   chunker?: string // The `--chunker` with which `weir cid` gives `cid`, unless that is the default.
+  writer?: string // The user who has written this version with a grant.
+  warning?: string // After a write: the next run of a backup will undo it.
   collectionName: string
   state: 'present' | 'renamed' | 'deleted' // Unless it is present, the other fields describe the path's last file.
   renamedTo?: string // The present path of a renamed file.
@@ -1166,6 +1185,14 @@ export type Generation = {
   carSize: number
   content: string
   problem: Problem
+}
+
+export type Grant = {
+  collection: string
+  user: string
+  access: 'read' | 'write'
+  created: number
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 export type HeldRelease = {
@@ -1403,6 +1430,7 @@ export type MadeToken = {
   revoked: boolean
   instance: string
   scopes: number
+  maker: string
   token: string
 }
 
@@ -1538,6 +1566,8 @@ export type NewS3Key = {
   bypassGovernance: boolean
   appendOnly: boolean
   allowLocks: boolean
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
+  granted?: string // The id of the granted collection that it was made for.
   secretKey: string // Shown only once.
 }
 
@@ -1588,6 +1618,16 @@ export type OldVersionPath = {
   name: string // The name of the collection.
   path: string
   version: string // The id of the version.
+}
+
+export type OperatorCredential = {
+  kind: 'token' | 'sign-in' | 'key' | 'password' | 'join' // `join` is an unused invitation to the cluster.
+  name: string // For a password, the user's name.
+  owner: string
+  maker: string // user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.
+  expires: number // 0 is never.
+  command: string // The command that ends it.
+  ends: boolean // It ends with the user or the member.
 }
 
 export type Part = {
@@ -2156,6 +2196,8 @@ export type S3Key = {
   bypassGovernance: boolean
   appendOnly: boolean
   allowLocks: boolean
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
+  granted?: string // The id of the granted collection that it was made for.
 }
 
 export type Scheduler = {
@@ -2230,6 +2272,7 @@ export type Session = {
   expires: number // When the caller's token expires; 0 is never.
   maxExpires: number // The latest expiry of a key, link or invitation that the caller creates; 0 is no limit.
   hasAccount: boolean // The caller is a user, whom the name `me` stands for.
+  appendOnly?: boolean // The caller's token cannot destroy data.
 }
 
 export type Severity = 'notice' | 'warning' | 'serious'
@@ -2241,6 +2284,7 @@ export type Share = {
   path: string
   created: number
   expires: number
+  maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
 }
 
 export type Status = {
@@ -2410,6 +2454,7 @@ export type Token = {
   revoked: boolean
   instance: string
   scopes: number
+  maker: string
   lastUse: number // To the minute; 0 is never.
   session: boolean // The token was made by a login, or for a sign-in link.
 }
@@ -2503,6 +2548,7 @@ export type User = {
     remaining: string
   } | null // The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning?: string // The budgets leave nothing for the storage in use, or do not limit it.
+  operatorCredentials?: OperatorCredential[] // If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
 }
 
 export type UserWithUsage = {
@@ -2532,6 +2578,7 @@ export type UserWithUsage = {
     remaining: string
   } | null // The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning?: string // The budgets leave nothing for the storage in use, or do not limit it.
+  operatorCredentials?: OperatorCredential[] // If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
   usedBytes: number // Of the user's contents and pins, each CID once, with unfinished uploads and unpinned blocks.
   contents: number
   pins: number
@@ -2541,6 +2588,7 @@ export type UserWithUsage = {
   collections: number
   cost: string // The user's share of the price of the current market deals, in attoFIL.
   rent: string // The user's share of the rent of warm copies, in attoUSDFC per month.
+  fees: string // The fees of warm pieces that the user has caused in the last 30 days, in attoUSDFC.
   lastWrite: number // When the user last stored a file or completed a run; 0 if never.
   verdict: Verdict // Whether the data is safe with providers.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.

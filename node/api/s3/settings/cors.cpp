@@ -1,5 +1,6 @@
 // The CORS configuration of a bucket, and its effect on responses.
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/grants.hpp"
 #include "node/api/s3/settings.hpp"
 #include "node/api/s3/settings/cors_rules.hpp"
 
@@ -17,7 +18,8 @@ constexpr std::size_t max_keys_in_preflight = 10'000;
 
 /// The rules of the bucket that has this name for the key. An error allows nothing.
 std::vector<cors_rule> cors_rules_for(const records::reader& state, const s3_key& key, const std::string& bucket) {
-  const auto found = find_collection(caller_of_s3_key(key), state, bucket);
+  const auto who = credentials::caller_with_grant(key, state);
+  const auto found = who ? find_collection(*who, state, bucket) : who.error();
   const auto text = found ? document_of(state, found->id, cors_document).value_or("") : std::string{};
   return stored_cors_rules(text);
 }

@@ -66,11 +66,13 @@ def query_text(query: dict[str, object]) -> str:
 
 
 class S3:
-    """One connection. Header names are in lower case."""
+    """One connection. Header names are in lower case. Requests are dated `age` seconds ago."""
 
-    def __init__(self, url: str, access_key: str, secret: str) -> None:
+    def __init__(self, url: str, access_key: str, secret: str, age: float = 0) -> None:
+        self.age = age
         self.host, self.access_key, self.secret = urllib.parse.urlparse(url).netloc, access_key, secret
-        self.connection = http.client.HTTPConnection(self.host, timeout=DEADLINE)
+        connect = http.client.HTTPSConnection if url.startswith("https:") else http.client.HTTPConnection
+        self.connection = connect(self.host, timeout=DEADLINE)
 
     def signed(self, signer: Signer, method: str, path: str, query: dict[str, object], headers: dict[str, str]) -> dict[str, str]:
         """`headers` has x-amz-content-sha256, and `path` is percent-encoded."""
@@ -89,7 +91,8 @@ class S3:
         path = urllib.parse.quote(path)
         query = {name.replace("_", "-"): value for name, value in query.items()}
         headers = {"x-amz-content-sha256": hashlib.sha256(body).hexdigest(), **(headers or {})}
-        return self.send(method, f"{path}?{query_text(query)}", body, self.signed(Signer(self.secret), method, path, query, headers))
+        headers = self.signed(Signer(self.secret, self.age), method, path, query, headers)
+        return self.send(method, f"{path}?{query_text(query)}", body, headers)
 
     def presign(self, method: str, path: str, expires: int = 600, age: float = 0) -> str:
         signer = Signer(self.secret, age)

@@ -1,0 +1,38 @@
+#include "node/cli/commands/operator_credentials.hpp"
+
+#include "adapters/json/build.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/operations/schema/json.hpp"
+
+namespace weir::cli {
+
+result<json::value> read_operator_credentials(context& c, const query& of) {
+  const auto listed = c.node().get("/operator-credentials" + query_text(of));
+  if (listed)
+    return (*listed)["items"];
+  if (listed.error().code == errc::forbidden || listed.error().code == errc::not_found)
+    return json::array();
+  return listed.error();
+}
+
+json::value to_json(const credentials::operator_credentials& all) {
+  auto list = json::array();
+  for (const auto& each : all)
+    list.items.push_back(json::parse(schema::to_json(each)).value_or({}));
+  return list;
+}
+
+void print_operator_credentials(context& c, const json::value& all, bool is_done) {
+  for (const bool ends : {true, false})
+    for (const auto& each : all.items) {
+      if (each["ends"].boolean() != ends)
+        continue;
+      const credentials::operator_credential named{each["kind"].text, each["name"].text, {}, each["maker"].text};
+      const auto until = each["expires"].i64().value_or(0) == 0 ? "" : fill(", until {expires:time}", each);
+      const auto text = ends ? (is_done ? "  ended " : "  would end ") + named.text()
+                             : "  stays: " + named.text() + until + ". To end it: " + each["command"].text;
+      c.json() ? c.note(text) : c.line(text);
+    }
+}
+
+} // namespace weir::cli

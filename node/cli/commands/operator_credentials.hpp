@@ -1,0 +1,15 @@
+#pragma once
+// How commands list the credentials that have the operator's rights.
+#include "actors/model/credentials/operator_credentials.hpp"
+#include "node/cli/context.hpp"
+
+namespace weir::cli {
+
+/// The items of GET /operator-credentials. A node of an earlier release, and a caller who is no admin, get none.
+result<json::value> read_operator_credentials(context& c, const query& of);
+json::value to_json(const credentials::operator_credentials& all);
+
+/// Names those that end, and those that stay with the command that ends each. With --json it writes to standard error.
+void print_operator_credentials(context& c, const json::value& all, bool is_done);
+
+} // namespace weir::cli
