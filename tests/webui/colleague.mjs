@@ -1,5 +1,12 @@
 // What the operator and a colleague do in a browser, for tests against a real node and for the team rehearsal.
 // Each step takes a Playwright page that has the dashboard open, except those that open a link.
+import { execFileSync } from 'node:child_process'
+
+/** The sorted paths of the files in a downloaded archive. */
+export const filesInZip = (archive) =>
+  execFileSync('python3', ['-c', 'import sys, zipfile; print(*zipfile.ZipFile(sys.argv[1]).namelist(), sep="\\n")', archive], { encoding: 'utf8' })
+    .split('\n').filter((path) => /[^/]$/.test(path)).sort()
+
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click()
 
 export async function choose(page, row, action) {
@@ -72,6 +79,29 @@ export async function upload(page, name, data) {
   await page.locator('.job.done').getByRole('link', { name }).click()
   await page.locator('.uploads').getByRole('button', { name: 'Close' }).click()
   await page.getByRole('button', { name: `Actions for ${name}` }).waitFor()
+}
+
+/** Adds a file to the open folder. */
+export async function add(page, name, data) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page, 'Add files')])
+  await chooser.setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(data) })
+  await page.locator('.job.done').waitFor()
+  await page.locator('.uploads').getByRole('button', { name: 'Close' }).click()
+}
+
+export async function openCollection(page, name) {
+  await goTo(page, 'files')
+  await page.locator('.grid').getByRole('link', { name, exact: true }).click()
+  await page.getByRole('heading', { name, exact: true }).waitFor()
+}
+
+/** Gives a user access to the open collection, and leaves the dialog open. */
+export async function grant(page, collection, user, access) {
+  await choose(page, `the collection ${collection}`, 'Access for colleagues…')
+  await page.getByLabel('User', { exact: true }).fill(user)
+  await page.locator('dialog select').selectOption(access)
+  await press(page, 'Grant')
+  await page.getByRole('row', { name: `${user} ${access === 'write' ? 'Read and write' : 'Read Revoke'}` }).waitFor()
 }
 
 /** Shares a file of the open folder for the default time. Returns the link, and the dialog's sentence on its expiry. */

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path'
 import { after, before } from 'node:test'
 import { test } from './cases.mjs'
 import { findings } from './axe.mjs'
+import { filesInZip } from './colleague.mjs'
 import { launch, open, shotPath } from './harness.mjs'
 import { deadline, RealNode } from './realnode.mjs'
 import { soon } from './soon.mjs'
@@ -91,7 +92,7 @@ async function visit(role, options) {
   const rows = () => page.locator('.grid .body .tr').evaluateAll((all) => all.map((row) => `${row.querySelector('bdi').textContent}: ${row.querySelector('.n-sub').textContent}`))
   const choose = async (row, action) => (await press(`Actions for ${row}`), page.getByRole('menuitem', { name: action, exact: true }).click())
   const saved = async (action) => (await Promise.all([page.waitForEvent('download'), action()]))[0].path()
-  const archived = async (action) => execFileSync('tar', ['tf', await saved(action)], { encoding: 'utf8' }).split('\n').filter((path) => /[^/]$/.test(path)).sort()
+  const archived = async (action) => filesInZip(await saved(action))
   return { ...opened, press, go, rows, choose, saved, archived }
 }
 

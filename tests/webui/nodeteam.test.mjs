@@ -1,13 +1,13 @@
 // An operator and a colleague who have only a browser, in Chromium against a real node. WEIR names the binary.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join as pathOf } from 'node:path'
 import { after, before } from 'node:test'
 import { test } from './cases.mjs'
 import { findings } from './axe.mjs'
 import * as step from './colleague.mjs'
-import { launch, open } from './harness.mjs'
+import { launch, open, shotPath } from './harness.mjs'
 import { deadline, RealNode } from './realnode.mjs'
 import { soon } from './soon.mjs'
 
@@ -21,6 +21,25 @@ const s3 = ({ AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_ENDPOINT
   const signed = ['--aws-sigv4', 'aws:amz:us-east-1:s3', '--user', `${id}:${secret}`, '-H', 'x-amz-content-sha256: UNSIGNED-PAYLOAD']
   return execFileSync('curl', ['-fsS', ...signed, endpoint + path], { encoding: 'utf8' })
 }
+
+/** With WEIR_SHOTS, saves the page as it is and at the width of a phone. */
+async function screenshots(page, name) {
+  if (!process.env.WEIR_SHOTS) return
+  const size = page.viewportSize()
+  await page.screenshot({ path: shotPath(name) })
+  await page.setViewportSize({ width: 390, height: 844 })
+  await page.screenshot({ path: shotPath(`${name}-390`) })
+  await page.setViewportSize(size)
+}
+
+async function newColleague(name) {
+  const { token } = await api('POST', '/users', { name, password: 'correct horse' })
+  const opened = await open(browser, `${node.url}/`)
+  await step.signIn(opened.page, name, 'correct horse')
+  return { ...opened, token }
+}
+
+const downloaded = async (page, action) => (await Promise.all([page.waitForEvent('download'), action()]))[0].path()
 
 before(async () => {
   await node.start()
@@ -120,6 +139,94 @@ test('removing an administrator names the keys of others that end, and can keep 
     await page.getByRole('row', { name }).waitFor({ state: 'detached' })
     await soon(async () => (await api('GET', '/s3/keys')).items.some((key) => key.accessKey === accessKey), keep)
   }
+  assert.deepEqual(faults, [])
+})
+
+test('two colleagues work in one folder, until its owner revokes the grant', { timeout: deadline }, async () => {
+  const [fay, gus] = [await newColleague('fay'), await newColleague('gus')]
+  await api('POST', '/collections', { name: 'plans', versions: true }, fay.token)
+  await step.openCollection(fay.page, 'plans')
+  await step.add(fay.page, 'budget.txt', 'First')
+  await step.goTo(gus.page, 'files')
+  await step.grant(fay.page, 'plans', 'gus', 'read')
+  await step.press(fay.page, 'Done')
+  await gus.page.getByText('Granted by fay').waitFor()
+  await step.openCollection(gus.page, 'plans')
+  await gus.page.getByText('lets you read this collection').waitFor()
+  assert.equal(await gus.page.getByRole('button', { name: 'Add files' }).count(), 0)
+
+  await step.grant(fay.page, 'plans', 'gus', 'write')
+  assert.deepEqual(await findings(fay.page), [])
+  await screenshots(fay.page, 'team-grants')
+  await step.press(fay.page, 'Done')
+  await step.add(gus.page, 'budget.txt', 'Second')
+  await step.add(fay.page, 'notes.txt', 'Notes')
+  await gus.page.getByRole('button', { name: 'Actions for notes.txt' }).waitFor()
+  assert.deepEqual(step.filesInZip(await downloaded(gus.page, () => step.press(gus.page, 'Download'))), ['plans/budget.txt', 'plans/notes.txt'])
+  for (const { page } of [fay, gus]) {
+    await step.choose(page, 'budget.txt', 'Details')
+    await page.locator('.details > header + .versions li', { hasText: 'by gus' }).waitFor()
+  }
+  await screenshots(gus.page, 'team-common-folder')
+  await step.choose(gus.page, 'the collection plans', 'New S3 key…')
+  await step.press(gus.page, 'Create')
+  const key = Object.fromEntries((await gus.page.locator('.secret').innerText()).split('\n').map((line) => line.split(/=(.*)/, 2)))
+  await step.press(gus.page, 'Done')
+  assert.equal(s3(key, '/plans/budget.txt'), 'Second')
+  assert.deepEqual([...(await findings(gus.page)), ...fay.faults, ...gus.faults], [])
+
+  await step.choose(fay.page, 'the collection plans', 'Access for colleagues…')
+  await step.press(fay.page, 'Revoke the access of gus')
+  await gus.page.getByRole('heading', { name: 'plans', exact: true }).waitFor({ state: 'detached' })
+  assert.throws(() => s3(key, '/plans/budget.txt'), /403/)
+  for (const { context } of [fay, gus]) await context.close()
+})
+
+test('a backup offers no upload, and Restore downloads the version', { timeout: deadline }, async () => {
+  const { page, faults } = operator
+  const source = pathOf(node.folder, 'desk')
+  mkdirSync(source)
+  for (const text of ['Old', 'Newer']) {
+    writeFileSync(pathOf(source, 'letter.txt'), text)
+    asAdmin('backup', source)
+    await soon(async () => (await api('GET', '/collections/desk')).lastCompleteRun?.bytes, text.length)
+  }
+  await step.openCollection(page, 'desk')
+  await page.getByText('This is a backup of').waitFor()
+  assert.equal(await page.getByRole('button', { name: /Add files|Add folder|New folder/ }).count(), 0)
+  await step.choose(page, 'letter.txt', 'Details')
+  assert.equal(readFileSync(await downloaded(page, () => step.press(page, 'Restore')), 'utf8'), 'Old')
+  await screenshots(page, 'team-backup')
+  assert.equal((await api('GET', '/collections/desk/entry?path=letter.txt')).size, 'Newer'.length)
+  assert.deepEqual([...(await findings(page)), ...faults], [])
+})
+
+test("the operator sees who else has the operator's rights, keeps one token, and resets a password", { timeout: deadline }, async () => {
+  const { page, faults } = operator
+  const { token } = await api('POST', '/users', { name: 'hana', admin: true })
+  for (const name of ['deploy', 'spare']) await api('POST', '/tokens', { name, admin: true }, token)
+  await step.goTo(page, 'access/operators')
+  await page.getByRole('row', { name: /^Token spare hana Never.*weir token rm spare/ }).waitFor()
+  assert.deepEqual(await findings(page), [])
+  await screenshots(page, 'team-operators')
+  await step.goTo(page, 'access/users')
+  await step.choose(page, 'hana', 'Delete…')
+  await page.getByLabel('Keep: Token deploy').check()
+  await page.getByLabel('To confirm').fill('hana')
+  await screenshots(page, 'team-delete-admin')
+  await step.press(page, 'Delete')
+  await soon(async () => (await api('GET', '/tokens')).items.map(({ name }) => name).filter((name) => /deploy|spare/.test(name)), ['deploy'])
+
+  await api('POST', '/users', { name: 'ivan' })
+  await api('PATCH', '/users/ivan', { budget: '5USDFC/30d' })
+  const warning = page.locator('tr.remark td', { hasText: 'weir user set ivan' })
+  assert.ok((await warning.boundingBox()).width > 0.9 * (await page.locator('table.listing').boundingBox()).width)
+  await screenshots(page, 'team-users')
+  await step.choose(page, 'ivan', 'Reset password…')
+  await step.enterPassword(page, 'battery staple')
+  await step.press(page, 'Change')
+  await page.getByText('The password was changed.').waitFor()
+  assert.match((await api('POST', '/login', { name: 'ivan', password: 'battery staple' })).token, /^weir_/)
   assert.deepEqual(faults, [])
 })
 

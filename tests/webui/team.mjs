@@ -1,6 +1,7 @@
 // The dashboard's part of the team rehearsal (tests/interop/team_test.py). Arguments: its URL, and a name for the screenshots.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { filesInZip } from './colleague.mjs'
 import { launch, open, shotPath } from './harness.mjs'
 
 const [url, name] = process.argv.slice(2)
@@ -26,7 +27,7 @@ try {
   await page.screenshot({ path: shotPath(`team-${name}`) })
 
   const [archive] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: /^Download/ }).first().click()])
-  assert.match(execFileSync('tar', ['-tf', await archive.path()], { encoding: 'utf8' }), /docs\/added\.txt/)
+  assert.ok(filesInZip(await archive.path()).includes('docs/added.txt'))
 
   await press('Actions for added.txt')
   await page.getByRole('menuitem', { name: 'Share…' }).click()

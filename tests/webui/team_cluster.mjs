@@ -23,7 +23,7 @@ const scenes = {
   },
 }
 
-const browser = await launch()
+const browser = await launch('--ignore-certificate-errors') // the other clients verify the certificate
 try {
   const { origin } = new URL(signInLink)
   const visitors = { operator: await open(browser, origin), ann: await open(browser, origin) }

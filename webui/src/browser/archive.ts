@@ -1,4 +1,4 @@
-// Downloads of items. Anything but a single file comes as a tar archive that the node streams.
+// Downloads of items. Anything but a single file comes as a zip or tar archive that the node streams.
 import { address, base, getBytes, wordsOf, type Params } from '../api/http'
 import { say } from '../parts/toast'
 import type { Item } from './item'
@@ -12,7 +12,7 @@ export function save(url: string): void {
 }
 
 /** Asks with HEAD first, because the browser would save an error as the file. */
-async function checkAndSave(url: string): Promise<void> {
+export async function checkAndSave(url: string): Promise<void> {
   try {
     const found = await fetch(url, { method: 'HEAD' }).then((response) => response.ok, () => false)
     if (!found) await (await getBytes(url.slice(base.length))).body?.cancel()
@@ -22,8 +22,8 @@ async function checkAndSave(url: string): Promise<void> {
   }
 }
 
-export function downloadArchive(params: Params): void {
-  const url = address('/archive', params)
+export function downloadArchive(params: Params, format: 'zip' | 'tar' = 'zip'): void {
+  const url = address('/archive', { ...params, format })
   if (url.length < maxAddress) void checkAndSave(url)
   else say('Too many items are selected for one download. Select fewer, or download the whole folder.', true)
 }

@@ -58,6 +58,7 @@ export function Details({ item, selection }: { item: Item; selection: Selection 
         <h2><bdi>{shown(item.name)}</bdi></h2>
         <button type="button" class="text" ref={closer} onClick={close} aria-label="Close the details">Close</button>
       </header>
+      {item.more?.()}
       <Thumbnail item={item} />
       <p><b><Safety item={item} /></b>{item.files !== 0 && <span class="quiet line">{meaningOf(item.verdict)}</span>}<span class="quiet line">{datesText(item)}</span></p>
       <ProblemLine problem={item.problem} />
@@ -70,7 +71,6 @@ export function Details({ item, selection }: { item: Item; selection: Selection 
         {item.kind === 'file' && <button type="button" onClick={() => selection.preview(item)}>Preview</button>}
       </p>
       <p><Command line={commandOf(item)} /></p>
-      {item.more?.()}
     </section>
   )
 }

@@ -41,7 +41,7 @@ export interface Item {
   download?: () => void
   /** The actions beyond those that every item has. */
   choices?: () => Choice[]
-  /** A further section of the details pane. */
+  /** A further section, at the top of the details pane. */
   more?: () => VNode
 }
 

@@ -6,7 +6,7 @@ import { copy } from '../parts/toast'
 import { Preview } from '../pages/preview'
 import { fileHere, weir } from '../words/shell'
 import { shown } from '../words/shown'
-import { downloadItems } from './archive'
+import { downloadArchive, downloadItems } from './archive'
 import type { Item } from './item'
 
 export class Selection {
@@ -48,7 +48,8 @@ export class Selection {
     if (item.content) return [details, ...item.choices!()]
     return [
       details,
-      { name: item.kind === 'file' ? 'Download' : 'Download as .tar', run: () => downloadItems([item]) },
+      { name: item.kind === 'file' ? 'Download' : 'Download as .zip', run: () => downloadItems([item]) },
+      ...(item.kind === 'file' ? [] : [{ name: 'Download as .tar', run: () => downloadArchive(item.archive, 'tar') }]),
       ...(item.cid ? [{ name: 'Copy CID', run: () => void copy(item.cid!) }] : []),
       { name: 'Copy download command', run: () => void copy(commandOf(item)) },
       ...(item.choices?.() ?? []),

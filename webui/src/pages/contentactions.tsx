@@ -1,6 +1,7 @@
 // What can be done with a content, in the menu of its row and on its page.
 import { at, send } from '../api/http'
 import type { Content } from '../api/types'
+import { downloadArchive } from '../browser/archive'
 import { isFolder } from '../live/folders'
 import { node } from '../live/node'
 import { Confirm } from '../parts/confirm'
@@ -111,6 +112,7 @@ export function choicesFor(c: Content, then?: () => void): Choice[] {
   return [
     { name: 'Show deals', href: link('contents', c.id) },
     { name: isFolder(c) ? 'Browse files' : 'View file', href: link('files', c.id) },
+    ...(isFolder(c) ? [{ name: 'Download as .zip', run: () => downloadArchive({ content: c.id }) }] : []),
     { name: isFolder(c) ? 'Download as .tar' : 'Download', run: () => void download(c.id) },
     ...instanceChoice(c),
     { name: 'Copy CID', run: () => void copy(c.cid) },

@@ -45,7 +45,7 @@ const contentItem = converter((c: Content): Item => ({
 
 const collectionItem = converter((c: CollectionWithVerdict): Item => ({
   key: `collection/${c.id}`, name: c.name, kind: 'collection', href: folderLink(c.id), data: '', archive: { collection: c.id },
-  target: nameForCommand(c), notes: [!!c.incompleteRun && 'Sync not complete', c.oldVersionsSize > 0 && `${bytes(c.oldVersionsSize)} in old versions`],
+  target: nameForCommand(c), notes: [!!c.backup && 'Backup', !!c.access && `Granted by ${c.owner}`, !!c.incompleteRun && 'Sync not complete', c.oldVersionsSize > 0 && `${bytes(c.oldVersionsSize)} in old versions`],
   size: c.size, files: c.files, modified: c.created, owner: c.owner, verdict: c.verdict, ...datesOf(c), problem: c.problem, choices: () => collectionChoices(c),
 }))
 
@@ -86,7 +86,7 @@ export function FilesPage() {
   const isCid = /^(baf|Qm)\w{8}/.test(q)
   const contents = useList<Content>({ ...contentList({ q, state, bucket, sort, standalone: grouped && !isCid }), keep: (c) => (c.state !== 'removed' || state === 'removed') && (!owner || c.owner === owner), named: owner })
   const collections = usePages<CollectionWithVerdict>({
-    path: grouped ? '/collections' : '', params: { owner, allOwners: admin && !owner }, key: (c) => c.id, events: ['collection.', 'entry.', ...verdictEvents],
+    path: grouped ? '/collections' : '', params: { owner, allOwners: admin && !owner }, key: (c) => c.id, events: ['collection.', 'entry.', 'grant.', ...verdictEvents],
   })
   const datasets = usePages<DatasetWithVerdict>({
     path: grouped ? '/datasets' : '', key: (set) => set.id, events: ['dataset.', 'replication.', ...verdictEvents], keep: (set) => set.state !== 'removed',

@@ -1,5 +1,5 @@
 // One page of a list as a plain table, with its loading, error and empty states.
-import type { ComponentChildren, VNode } from 'preact'
+import { Fragment, type ComponentChildren, type VNode } from 'preact'
 import type { Loaded } from '../live/record'
 import type { Items } from '../live/resource'
 import { setQuery, route } from '../routes'
@@ -16,9 +16,11 @@ export interface ListingProps<T> {
   empty: VNode
   /** On a narrow screen each row becomes a list of all its columns. */
   stacks?: boolean
+  /** A text that gets the table's whole width, below its row. */
+  remark?: (item: T) => ComponentChildren
 }
 
-export function Listing<T>({ label, loaded, columns, keyOf, empty, stacks }: ListingProps<T>) {
+export function Listing<T>({ label, loaded, columns, keyOf, empty, stacks, remark }: ListingProps<T>) {
   if (loaded.error) return <Trouble error={loaded.error} />
   if (!loaded.value) return <Waiting />
   const { items, next } = loaded.value
@@ -30,9 +32,12 @@ export function Listing<T>({ label, loaded, columns, keyOf, empty, stacks }: Lis
           <thead><tr>{columns.map(([head, , classes], i) => <th key={i} class={classes}>{head}</th>)}</tr></thead>
           <tbody>
             {items.map((item) => (
-              <tr key={keyOf(item)}>
-                {columns.map(([head, cell, classes], i) => <td key={i} class={classes} data-label={i > 0 && typeof head === 'string' ? head : undefined}>{cell(item)}</td>)}
-              </tr>
+              <Fragment key={keyOf(item)}>
+                <tr>
+                  {columns.map(([head, cell, classes], i) => <td key={i} class={classes} data-label={i > 0 && typeof head === 'string' ? head : undefined}>{cell(item)}</td>)}
+                </tr>
+                {remark?.(item) && <tr class="remark"><td colSpan={columns.length}>{remark(item)}</td></tr>}
+              </Fragment>
             ))}
           </tbody>
         </table>

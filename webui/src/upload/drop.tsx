@@ -20,6 +20,8 @@ const dropTarget = signal<Target>({})
 const targetName = signal('')
 /** Set while a folder of a collection is shown, which then takes the files. */
 export const dropFolder = signal<((parcels: Parcel[]) => void) | null>(null)
+/** Why that folder takes none. */
+export const dropRefusal = signal('')
 
 /// For as long as the page is shown. A tenant's uploads are its own wherever they are dropped.
 export function useDropTarget(target: Target, name: string): void {
@@ -61,6 +63,7 @@ export function listenToDrops(): void {
 
 export function DropVeil() {
   if (!over.value) return null
+  if (dropRefusal.value) return <div class="veil" aria-hidden="true"><p>Nothing can be added here</p><p class="quiet">{dropRefusal.value}</p></div>
   const { bucket, instance } = dropTarget.value
   return (
     <div class="veil" aria-hidden="true">

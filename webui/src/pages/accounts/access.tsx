@@ -1,6 +1,6 @@
 // Who can reach the data: users, API keys, S3 keys and share links.
 import type { ComponentChildren, VNode } from 'preact'
-import type { ApiKey, CreatedApiKey, NewS3Key, S3Key, Share } from '../../api/generated'
+import type { ApiKey, CreatedApiKey, S3Key, Share } from '../../api/generated'
 import { send } from '../../api/http'
 import { useResource, type Items } from '../../live/resource'
 import { session } from '../../live/session'
@@ -18,7 +18,8 @@ import { count } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
 import { Account } from './limits'
-import { askNewBucket, S3Endpoint, s3Url } from './s3'
+import { Operators } from './operators'
+import { appendOnly, askNewBucket, NewS3KeyForm, S3Endpoint } from './s3'
 import { Users } from './users'
 
 interface CredentialsProps<T> {
@@ -55,8 +56,6 @@ function Credentials<T extends { expires: number }>({ noun, path, group, idOf, r
   )
 }
 
-const appendOnly: [string, string] = ['append', 'Append only: for backups, cannot erase versions']
-
 function ApiKeys() {
   const user = route.value.query.get('user') ?? session.value?.owner ?? 'me'
   if (user === 'local') return <Empty title="The operator has no account." command="weir user create NAME --admin">Open a user's keys from the <a href={link('access', 'users')}>list of users</a>.</Empty>
@@ -79,20 +78,8 @@ function ApiKeys() {
 }
 
 function S3Keys() {
-  const run = async ({ rights, ...fields }: Record<string, string>) => {
-    const made = await send<NewS3Key>('POST', '/s3/keys', { ...fields, readOnly: rights === 'read', appendOnly: rights === 'append' })
-    const text = `AWS_ACCESS_KEY_ID=${made.accessKey}\nAWS_SECRET_ACCESS_KEY=${made.secretKey}${s3Url() && `\nAWS_ENDPOINT_URL=${s3Url()}`}`
-    return () => ask(<SecretShown title="New S3 key" what="key" text={text} why="It reaches all of your collections." expires={made.expires}><p><S3Endpoint /></p></SecretShown>)
-  }
-  const form = (
-    <FormDialog title="New S3 key" verb="Create" run={run}>
-      <Field label="Name" name="name" />
-      <Select label="Rights" name="rights" options={[['write', 'Read and write'], appendOnly, ['read', 'Read only']]} />
-      <ExpiryField />
-    </FormDialog>
-  )
   return (
-    <Credentials<S3Key> noun="S3 key" path="/s3/keys" group="s3key" idOf={(k) => k.accessKey} revokeCommand={(id) => weir('s3 key rm', [id])} form={form}
+    <Credentials<S3Key> noun="S3 key" path="/s3/keys" group="s3key" idOf={(k) => k.accessKey} revokeCommand={(id) => weir('s3 key rm', [id])} form={<NewS3KeyForm />}
       more={<><S3Endpoint /> S3 programs see each collection as a bucket.</>} actions={<button type="button" onClick={askNewBucket}>New bucket</button>}
       columns={[['Access key', (k) => <><code>{k.accessKey}</code> {shown(k.name)}</>, 'name'], ['Owner', (k) => k.owner, 'narrow wide'], ['Rights', (k) => (k.readOnly ? 'Read only' : k.appendOnly ? 'Append only' : 'Read and write'), 'narrow wide']]} />
   )
@@ -106,8 +93,8 @@ function Shares() {
 }
 
 export function AccessPage({ tab }: { tab: string }) {
-  const tabs = ([['users', 'Users', Users], ['keys', 'API keys', ApiKeys], ['s3', 'S3 keys', S3Keys], ['shares', 'Share links', Shares], ['account', 'Account', Account]] as const)
-    .filter(([id]) => (id === 'users' ? session.value?.admin : id !== 'account' || !session.value?.admin || session.value.hasAccount))
+  const tabs = ([['users', 'Users', Users], ['operators', 'Operator rights', Operators], ['keys', 'API keys', ApiKeys], ['s3', 'S3 keys', S3Keys], ['shares', 'Share links', Shares], ['account', 'Account', Account]] as const)
+    .filter(([id]) => (id === 'users' || id === 'operators' ? session.value?.admin : id !== 'account' || !session.value?.admin || session.value.hasAccount))
   const [current, , Section] = tabs.find(([id]) => id === tab) ?? tabs[0]
   return (
     <>

@@ -48,7 +48,7 @@ export function Account() {
   return (
     <>
       <Answer big={bytes(user.usedBytes)} sentence={user.quota ? `used of ${bytes(user.quota)}` : 'used'} more="The operator sets the quota and the limits.">
-        <button type="button" onClick={askPassword}>Change password</button>
+        <button type="button" onClick={() => askPassword()}>Change password</button>
       </Answer>
       <Facts rows={[
         ['Old versions', `${bytes(user.oldVersionsSize)} in ${plural(user.oldVersions, 'version')}`],

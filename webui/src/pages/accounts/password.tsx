@@ -19,15 +19,16 @@ export function confirmedPassword({ password, repeated }: Fields): string {
   return password
 }
 
-export function askPassword(): void {
+/** The operator names the user whose password is reset. */
+export function askPassword(user?: string): void {
   const run = async (fields: Fields) => {
-    await send('PATCH', '/users/me', { password: confirmedPassword(fields) })
+    await send('PATCH', `/users/${encodeURIComponent(user ?? 'me')}`, { password: confirmedPassword(fields) })
     return () => (closeDialog(), say('The password was changed.'))
   }
   ask(
-    <FormDialog title="Change password" verb="Change" run={run}>
+    <FormDialog title={user ? `Reset the password of ${user}` : 'Change password'} verb="Change" run={run}>
       <PasswordFields />
-      <p class="quiet">This signs you out in other browsers.</p>
+      <p class="quiet">{user ? "This ends the user's sessions. API keys keep working." : 'This signs you out in other browsers.'}</p>
     </FormDialog>,
   )
 }

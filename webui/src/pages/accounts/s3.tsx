@@ -1,13 +1,15 @@
-// Where S3 programs reach the node, and the dialog that creates a bucket for them.
-import type { Collection } from '../../api/generated'
+// Where S3 programs reach the node, and the dialogs that create a key and a bucket for them.
+import type { Collection, NewS3Key } from '../../api/generated'
 import { ApiError, send } from '../../api/http'
 import { node } from '../../live/node'
 import { ask } from '../../parts/dialog'
-import { Field, FormDialog, type Fields } from '../../parts/formdialog'
+import { ExpiryField } from '../../parts/expiry'
+import { Field, FormDialog, Select, type Fields } from '../../parts/formdialog'
+import { SecretShown } from '../../parts/secret'
 import { go } from '../../routes'
 import { folderLink } from '../collections/manage'
 
-export const s3Url = () => node.value?.s3Url ?? ''
+const s3Url = () => node.value?.s3Url ?? ''
 
 const isLoopback = (url: string) => /^https?:\/\/(localhost|127\.[\d.]+|\[::1\])(:|\/|$)/.test(url)
 
@@ -19,6 +21,26 @@ export function S3Endpoint() {
       The endpoint is <code class="endpoint">{s3Url()}</code>.
       {isOutOfReach && <span class="wait"> It works only on the node's machine. The operator gives the public one with the setting <code>s3-url</code>.</span>}
     </>
+  )
+}
+
+export const appendOnly: [string, string] = ['append', 'Append only: for backups, cannot erase versions']
+
+/** A key for a `granted` collection reaches only that, and ends with the grant. */
+export function NewS3KeyForm({ granted }: { granted?: Collection }) {
+  const run = async ({ rights, ...fields }: Fields) => {
+    const made = await send<NewS3Key>('POST', '/s3/keys', { ...fields, bucket: granted?.id, readOnly: rights === 'read', appendOnly: rights === 'append' })
+    const text = `AWS_ACCESS_KEY_ID=${made.accessKey}\nAWS_SECRET_ACCESS_KEY=${made.secretKey}${s3Url() && `\nAWS_ENDPOINT_URL=${s3Url()}`}`
+    const why = granted ? `It reaches only the bucket ${granted.name}, and ends with your grant.` : 'It reaches all of your collections.'
+    return () => ask(<SecretShown title="New S3 key" what="key" text={text} why={why} expires={made.expires}><p><S3Endpoint /></p></SecretShown>)
+  }
+  const writing: [string, string][] = !granted ? [['write', 'Read and write'], appendOnly] : granted.access === 'write' ? [appendOnly] : []
+  return (
+    <FormDialog title="New S3 key" verb="Create" run={run}>
+      <Field label="Name" name="name" />
+      <Select label="Rights" name="rights" options={[...writing, ['read', 'Read only']]} />
+      <ExpiryField />
+    </FormDialog>
   )
 }
 

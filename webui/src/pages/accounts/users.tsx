@@ -19,6 +19,7 @@ import { Prose } from '../overview/prose'
 import { askBudget, budgetsOf } from './budget'
 import { askDelete, askDisable } from './endaccess'
 import { LimitFields, withLimits } from './limits'
+import { askPassword } from './password'
 
 const quotaField = (value = '') => <Field label="Quota" name="quota" value={value} hint="No limit, or for example 100GiB" />
 
@@ -63,6 +64,7 @@ function Actions({ user }: { user: UserWithUsage }) {
   const choices = () => [
     { name: 'Collections', href: filesOf(user) },
     { name: 'API keys', href: `${link('access', 'keys')}?user=${encodeURIComponent(user.name)}` },
+    { name: 'Reset password…', run: () => askPassword(user.name) },
     { name: 'Change quota…', run: () => ask(quota) },
     { name: 'Change limits…', run: () => ask(limits) },
     { name: 'Change budget…', run: () => askBudget(user) },
@@ -74,13 +76,10 @@ function Actions({ user }: { user: UserWithUsage }) {
 
 function Name({ user }: { user: UserWithUsage }) {
   const status = user.deleting ? 'Being deleted' : user.disabled ? 'Disabled' : user.admin ? 'Admin' : ''
-  return (
-    <>
-      <a href={filesOf(user)}><b>{user.name}</b></a> <span class="quiet">{status}</span>
-      {user.budgetWarning && <span class="line wait"><Prose text={user.budgetWarning} /></span>}
-    </>
-  )
+  return <><a href={filesOf(user)}><b>{user.name}</b></a> <span class="quiet">{status}</span></>
 }
+
+const warningOf = (user: UserWithUsage) => user.budgetWarning && <span class="wait"><Prose text={user.budgetWarning} /></span>
 
 function Data({ user }: { user: UserWithUsage }) {
   return (
@@ -93,8 +92,14 @@ function Data({ user }: { user: UserWithUsage }) {
   )
 }
 
-function Rent({ user: { rent, cost } }: { user: UserWithUsage }) {
-  return <>{rent === '0' ? <span class="quiet">None</span> : `${usdfc(rent)} a month`}{cost !== '0' && <span class="quiet line">{fil(cost)} for deals</span>}</>
+function Rent({ user: { rent, fees, cost } }: { user: UserWithUsage }) {
+  return (
+    <>
+      {rent === '0' ? <span class="quiet">None</span> : `${usdfc(rent)} a month`}
+      {fees !== '0' && <span class="quiet line">{usdfc(fees)} of fees in 30 days</span>}
+      {cost !== '0' && <span class="quiet line">{fil(cost)} for deals</span>}
+    </>
+  )
 }
 
 function Budget({ user }: { user: UserWithUsage }) {
@@ -124,7 +129,7 @@ export function Users() {
         <button type="button" class="primary" onClick={askNew}>New user</button>
         <button type="button" onClick={askInvite}>Invite</button>
       </Answer>
-      <Listing stacks label="Users" loaded={loaded} columns={columns} keyOf={(u) => u.name} empty={<Empty title="No users yet." command="weir user create NAME">Each user sees only their own data.</Empty>} />
+      <Listing stacks label="Users" loaded={loaded} columns={columns} keyOf={(u) => u.name} remark={warningOf} empty={<Empty title="No users yet." command="weir user create NAME">Each user sees only their own data.</Empty>} />
     </>
   )
 }

@@ -13,6 +13,7 @@ import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
 import type { Located } from './entries'
 import { nameForCommand } from './names'
+import { isGranted } from './rights'
 
 const withoutSlash = (e: Located) => (e.type === 'folder' ? e.path.slice(0, -1) : e.path)
 const folderOf = (e: Located) => withoutSlash(e).replace(/[^/]*$/, '')
@@ -34,7 +35,7 @@ export function askRename(entry: Located): void {
 export async function askMove(entries: Located[]): Promise<void> {
   const { parent } = entries[0]
   const all = await getNow<Items<Collection>>('/collections', { owner: parent.owner, limit: 1000 }).catch(() => ({ items: [] }))
-  const targets = [parent, ...all.items.filter((c) => c.id !== parent.id)]
+  const targets = [parent, ...all.items.filter((c) => c.id !== parent.id && !isGranted(c) && !c.backup)]
   const moved = new Set<Located>() // a second try after an error continues with the others
   const run = async ({ into, folder = '' }: Record<string, string>) => {
     const prefix = folder.replace(/^\/+|\/+$/g, '')

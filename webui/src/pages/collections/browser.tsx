@@ -16,7 +16,7 @@ import { Cid, When } from '../../parts/text'
 import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
 import { go, link, route, setQuery } from '../../routes'
-import { AddButtons, dropFolder } from '../../upload/drop'
+import { AddButtons, dropFolder, dropRefusal } from '../../upload/drop'
 import { enqueue } from '../../upload/jobs'
 import { say } from '../../parts/toast'
 import { bytes, plural } from '../../words/amounts'
@@ -27,6 +27,7 @@ import { DeletedFiles } from './deleted'
 import { entryItem } from './entries'
 import { collectionChoices, folderLink } from './manage'
 import { askRestore } from './restore'
+import { canAdd, canDelete, canRestore, isBackedUp, sourceOf } from './rights'
 import { LastRuns } from './runs'
 
 function askNewFolder(id: string, path: string): void {
@@ -74,15 +75,16 @@ function Folder({ parent, path, asOf }: { parent: Collection; path: string; asOf
         </>
       }
       whole={q ? undefined : { collection: parent.id, path, asOf: asOf || undefined }}
-      actions={(items) => !asOf && (
+      actions={(items) => !asOf && canDelete(parent) && (
         <>
-          <button type="button" onClick={() => void askMove(entriesOf(items))}>Move…</button>
+          {canAdd(parent, path) && <button type="button" onClick={() => void askMove(entriesOf(items))}>Move…</button>}
           <button type="button" onClick={() => askDelete(entriesOf(items))}>Delete…</button>
         </>
       )}
       part="Scroll to load more."
       empty={q ? <Empty title="No path contains this text." /> : asOf ? <Empty title="No files of that time are kept in this folder." />
-        : <Empty title="This folder is empty." command={weir('sync', ['DIR', parent.name])}>Drop files or folders here to add them.</Empty>}
+        : !canAdd(parent, path) ? <Empty title="This folder is empty." />
+        : <Empty title="This folder is empty." command={weir('sync', ['DIR', parent.name], { owner: parent.access && parent.owner })}>Drop files or folders here to add them.</Empty>}
     />
   )
 }
@@ -97,15 +99,23 @@ function Totals({ c }: { c: CollectionWithVerdict }) {
   )
 }
 
+/** Why no file can be added here; empty if one can. */
+function refusalOf(parent: Collection, path: string, asOf: number): string {
+  if (isBackedUp(parent, path)) return `This is a backup, and its next run would delete an added file. Put the file into ${shown(sourceOf(parent, path))}, or into another collection.`
+  if (!canAdd(parent, path)) return 'You may only read this collection.'
+  return asOf ? 'Files cannot be added to an earlier state. Return to the present first.' : ''
+}
+
 export function BrowserPage({ id }: { id: string }) {
-  const { value: parent, error } = useResource<CollectionWithVerdict>(`/collections/${encodeURIComponent(id)}`, ['collection', 'entry', 'content'], {}, 1000)
+  const { value: parent, error } = useResource<CollectionWithVerdict>(`/collections/${encodeURIComponent(id)}`, ['collection', 'entry', 'content', 'grant'], {}, 1000)
   const path = (route.value.query.get('path') ?? '').replace(/([^/])$/, '$1/')
   const asOf = Number(/^\d{1,15}$/.exec(route.value.query.get('asOf') ?? '') ?? 0)
+  const refusal = parent ? refusalOf(parent, path, asOf) : ''
   useEffect(() => {
-    const refuse = () => say('Files cannot be added to an earlier state. Return to the present first.', true)
-    dropFolder.value = !parent ? null : asOf ? refuse : (parcels) => enqueue(parcels, {}, { collection: parent, path })
-    return () => void (dropFolder.value = null)
-  }, [parent?.id, parent?.versioning, parent?.encryption, path, asOf])
+    dropRefusal.value = refusal
+    dropFolder.value = !parent ? null : refusal ? () => say(refusal, true) : (parcels) => enqueue(parcels, {}, { collection: parent, path })
+    return () => void ((dropFolder.value = null), (dropRefusal.value = ''))
+  }, [parent?.id, parent?.versioning, parent?.encryption, path, refusal])
   if (error && (!parent || error.status === 404)) return <Trouble error={error} command="weir collection ls" />
   if (!parent) return <Waiting />
   const folders = path.split('/').slice(0, -1)
@@ -115,16 +125,18 @@ export function BrowserPage({ id }: { id: string }) {
     <>
       <Crumbs trail={[['Files', link('files')], ...trail]} here={here} />
       <Answer big={here} sentence="" more={<Totals c={parent} />}>
-        {!asOf && <><AddButtons /><button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button></>}
+        {!refusal && <><AddButtons /><button type="button" onClick={() => askNewFolder(parent.id, path)}>New folder</button></>}
         <button type="button" onClick={() => downloadArchive({ collection: parent.id, path, asOf: asOf || undefined })}>Download</button>
         <Menu label={`Actions for the collection ${shown(parent.name)}`} choices={() => collectionChoices(parent, () => go('/files'))} text="Actions ⋯" />
       </Answer>
       <ProblemLine problem={parent.problem} />
+      {parent.access && <p class="collection-kind"><b>{parent.owner === 'local' ? 'The operator' : parent.owner}</b> lets you {parent.access === 'write' ? 'read and change' : 'read'} this collection.</p>}
+      {isBackedUp(parent, path) && <p class="collection-kind">This is a <b>backup</b> of <bdi>{shown(sourceOf(parent))}</bdi>. Add and change files there. “Restore” downloads them.</p>}
       <LastRuns parent={parent} />
       {asOf > 0 && (
         <p class="row staged" role="status">
           <span>This is the folder as of <When ms={asOf} />, as far as its versions are kept.</span>
-          <button type="button" onClick={() => askRestore(parent, path, asOf)}>Restore this folder…</button>
+          {canRestore(parent, path) && <button type="button" onClick={() => askRestore(parent, path, asOf)}>Restore this folder…</button>}
           <button type="button" onClick={() => setQuery('asOf', '')}>Return to the present</button>
         </p>
       )}

@@ -9,6 +9,7 @@ import { Trouble, Waiting } from '../../parts/trouble'
 import { plural } from '../../words/amounts'
 import { shown } from '../../words/shown'
 import { restoreFolder } from './restore'
+import { canAdd, isBackedUp } from './rights'
 import { Versions } from './versions'
 
 const step = 100
@@ -59,7 +60,8 @@ export function DeletedFiles({ parent, folder }: { parent: Collection; folder: s
   return (
     <Dialog title="Deleted files" wide>
       {list.error ? <Trouble error={list.error} /> : list.order.length === 0 && (list.complete ? <p>No deleted files are kept in this folder or below it.</p> : <Waiting />)}
-      {list.order.length > 0 && <DeletedFolders parent={parent} folder={folder} paths={list.order} complete={list.complete} />}
+      {list.order.length > 0 && isBackedUp(parent, folder) && <p class="quiet">Open a file to download it. For a whole folder, choose a day under “As of”.</p>}
+      {list.order.length > 0 && canAdd(parent, folder) && <DeletedFolders parent={parent} folder={folder} paths={list.order} complete={list.complete} />}
       <div class="deleted">{list.order.slice(0, limit).map((path) => <DeletedFile key={path} parent={parent} marker={list.items.get(path)!} folder={folder} />)}</div>
       {list.order.length > 0 && (list.order.length > limit || !list.complete) && <p><button type="button" onClick={showMore}>Show more</button></p>}
     </Dialog>

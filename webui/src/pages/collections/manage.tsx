@@ -9,8 +9,11 @@ import { go, link } from '../../routes'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
+import { NewS3KeyForm } from '../accounts/s3'
+import { Grants } from './grants'
 import { nameForCommand } from './names'
 import { askVersionSettings } from './retention'
+import { isGranted } from './rights'
 
 /** The folder is in the query, because a path can have empty segments. */
 export function folderLink(id: string, path = '', asOf = 0): string {
@@ -59,7 +62,9 @@ function askDelete(c: Collection, then?: () => void): void {
 
 /** `deleted` runs after the collection was deleted. */
 export function collectionChoices(c: Collection, deleted?: () => void): Choice[] {
+  if (isGranted(c)) return [{ name: 'New S3 key…', run: () => ask(<NewS3KeyForm granted={c} />) }]
   return [
+    { name: 'Access for colleagues…', run: () => ask(<Grants parent={c} />) },
     { name: 'Version settings…', run: () => askVersionSettings(c) },
     { name: 'Commit as an IPFS folder', run: () => report(send('POST', `/collections/${c.id}/commit`, {}), 'The collection was committed.') },
     { name: 'Rename…', run: () => askRename(c) },

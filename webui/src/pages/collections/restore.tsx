@@ -1,6 +1,7 @@
 // Restores a whole folder of a collection: as of a time, or its deleted files.
 import type { Collection } from '../../api/generated'
 import { send } from '../../api/http'
+import { downloadArchive } from '../../browser/archive'
 import { ask } from '../../parts/dialog'
 import { FormDialog, Select, type Fields } from '../../parts/formdialog'
 import { say } from '../../parts/toast'
@@ -9,6 +10,7 @@ import { count, plural } from '../../words/amounts'
 import { shown } from '../../words/shown'
 import { absolute } from '../../words/time'
 import { folderLink } from './manage'
+import { isBackedUp, sourceOf } from './rights'
 
 /** Without `asOf`, each deleted file gets its last version back. */
 export async function restoreFolder(parent: Collection, path: string, asOf?: number, deleteNewer = false): Promise<void> {
@@ -17,6 +19,12 @@ export async function restoreFolder(parent: Collection, path: string, asOf?: num
 }
 
 export function askRestore(parent: Collection, path: string, asOf: number): void {
+  if (isBackedUp(parent, path))
+    return ask(
+      <FormDialog title={`Restore ${shown(path || parent.name)}`} verb="Download" run={async () => downloadArchive({ collection: parent.id, path, asOf })}>
+        <p>You get the files of {absolute(asOf, true)} as a zip archive. Unpack it and put them into <bdi>{shown(sourceOf(parent, path))}</bdi>, from where the next run backs them up.</p>
+      </FormDialog>,
+    )
   const run = async ({ newer }: Fields) => {
     await restoreFolder(parent, path, asOf, newer === 'delete')
     go(folderLink(parent.id, path))
