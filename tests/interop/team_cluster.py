@@ -5,19 +5,23 @@ import pathlib
 import re
 import shlex
 import subprocess
+import urllib.parse
 
 from support.cluster.fixture import Cluster
-from support.cluster.hosts import OutsideAddress
 from support.harness import DEADLINE, ROOT, Api, Process, check
 from support.node.faults import run_weir
 from support.node.journal import shifted_clock
 from support.node.set_up import init_words, with_fake_systemd
 from support.polling import eventually
+from support.servers.reverse_proxy import make_certificate
 from support.values import Json
 from support.warm.devnet import WarmDevnet
+from team_site import SHIPPED, nginx_command
 
 ANY_PORT = "/ip4/127.0.0.1/tcp/0"
 EPOCH_SECONDS = 30
+API_HOST, S3_HOST = "127.0.0.2", "127.0.0.3"  # in place of names, which the namespace could not resolve
+API_URL, S3_URL = f"https://{API_HOST}", f"https://{S3_HOST}"
 
 
 class Machine:
@@ -61,12 +65,25 @@ class Server(Machine):
         return Api(self.node.addresses["api"])
 
 
+def sites_for(servers: list[Server]) -> str:
+    """The shipped file for nginx, filled in as its comments say."""
+    text = (SHIPPED / "nginx.conf").read_text().replace("weir.example.org", API_HOST).replace("s3.example.org", S3_HOST)
+    for listener in ("api", "gateway", "pieces", "s3"):
+        first, *others = (urllib.parse.urlparse(server.node.addresses[listener]).netloc for server in servers)
+        backups = "".join(rf"server {other}\2" for other in others)
+        text, count = re.subn(rf"(upstream weir_{listener} {{\s+)server \S+;\s+# server \S+( .*;)", rf"\1server {first};{backups}", text)
+        check(count == 1, f"the file has no example of another member for {listener}")
+    return re.sub(r"listen \[::\].*", "", text)
+
+
 class Team:
-    """`api` and `s3` stand for the team's reverse proxy: their URLs stay the same when the member behind them is replaced."""
+    """nginx is in front of all members, so its URLs stay the same when one is down or is replaced."""
 
     def __init__(self, network: Cluster) -> None:
         self.network, self.chain = network, WarmDevnet(network.control, "")
-        self.api, self.s3 = OutsideAddress(), OutsideAddress()
+        self.nginx: subprocess.Popen[bytes] | None = None
+        certificate, _ = make_certificate(network.folder, f"IP:{API_HOST}", f"IP:{S3_HOST}")
+        os.environ["SSL_CERT_FILE"] = str(certificate)
         self.clock, self.elapsed = shifted_clock(network.folder, 0), 0
         self.servers: list[Server] = []
 
@@ -77,7 +94,8 @@ class Team:
         """Adds a server that is not started yet. Returns what `weir init` has printed."""
         self.servers.append(server := Server(self.network.folder / name, self.clock))
         self.network.others.append(server.node)
-        settings = [f"member-name={name}", "s3=127.0.0.1:0", f"api-url={self.api.url}", f"s3-url={self.s3.url}", "election-timeout=3s"]
+        settings = [f"member-name={name}", "s3=127.0.0.1:0", "tls-in-front=true", f"api-url={API_URL}", f"s3-url={S3_URL}",
+                    "election-timeout=3s"]
         return server.rows(*init_words(self.network), "--yes", *words, *(word for setting in settings for word in ("--set", setting)))[0]
 
     def join(self, name: str) -> None:
@@ -92,9 +110,15 @@ class Team:
         eventually(lambda: {peer["name"]: peer["alive"] and peer["voter"] for peer in self.servers[0].rows("cluster", "peers")} == expected,
                    f"the votes of {list(expected)}", interval=0.2)
 
-    def serve_from(self, server: Server) -> None:
-        self.api.lead_to(server.node, "api")
-        self.s3.lead_to(server.node, "s3")
+    def stop_nginx(self) -> None:
+        if self.nginx:
+            self.nginx.kill()
+            self.nginx.wait()
+
+    def restart_nginx(self) -> None:
+        self.stop_nginx()
+        self.nginx = subprocess.Popen(nginx_command(self.network.folder, sites_for(self.servers)), stderr=subprocess.DEVNULL)
+        eventually(lambda: Api(API_URL).request("GET", "/health", raw=True) is not None, "nginx")
 
     def pass_time(self, seconds: int) -> None:
         """Moves the chain, and the wall clock of every `weir` but the devnet."""

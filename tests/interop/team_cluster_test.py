@@ -3,6 +3,8 @@
 
 The named network gets the devnet's URL, in a network namespace that has only loopback. WEIR_SHOTS names a folder for screenshots.
 """
+import contextlib
+import json
 import pathlib
 import re
 import shutil
@@ -15,13 +17,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
 from isolation import enter_own_namespace
 from support.accounts.users import PASSWORD, As
 from support.checks import same
-from support.clients.s3 import S3, Signer
+from support.clients.s3 import S3
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, Api, check, run_tests, same_trees, write_tree
 from support.node.faults import answer
 from support.polling import eventually
 from support.values import Json, data_of
-from team_cluster import ANY_PORT, Machine, Team
+from team_cluster import ANY_PORT, API_URL, S3_URL, Machine, Team
 from team_site import install_browser_driver
 
 DAY = 86400
@@ -33,6 +35,9 @@ POLICY = {"budget": "1attoFIL/30d", "warm-budget": "5 USDFC", "auto-deposit": "t
 class Colleague(NamedTuple):
     link: str  # shares REPORT
     key: dict[str, str]  # the AWS_ variables
+
+    def s3(self, team: Team) -> S3:
+        return S3(S3_URL, self.key["AWS_ACCESS_KEY_ID"], self.key["AWS_SECRET_ACCESS_KEY"], age=-team.elapsed)
 
 
 def policy_of(server: Machine) -> dict[str, str]:
@@ -60,9 +65,9 @@ def founds_the_cluster(team: Team) -> str:
     same(count, 3)
     first.config.write_text(text)
     first.start()
-    team.serve_from(first)
     for name in ("second", "third"):
         team.join(name)
+    team.restart_nginx()
     same([policy_of(server) for server in team.servers], [POLICY] * 3)
     team.chain.fund(address, "100FIL")
     sends_usdfc(team, address, 20)
@@ -71,17 +76,15 @@ def founds_the_cluster(team: Team) -> str:
 
 def sign_in_link(team: Team) -> str:
     link = team.servers[-1].run("dashboard").stdout.strip()
-    check(link.startswith(f"{team.api.url}/#/signin?token="), "the link does not lead to the proxy")
+    check(link.startswith(f"{API_URL}/#/signin?token="), "the link does not lead to the proxy")
     return link
 
 
 def link_and_key_work(team: Team, ann: Colleague) -> None:
-    same((ann.link.startswith(team.api.url), ann.key["AWS_ENDPOINT_URL"]), (True, team.s3.url))
+    same((ann.link.startswith(API_URL), ann.key["AWS_ENDPOINT_URL"]), (True, S3_URL))
     with urllib.request.urlopen(ann.link, timeout=DEADLINE) as response:
         same(response.read().decode(), REPORT)
-    s3, path = S3(team.s3.url, ann.key["AWS_ACCESS_KEY_ID"], ann.key["AWS_SECRET_ACCESS_KEY"]), "/my-files/report.txt"
-    headers = s3.signed(Signer(s3.secret, age=-team.elapsed), "GET", path, {}, {"x-amz-content-sha256": "UNSIGNED-PAYLOAD"})
-    same(s3.send("GET", path, headers=headers).expect(200).body.decode(), REPORT)
+    same(ann.s3(team)("GET", "/my-files/report.txt").expect(200).body.decode(), REPORT)
 
 
 def ann_on(server: Machine) -> Json:
@@ -97,7 +100,7 @@ def await_safe(team: Team) -> None:
 def laptop_backs_up(team: Team) -> Machine:
     laptop = team.machine("laptop")
     write_tree(laptop.home, {"password": PASSWORD.encode(), **{f"Pictures/{n}.jpg": data_of(n, 50_000) for n in range(5)}})
-    laptop.run("user", "login", "ann", "--save", "--password-file", "password", "--api", team.api.url)
+    laptop.run("user", "login", "ann", "--save", "--password-file", "password", "--api", API_URL)
     same((laptop.home / ".config/weir/login.json").stat().st_mode & 0o777, 0o600)
     laptop.run("backup", "Pictures", "laptop", "--from-here", "--at", "12:30")
     check(re.search(r"--user enable .*weir-backup-\S+\.timer", (laptop.home / "calls").read_text()), "no timer was enabled")
@@ -108,6 +111,36 @@ def laptop_backs_up(team: Team) -> Machine:
     check(ann["collections"] == 2 and int(ann["rent"]) > 0 and ann["lastWrite"] > 0, f"{ann}")
     same(laptop.conditions("source-stopped"), [])
     return laptop
+
+
+def s3_upload(s3: S3, path: str, data: bytes) -> None:
+    size = 5 << 20
+    (upload,) = s3("POST", path, uploads="").expect(200).texts("UploadId")
+    tags = [s3("PUT", path, data[start:start + size], partNumber=n, uploadId=upload).expect(200).headers["etag"]
+            for n, start in enumerate(range(0, len(data), size), 1)]
+    parts = "".join(f"<Part><PartNumber>{n}</PartNumber><ETag>{tag}</ETag></Part>" for n, tag in enumerate(tags, 1))
+    s3("POST", path, f"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".encode(), uploadId=upload).expect(200)
+    check(s3("GET", path).expect(200).body == data, f"{path} came back changed")
+
+
+def uploads_while_each_member_is_down(team: Team, laptop: Machine, ann: Colleague) -> None:
+    """The session of the browser is older than each failure."""
+    signed_in = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
+    token = json.loads((laptop.home / ".config/weir/login.json").read_text())["token"]
+    signed_in.open(urllib.request.Request(f"{API_URL}/api/v1/session", json.dumps({"token": token}).encode(),
+                                          {"Content-Type": "application/json"}), timeout=DEADLINE).close()
+    for server in team.servers:
+        server.node.kill()
+        eventually(lambda name=server.name: laptop.run("collection", "create", name, expect=None).returncode == 0, "a leader", interval=0.5)
+        film = data_of(server.name, 20 << 20)
+        write_tree(laptop.home, {f"{server.name}/film": film})
+        laptop.run("sync", server.name, server.name, "--retry-for", "30s")
+        laptop.run("add", server.name, "--name", f"added-{server.name}")
+        s3_upload(ann.s3(team), f"/{server.name}/object", film[::-1])
+        with signed_in.open(f"{API_URL}/api/v1/collections/{server.name}/data?path=film", timeout=DEADLINE) as response:
+            check(response.read() == film, "the file came back changed")
+        server.start()
+        team.await_members()
 
 
 def stopped_laptop_is_reported(team: Team, laptop: Machine) -> None:
@@ -121,10 +154,12 @@ def stopped_laptop_is_reported(team: Team, laptop: Machine) -> None:
 def replaces_the_first_member(team: Team) -> None:
     team.join("fourth")
     first, second = team.servers[:2]
-    team.serve_from(team.servers[-1])
+    team.restart_nginx()
+    own = As(Api(API_URL), (first.node.folder / "admin-token").read_text().strip())
     second.run("cluster", "drain", "first", "--wait")
     second.run("cluster", "remove", "first")
-    first.stop()
+    check(first.node.wait_exit() == 0 and "was removed" in first.node.tail(), first.node.tail())
+    same(answer(own, "GET", "/api/v1/wallets")[0], 401)  # nginx still names the first member
     shutil.rmtree(first.node.folder)
     team.servers.remove(first)
     team.await_members()
@@ -155,15 +190,17 @@ def laptop_resumes(team: Team, laptop: Machine) -> None:
 
 
 def a_team_outlasts_its_first_member(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0) as network:
+    with Cluster(folder, 0) as network, contextlib.ExitStack() as cleanup:
         team = Team(network)
+        cleanup.callback(team.stop_nginx)
         address = founds_the_cluster(team)
         ann = Colleague(**team.browse("join", sign_in_link(team), PASSWORD, REPORT))
         link_and_key_work(team, ann)
         laptop = laptop_backs_up(team)
+        uploads_while_each_member_is_down(team, laptop, ann)
 
         # A token of one day shows that the time has passed for credentials too.
-        brief = As(Api(team.api.url), team.servers[0].rows("token", "new", "brief", "--admin", "--expires", "1d")[0]["token"])
+        brief = As(Api(API_URL), team.servers[0].rows("token", "new", "brief", "--admin", "--expires", "1d")[0]["token"])
         brief.get("/api/v1/wallets")
         team.pass_time(3 * DAY)
         same(answer(brief, "GET", "/api/v1/wallets")[0], 401)

@@ -63,13 +63,18 @@ def settings_in(shipped: str) -> str:
     return "\n".join([*lines, *(f'[{name}_service]\nbind = "127.0.0.1"' for name in ("deal_preparation", "replication"))])
 
 
-def nginx_with(folder: pathlib.Path, sites: str, settings: str) -> Proxy:
-    certificate, _ = make_certificate(folder, *(f"DNS:{name}" for name in NAMES))
+def nginx_command(folder: pathlib.Path, sites: str) -> list[object]:
+    """The certificate is that of `make_certificate` in the folder."""
     temporary = " ".join(f"{kind}_temp_path {folder}/nginx-{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     # A worker could not change its groups in a user namespace.
     (folder / "nginx.conf").write_text(f"daemon off; master_process off; user root root; pid {folder}/nginx.pid; error_log stderr;\n"
                                        f"events {{}}\nhttp {{ access_log off; {temporary}\n{sites.replace('/etc/ssl/weir', str(folder))}}}")
-    return Proxy([program("nginx"), "-e", "stderr", "-c", folder / "nginx.conf"], certificate, settings)
+    return [program("nginx"), "-e", "stderr", "-c", folder / "nginx.conf"]
+
+
+def nginx_with(folder: pathlib.Path, sites: str, settings: str) -> Proxy:
+    certificate, _ = make_certificate(folder, *(f"DNS:{name}" for name in NAMES))
+    return Proxy(nginx_command(folder, sites), certificate, settings)
 
 
 def nginx(folder: pathlib.Path) -> Proxy:
