@@ -26,6 +26,7 @@ STRETCH = "00000000-0000-8"  # begins the id of a content that has only blocks o
 MISSING = "A piece with some of its blocks is missing."
 failures: list[str] = []
 pruned: list[str] = []  # old versions that lack a piece; name lists outlive them
+no_room: list[str] = []  # old versions that did not fit
 folders: list[tuple[Path, int, dict[str, str]]] = []  # their attributes are set last, because they may forbid writing
 
 @contextmanager
@@ -110,6 +111,9 @@ def decompress(plain: Path) -> None:  # in place, if it is compressed
 def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -> list[bytes]:  # returns its name list
     with plain.with_name("age").open("wb") as outer:
         outer.writelines(block for codec, _, _, block in car_blocks(piece) if codec == RAW)
+    with open(outer.name, "rb") as file:
+        if file.read(19) != b"age-encryption.org/":
+            raise ValueError("It is not encrypted, so it has no name list. An IPFS tool reads it as a CAR.")
     age = subprocess.run(["age", "-d", "-i", "-", "-o", str(plain), outer.name], input=age_identity(hkdf(seed, "piece-identity")),
                          capture_output=True)
     if age.returncode:
@@ -197,6 +201,37 @@ def write(db: sqlite3.Connection, cid: bytes, path: Path, headers: dict[str, str
                 file.writelines(chunks(db, cid))
             set_attributes(partial.rename(path), mode, headers)
 
+def write_present(db: sqlite3.Connection, out: Path, partial: Path) -> None:  # and lists the other versions
+    rows = db.execute("SELECT top, path, cid, time, old, headers FROM names ORDER BY top, path, old, epoch, revision, time DESC")
+    for path, group in itertools.groupby(rows, lambda row: json.loads(row[0]) + json.loads(row[1])):  # newest first
+        seen: set[tuple[str, int]] = set()
+        for _, _, cid, time, old, headers in group:
+            with attempt(Path(*path)):
+                is_file = cid and (path[-1] or any(chunks(db, parse_cid(cid))))  # an empty entry that ends with "/" marks a folder
+                if is_file and (old or seen) and (cid, time) not in seen:
+                    db.execute("INSERT INTO versions VALUES (?, ?, ?, ?)", [json.dumps(path), cid, time, headers])
+                elif cid and not (old or seen):
+                    target, attributes = free_path(out, path), dict(json.loads(headers))
+                    if is_file:
+                        write(db, parse_cid(cid), target, attributes, partial)
+                    else:
+                        folders.append((target.parent, mode_in(attributes, 0o755), attributes))
+            seen.add((cid, time))
+
+def write_versions(db: sqlite3.Connection, out: Path, partial: Path) -> None:
+    reserve = min(shutil.disk_usage(out).free // 10, 1 << 30)
+    for text, cid, time, headers in db.execute("SELECT * FROM versions ORDER BY time DESC"):
+        path, known = json.loads(text), len(failures)
+        names = [path[0], "versions", *path[2:-1], f"{path[-1]}@{time}"]
+        with attempt(Path(*path)):
+            node, _ = load(db, parse_cid(cid))
+            if (node[3] or [sum(map(len, node[2]))])[0] > shutil.disk_usage(out).free - reserve:
+                no_room.append(repr(str(Path(*names))))
+            else:
+                write(db, parse_cid(cid), free_path(out, names), dict(json.loads(headers)), partial)
+        if len(failures) > known and failures[-1].endswith(MISSING):
+            pruned.append(failures.pop().removesuffix(": " + MISSING))
+
 def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
     out.mkdir(0o700, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=out) as work, closing(sqlite3.connect(Path(work, "index"))) as db:
@@ -204,6 +239,7 @@ def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
             CREATE TABLE newest (id PRIMARY KEY, top, epoch, revision);
             CREATE TABLE listed (content, parent, path, old, epoch, revision, cid, time, headers);
             CREATE TABLE stretched (top, path, epoch, revision, cid, time);
+            CREATE TABLE versions (path, cid, time, headers); CREATE INDEX by_time ON versions (time);
             CREATE INDEX with_path ON listed (content) WHERE path != '[]';
             CREATE TABLE names (top, path, old, epoch, revision, cid, time, headers,
                                 PRIMARY KEY (top, path, old, epoch, revision, time DESC, cid))""")
@@ -218,22 +254,8 @@ def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
                                              AND (o.epoch, o.revision) = (l.epoch, l.revision)))""")
         db.execute("""INSERT OR IGNORE INTO names SELECT top, path, 0, epoch, revision, cid, time, '[]' FROM stretched
             WHERE cid NOT IN (SELECT cid FROM listed)""")
-        rows = db.execute("SELECT top, path, cid, time, old, headers FROM names ORDER BY top, path, old, epoch, revision, time DESC")
-        for path, group in itertools.groupby(rows, lambda row: json.loads(row[0]) + json.loads(row[1])):  # newest first
-            seen: set[tuple[str, int]] = set()
-            for _, _, cid, time, old, headers in group:
-                known = len(failures)
-                with attempt(Path(*path)):
-                    if cid and (cid, time) not in seen:
-                        target = free_path(out, [path[0], "versions", *path[2:-1], f"{path[-1]}@{time}"] if old or seen else path)
-                        attributes = dict(json.loads(headers))
-                        if path[-1] or any(chunks(db, parse_cid(cid))):  # an empty entry that ends with "/" only marks a folder
-                            write(db, parse_cid(cid), target, attributes, Path(work, "partial"))
-                        elif not seen:
-                            folders.append((target.parent, mode_in(attributes, 0o755), attributes))
-                if (old or seen) and len(failures) > known and failures[-1].endswith(MISSING):
-                    pruned.append(failures.pop().removesuffix(": " + MISSING))
-                seen.add((cid, time))
+        write_present(db, out, Path(work, "partial"))
+        write_versions(db, out, Path(work, "partial"))
     for folder, mode, attributes in sorted(folders, key=lambda found: -len(found[0].parts)):
         with attempt(folder):
             set_attributes(folder, mode, attributes)
@@ -248,4 +270,6 @@ if __name__ == "__main__":
         rescue(found, Path(sys.argv[2]).absolute(), read_seed(sys.stdin.buffer.read(1 << 16)))
     if pruned:
         print("These old versions lack a piece, as they do once they are pruned:", *pruned, sep="\n", file=sys.stderr)
+    if no_room:
+        failures += ["These old versions were left out for lack of room. A larger disk takes them too:", *no_room]
     sys.exit("\n".join(failures) or 0)

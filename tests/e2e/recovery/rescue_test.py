@@ -13,6 +13,7 @@ from support.cluster.fixture import Cluster
 from support.contents.encryption import (OTHER_WORDS, add, await_active, decrypt_with_age, download, export_identities, piece_of,
                                          replace_seed, secret, store)
 from support.harness import ROOT, Api, check, devnet_node, run_tests, weir, write_tree
+from support.node.faults import small_disk
 from support.node.journal import is_compacted, shifted_clock
 from support.polling import eventually
 from support.recovery.rescue import download_pieces, rescue
@@ -67,6 +68,30 @@ def versions_and_a_split_file_come_back_under_their_names(folder: pathlib.Path) 
     found = rescue(folder, words, "film.mp4': A piece with some of its blocks is missing")
     check(found["local/collections/photos/notes"] == b"the third" and not any("film" in path for path in found), f"{list(found)}")
     check(not rescue(folder, OTHER_WORDS, "Are the words right"), "other words gave files")
+
+
+def present_files_go_first_on_a_small_disk(folder: pathlib.Path) -> None:
+    """Each version of the mailbox has the blocks of the one before, so the versions are far larger than the pieces."""
+    files = {"a-mailbox": secret("mailbox", 3 << 20), "z-photo": secret("photo", 1 << 20)}
+    with devnet_node(folder, "--encrypt") as (_, api, _):
+        weir(api, "collection", "create", "files", "--versions", "--copies", 1)
+        put(api, "z-photo", files["z-photo"])
+        for _ in range(8):
+            files["a-mailbox"] += b"a message"
+            put(api, "a-mailbox", files["a-mailbox"], overwrite="true")
+        store_new(api)
+        words, pieces = seed_words(api), download_pieces(api, folder)
+        plain = api.request("GET", f"/api/v1/contents/{add(api, 'plain')['id']}/car", raw=True)
+    room = sum(piece.stat().st_size for piece in pieces) + (12 << 20)  # with the present files, and two versions
+    with small_disk(folder, room >> 20) as disk:
+        (disk / "pieces").symlink_to(folder / "pieces")
+        found = rescue(disk, words, "left out for lack of room")
+    old = [found.pop(path) for path in sorted(found) if path.startswith("local/versions/")]
+    check_files(found, below("local/collections/files", files))
+    check(0 < len(old) < 7 and old[-1] + b"a message" == files["a-mailbox"], f"{len(old)} old versions, or not the newest")
+
+    (folder / "pieces/plain").write_bytes(plain)
+    rescue(folder, words, "It is not encrypted")
 
 
 def add_with_room(api: Api, name: str) -> dict:
@@ -231,7 +256,8 @@ def a_piece_that_a_cluster_encrypts_later_has_the_names_of_that_time(folder: pat
 
 
 if __name__ == "__main__":
-    run_tests([versions_and_a_split_file_come_back_under_their_names, duplicates_renames_and_folder_modes_come_back,
+    run_tests([versions_and_a_split_file_come_back_under_their_names, present_files_go_first_on_a_small_disk,
+               duplicates_renames_and_folder_modes_come_back,
                a_rename_that_the_journal_has_lost_comes_back, folders_and_other_owners_come_back,
                no_name_leads_out_of_the_folder_or_replaces_a_file, names_take_room_and_files_lie_in_path_order,
                a_content_with_too_many_names_is_packed_with_the_first, the_exported_identity_cannot_change_a_list,
