@@ -5279,6 +5279,8 @@ struct Provider @0x99509e9df0c6c2a7 {
   unapproved @36 :Bool;
   host @37 :Text; # The host of its first address.
   domain @38 :Text; # The registered domain of that host. Empty for an IP address.
+  unlisted @39 :Bool;
+  refusedAt @40 :Int64 = -1;
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -5356,6 +5358,8 @@ struct ProviderWithSelections @0xb6a8e018bffb40bb {
   unapproved @37 :Bool;
   host @38 :Text; # The host of its first address.
   domain @39 :Text; # The registered domain of that host. Empty for an IP address.
+  unlisted @40 :Bool;
+  refusedAt @41 :Int64 = -1;
 }
 
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
@@ -5454,6 +5458,8 @@ struct ProvidersRecord @0x9aa1f346209c54fb {
   incidentAt @33 :Int64 = -1;
   name @34 :Text;
   unapproved @35 :Bool;
+  unlisted @36 :Bool;
+  refusedAt @37 :Int64 = -1;
 }
 
 struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {

@@ -1866,6 +1866,8 @@ export type Provider = {
   incidentAt: number
   name: string
   unapproved: boolean
+  unlisted: boolean
+  refusedAt: number
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
@@ -1923,6 +1925,8 @@ export type ProviderWithSelections = {
   incidentAt: number
   name: string
   unapproved: boolean
+  unlisted: boolean
+  refusedAt: number
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
